@@ -34,3 +34,6 @@ export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>>
   conformance: 'anything',
   bench: 'anything',
 };
+
+/** The folders of `log` from the ground up: each imports only those before it. */
+export const logFloors: readonly string[] = ['core', 'segment', 'memory', 'shared', 'partition', 'compaction', 'store'];

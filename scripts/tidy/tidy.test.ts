@@ -3,9 +3,10 @@
  * TIDELOG_RATCHET=1 rewrites the ratchet with today's exceptions; a reviewer then sees whether one grew.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { measureFile, type FileMeasure } from './measure.ts';
-import { budget, mayImport } from './rules.ts';
+import { budget, logFloors, mayImport } from './rules.ts';
 
 const ratchetPath = 'scripts/tidy/ratchet.json';
 const production = globSync(['packages/*/src/**/*.{ts,tsx}', 'bench/src/**/*.ts', 'scripts/**/*.ts']).toSorted();
@@ -27,6 +28,16 @@ test('imports point downwards only', () => {
     }
     if (imports.some((specifier) => /^(\.\.\/)+packages\//.test(specifier)))
       wrong.push(`${path} reaches into a package`);
+  }
+  expect(wrong).toEqual([]);
+});
+
+test('imports point downwards within the log, too', () => {
+  const floorOf = (path: string): number => logFloors.findIndex((name) => path.startsWith(`packages/log/src/${name}/`));
+  const wrong: string[] = [];
+  for (const { path, imports } of sources.filter((source) => floorOf(source.path) >= 0)) {
+    const above = imports.filter((specifier) => floorOf(join(path, '..', specifier)) > floorOf(path));
+    wrong.push(...above.map((specifier) => `${path} imports ${specifier}`));
   }
   expect(wrong).toEqual([]);
 });

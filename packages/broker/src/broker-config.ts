@@ -5,7 +5,7 @@ import type { GroupCoordinatorConfig } from './coordinator/group/group-coordinat
 import type { TransactionCoordinatorConfig } from './coordinator/transaction/transaction-coordinator.ts';
 import type { InternalTopicConfig } from './topics/coordinator-topics.ts';
 import type { LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
-import type { ReplicationConfig } from './replication/replicas-types.ts';
+import type { ReplicationConfig } from './replication/replication-deps.ts';
 
 export interface BrokerConfig {
   readonly nodeId: number;

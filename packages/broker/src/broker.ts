@@ -36,7 +36,7 @@ import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { ProducerIds } from './producer-ids.ts';
 import { Replicas } from './replication/replicas.ts';
-import type { TopicSettings } from './replication/replicas-types.ts';
+import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
 import { TopicCreation } from './topics/topic-creation.ts';

@@ -1,22 +1,7 @@
-export type { ControllerChannel, PeerConnection, PeerConnections, SendOptions } from './channels.ts';
-export type { AppendWaiter, LowWatermarkWaiter } from './replication/core/partition-events.ts';
-export type { Replica, ReplicaRead } from './replication/replica.ts';
-export type { ReadBound, ReplicaIdentity } from './replication/replica-facts.ts';
-export { Replicas } from './replication/replicas.ts';
-export {
-  type Acks,
-  type CommittedAppend,
-  type LeadershipListener,
-  type LedPartition,
-  type ReplicaAppend,
-  type ReplicaChange,
-  type ReplicasDeps,
-  type ReplicaWatcher,
-  type ReplicationConfig,
-  type TopicSettings,
-} from './replication/replicas-types.ts';
-export { Broker, type BrokerOptions, type BrokerStart, type ControllerTime } from './broker.ts';
+export { dataPathHandlers, type DataPathDeps } from './api/data-path-handlers.ts';
 export type { BrokerConfig } from './broker-config.ts';
+export { Broker, type BrokerOptions, type BrokerStart, type ControllerTime } from './broker.ts';
+export type { ControllerChannel, PeerConnection, PeerConnections, SendOptions } from './channels.ts';
 export {
   defaultConsumerGroupTimings,
   defaultGroupConfig,
@@ -27,6 +12,7 @@ export { GroupCore, type GroupCoreOptions } from './coordinator/group/core/group
 export type { GroupInput } from './coordinator/group/core/group-inputs.ts';
 export { decodeGroupRecord } from './coordinator/group/core/group-record-codec.ts';
 export type { GroupRecord } from './coordinator/group/core/group-records.ts';
+export type { GroupCoordinatorConfig } from './coordinator/group/group-coordinator.ts';
 export {
   CoordinatorRuntime,
   type CoordinatorRuntimeDeps,
@@ -37,12 +23,24 @@ export { SoftDeadlines, type SoftTimer } from './coordinator/runtime/core/soft-d
 export { Timeline } from './coordinator/runtime/core/timeline.ts';
 export { Turn, type Requester, type ShardEffect } from './coordinator/runtime/core/turn.ts';
 export { shardBroke } from './coordinator/runtime/shard.ts';
-export { TransactionsCore } from './coordinator/transaction/core/transactions-core.ts';
 export type { TransactionInput } from './coordinator/transaction/core/transaction-inputs.ts';
-export type { GroupCoordinatorConfig } from './coordinator/group/group-coordinator.ts';
+export { TransactionsCore } from './coordinator/transaction/core/transactions-core.ts';
 export type { TransactionCoordinatorConfig } from './coordinator/transaction/transaction-coordinator.ts';
-export type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
-export { dataPathHandlers, type DataPathDeps } from './api/data-path-handlers.ts';
-export { ProducerIds, type ProducerIdsDeps } from './producer-ids.ts';
 export type { AssignedMember } from './lag/assigned-members.ts';
 export type { GroupLag, PartitionLag } from './lag/group-lag.ts';
+export type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
+export { ProducerIds, type ProducerIdsDeps } from './producer-ids.ts';
+export type { CommittedAppend } from './replication/commit-waiter.ts';
+export type { AppendWaiter, LowWatermarkWaiter } from './replication/core/partition-events.ts';
+export type { LeadershipListener, LedPartition } from './replication/leadership-listener.ts';
+export type { ReadBound, ReplicaIdentity } from './replication/replica-facts.ts';
+export type {
+  Acks,
+  Replica,
+  ReplicaAppend,
+  ReplicaChange,
+  ReplicaRead,
+  ReplicaWatcher,
+} from './replication/replica.ts';
+export type { ReplicasDeps, ReplicationConfig, TopicSettings } from './replication/replication-deps.ts';
+export { Replicas } from './replication/replicas.ts';

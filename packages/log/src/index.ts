@@ -1,5 +1,8 @@
+export { defaultCleanerConfig, type CleanerConfig } from './compaction/cleaner-config.ts';
+export type { LogCleaner } from './compaction/log-cleaner.ts';
 export { AgingTime } from './core/aging-time.ts';
 export { CheckedBytes } from './core/checked-bytes.ts';
+export type { EpochStart } from './core/leader-epochs.ts';
 export { defaultLogConfig, type CleanupPolicy, type CompressionType, type LogConfig } from './core/log-config.ts';
 export type {
   AbortedTransaction,
@@ -20,21 +23,10 @@ export type {
   TimestampedOffset,
   VerificationGuard,
 } from './core/outcomes.ts';
+export type { ProducerEntry } from './core/producer-entry.ts';
 export type { RetentionWait, Withheld } from './core/retention.ts';
-export { defaultCleanerConfig, type CleanerConfig } from './compaction/cleaner-config.ts';
-export type { LogCleaner } from './compaction/log-cleaner.ts';
-export { LogOfflineError } from './log-offline-error.ts';
-export { LogStore } from './log-store.ts';
-export type { LogFacts } from './log-facts.ts';
-export { PartitionLog } from './partition-log.ts';
-export type {
-  CreateLog,
-  DirectoryStatus,
-  LogDirectory,
-  LogStoreConfig,
-  LogStoreOptions,
-  LogStoreStats,
-} from './store-types.ts';
+export type { AbortedEntry } from './core/transaction-index.ts';
+export type { LogDirectory } from './shared/directory-health.ts';
 export {
   dumpEpochs,
   dumpOffsetIndex,
@@ -50,7 +42,11 @@ export {
   type OffsetIndexEntry,
   type SegmentDump,
   type TimeIndexEntry,
-} from './dump.ts';
-export type { EpochStart } from './core/leader-epochs.ts';
-export type { ProducerEntry } from './core/producer-entry.ts';
-export type { AbortedEntry } from './core/transaction-index.ts';
+} from './segment/dump.ts';
+export type { LogStoreStats } from './shared/log-context.ts';
+export type { DirectoryStatus } from './store/log-directories.ts';
+export type { LogFacts } from './partition/log-facts.ts';
+export { LogOfflineError } from './shared/log-offline-error.ts';
+export { LogStore } from './store/log-store.ts';
+export { PartitionLog } from './partition/partition-log.ts';
+export type { CreateLog, LogStoreConfig, LogStoreOptions } from './store/store-options.ts';

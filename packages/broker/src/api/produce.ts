@@ -19,8 +19,8 @@ import {
 import type { TransactionGate } from '../coordinator/transaction/transaction-gate.ts';
 import { adminClientId, isInternalTopic } from '../internal-topics.ts';
 import { LeaderHints } from '../leader-hints.ts';
+import type { Acks } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
-import type { Acks } from '../replication/replicas-types.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { PendingProduce, type PartitionResponse } from './pending-produce.ts';
 import { admitTransaction, type ProduceAdmission } from './produce-admission.ts';

@@ -5,8 +5,7 @@
  * nothing has happened since. Only dirty partitions are looked at, so an idle one costs nothing however often its
  * session fetches.
  */
-import type { Replica } from '../replication/replica.ts';
-import type { ReplicaChange, ReplicaWatcher } from '../replication/replicas-types.ts';
+import type { Replica, ReplicaChange, ReplicaWatcher } from '../replication/replica.ts';
 
 /** Who reads it: told when a clean partition becomes dirty and when a waiting fetch should look again. */
 export interface FetchOwner {

@@ -13,7 +13,7 @@ import type { Applied, FetchAnswer, FetcherEffect, FetcherInput, FetchPlan } fro
 import type { FollowedPartition } from './core/followed-partition.ts';
 import { applyFetched, type FetchedPartitionData } from './follower-append.ts';
 import type { Replica } from './replica.ts';
-import type { ReplicationConfig } from './replicas-types.ts';
+import type { ReplicationConfig } from './replication-deps.ts';
 import type { ReplicationQuotas } from './replication-quotas.ts';
 
 export interface BrokerFetcherDeps {

@@ -12,7 +12,7 @@ import { DiskError, zeroUuid, type Logger } from '@tidelog/core';
 import { LogOfflineError, type LogStore, type PartitionLog } from '@tidelog/log';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import type { DirectoryAssignments } from './directory-assignments.ts';
-import type { TopicSettings } from './replicas-types.ts';
+import type { TopicSettings } from './replication-deps.ts';
 
 export interface PlacedPartition {
   readonly topic: string;

@@ -6,13 +6,45 @@
  * Effects that arise while effects are performed are queued behind them, so nobody ever sees a half-performed step.
  */
 import type { Chunks, Clock } from '@tidelog/core';
-import type { AppendOutcome, PartitionLog, ReadOutcome } from '@tidelog/log';
-import { ErrorCode } from '@tidelog/protocol';
+import type { AppendOutcome, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
+import { ErrorCode, type Decompressed } from '@tidelog/protocol';
 import type { LeaderOptions } from './core/leader-state.ts';
-import type { IsrProposal, PartitionAssignment, PartitionEffect, PartitionInput } from './core/partition-events.ts';
+import type {
+  AppendWaiter,
+  IsrProposal,
+  PartitionAssignment,
+  PartitionEffect,
+  PartitionInput,
+} from './core/partition-events.ts';
 import { SequenceGaps } from './core/sequence-gaps.ts';
 import { ReplicaFacts, type ReadBound, type ReplicaIdentity } from './replica-facts.ts';
-import type { ReplicaAppend, ReplicaChange, ReplicaWatcher, TopicSettings } from './replicas-types.ts';
+import type { TopicSettings } from './replication-deps.ts';
+
+/** 0: nobody waits; 1: written by the leader; -1: replicated to the in-sync replicas (below the high watermark). */
+export type Acks = 0 | 1 | -1;
+
+export interface ReplicaAppend {
+  readonly acks: Acks;
+  readonly origin: 'client' | 'coordinator';
+  /** When given, the append is refused with NOT_LEADER_OR_FOLLOWER unless this is the replica's leader epoch. */
+  readonly expectedLeaderEpoch?: number;
+  readonly verificationGuard?: VerificationGuard | undefined;
+  readonly transactionVersion?: number;
+  readonly decompressed?: Decompressed;
+  /** Told once when the acks are had, or cannot be had any more. Not called for acks 0 or a refused append. */
+  readonly waiter?: AppendWaiter | undefined;
+}
+
+/**
+ * What changed about a replica: the end of what is written (followers may read it), of what is committed (consumers
+ * may), or anything else: role, epoch, log start, offline, closed.
+ */
+export type ReplicaChange = 'logEnd' | 'highWatermark' | 'state';
+
+/** Hears of every change that a waiting read could wait for. Must be cheap and must not append. */
+export interface ReplicaWatcher {
+  onReplicaChanged(change: ReplicaChange): void;
+}
 
 export interface ReplicaRead {
   readonly offset: number;

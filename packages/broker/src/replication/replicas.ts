@@ -3,26 +3,27 @@
  * went away, promotes and demotes; a topic that is deleted and created again under its name is another topic (another
  * id) and shares nothing with the old one. It refuses to decide anything about a partition: that is PartitionCore's.
  */
-import { Deadlines, type Millis, RateLimitedLog, type Timer } from '@tidelog/core';
+import { Deadlines, RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
 import type { AppendOutcome } from '@tidelog/log';
 import { emptyMetadataImage, type MetadataDelta, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { TopicMetrics } from '../topic-metrics.ts';
 import { brokersOfPartition, brokerViewOf } from './broker-view.ts';
-import { CommitWaiter } from './commit-waiter.ts';
+import { CommitWaiter, type CommittedAppend } from './commit-waiter.ts';
 import type { BrokerView, PartitionInput } from './core/partition-events.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
-import { UnfitReplicas } from './unfit-replicas.ts';
 import { IsrSender } from './isr-sender.ts';
+import type { LeadershipListener } from './leadership-listener.ts';
 import { LogScrub } from './log-scrub.ts';
-import { Replica, type ReplicaHost } from './replica.ts';
+import { ReplicaFetchers } from './replica-fetchers.ts';
 import { ReplicaLogs, type PlacedPartition } from './replica-logs.ts';
 import { exposeReplicas } from './replica-metrics.ts';
-import { ReplicaFetchers } from './replica-fetchers.ts';
 import { ReplicaTable } from './replica-table.ts';
+import { Replica, type ReplicaHost } from './replica.ts';
+import type { ReplicasDeps, TopicSettings } from './replication-deps.ts';
 import { ReplicationQuotas } from './replication-quotas.ts';
 import { SlicedWork } from './sliced-work.ts';
-import type { CommittedAppend, LeadershipListener, ReplicasDeps, TopicSettings } from './replicas-types.ts';
+import { UnfitReplicas } from './unfit-replicas.ts';
 
 /** Between two attempts to make the log of a replica while there is no room. */
 const openRetryMs: Millis = 1000;

@@ -21,7 +21,7 @@ import type { ControllerChannel, PeerConnections, SendOptions } from '../channel
 import { ProducerIds } from '../producer-ids.ts';
 import { Replicas } from '../replication/replicas.ts';
 import { faultyDisk, type FaultyDisk } from './faulty-disk.ts';
-import type { ReplicationConfig } from '../replication/replicas-types.ts';
+import type { ReplicationConfig } from '../replication/replication-deps.ts';
 import { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { PartitionMarkers } from '../coordinator/transaction/partition-markers.ts';
 import { TransactionGate } from '../coordinator/transaction/transaction-gate.ts';

@@ -7,8 +7,8 @@
 import type { Disk } from '@tidelog/core';
 import { encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';
 import { directoryFiles } from '../core/segment-names.ts';
-import type { DirectoryHealth } from '../log-context.ts';
-import type { LogState } from '../log-state.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
+import type { LogState } from '../partition/log-state.ts';
 
 export class CleanPoints {
   readonly #disk: Disk;

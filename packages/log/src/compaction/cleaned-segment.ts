@@ -5,9 +5,9 @@
  */
 import type { AbortedEntry } from '../core/transaction-index.ts';
 import { suffixes } from '../core/segment-names.ts';
-import type { LogState } from '../log-state.ts';
-import { removeIfThere } from '../segment-files.ts';
-import { Segment } from '../segment.ts';
+import type { LogState } from '../partition/log-state.ts';
+import { removeIfThere } from '../partition/segment-files.ts';
+import { Segment } from '../segment/segment.ts';
 
 export interface CleanedBatch {
   readonly bytes: Buffer;

@@ -2,8 +2,8 @@
  * What every step of one cleaning shares: the log, the pace, what was counted, and the reasons to give up at once.
  * Giving up is always safe: what was replaced stays, what was not is found again from the clean point.
  */
-import type { LogState } from '../log-state.ts';
-import type { Segment } from '../segment.ts';
+import type { LogState } from '../partition/log-state.ts';
+import type { Segment } from '../segment/segment.ts';
 import type { CleanerConfig } from './cleaner-config.ts';
 import type { Pacer } from './pacer.ts';
 

@@ -4,7 +4,7 @@
  */
 import { DiskError, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import type { PartitionLog } from '../partition-log.ts';
+import type { PartitionLog } from '../partition/partition-log.ts';
 import { CompactionModel, latestOf, readBack } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 

@@ -11,7 +11,7 @@ import type { CleanedTransactions } from '../core/compaction/cleaned-transaction
 import type { KeyMap } from '../core/compaction/key-map.ts';
 import { keptPayload, rebuildBatch } from '../core/compaction/rebuild-batch.ts';
 import { RecordFilter } from '../core/compaction/record-filter.ts';
-import type { Segment } from '../segment.ts';
+import type { Segment } from '../segment/segment.ts';
 import { packed, payloadOf } from './batch-payload.ts';
 import type { CleanedSegment } from './cleaned-segment.ts';
 import type { CleaningRun } from './cleaning-run.ts';

@@ -2,7 +2,7 @@
 import { Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import type { PartitionLog } from '../partition-log.ts';
+import type { PartitionLog } from '../partition/partition-log.ts';
 import { readBack } from '../testing/compaction-model.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 

@@ -8,10 +8,10 @@
 import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
-import { offlineBecause, type DirectoryHealth } from '../log-context.ts';
-import { lastStableOffsetOf } from '../log-facts.ts';
-import { LogOfflineError } from '../log-offline-error.ts';
-import type { LogState } from '../log-state.ts';
+import { offlineBecause, type DirectoryHealth } from '../shared/directory-health.ts';
+import { lastStableOffsetOf } from '../partition/log-facts.ts';
+import { LogOfflineError } from '../shared/log-offline-error.ts';
+import type { LogState } from '../partition/log-state.ts';
 import { CleanPoints } from './clean-points.ts';
 import { defaultCleanerConfig, type CleanerConfig } from './cleaner-config.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';

@@ -9,10 +9,10 @@
  */
 import { DiskError, must } from '@tidelog/core';
 import { suffixes } from '../core/segment-names.ts';
-import { offlineBecause } from '../log-context.ts';
-import type { LogState } from '../log-state.ts';
-import { removeIfThere, removeLater, removeSnapshots, renameSegment } from '../segment-files.ts';
-import type { Segment } from '../segment.ts';
+import { offlineBecause } from '../shared/directory-health.ts';
+import type { LogState } from '../partition/log-state.ts';
+import { removeIfThere, removeLater, removeSnapshots, renameSegment } from '../partition/segment-files.ts';
+import type { Segment } from '../segment/segment.ts';
 
 /** Throws DiskError; when that happens between the first step and the end of the third the log is offline. */
 export async function replaceSegments(state: LogState, old: readonly Segment[], fresh: Segment): Promise<void> {

@@ -4,8 +4,8 @@
  */
 import { Chunks } from '@tidelog/core';
 import { readBatchHeader, type BatchHeader } from '@tidelog/protocol';
-import { LogOfflineError } from '../log-offline-error.ts';
-import type { Segment } from '../segment.ts';
+import { LogOfflineError } from '../shared/log-offline-error.ts';
+import type { Segment } from '../segment/segment.ts';
 
 export interface SourceBatch {
   readonly header: BatchHeader;

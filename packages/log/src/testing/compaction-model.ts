@@ -12,7 +12,7 @@ import {
   type BatchInput,
   type Codec,
 } from '@tidelog/protocol';
-import type { PartitionLog } from '../partition-log.ts';
+import type { PartitionLog } from '../partition/partition-log.ts';
 import { readAll, type LogFixture } from './log-fixture.ts';
 
 export interface Entry {

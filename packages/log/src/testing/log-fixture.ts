@@ -3,9 +3,9 @@ import { Chunks, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
 import { buildBatch, type BatchInput, type RecordInput } from '@tidelog/protocol';
 import { defaultLogConfig, type LogConfig } from '../core/log-config.ts';
 import type { AppendOptions, AppendOutcome, LogObserver, ReadOutcome } from '../core/outcomes.ts';
-import { LogStore } from '../log-store.ts';
-import type { PartitionLog } from '../partition-log.ts';
-import type { LogStoreConfig } from '../store-types.ts';
+import { LogStore } from '../store/log-store.ts';
+import type { PartitionLog } from '../partition/partition-log.ts';
+import type { LogStoreConfig } from '../store/store-options.ts';
 import { TestWorld } from './test-world.ts';
 
 export const topicId = 'AAAAAAAAAAAAAAAAAAAAAg';

@@ -5,8 +5,8 @@
  */
 import { coordinatorPartition, Deadlines, type Logger, type World } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
+import type { LeadershipListener, LedPartition } from '../../replication/leadership-listener.ts';
 import type { Replicas } from '../../replication/replicas.ts';
-import type { LeadershipListener, LedPartition } from '../../replication/replicas-types.ts';
 import type { ShardCore } from './core/shard-core.ts';
 import type { Requester } from './core/turn.ts';
 import { Shard, type ShardRequest, type ShardTimings } from './shard.ts';

@@ -1,0 +1,106 @@
+import { Chunks } from '@tidelog/core';
+import { batchesOf } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import type { ReadData } from '../core/outcomes.ts';
+import { TailMemory } from './tail-memory.ts';
+import { LogFixture } from '../testing/log-fixture.ts';
+
+const recordBytes = 10_000;
+
+async function filled(count: number) {
+  const fixture = await LogFixture.open({ store: { tailBytes: 100_000, tailBytesPerLog: 100_000 } });
+  const log = fixture.log();
+  const put = (i: number): void => void fixture.put(log, [`${i % 10}`.repeat(recordBytes)]);
+  for (let i = 0; i < count; i++) put(i);
+  const read = async (offset: number): Promise<ReadData> => {
+    const outcome = log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: log.logEndOffset });
+    const found = await fixture.world.run(Promise.resolve(outcome));
+    if (found.kind !== 'data') throw new Error(found.kind);
+    return found;
+  };
+  return { put, read };
+}
+
+const offsetsOf = (records: Chunks): number[] => Array.from(batchesOf(records), ({ header }) => header.baseOffset);
+const memoryOf = ({ records }: ReadData): ArrayBufferLike | undefined => records.pieces[0]?.buffer;
+
+test('the memory of a tail is used again for what is appended later', async () => {
+  const { put, read } = await filled(5);
+  const used = new Set<ArrayBufferLike | undefined>();
+  for (let i = 5; i < 60; i++) {
+    put(i);
+    const newest = await read(i);
+    expect(newest).toMatchObject({ fromMemory: true, firstOffset: i });
+    used.add(memoryOf(newest));
+    newest.giveBack?.();
+  }
+  expect(used.size).toBeLessThan(12);
+});
+
+test('what a reader has not given back stays as it was read', async () => {
+  const { put, read } = await filled(5);
+  const kept = await read(4);
+  const before = Buffer.from(kept.records.toBuffer());
+  const again = await read(4);
+  again.giveBack?.();
+  for (let i = 5; i < 60; i++) {
+    put(i);
+    (await read(i)).giveBack?.();
+  }
+  expect((await read(4)).fromMemory).toBe(false);
+  expect(kept.records.toBuffer().equals(before)).toBe(true);
+});
+
+test('a log that nobody reads keeps nothing, until somebody does', async () => {
+  const { put, read } = await filled(20);
+  expect((await read(19)).fromMemory).toBe(false);
+  put(20);
+  expect((await read(20)).fromMemory).toBe(true);
+  expect((await read(19)).fromMemory).toBe(false);
+});
+
+test('what is large is kept as it came', () => {
+  const memory = new TailMemory(1_000_000);
+  const records = Chunks.from([Buffer.alloc(200_000), Buffer.alloc(100_000)]);
+  const block = memory.keep(records);
+  expect(block).toMatchObject({ memory: undefined, heldBytes: 300_000 });
+  expect(block.bytes).toBe(records);
+});
+
+test('small appends share memory, and are read in one piece where they stand one behind the other', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  for (let i = 0; i < 2000; i++) fixture.put(log, [`record ${i}`]);
+  const outcome = log.read({ offset: 0, maxBytes: 1_000_000, minOneBatch: true, upTo: 2000 });
+  const { records } = (await fixture.world.run(Promise.resolve(outcome))) as ReadData;
+  expect(offsetsOf(records)).toEqual(Array.from({ length: 2000 }, (_, i) => i));
+  expect(records.pieces.length).toBeLessThan(12);
+});
+
+test('what was cut off a log is not written over while somebody reads it', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  for (let i = 0; i < 5; i++) fixture.put(log, [`before ${i}`]);
+  const read = async (offset: number): Promise<ReadData> => {
+    const outcome = log.read({ offset, maxBytes: 10_000, minOneBatch: true, upTo: log.logEndOffset });
+    return (await fixture.world.run(Promise.resolve(outcome))) as ReadData;
+  };
+  const kept = await read(0);
+  const before = Buffer.from(kept.records.toBuffer());
+  await fixture.world.run(log.truncateTo(3));
+  for (let i = 3; i < 9; i++) fixture.put(log, [`behind ${i}`]);
+  expect(kept.records.toBuffer().equals(before)).toBe(true);
+  expect(offsetsOf((await read(0)).records)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
+});
+
+test('of large appends a log keeps no more than the last 4 MiB', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  for (let i = 0; i < 8; i++) fixture.put(log, ['x'.repeat(1_000_000)]);
+  const isInMemory = async (offset: number): Promise<boolean> => {
+    const outcome = log.read({ offset, maxBytes: 1, minOneBatch: true, upTo: log.logEndOffset });
+    const found = await fixture.world.run(Promise.resolve(outcome));
+    return found.kind === 'data' && found.fromMemory;
+  };
+  expect([await isInMemory(3), await isInMemory(4), await isInMemory(7)]).toEqual([false, true, true]);
+});

@@ -1,0 +1,216 @@
+/**
+ * Accepts appends: asks the core whether the bytes may enter, rolls where the core says so, gives offsets, and hands
+ * the batches to the writer. Synchronous and without a file operation but for the first append after a start.
+ */
+import { type Chunks, DiskError } from '@tidelog/core';
+import { ErrorCode, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
+import {
+  assign,
+  checkClientBatch,
+  checkCoordinatorBatch,
+  checkReplicated,
+  readMarker,
+  refuse,
+  type AdmittedBatch,
+} from '../core/admission.ts';
+import type { AppendOptions, AppendOutcome, Refused } from '../core/outcomes.ts';
+import type { TransactionMarker } from '../core/producer-entry.ts';
+import type { EndedTransaction } from '../core/producers.ts';
+import { shouldRoll, type Incoming } from '../core/roll.ts';
+import type { LogState } from './log-state.ts';
+import type { LogWriter } from './log-writer.ts';
+import { removeSegments } from './segment-files.ts';
+
+const noneEnded: readonly EndedTransaction[] = [];
+
+export class LogAppender {
+  readonly #state: LogState;
+  readonly #writer: LogWriter;
+
+  constructor(state: LogState, writer: LogWriter) {
+    this.#state = state;
+    this.#writer = writer;
+  }
+
+  append(records: Chunks, options: AppendOptions): AppendOutcome {
+    const { offline, context } = this.#state;
+    if (offline !== undefined) return refuse(ErrorCode.KAFKA_STORAGE_ERROR, offline.message);
+    if (this.#state.gone) return refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
+    if (this.#state.producers.isLost) {
+      return refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'after a truncation the producers are being read from the log');
+    }
+    const { limits, pendingBytes } = context;
+    if (this.#writer.pendingBytes > limits.pendingBytesMax || pendingBytes > limits.pendingBytesTotalMax) {
+      const detail = `${this.#writer.pendingBytes} bytes, ${pendingBytes} of all logs, wait for the disk to keep up`;
+      return refuse(ErrorCode.KAFKA_STORAGE_ERROR, detail);
+    }
+    try {
+      const assigned = options.origin === 'client' || options.origin === 'coordinator';
+      return assigned ? this.#appendAssigned(records, options) : this.#appendReplicated(records, options);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return refuse(ErrorCode.KAFKA_STORAGE_ERROR, `${error.code} at ${error.path}`);
+    }
+  }
+
+  #appendAssigned(records: Chunks, options: AppendOptions): AppendOutcome {
+    const { config } = this.#state;
+    const isClient = options.origin === 'client';
+    const checked = isClient
+      ? checkClientBatch(records, config, options)
+      : checkCoordinatorBatch(records, config, options);
+    if (checked.kind === 'refused') return checked;
+    const { header } = checked;
+    const marker = readMarker(checked.records, 0, header);
+    const known = header.hasProducerId ? this.#askProducers(header, marker, options) : undefined;
+    if (known !== undefined) return known;
+    const { next } = this.#state.offsets;
+    this.#rollFor(next, {
+      sizeInBytes: header.sizeInBytes,
+      lastOffset: next + header.lastOffsetDelta,
+      maxTimestamp: header.maxTimestamp,
+      wallNow: options.wallNow,
+    });
+    const batch = assign(checked, { firstOffset: next, leaderEpoch: options.leaderEpoch, marker });
+    this.#accept([batch], checked.records);
+    return {
+      kind: 'accepted',
+      firstOffset: batch.firstOffset,
+      lastOffset: batch.lastOffset,
+      logAppendTimeMs: checked.logAppendTimeMs,
+      sizeInBytes: batch.sizeInBytes,
+    };
+  }
+
+  /** A repetition's answer, or a refusal; undefined when the batch may be appended. */
+  #askProducers(
+    header: BatchHeader,
+    marker: TransactionMarker | undefined,
+    options: AppendOptions,
+  ): AppendOutcome | undefined {
+    const { producers, config, context } = this.#state;
+    const duplicate = options.origin === 'client' ? producers.duplicateOf(header) : undefined;
+    if (duplicate !== undefined) {
+      const { lastOffset, offsetDelta, timestamp } = duplicate;
+      const logAppendTimeMs = config.messageTimestampType === 'LogAppendTime' ? timestamp : -1;
+      return { kind: 'duplicate', firstOffset: lastOffset - offsetDelta, lastOffset, logAppendTimeMs };
+    }
+    const wrong = producers.check(header, {
+      origin: options.origin,
+      verificationGuard: options.verificationGuard,
+      verificationRequired: context.producerRules.transactionVerification,
+      transactionVersion: options.transactionVersion ?? 0,
+      marker,
+    });
+    return wrong && refuse(wrong.error, wrong.detail);
+  }
+
+  #appendReplicated(records: Chunks, options: AppendOptions): AppendOutcome {
+    const { next } = this.#state.offsets;
+    const run = checkReplicated(records, options, this.#expectedFirst(records));
+    if (run.kind === 'refused') return run;
+    const first = run.batches[0];
+    const last = run.batches.at(-1);
+    if (first === undefined || last === undefined) {
+      return { kind: 'accepted', firstOffset: next, lastOffset: next - 1, ...nothingAppended };
+    }
+    const gap = options.origin === 'raft' && first.firstOffset !== next;
+    if (gap) return this.#refuseGap(first.firstOffset);
+    if (first.firstOffset < this.#state.active.baseOffset) this.#beginAt(first.firstOffset);
+    let maxTimestamp = -1;
+    for (const batch of run.batches) if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
+    const { wallNow } = options;
+    this.#rollFor(first.firstOffset, {
+      sizeInBytes: run.byteLength,
+      lastOffset: last.lastOffset,
+      maxTimestamp,
+      wallNow,
+    });
+    this.#accept(run.batches, records.slice(0, run.byteLength));
+    return {
+      kind: 'accepted',
+      firstOffset: first.firstOffset,
+      lastOffset: last.lastOffset,
+      logAppendTimeMs: -1,
+      sizeInBytes: run.byteLength,
+    };
+  }
+
+  /**
+   * Where the log goes on. An empty one may begin within a batch: the leader has deleted the first records of it
+   * (DeleteRecords), and goes on having it whole.
+   */
+  #expectedFirst(records: Chunks): number {
+    const { offsets, segments, active } = this.#state;
+    const { start, next } = offsets;
+    const isEmpty = start === next && segments.length === 1 && active.sizeInBytes === 0;
+    const header = isEmpty ? readBatchHeader(records, 0) : undefined;
+    const isWithin = header !== undefined && header.baseOffset < next && next < header.nextOffset;
+    return isWithin ? header.baseOffset : next;
+  }
+
+  /** Of an empty log. What is below the start of the log stays deleted. */
+  #beginAt(offset: number): void {
+    const state = this.#state;
+    const { segments } = state;
+    state.segments = [state.newSegment(offset)];
+    removeSegments(state, segments, 0);
+  }
+
+  #refuseGap(firstOffset: number): Refused {
+    const { next } = this.#state.offsets;
+    return refuse(ErrorCode.OFFSET_OUT_OF_RANGE, `batch at offset ${firstOffset}; the log goes on at ${next}`);
+  }
+
+  #rollFor(firstOffset: number, incoming: Incoming & { readonly wallNow: number }): void {
+    const state = this.#state;
+    const { active } = state;
+    const facts = {
+      baseOffset: active.baseOffset,
+      sizeInBytes: active.sizeInBytes,
+      createdAt: active.createdAt,
+      firstTimestamp: active.firstTimestamp,
+      jitterMs: active.jitterMs,
+      indexEntries: active.offsetIndex.count,
+      timeIndexEntries: active.timeIndex.count,
+    };
+    if (!shouldRoll(facts, incoming, state.config, incoming.wallNow)) return;
+    const follows = incoming.lastOffset - state.offsets.next <= 0x7fff_ffff;
+    const fresh = state.newSegment(follows && active.sizeInBytes > 0 ? state.offsets.next : firstOffset);
+    if (active.sizeInBytes === 0) {
+      // An empty segment whose base offset is too far below: there is nothing in it to keep.
+      state.segments = [...state.segments.slice(0, -1), fresh];
+      removeSegments(state, [active], 0);
+    } else {
+      state.segments = [...state.segments, fresh];
+      this.#writer.onRoll([...state.producers.entries()]);
+    }
+  }
+
+  #accept(batches: readonly AdmittedBatch[], records: Chunks): void {
+    const state = this.#state;
+    const { producers, epochs, active, offsets } = state;
+    let ended = noneEnded;
+    let maxTimestamp = -1;
+    let epochsChanged = false;
+    for (const batch of batches) {
+      const { header, marker } = batch;
+      if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
+      if (batch.leaderEpoch > epochs.latest) epochsChanged = epochs.assign(batch.leaderEpoch, batch.firstOffset);
+      offsets.accepted(batch.lastOffset + 1);
+      if (!header.hasProducerId) continue;
+      if (marker === undefined) {
+        if (!header.isControl) producers.onBatch(header, batch.firstOffset);
+        continue;
+      }
+      const transaction = producers.onMarker(header, marker, batch.firstOffset);
+      if (transaction !== undefined) ended = [...ended, transaction];
+    }
+    const firstOffset = batches[0]?.firstOffset ?? 0;
+    active.onAccepted(records.byteLength, maxTimestamp);
+    this.#writer.enqueue(active, { firstOffset, lastOffset: offsets.next - 1, records, batches, ended });
+    if (epochsChanged) state.epochFile.onChange();
+  }
+}
+
+const nothingAppended = { logAppendTimeMs: -1, sizeInBytes: 0 } as const;

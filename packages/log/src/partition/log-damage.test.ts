@@ -1,0 +1,62 @@
+/** A byte that changes while a log is closed reaches no reader; the rest of the log does. */
+import { expect, test } from 'vitest';
+import type { ReadOutcome } from '../core/outcomes.ts';
+import type { PartitionLog } from './partition-log.ts';
+import { LogFixture } from '../testing/log-fixture.ts';
+
+const path = '/data/t-0/00000000000000000000.log';
+
+/** Six batches of which the fourth has changed on the disk between a clean stop and the next start. */
+async function damaged(position = 'value'): Promise<{ fixture: LogFixture; log: PartitionLog; at: number }> {
+  const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
+  const first = fixture.log();
+  const ends = [0];
+  for (let i = 0; i < 6; i++) {
+    fixture.put(first, [`value ${i}`]);
+    ends.push(first.sizeInBytes);
+  }
+  await fixture.restart();
+  const at = ends[3] ?? 0;
+  fixture.world.disk.flipBit(path, { position: position === 'value' ? at + 70 : at + 8, bit: 3 });
+  return { fixture, log: fixture.log(), at };
+}
+
+function read({ world }: LogFixture, log: PartitionLog, offset: number): Promise<ReadOutcome> {
+  return world.run(Promise.resolve(log.read({ offset, maxBytes: 10_000, minOneBatch: true, upTo: 6 })));
+}
+
+test('a damaged batch is an error that says where it is; what is before and behind it is served', async () => {
+  const { fixture, log, at } = await damaged();
+  log.observer = { ...fixture.observer(), onDamaged: (detail) => fixture.events.push(detail) };
+  const before = await read(fixture, log, 0);
+  expect(before.kind === 'data' && before.records.byteLength).toBe(at);
+  expect(log.damage).toBeUndefined();
+  expect(await read(fixture, log, 3)).toMatchObject({ kind: 'error' });
+  expect(fixture.events.at(-1)).toBe(
+    `${path} is damaged at byte ${at}: the checksum of the batch at offset 3 is wrong`,
+  );
+  expect(log.offline).toBeUndefined();
+  expect(await read(fixture, log, 4)).toMatchObject({ kind: 'data', firstOffset: 4 });
+  expect(fixture.put(log, ['new']).kind).toBe('accepted');
+});
+
+test('a damaged length is no end of the log', async () => {
+  const { fixture, log } = await damaged('length');
+  expect(await read(fixture, log, 3)).toMatchObject({ kind: 'error' });
+  expect(log.offline).toBeUndefined();
+});
+
+test('what nobody reads is checked too', async () => {
+  const { fixture, log, at } = await damaged();
+  while (await fixture.world.run(log.checkNext()));
+  expect(log.damage).toMatchObject({ path, position: at });
+});
+
+test('a sound log is checked once', async () => {
+  const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
+  fixture.put(fixture.log(), ['value']);
+  const log = await fixture.restart();
+  expect(await fixture.world.run(log.checkNext())).toBe(true);
+  expect(await fixture.world.run(log.checkNext())).toBe(false);
+  expect(log.damage).toBeUndefined();
+});

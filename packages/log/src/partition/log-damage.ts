@@ -1,0 +1,39 @@
+/**
+ * Bytes that were sound when they were written, and are not any more. The log goes on with the rest: whoever wants what
+ * is damaged gets an error, its owner is told, and the files stay as they are. What nobody reads is found by checkNext.
+ */
+import { LogOfflineError } from '../shared/log-offline-error.ts';
+import type { LogState } from './log-state.ts';
+import { scanSegment } from '../segment/segment-scan.ts';
+
+export class DamagedBatchError extends LogOfflineError {}
+
+export function damagedAt(path: string, position: number, problem: string): DamagedBatchError {
+  return new DamagedBatchError(`${path} is damaged at byte ${position}: ${problem}`, { path, position });
+}
+
+export function noteDamage(state: LogState, error: DamagedBatchError): void {
+  const { path, position } = error;
+  const isKnown = state.damage?.path === path && state.damage.position === position;
+  state.damage = error;
+  if (!isKnown) state.context.logger.error({ log: state.name, path, position }, error.message);
+  state.onDamage?.(error);
+}
+
+/** Bytes that are checked in one step. */
+const stepBytes = 1024 * 1024;
+
+/** Checks the next bytes that were in a file when the log was opened; false when there are none left. */
+export async function checkNext(state: LogState): Promise<boolean> {
+  if (state.gone || state.offline !== undefined || state.damage !== undefined) return false;
+  const { truncations, segments } = state;
+  const segment = segments.find(({ checked }) => checked.next !== undefined);
+  const from = segment?.checked.next;
+  if (segment === undefined || from === undefined) return false;
+  const until = ({ position }: { readonly position: number }): boolean => position >= from + stepBytes;
+  const { end, problem } = await scanSegment(segment, { from, checkCrc: true, until });
+  if (state.gone || state.truncations !== truncations || !state.segments.includes(segment)) return true;
+  segment.checked.add(from, end);
+  if (problem !== undefined) noteDamage(state, damagedAt(segment.path, end, problem));
+  return true;
+}

@@ -1,0 +1,67 @@
+/** What a start makes of files that an unclean stop has left. */
+import { Chunks } from '@tidelog/core';
+import { buildBatch } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import type { PartitionLog } from './partition-log.ts';
+import { LogFixture } from '../testing/log-fixture.ts';
+
+function replicated(baseOffset: number, count: number, epoch: number): Chunks {
+  const records = Array.from({ length: count }, () => ({ key: null, value: Buffer.from('v'), timestamp: 1 }));
+  return Chunks.of(buildBatch({ baseOffset, partitionLeaderEpoch: epoch, records }));
+}
+
+function take(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
+  expect(log.append(records, { origin: 'replication', leaderEpoch: 99, wallNow: 0 }).kind).toBe('accepted');
+  fixture.world.turn();
+}
+
+test('the epochs above the recovery point are those of the batches, not those of an older file', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  take(fixture, log, replicated(0, 100, 3));
+  take(fixture, log, replicated(100, 5, 5));
+  await fixture.world.run(log.flush());
+  // Another leader does not have the last records: from 90 on it has some of epoch 4.
+  await fixture.world.run(log.truncateTo(0));
+  take(fixture, log, replicated(0, 90, 3));
+  take(fixture, log, replicated(90, 30, 4));
+  take(fixture, log, replicated(120, 5, 6));
+  const epochs = [3, 4, 5, 6];
+  const before = epochs.map((epoch) => log.endOffsetForEpoch(epoch));
+  // The records get to the disk, and the file of epochs does not.
+  const stale = Buffer.from('0\n2\n3 0\n5 100\n');
+  await fixture.world.run(log.flush());
+  fixture.world.disk.replaceFile(`${log.path}/leader-epoch-checkpoint`, stale);
+  const again = await fixture.crash();
+  expect(epochs.map((epoch) => again.endOffsetForEpoch(epoch))).toEqual(before);
+});
+
+test('a log that ends below its recovery point is damaged, also where it ends with a whole batch', async () => {
+  const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
+  const log = fixture.log();
+  const path = `${log.path}/00000000000000000000.log`;
+  const sizes: number[] = [];
+  for (let i = 0; i < 10; i++) {
+    fixture.put(log, [`v${i}`]);
+    sizes.push(fixture.world.disk.stat(path)?.size ?? 0);
+  }
+  await fixture.world.run(log.flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  const file = fixture.world.disk.open(path, 'write');
+  file.truncate(sizes[7] ?? 0);
+  file.close();
+  const again = await fixture.kill();
+  expect(again.offline?.message).toContain('it ends at offset 8, and was durable up to offset 10');
+});
+
+test('a batch of an older epoch behind one of a newer epoch is what a truncation has taken away', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  take(fixture, log, replicated(0, 2, 4));
+  const { size = 0 } = fixture.world.disk.stat(`${log.path}/00000000000000000000.log`) ?? {};
+  const file = fixture.world.disk.open(`${log.path}/00000000000000000000.log`, 'write');
+  file.write(replicated(2, 2, 3).pieces, size);
+  file.close();
+  const again = await fixture.kill();
+  expect([again.logEndOffset, again.latestEpoch]).toEqual([2, 4]);
+});

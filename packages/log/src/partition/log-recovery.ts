@@ -1,0 +1,148 @@
+/**
+ * Finds out what an unclean stop has left. Every segment that reaches beyond the recovery point is read whole, and what
+ * is derived from its batches is made anew: indexes, producers, and the epochs above. A bad batch above the recovery
+ * point is a torn write and is cut off with all that follows; one below it, or an end below it, is damage to what was
+ * durable, and the log goes offline and keeps its files as they are.
+ */
+import { must } from '@tidelog/core';
+import type { BatchHeader } from '@tidelog/protocol';
+import type { EpochStart } from '../core/leader-epochs.ts';
+import { damage } from '../shared/log-offline-error.ts';
+import type { LogState } from './log-state.ts';
+import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
+import { removeSegments, removeSnapshots } from './segment-files.ts';
+import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
+import type { Segment, WrittenBatch } from '../segment/segment.ts';
+
+export class LogRecovery {
+  readonly #state: LogState;
+  readonly #recoveryPoint: number;
+  /** What leader-epoch-checkpoint says of the part that is read: it may be older than that, or newer. */
+  #noted: readonly EpochStart[] = [];
+  /** Where the log ends, as far as it was read. */
+  #end = 0;
+
+  constructor(state: LogState, recoveryPoint: number) {
+    this.#state = state;
+    this.#recoveryPoint = recoveryPoint;
+  }
+
+  /** Answers where the log ends. Throws LogOfflineError when it is damaged below the recovery point. */
+  async run({ epochsKnown }: { readonly epochsKnown: boolean }): Promise<number> {
+    const state = this.#state;
+    const first = this.#firstToRead();
+    const start = must(state.segments[first]).baseOffset;
+    if (!epochsKnown) await this.#findEpochs(first);
+    this.#noted = state.epochs.entries;
+    state.epochs.truncateFromEnd(start);
+    state.producers = await readProducers(state, start);
+    removeSnapshots(state, (offset) => offset > start);
+    this.#end = start;
+    await this.#readFrom(first);
+    await this.#syncAborted(must(state.segments.at(-1)));
+    state.recovered = true;
+    state.isUnfinished = this.#end > state.offsets.start;
+    state.epochFile.write();
+    return this.#end;
+  }
+
+  #firstToRead(): number {
+    const { segments } = this.#state;
+    const first = segments.findIndex((_, index) => (segments[index + 1]?.baseOffset ?? Infinity) > this.#recoveryPoint);
+    return Math.max(0, first);
+  }
+
+  async #readFrom(first: number): Promise<void> {
+    const state = this.#state;
+    for (let index = first; index < state.segments.length; index++) {
+      const segment = must(state.segments[index]);
+      const { baseOffset } = segment;
+      if (index > first && baseOffset > this.#end && this.#end >= this.#recoveryPoint) {
+        // Segments follow each other without a gap: the end of the one before was lost with the power.
+        const problem = `offset ${this.#end} to ${baseOffset} are missing`;
+        return this.#cutOff(index - 1, { end: must(state.segments[index - 1]).writtenBytes, problem });
+      }
+      this.#end = Math.max(this.#end, baseOffset);
+      if (index > first) await saveSnapshot(state, baseOffset, state.producers.entries());
+      const next = state.segments[index + 1];
+      const result = await this.#rebuild(segment, next?.baseOffset);
+      const isLast = next === undefined;
+      if (this.#end < this.#recoveryPoint && (isLast || result.problem !== undefined)) {
+        const problem = result.problem ?? `it ends at offset ${this.#end}`;
+        throw damage(segment.path, result.end, `${problem}, and was durable up to offset ${this.#recoveryPoint}`);
+      }
+      if (result.problem !== undefined) return this.#cutOff(index, result);
+      if (segment.writtenBytes < segment.sizeInBytes) cutAt(segment, segment.writtenBytes);
+      if (!isLast) segment.seal();
+      segment.spillIndexes({ sync: false });
+      await this.#syncAborted(segment);
+    }
+  }
+
+  /** The next segment may begin at the recovery point: then this one is not read after the next power failure. */
+  async #syncAborted({ transactions }: Segment): Promise<void> {
+    const { context, path } = this.#state;
+    const sync = (file: string): Promise<void> => context.handles.use(file, 'write', (handle) => handle.sync());
+    if (await transactions.sync(sync)) await context.world.disk.syncDirectory(path);
+  }
+
+  /** A crash can leave an empty leader epoch checkpoint: the epochs are in the batches too. */
+  async #findEpochs(first: number): Promise<void> {
+    for (const segment of this.#state.segments.slice(0, first)) {
+      await scanSegment(segment, { onBatch: ({ header }) => this.#noteEpoch(header) });
+    }
+  }
+
+  #noteEpoch({ partitionLeaderEpoch: epoch, baseOffset }: BatchHeader): void {
+    const { epochs } = this.#state;
+    if (epoch <= epochs.latest) return;
+    // Its first batches may have been compacted away.
+    const noted = this.#noted.find((entry) => entry.epoch === epoch)?.startOffset ?? -1;
+    epochs.assign(epoch, noted >= this.#end && noted < baseOffset ? noted : baseOffset);
+  }
+
+  /** Reads a segment whole and makes its indexes, epochs and producers anew from it. */
+  #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
+    const state = this.#state;
+    const onBatch = ({ header, bytes }: ScannedBatch): void => {
+      this.#noteEpoch(header);
+      segment.onWritten(asWritten(header), state.config.indexIntervalBytes);
+      const ended = replayProducer(state.producers, header, bytes);
+      if (ended?.aborted === true) segment.transactions.add(ended);
+      this.#end = header.nextOffset;
+    };
+    return scanSegment(segment, {
+      size: segment.writtenBytes,
+      checkCrc: true,
+      lowestEpoch: state.epochs.latest,
+      endOffset,
+      onStart: () => segment.forgetDerived(),
+      onBatch,
+    });
+  }
+
+  #cutOff(index: number, { end: position, problem }: ScanResult): void {
+    const state = this.#state;
+    const segment = must(state.segments[index]);
+    const lost = state.segments.slice(index + 1);
+    const fields = { log: state.name, path: segment.path, position, offset: this.#end, reason: problem };
+    state.context.logger.warn(
+      { ...fields, segments: lost.length },
+      'the end of the log was not written whole and is cut off',
+    );
+    state.segments = state.segments.slice(0, index + 1);
+    removeSegments(state, lost, 0);
+    cutAt(segment, position);
+    segment.spillIndexes({ sync: false });
+  }
+}
+
+function cutAt(segment: Segment, position: number): void {
+  segment.file('write').truncate(position);
+  segment.sizeInBytes = segment.writtenBytes;
+}
+
+/** A batch that compaction has emptied still names the time of a record that is gone. */
+function asWritten({ sizeInBytes, lastOffset, recordCount, maxTimestamp }: BatchHeader): WrittenBatch {
+  return { sizeInBytes, lastOffset, maxTimestamp: recordCount === 0 ? -1 : maxTimestamp };
+}

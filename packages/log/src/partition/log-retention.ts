@@ -1,0 +1,63 @@
+/** Removes the oldest segments that the plan names, and moves the log's start behind them. */
+import { must } from '@tidelog/core';
+import { planRetention, type RetentionWait } from '../core/retention.ts';
+import type { LogState } from './log-state.ts';
+import { saveSnapshot } from './producer-files.ts';
+import { removeSegments, removeSnapshots } from './segment-files.ts';
+
+export interface RetentionRun {
+  readonly wallNow: number;
+  readonly wait?: RetentionWait | undefined;
+}
+
+/** Answers how many segments went. Nothing may be waiting to be written. Throws DiskError. */
+export async function applyRetention(state: LogState, { wallNow, wait }: RetentionRun): Promise<number> {
+  const { config, context } = state;
+  const segments = state.segments.map((segment) => ({
+    baseOffset: segment.baseOffset,
+    sizeInBytes: segment.writtenBytes,
+    largestTimestamp: needsTime(state) ? segment.maxTimestamp : -1,
+    modifiedAt: segment.modifiedAt,
+  }));
+  const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
+  const facts = { logStartOffset, logEndOffset, highWatermark, segments };
+  const plan = planRetention(facts, { config, wallNow, wait });
+  if (plan.count === 0) {
+    wait?.onWithheld?.(plan);
+    return 0;
+  }
+  const { segments: before } = state;
+  if (plan.count === before.length) {
+    // The batches go; who has sent them is still known after a restart.
+    await saveSnapshot(state, logEndOffset, state.producers.entries());
+    // What was appended or cut meanwhile is for the next run.
+    if (state.gone || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
+    const fresh = state.newSegment(logEndOffset);
+    fresh.create();
+    state.segments = [...before, fresh];
+    state.isUnfinished = true;
+  }
+  const doomed = state.segments.slice(0, plan.count);
+  state.segments = state.segments.slice(plan.count);
+  const first = must(state.segments[0]).baseOffset;
+  state.offsets.startMoved(Math.max(first, state.offsets.start));
+  // Written later: on a full disk there is room only when the segments are gone.
+  if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
+  removeSegments(state, doomed, config.fileDeleteDelayMs);
+  removeSnapshots(state, (offset) => offset < first);
+  wait?.onWithheld?.(plan);
+  const fields = { log: state.name, segments: plan.count, reason: plan.reason, logStartOffset: first };
+  context.logger.info(fields, 'old segments are deleted');
+  return plan.count;
+}
+
+/** The log begins there from now on; what lies before is removed by the next retention run. */
+export function advanceStart(state: LogState, offset: number): void {
+  state.offsets.startMoved(offset);
+  if (state.epochs.truncateFromStart(offset)) state.epochFile.write();
+}
+
+/** Timestamps are looked up only where they decide something: an idle log's time index stays unread. */
+function needsTime({ config }: LogState): boolean {
+  return config.retentionMs >= 0 && config.cleanupPolicy.includes('delete');
+}

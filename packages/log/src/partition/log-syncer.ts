@@ -1,0 +1,249 @@
+/**
+ * Makes written data durable, off the loop, one sync of a log under way at a time: what is written meanwhile joins the
+ * next one (group commit). Owns the recovery point. A sync that fails is never repeated: after it nobody knows what the
+ * disk holds, so the directory goes offline.
+ */
+import { DiskError } from '@tidelog/core';
+import type { ProducerEntry } from '../core/producer-entry.ts';
+import { partitionMetadataFileName } from '../core/segment-names.ts';
+import { offlineBecause } from '../shared/directory-health.ts';
+import type { LogOfflineError } from '../shared/log-offline-error.ts';
+import type { LogState } from './log-state.ts';
+import { saveSnapshot } from './producer-files.ts';
+import type { Segment } from '../segment/segment.ts';
+
+/** Between two attempts while there is no room. */
+const retryMs = 1000;
+
+export interface SyncEvents {
+  /** Everything below is on stable storage. */
+  synced(offset: number): void;
+  failed(error: LogOfflineError): void;
+}
+
+export class LogSyncer {
+  readonly #state: LogState;
+  readonly #events: SyncEvents;
+  #dirty = new Set<Segment>();
+  /** Files were made whose names are not durable yet. */
+  #newFiles = true;
+  #running = false;
+  /** Somebody has asked since the last sync began. */
+  #isAsked = false;
+  /** Set while a sync itself has failed: its error is final, whatever it is. */
+  #syncFailed = false;
+  #noRoom: DiskError | undefined;
+  #retryWaits = false;
+  #underWay: Promise<void> = Promise.resolve();
+  #saving: Promise<void> = Promise.resolve();
+
+  constructor(state: LogState, events: SyncEvents) {
+    this.#state = state;
+    this.#events = events;
+    // After an unclean stop the page cache may hold what the disk does not.
+    const { segments, offsets, recovered } = state;
+    segments.forEach((segment, index) => {
+      const end = segments[index + 1]?.baseOffset ?? offsets.end;
+      if (end > offsets.recoveryPoint || (recovered && segment === segments.at(-1))) this.#dirty.add(segment);
+    });
+  }
+
+  onWritten(segments: readonly Segment[]): void {
+    for (const segment of segments) this.#dirty.add(segment);
+  }
+
+  onNewFiles(): void {
+    this.#newFiles = true;
+  }
+
+  /** Starts a sync of all that is written, or has it follow the one that is under way. */
+  request(): Promise<void> {
+    this.#isAsked = true;
+    if (!this.#running) {
+      this.#running = true;
+      this.#underWay = this.#run();
+    }
+    return this.#underWay;
+  }
+
+  /** Resolves once everything written before the call is durable; throws LogOfflineError. */
+  async flush(): Promise<void> {
+    const target = this.#state.offsets.end;
+    do await this.request();
+    while (this.#mayReach(target));
+    const { offline } = this.#state;
+    if (offline !== undefined) throw offline;
+    if (this.#noRoom !== undefined) throw offlineBecause(this.#noRoom, 'making room to sync');
+  }
+
+  async #run(): Promise<void> {
+    const state = this.#state;
+    try {
+      // What is written during a sync that nobody asks for waits: a busy log would be synced all the time.
+      while (this.#isAsked && (state.offsets.recoveryPoint < state.offsets.end || this.#dirty.size > 0)) {
+        this.#isAsked = false;
+        const { truncations } = state;
+        const target = state.offsets.end;
+        await this.#syncDirty();
+        if (state.gone) return;
+        if (truncations !== state.truncations) {
+          this.#isAsked = true;
+          continue;
+        }
+        state.offsets.synced(target);
+        this.#events.synced(target);
+      }
+    } catch (error) {
+      if (state.gone) return;
+      if (!(error instanceof DiskError)) throw error;
+      if (!this.#syncFailed && error.isLackOfRoom) {
+        // An index could not be written: nothing is lost, and the next sync tries again.
+        this.#noRoom = error;
+        state.context.logger.warn({ log: state.name, path: error.path, code: error.code }, 'no room to sync');
+        this.#tryAgainLater();
+        return;
+      }
+      const offline = offlineBecause(error, 'syncing');
+      state.directory.takeOffline(offline);
+      this.#events.failed(offline);
+    } finally {
+      this.#running = false;
+    }
+  }
+
+  async #syncDirty(): Promise<void> {
+    const state = this.#state;
+    const dirty = this.#dirty;
+    this.#dirty = new Set();
+    this.#noRoom = undefined;
+    try {
+      for (const segment of dirty) {
+        if (state.segments.includes(segment)) await this.#syncSegment(segment);
+      }
+      if (state.metadataUnsynced) await this.#syncMetadata();
+      if (await state.epochFile.sync()) this.#newFiles = true;
+      if (this.#newFiles) await this.#syncNames();
+    } catch (error) {
+      for (const segment of dirty) this.#dirty.add(segment);
+      throw error;
+    }
+  }
+
+  async #syncNames(): Promise<void> {
+    this.#newFiles = false;
+    try {
+      await this.#syncDirectory(this.#state.path);
+    } catch (error) {
+      this.#newFiles = true;
+      throw error;
+    }
+  }
+
+  /** Whoever waits for an acknowledgement is answered once there is room again. */
+  #tryAgainLater(): void {
+    if (this.#retryWaits) return;
+    this.#retryWaits = true;
+    this.#state.context.world.timers.after(retryMs, () => {
+      this.#retryWaits = false;
+      if (!this.#state.gone && this.#state.offline === undefined) void this.request();
+    });
+  }
+
+  async #syncSegment(segment: Segment): Promise<void> {
+    const { segments, context } = this.#state;
+    context.stats.syncs++;
+    await this.#syncFile(segment.path);
+    if (await segment.transactions.sync((path) => this.#syncFile(path))) this.#newFiles = true;
+    if (segment !== segments.at(-1)) await this.#syncIndexes(segment);
+  }
+
+  #syncFile(path: string): Promise<void> {
+    return this.#state.context.handles.use(path, 'write', async (file) => {
+      try {
+        await file.sync();
+      } catch (error) {
+        this.#syncFailed = true;
+        throw error;
+      }
+    });
+  }
+
+  async #syncDirectory(path: string): Promise<void> {
+    try {
+      await this.#state.context.world.disk.syncDirectory(path);
+    } catch (error) {
+      // Without a descriptor nothing was tried yet.
+      if (!(error instanceof DiskError) || error.code !== 'EMFILE') this.#syncFailed = true;
+      throw error;
+    }
+  }
+
+  /** Whether it is any use to try and sync up to an offset. */
+  #mayReach(offset: number): boolean {
+    const { offsets, offline, gone } = this.#state;
+    return offsets.recoveryPoint < Math.min(offset, offsets.end) && offline === undefined && !gone && !this.#noRoom;
+  }
+
+  async #syncMetadata(): Promise<void> {
+    const { context, path } = this.#state;
+    const metadata = `${path}/${partitionMetadataFileName}`;
+    await this.#syncFile(metadata);
+    context.handles.forget(metadata);
+    await this.#syncDirectory(this.#state.directory.path);
+    this.#state.metadataUnsynced = false;
+  }
+
+  /** For the next start, which would else have more to read. */
+  saveProducers(offset: number, producers: readonly ProducerEntry[]): void {
+    this.#saving = this.#saveAfter(this.#saving, offset, producers);
+  }
+
+  async #saveAfter(others: Promise<void>, offset: number, producers: readonly ProducerEntry[]): Promise<void> {
+    await others;
+    try {
+      await saveSnapshot(this.#state, offset, producers);
+      this.#newFiles = true;
+    } catch (error) {
+      this.#onNotSaved(error);
+    }
+  }
+
+  #onNotSaved(error: unknown): void {
+    const { gone, context, directory, name } = this.#state;
+    if (gone) return;
+    if (!(error instanceof DiskError)) throw error;
+    context.logger.warn({ log: name, path: error.path, code: error.code }, 'the producers could not be saved');
+    if (!error.isLackOfRoom) directory.takeOffline(offlineBecause(error, 'saving producers to'));
+  }
+
+  /** After the last flush: everything that a restart reads instead of scanning. */
+  async finish(): Promise<void> {
+    const state = this.#state;
+    const { active, offsets } = state;
+    await this.#saving;
+    try {
+      if (!state.producers.isLost) await saveSnapshot(state, offsets.end, state.producers.entries());
+      active.seal();
+      await this.#syncIndexes(active);
+      await state.epochFile.sync();
+      await state.context.world.disk.syncDirectory(state.path);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      const offline = offlineBecause(error, 'syncing');
+      state.directory.takeOffline(offline);
+      throw offline;
+    }
+  }
+
+  /** Of a segment that is complete. */
+  async #syncIndexes(segment: Segment): Promise<void> {
+    const { handles, world } = this.#state.context;
+    segment.spillIndexes({ sync: false });
+    for (const path of segment.paths().slice(1)) {
+      if (world.disk.stat(path) === undefined) continue;
+      await this.#syncFile(path);
+      handles.forget(path);
+    }
+    this.#newFiles = true;
+  }
+}

@@ -1,0 +1,239 @@
+/**
+ * Takes the end of a log away: a follower that diverged from its leader (KIP-101, KIP-595), or one that starts over at
+ * the leader's log start. Nobody meets a log that is half cut: all of it happens in one turn.
+ *
+ *   nothing waits to be written ─▶ the checkpoints vouch for nothing that goes ─▶ cut      or the directory is offline
+ *
+ * A restart would else take what came back after a power failure for durable, and what is gone for damage.
+ */
+import { DiskError, must } from '@tidelog/core';
+import { BatchScan } from '../segment/batch-scan.ts';
+import { offlineBecause } from '../shared/directory-health.ts';
+import { damage, LogOfflineError } from '../shared/log-offline-error.ts';
+import type { LogState, PlannedCut } from './log-state.ts';
+import type { LogSyncer } from './log-syncer.ts';
+import type { LogWriter } from './log-writer.ts';
+import { readProducers } from './producer-files.ts';
+import { removeSegments, removeSnapshots } from './segment-files.ts';
+import { soundPositionNow } from '../segment/segment-place.ts';
+import type { Segment } from '../segment/segment.ts';
+
+/** Between two attempts while there is no room for the checkpoints. */
+const retryMs = 1000;
+
+export interface CutOptions {
+  /** Asked when the cut is about to be made, which may be a while after the call: true gives it up. */
+  readonly unless?: () => boolean;
+}
+
+const never = (): boolean => false;
+
+class Cut implements PlannedCut {
+  readonly offset: number;
+  readonly recoveryPoint: number;
+  readonly unless: () => boolean;
+  /** The checkpoints on the disk vouch for nothing above the offset. */
+  isSafe = false;
+
+  constructor({ offset, recoveryPoint }: PlannedCut, unless: () => boolean) {
+    this.offset = offset;
+    this.recoveryPoint = recoveryPoint;
+    this.unless = unless;
+  }
+}
+
+export class LogTruncation {
+  readonly #state: LogState;
+  readonly #writer: LogWriter;
+  readonly #syncer: LogSyncer;
+
+  constructor(state: LogState, { writer, syncer }: { readonly writer: LogWriter; readonly syncer: LogSyncer }) {
+    this.#state = state;
+    this.#writer = writer;
+    this.#syncer = syncer;
+  }
+
+  /** Removes every record at and above the offset. */
+  async truncateTo(offset: number, { unless = never }: CutOptions): Promise<void> {
+    const state = this.#state;
+    const cut = this.#plan({ offset, recoveryPoint: this.#beginOfLast(offset) }, unless);
+    while (this.#mustWait(cut)) await this.#prepare(cut);
+    if (!this.#begin(cut)) return;
+    if (offset >= state.offsets.end) return this.#attempt(() => dropEmptyEpochs(state));
+    if (offset <= state.offsets.start) return this.#cut(() => restartLog(state, cut));
+    this.#cut(() => truncateEnd(state, cut));
+    if (state.producers.isLost) await this.#readProducers();
+  }
+
+  /** Forgets all records; the log goes on at the offset. */
+  async restartAt(offset: number, { unless = never }: CutOptions): Promise<void> {
+    const cut = this.#plan({ offset, recoveryPoint: offset }, unless);
+    while (this.#mustWait(cut)) await this.#prepare(cut);
+    if (this.#begin(cut)) this.#cut(() => restartLog(this.#state, cut));
+  }
+
+  /**
+   * Where the segment begins that will end at the offset. A restart has to read it whole: with the power its end may
+   * have come back, and only what is read is held against the segment that follows.
+   */
+  #beginOfLast(offset: number): number {
+    const { segments, offsets } = this.#state;
+    return offset > offsets.start ? must(segments[this.#state.segmentIndexOf(offset)]).baseOffset : offset;
+  }
+
+  #plan(cut: PlannedCut, unless: () => boolean): Cut {
+    return (this.#state.cut = new Cut(cut, unless));
+  }
+
+  #isWanted(cut: Cut): boolean {
+    const { gone, offline } = this.#state;
+    return this.#state.cut === cut && !cut.unless() && !gone && offline === undefined;
+  }
+
+  #mustWait(cut: Cut): boolean {
+    if (!this.#isWanted(cut)) return false;
+    return !this.#writer.isIdle || (!cut.isSafe && this.#isVouchedFor(cut));
+  }
+
+  /** Whether the checkpoints on the disk may speak of what is about to go. */
+  #isVouchedFor({ offset, recoveryPoint }: Cut): boolean {
+    const { offsets, cleanPoint = 0 } = this.#state;
+    const hidesTheEnd = offset < offsets.end && offsets.recoveryPoint > recoveryPoint;
+    return hidesTheEnd || offsets.start > offset || cleanPoint > offset;
+  }
+
+  async #prepare(cut: Cut): Promise<void> {
+    if (!this.#writer.isIdle) return this.#writer.drain();
+    const { directory, context } = this.#state;
+    try {
+      await directory.saveCheckpoints?.();
+      cut.isSafe = true;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      if (!error.isLackOfRoom) return directory.takeOffline(offlineBecause(error, 'lowering recovery points:'));
+      await new Promise<void>((resolve) => void context.world.timers.after(retryMs, resolve));
+    }
+  }
+
+  /** False when the cut is not to be made any more. */
+  #begin(cut: Cut): boolean {
+    const isWanted = this.#isWanted(cut);
+    if (this.#state.cut === cut) this.#state.cut = undefined;
+    return isWanted;
+  }
+
+  /** What was cut off was committed, or there before the last start: until this is done nothing is appended. */
+  async #readProducers(): Promise<void> {
+    const state = this.#state;
+    const { truncations } = state;
+    try {
+      const producers = await readProducers(state, state.offsets.end);
+      if (truncations !== state.truncations || state.gone) return;
+      producers.onHighWatermark(state.offsets.highWatermark);
+      state.producers = producers;
+    } catch (error) {
+      if (truncations === state.truncations && !state.gone) this.#onFailed(error);
+    }
+  }
+
+  #cut(operation: () => void): void {
+    this.#attempt(() => {
+      operation();
+      this.#writer.onCut();
+    });
+  }
+
+  #attempt(operation: () => void): void {
+    const state = this.#state;
+    state.isUnfinished = true;
+    try {
+      operation();
+      // The one that was cut, and the one behind it.
+      this.#syncer.onWritten(state.segments.slice(-2));
+      this.#syncer.onNewFiles();
+    } catch (error) {
+      this.#onFailed(error);
+    }
+  }
+
+  /** Of a log that is half cut nobody knows what it holds. */
+  #onFailed(error: unknown): void {
+    if (error instanceof LogOfflineError) this.#state.fail(error);
+    else if (error instanceof DiskError) this.#state.directory.takeOffline(offlineBecause(error, 'truncating'));
+    else throw error;
+  }
+}
+
+/**
+ * The offset lies inside the log. What follows goes into a segment of its own: written over the records that were cut
+ * off, it could be found mixed with them after a power failure.
+ */
+function truncateEnd(state: LogState, cut: PlannedCut): void {
+  const index = state.segmentIndexOf(cut.offset);
+  const segment = must(state.segments[index]);
+  const { position, end } = endBefore(segment, cut.offset);
+  forgetDurable(state, cut);
+  const kept = state.segments.slice(0, position > 0 ? index + 1 : index);
+  removeSegments(state, state.segments.slice(kept.length), 0);
+  if (position > 0) {
+    segment.truncateTo(position, end);
+    segment.seal();
+  }
+  const fresh = state.newSegment(end);
+  fresh.create();
+  state.segments = [...kept, fresh];
+  state.tail.truncateTo(end);
+  state.offsets.truncatedTo(end);
+  if (state.epochs.truncateFromEnd(end)) state.epochFile.onChange();
+  removeSnapshots(state, (snapshot) => snapshot > end);
+  state.producers.revertTo(end);
+}
+
+/** A leadership without an append is no history: a leader that knows nothing of it would object for ever. */
+function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
+  if (epochs.truncateFromEnd(offsets.end)) epochFile.onChange();
+}
+
+/** A power failure keeps names in the order in which they changed, so a restart finds the old log or the new one. */
+function restartLog(state: LogState, cut: PlannedCut): void {
+  const { offset } = cut;
+  forgetDurable(state, cut);
+  const { segments } = state;
+  const fresh = state.newSegment(offset);
+  const isBeyond = offset > state.offsets.end;
+  if (isBeyond) fresh.create();
+  removeSegments(state, segments, 0);
+  if (!isBeyond) fresh.create();
+  state.segments = [fresh];
+  state.tail.clear();
+  state.producers.clear();
+  removeSnapshots(state, () => true);
+  state.epochs.clear();
+  state.epochFile.onChange();
+  state.offsets.restartedAt(offset);
+}
+
+/** What was durable above the offset is not there any more, and what will be there is neither durable nor clean. */
+function forgetDurable(state: LogState, { offset, recoveryPoint }: PlannedCut): void {
+  state.truncations++;
+  state.offsets.unsynced(recoveryPoint);
+  if (state.cleanPoint !== undefined && state.cleanPoint > offset) state.cleanPoint = offset;
+}
+
+/** Where the last batch ends that lies below the offset as a whole. Throws LogOfflineError for damage. */
+function endBefore(segment: Segment, offset: number): { readonly position: number; readonly end: number } {
+  let position = soundPositionNow(segment, offset - 1);
+  let end = position === 0 ? segment.baseOffset : offset - 1;
+  while (position < segment.writtenBytes) {
+    const scan = new BatchScan(segment.file('read').read(position, 64 * 1024));
+    while (scan.look()) {
+      if (scan.lastOffset >= offset) return { position: position + scan.at, end: Math.min(end, scan.baseOffset) };
+      end = scan.lastOffset + 1;
+      scan.skip();
+    }
+    if (scan.at === 0) break;
+    position += scan.at;
+  }
+  if (position === segment.writtenBytes) return { position, end };
+  throw damage(segment.path, position, `no batch leads to offset ${offset}, where the log was to be cut`);
+}

@@ -1,0 +1,107 @@
+/** A wall clock that jumps forward by days must not delete what is young. */
+import { expect, test } from 'vitest';
+import { LogFixture } from '../testing/log-fixture.ts';
+
+const dayMs = 86_400_000;
+const checkpoint = '/data/aging-time-checkpoint';
+
+/** A log of 100 records in small segments, and the records that are left after a look for old ones. */
+async function filled() {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 300, fileDeleteDelayMs: 0 } });
+  for (let i = 0; i < 100; i++)
+    fixture.put(fixture.log(), [`v${i}`], { producerId: 1, producerEpoch: 0, baseSequence: i });
+  const { world } = fixture;
+  const look = async (): Promise<{ records: number; producers: number }> => {
+    const log = fixture.log();
+    log.updateHighWatermark(100);
+    await world.run(fixture.store.runRetention());
+    // Whoever was there at the first call and has written nothing since goes with the second.
+    for (let i = 0; i < 2; i++) await world.run(fixture.store.expireProducers());
+    await world.run(fixture.store.checkpoint());
+    return { records: 100 - log.logStartOffset, producers: log.activeProducers().length };
+  };
+  return { fixture, world, look };
+}
+
+const everything = { records: 100, producers: 1 };
+const nothing = { records: 0, producers: 0 };
+
+test('while the wall clock is wrong nothing grows older than it is, and then everything as before', async () => {
+  const { world, look } = await filled();
+  world.wallStart += 8 * dayMs;
+  expect(await look()).toEqual(everything);
+  await world.advance(6 * dayMs);
+  expect(await look()).toEqual({ records: 100, producers: 0 });
+  world.wallStart -= 8 * dayMs;
+  expect((await look()).records).toBe(100);
+  await world.advance(2 * dayMs);
+  expect(await look()).toEqual(nothing);
+});
+
+test('a jump while the process was down is seen by what the last one has left', async () => {
+  const { fixture, world, look } = await filled();
+  await look();
+  world.wallStart += 8 * dayMs;
+  await fixture.kill();
+  expect(await look()).toEqual(everything);
+  await fixture.restart();
+  expect(await look()).toEqual(everything);
+});
+
+test('what the time was is there for the next process before anything is deleted', async () => {
+  const { fixture, world, look } = await filled();
+  await world.run(fixture.store.runRetention());
+  await fixture.kill();
+  world.wallStart += 8 * dayMs;
+  await fixture.restart();
+  expect(await look()).toEqual(everything);
+});
+
+test('a jump before anything was looked at is passed on to the next process', async () => {
+  const { fixture, world, look } = await filled();
+  world.wallStart += 8 * dayMs;
+  await world.run(fixture.store.checkpoint());
+  await fixture.kill();
+  expect(await look()).toEqual(everything);
+});
+
+test('the clock of another node confirms a jump when it says the same', async () => {
+  const { fixture, world, look } = await filled();
+  world.wallStart += 8 * dayMs;
+  await look();
+  fixture.store.aging.compare(world.clock.wall() - 8 * dayMs);
+  expect(await look()).toEqual(everything);
+  fixture.store.aging.compare(world.clock.wall() - 1000);
+  expect(await look()).toEqual(nothing);
+});
+
+test('a node that remembers nothing goes by the clock of another one that says less', async () => {
+  const { fixture, world, look } = await filled();
+  world.wallStart += 8 * dayMs;
+  await fixture.kill();
+  fixture.store.aging.compare(world.clock.wall() - 8 * dayMs);
+  expect(await look()).toEqual(everything);
+  fixture.store.aging.compare(world.clock.wall());
+  expect(await look()).toEqual(nothing);
+});
+
+test('a controller that remembers nothing goes on from what was written before it; that confirms nothing', async () => {
+  const { fixture, world, look } = await filled();
+  const before = world.clock.wall();
+  world.wallStart += 8 * dayMs;
+  await fixture.kill();
+  fixture.store.aging.startFrom(before);
+  expect(await look()).toEqual(everything);
+  fixture.store.aging.startFrom(world.clock.wall());
+  expect(await look()).toEqual(everything);
+});
+
+test('an operator confirms a jump by removing the checkpoint', async () => {
+  const { world, look } = await filled();
+  world.wallStart += 8 * dayMs;
+  expect(await look()).toEqual(everything);
+  expect(await look()).toEqual(everything);
+  world.disk.remove(checkpoint);
+  await look();
+  expect(await look()).toEqual(nothing);
+});

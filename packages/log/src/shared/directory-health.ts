@@ -1,0 +1,83 @@
+/** What the logs of one directory share: whether its disk works, and how it is written to. */
+import type { DiskError, Millis, Uuid } from '@tidelog/core';
+import type { DiskRoom } from './disk-room.ts';
+import { LogOfflineError } from './log-offline-error.ts';
+
+export interface LogDirectory {
+  readonly path: string;
+  readonly directoryId: Uuid;
+  /** Takes only logs that name it: a metadata.log.dir of its own holds no partitions. */
+  readonly onlyByName?: boolean;
+}
+
+/** A synchronous write that takes longer sends its directory over to asynchronous ones. */
+const slowWriteMs: Millis = 20;
+/** Asynchronous writes in a row that must have been quick before a directory is written to on the loop again. */
+const quickWritesToRecover = 16;
+/** A large write may take longer: 200 MB a second is no stall. */
+const slowBytesPerMs = 200_000;
+
+/**
+ * One log directory as its logs see it: whether it still works, and whether it is slow.
+ *
+ *   quick ──a write on the loop takes longer than slowWriteMs──▶ slow ──16 quick asynchronous writes──▶ quick
+ *   either ──an error that is not lack of room──▶ offline (for good: only a restart brings it back)
+ */
+export class DirectoryHealth {
+  readonly path: string;
+  readonly directoryId: Uuid;
+  readonly onlyByName: boolean;
+  /** Of the disk that it is on. */
+  readonly room: DiskRoom;
+  onOffline: ((error: LogOfflineError) => void) | undefined;
+  /** It gets no new logs. */
+  cordoned = false;
+  /** How many logs of the store are in it. */
+  logCount = 0;
+  /** Logs that the checkpoints on disk may speak of and that are not there any more. */
+  readonly leftovers = new Set<string>();
+  /** Resolves once the directory's checkpoints say what holds now. Rejects with DiskError. */
+  saveCheckpoints: (() => Promise<void>) | undefined;
+  #offline: LogOfflineError | undefined;
+  #slow = false;
+  #quickWrites = 0;
+
+  constructor({ path, directoryId, onlyByName = false }: LogDirectory, room: DiskRoom) {
+    this.path = path;
+    this.room = room;
+    this.directoryId = directoryId;
+    this.onlyByName = onlyByName;
+  }
+
+  get offline(): LogOfflineError | undefined {
+    return this.#offline;
+  }
+
+  get slow(): boolean {
+    return this.#slow;
+  }
+
+  takeOffline(error: LogOfflineError): void {
+    if (this.#offline !== undefined) return;
+    this.#offline = error;
+    this.onOffline?.(error);
+  }
+
+  /** Takes note of how long a write took; true when that changes how writes are done. */
+  onWriteTook(tookMs: Millis, bytes: number): boolean {
+    this.room.onWritten(bytes);
+    const limitMs = slowWriteMs + bytes / slowBytesPerMs;
+    if (!this.#slow) {
+      this.#slow = tookMs > limitMs;
+      this.#quickWrites = 0;
+      return this.#slow;
+    }
+    this.#quickWrites = tookMs > limitMs / 2 ? 0 : this.#quickWrites + 1;
+    if (this.#quickWrites >= quickWritesToRecover) this.#slow = false;
+    return !this.#slow;
+  }
+}
+
+export function offlineBecause(error: DiskError, doing: string): LogOfflineError {
+  return new LogOfflineError(`${doing} ${error.path} failed: ${error.code}`, { path: error.path, cause: error });
+}

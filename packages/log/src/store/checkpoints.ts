@@ -1,0 +1,104 @@
+/** What the logs of a store have to checkpoint, brought to the files of each directory. */
+import type { Logger, World } from '@tidelog/core';
+import type { AgingClock } from '../shared/aging-clock.ts';
+import { CheckpointFiles, type DirectoryCheckpoints } from './checkpoint-files.ts';
+import type { CleanPoints } from '../compaction/clean-points.ts';
+import type { CheckpointEntry } from '../core/checkpoint-text.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
+import type { LogState } from '../partition/log-state.ts';
+import { SharedRun } from './shared-run.ts';
+
+export interface CheckpointsOptions {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly points: CleanPoints;
+  readonly directories: readonly DirectoryHealth[];
+  readonly aging: AgingClock;
+  readonly logs: () => Iterable<LogState>;
+}
+
+interface Checkpointed {
+  readonly files: CheckpointFiles;
+  readonly saving: SharedRun;
+}
+
+export class Checkpoints {
+  readonly #options: CheckpointsOptions;
+  readonly #directories: ReadonlyMap<DirectoryHealth, Checkpointed>;
+  #closed = false;
+
+  constructor(options: CheckpointsOptions) {
+    const { world, directories } = options;
+    this.#options = options;
+    this.#directories = new Map(
+      directories.map((health) => {
+        const files = new CheckpointFiles(world.disk, health.path);
+        return [health, { files, saving: new SharedRun(() => this.#save(health, files)) }];
+      }),
+    );
+  }
+
+  /** Those of all directories, off the loop. What cannot be written now is written the next time. */
+  async write(): Promise<void> {
+    for (const health of this.#directories.keys()) {
+      if (health.offline !== undefined || this.#closed) continue;
+      try {
+        await this.save(health);
+      } catch (error) {
+        this.#onFailed(health, error);
+      }
+    }
+  }
+
+  /** Resolves once what holds now is on stable storage. Rejects with DiskError. */
+  save(health: DirectoryHealth): Promise<void> {
+    return this.#directories.get(health)?.saving.request() ?? Promise.resolve();
+  }
+
+  /** On the loop; false when they are not all written. */
+  writeNow(health: DirectoryHealth): boolean {
+    try {
+      this.#directories.get(health)?.files.writeNow(this.#checkpointsOf(health));
+      this.#options.points.write(health);
+      health.leftovers.clear();
+      return true;
+    } catch (error) {
+      this.#onFailed(health, error);
+      return false;
+    }
+  }
+
+  /** Resolves when nothing is written off the loop any more. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    for (const { saving } of this.#directories.values()) await saving.idle();
+  }
+
+  async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
+    const gone = [...health.leftovers];
+    // Where a write on the loop has come before it nobody knows here whether that one has succeeded.
+    while (!(await files.write(this.#checkpointsOf(health))));
+    this.#options.points.write(health);
+    for (const name of gone) health.leftovers.delete(name);
+  }
+
+  #checkpointsOf(health: DirectoryHealth): DirectoryCheckpoints {
+    const recoveryPoints: CheckpointEntry[] = [];
+    const highWatermarks: CheckpointEntry[] = [];
+    const logStarts: CheckpointEntry[] = [];
+    for (const state of this.#options.logs()) {
+      if (state.directory !== health) continue;
+      const { topic, partition } = state.identity;
+      const { recoveryPoint, highWatermark, start } = state.lastingOffsets;
+      recoveryPoints.push({ topic, partition, offset: recoveryPoint });
+      highWatermarks.push({ topic, partition, offset: highWatermark });
+      const first = state.segments[0]?.baseOffset ?? 0;
+      if (start > first) logStarts.push({ topic, partition, offset: start });
+    }
+    return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.lastingTime };
+  }
+
+  #onFailed({ path }: DirectoryHealth, error: unknown): void {
+    this.#options.logger.error({ directory: path, error: String(error) }, 'checkpoints could not be written');
+  }
+}

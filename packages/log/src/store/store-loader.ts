@@ -1,0 +1,78 @@
+/**
+ * Finds the logs of a directory and opens them: one after the other after a clean stop (they cost a few file names
+ * each), several at a time where they have to be scanned, always giving the loop a turn in between.
+ */
+import { zeroUuid } from '@tidelog/core';
+import { decodePartitionMetadata } from '../core/checkpoint-text.ts';
+import type { LogConfig } from '../core/log-config.ts';
+import {
+  isDeletedDirectory,
+  parsePartitionDirectory,
+  partitionDirectoryName,
+  partitionMetadataFileName,
+  type TopicPartition,
+} from '../core/segment-names.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
+import type { LogContext } from '../shared/log-context.ts';
+import { readIfThere, type DirectoryFacts } from './directory-files.ts';
+import { loadLog } from '../partition/log-loader.ts';
+import { LogState } from '../partition/log-state.ts';
+import { pause } from '../shared/pause.ts';
+
+/** How long the loop is held at most between two pauses, in milliseconds. */
+const sliceMs = 10;
+
+export interface LoadDirectory {
+  readonly context: LogContext;
+  readonly health: DirectoryHealth;
+  readonly facts: DirectoryFacts;
+  /** Until the owner of a log knows its topic's. */
+  readonly config: LogConfig;
+  readonly concurrency: number;
+}
+
+/** Opens every log of the directory. Throws DiskError when the directory fails. */
+export async function loadLogs(load: LoadDirectory): Promise<LogState[]> {
+  const { context, health, facts } = load;
+  const { disk } = context.world;
+  const clean = facts.cleanBrokerEpoch !== undefined;
+  const found: TopicPartition[] = [];
+  for (const name of disk.list(health.path)) {
+    const log = parsePartitionDirectory(name);
+    if (log !== undefined) found.push(log);
+    else if (isDeletedDirectory(name)) await disk.removeDirectoryAsync(`${health.path}/${name}`);
+  }
+  const loaded: LogState[] = [];
+  const next = found.values();
+  const worker = async (): Promise<void> => {
+    let since = context.world.clock.monotonic();
+    for (const log of next) {
+      loaded.push(await loadOne(load, log));
+      if (context.world.clock.monotonic() - since < sliceMs) continue;
+      await pause(context.world);
+      since = context.world.clock.monotonic();
+    }
+  };
+  const workers = clean ? 1 : Math.max(1, load.concurrency);
+  await Promise.all(Array.from({ length: workers }, worker));
+  return loaded;
+}
+
+async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<LogState> {
+  const { context, health, facts } = load;
+  const name = partitionDirectoryName(log);
+  const metadata = readIfThere(context.world.disk, `${health.path}/${name}/${partitionMetadataFileName}`);
+  const topicId = decodePartitionMetadata(metadata ?? '') ?? zeroUuid;
+  const state = new LogState({ ...log, topicId }, load.config, context, health);
+  await loadLog(state, {
+    clean: facts.cleanBrokerEpoch !== undefined,
+    recoveryPoint: facts.recoveryPoints.get(name),
+    logStartOffset: facts.logStarts.get(name),
+    highWatermark: facts.highWatermarks.get(name),
+  });
+  // Nobody knows whether the process before synced it, and without its topic id a log is a stray.
+  state.metadataUnsynced = metadata !== undefined;
+  const cleanPoint = facts.cleanPoints.get(name);
+  if (cleanPoint !== undefined) state.cleanPoint = Math.min(cleanPoint, state.offsets.end);
+  return state;
+}
