@@ -3,7 +3,7 @@
  * bytes; one that loses some records is built anew; one that loses all is left out, or kept without records where a
  * producer's sequence or the end of the group hangs on it.
  */
-import { Chunks, crc32c } from '@tidelog/core';
+import { Chunks } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
 import { decideFate, hasPassedHorizon, type BatchFate, type LastOfProducer } from '../core/compaction/batch-fate.ts';
@@ -16,7 +16,7 @@ import { packed, payloadOf } from './batch-payload.ts';
 import type { CleanedSegment } from './cleaned-segment.ts';
 import type { CleaningRun } from './cleaning-run.ts';
 import { recordsPerStep } from './map-builder.ts';
-import { damaged, readBatches, type SourceBatch } from './source-reader.ts';
+import { readBatches, type SourceBatch } from './source-reader.ts';
 
 export interface GroupSource {
   readonly segments: readonly Segment[];
@@ -46,7 +46,6 @@ export class GroupCleaner {
   readonly #run: CleaningRun;
   readonly #source: GroupSource;
   readonly #target: CleanedSegment;
-  #segment: Segment | undefined;
 
   constructor(run: CleaningRun, source: GroupSource, target: CleanedSegment) {
     this.#run = run;
@@ -57,7 +56,6 @@ export class GroupCleaner {
   async clean(): Promise<void> {
     const { segments } = this.#source;
     for (const segment of segments) {
-      this.#segment = segment;
       const onBatch = (batch: SourceBatch): boolean | Promise<boolean> => {
         const done = this.#onBatch(batch);
         return done === undefined ? true : done.then(() => true);
@@ -104,7 +102,6 @@ export class GroupCleaner {
   }
 
   #empty(batch: SourceBatch): Done {
-    this.#verify(batch);
     const { header, bytes } = batch;
     const { maxTimestamp, lastOffset } = header;
     const records = bytes.subarray(0, 0);
@@ -160,7 +157,6 @@ export class GroupCleaner {
   }
 
   #write(batch: SourceBatch, filtered: Filtered): Done {
-    this.#verify(batch);
     const { header, bytes } = batch;
     const { horizon, kept, maxTimestamp } = filtered;
     const rebase = horizon === undefined ? undefined : { from: header.baseTimestamp, to: horizon };
@@ -170,12 +166,5 @@ export class GroupCleaner {
       return this.#target.add({ bytes: rebuildBatch(rebuilt), lastOffset: header.lastOffset, maxTimestamp });
     };
     return Buffer.isBuffer(records) ? write(records) : records.then(write);
-  }
-
-  /** A batch gets a new checksum only if the old one was right: damage must not be made to look sound. */
-  #verify({ header, bytes }: SourceBatch): void {
-    if (crc32c(bytes.subarray(21)) === header.crc) return;
-    const { segments } = this.#source;
-    throw damaged(this.#segment ?? (segments[0] as Segment), header.baseOffset, 'has a wrong checksum');
   }
 }

@@ -1,5 +1,5 @@
 /** When the cleaner works, when it gives up, and what it remembers. */
-import { Chunks } from '@tidelog/core';
+import { Chunks, must } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';
@@ -93,6 +93,19 @@ test('what is damaged makes a log uncleanable and changes nothing', async () => 
   expect(await clean(fixture)).toBe(false);
   expect(log.segments()[0]?.baseOffset).toBe(0);
   expect(log.offline).toBeUndefined();
+});
+
+test('damage in what was clean already is told, and not copied into a segment that counts as sound', async () => {
+  const { fixture } = await filled();
+  await clean(fixture);
+  const log = await fixture.restart();
+  const { baseOffset, sizeInBytes } = must(log.segments().at(-2));
+  const path = `/data/t-0/${String(baseOffset).padStart(20, '0')}.log`;
+  // In the key of the last record: no later record replaces it.
+  fixture.world.disk.flipBit(path, { position: sizeInBytes - 7, bit: 1 });
+  put(fixture, log, 20);
+  expect(await clean(fixture)).toBe(false);
+  expect(log.damage).toMatchObject({ path });
 });
 
 test('a rate that is set while it runs holds from then on', async () => {

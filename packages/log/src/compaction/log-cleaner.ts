@@ -8,10 +8,11 @@
 import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
-import { offlineBecause, type DirectoryHealth } from '../shared/directory-health.ts';
+import { DamagedBatchError, noteDamage } from '../partition/log-damage.ts';
 import { lastStableOffsetOf } from '../partition/log-facts.ts';
-import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from '../partition/log-state.ts';
+import { offlineBecause, type DirectoryHealth } from '../shared/directory-health.ts';
+import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { CleanPoints } from './clean-points.ts';
 import { defaultCleanerConfig, type CleanerConfig } from './cleaner-config.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';
@@ -154,6 +155,7 @@ export class LogCleaner {
     } else if (error instanceof LogOfflineError || error instanceof ProtocolError) {
       state.uncleanable = error.message;
       logger.error({ log: state.name }, `the log is not compacted any more: ${error.message}`);
+      if (error instanceof DamagedBatchError) noteDamage(state, error);
     } else if (error instanceof DiskError && (error.isLackOfRoom || error.code === 'ENOENT')) {
       logger.warn({ log: state.name, path: error.path, code: error.code }, 'the log could not be compacted now');
     } else if (error instanceof DiskError) {

@@ -1,20 +1,19 @@
 /**
  * First pass of a cleaning: reads the dirty part once and notes the last offset of every key. Markers and data of
- * aborted transactions have no say. Checksums are verified here, so that nothing is dropped for the sake of a record
- * that cannot be read.
+ * aborted transactions have no say.
  */
-import { Chunks, crc32c } from '@tidelog/core';
+import { Chunks } from '@tidelog/core';
+import { readMarker } from '../core/admission.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import { KeyCollector } from '../core/compaction/key-collector.ts';
 import { KeyMap } from '../core/compaction/key-map.ts';
 import type { AbortedEntry } from '../core/transaction-index.ts';
-import { readMarker } from '../core/admission.ts';
 import { soundPositionBefore } from '../segment/segment-place.ts';
 import type { Segment } from '../segment/segment.ts';
 import { payloadOf } from './batch-payload.ts';
 import type { CleaningRun } from './cleaning-run.ts';
-import { damaged, readBatches, type SourceBatch } from './source-reader.ts';
+import { readBatches, type SourceBatch } from './source-reader.ts';
 
 /** Records that are looked at between two glances at the clock. */
 export const recordsPerStep = 512;
@@ -48,7 +47,7 @@ export class MapBuilder {
     const dirty = this.#segments.slice(this.#firstDirty());
     for (const segment of dirty) {
       const from = segment.baseOffset < firstDirtyOffset ? await soundPositionBefore(segment, firstDirtyOffset) : 0;
-      const onBatch = (batch: SourceBatch): boolean | Promise<boolean> => this.#onBatch(segment, batch);
+      const onBatch = (batch: SourceBatch): boolean | Promise<boolean> => this.#onBatch(batch);
       if (!(await readBatches(segment, { ...this.#run.reader(this.#segments), from, onBatch }))) return this.#map;
     }
     this.#map.latestOffset = firstUncleanableOffset - 1;
@@ -63,8 +62,7 @@ export class MapBuilder {
   }
 
   /** False when the map is full. */
-  #onBatch(segment: Segment, { header, bytes }: SourceBatch): boolean | Promise<boolean> {
-    if (crc32c(bytes.subarray(21)) !== header.crc) throw damaged(segment, header.baseOffset, 'has a wrong checksum');
+  #onBatch({ header, bytes }: SourceBatch): boolean | Promise<boolean> {
     if (header.isControl) {
       if (header.isTransactional) this.#transactions.onMarker(header, readMarker(Chunks.of(bytes), 0, header)?.type);
       return this.#onSeen(header.lastOffset);

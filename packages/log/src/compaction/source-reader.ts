@@ -1,10 +1,13 @@
 /**
  * Reads the batches of a segment that is cleaned, a buffer at a time off the loop, and hands them out one after the
  * other. What is no whole batch is damage: a segment that takes no more batches ends with one.
+ *
+ * Every checksum is verified. Nothing may be dropped for the sake of a damaged record, and what the cleaner writes
+ * counts as sound: neither readers nor the scrub would look at it again.
  */
 import { Chunks } from '@tidelog/core';
-import { readBatchHeader, type BatchHeader } from '@tidelog/protocol';
-import { LogOfflineError } from '../shared/log-offline-error.ts';
+import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
+import { damagedAt, type DamagedBatchError } from '../partition/log-damage.ts';
 import type { Segment } from '../segment/segment.ts';
 
 export interface SourceBatch {
@@ -25,7 +28,7 @@ export interface SourceRead {
   onBatch(batch: SourceBatch): boolean | Promise<boolean>;
 }
 
-/** Answers whether it came to the end of the segment. Throws DiskError, and LogOfflineError for what is damaged. */
+/** Answers whether it came to the end of the segment. Throws DiskError, and DamagedBatchError. */
 export async function readBatches(segment: Segment, read: SourceRead): Promise<boolean> {
   const size = segment.writtenBytes;
   let position = read.from;
@@ -44,6 +47,7 @@ export async function readBatches(segment: Segment, read: SourceRead): Promise<b
       needed = header.sizeInBytes;
       checkHeader(segment, header, start + at);
       if (at + needed > buffer.length) break;
+      if (!verifyCrc(whole, at, header)) throw damaged(segment, start + at, 'has a wrong checksum');
       const goOn = read.onBatch({ header, bytes: buffer.subarray(at, at + needed) });
       if (!(goOn === true || goOn === false ? goOn : await goOn)) return false;
       at += needed;
@@ -57,11 +61,8 @@ export async function readBatches(segment: Segment, read: SourceRead): Promise<b
   return true;
 }
 
-export function damaged(segment: Segment, position: number, problem: string): LogOfflineError {
-  return new LogOfflineError(`${segment.path}: the batch at byte ${position} ${problem}`, {
-    path: segment.path,
-    position,
-  });
+function damaged(segment: Segment, position: number, problem: string): DamagedBatchError {
+  return damagedAt(segment.path, position, `the batch there ${problem}`);
 }
 
 function checkHeader(segment: Segment, header: BatchHeader, position: number): void {
