@@ -62,3 +62,4 @@ export { testAuthority, testClient, testNode, testRenewedNode } from './testing/
 export { maxPassesPerTurn, TurnCallbacks } from './turn-callbacks.ts';
 export { WindowedRate, type Windows } from './windowed-rate.ts';
 export { coordinatorPartition, javaStringHash } from './java-hash.ts';
+export { isLegalTopicName, topicNameProblem } from './topic-name.ts';

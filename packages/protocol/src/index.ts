@@ -44,20 +44,13 @@ export { batchesOf, type BatchSlice } from './records/batches-of.ts';
 export {
   buildBatch,
   maxSizeOfRecord,
-  sizeOfBatch,
   type BatchInput,
   type HeaderInput,
   type RecordInput,
 } from './records/batch-builder.ts';
 export { codecId, codecOf, type Codec } from './records/codec.ts';
 export { compress, compressAsync, decompress, decompressAsync } from './records/compression.ts';
-export {
-  controlRecord,
-  readControlMessage,
-  type QuorumMessage,
-  type QuorumMessageInput,
-  type QuorumRecordName,
-} from './records/control-messages.ts';
+export { readControlMessage, type QuorumMessage, type QuorumRecordName } from './records/control-messages.ts';
 export {
   buildControlBatch,
   buildEndTxnMarker,

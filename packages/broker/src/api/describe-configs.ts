@@ -2,22 +2,22 @@
  * DescribeConfigs v1-4: what a topic's, broker's, group's or client-metrics subscription's configs come to, where each
  * value is from and what else it could have been. Sensitive values are never shown.
  */
+import { isLegalTopicName } from '@tidelog/core';
 import {
   clusterResource,
   ConfigResourceType,
   ConfigSource,
-  type ConfigType,
   effectiveBrokerConfig,
   effectiveClientMetricsConfig,
-  type EffectiveConfig,
   effectiveGroupConfig,
   effectiveTopicConfig,
+  type ConfigType,
+  type EffectiveConfig,
   type MetadataImage,
 } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeConfigs, ErrorCode, lazyList, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { describeLoggers, type BrokerLoggerDeps } from './broker-loggers.ts';
-import { isLegalTopicName } from '../topics/topic-name.ts';
 import { namedOnce } from './named-once.ts';
 
 export interface DescribeConfigsDeps extends BrokerLoggerDeps {

@@ -2,21 +2,20 @@
  * Metadata v0-13: which brokers there are and who leads which partition. Creates missing topics when the client and
  * `auto.create.topics.enable` allow it, and waits a moment for them.
  */
+import { isLegalTopicName, zeroUuid } from '@tidelog/core';
 import {
   authorizedOperations,
+  clusterResource,
   type Authorizer,
   type ClientQuotas,
-  type Purpose,
-  clusterResource,
   type MetadataImage,
+  type Purpose,
   type TopicImage,
 } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, lazyList, Metadata, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { zeroUuid } from '@tidelog/core';
 import { leaderError, leaderFor, offlineReplicas, reachableBrokers } from '../cluster-view.ts';
 import { isInternalTopic } from '../internal-topics.ts';
-import { isLegalTopicName } from '../topics/topic-name.ts';
 import type { TopicCreation, TopicSpec } from '../topics/topic-creation.ts';
 import { namedOnce } from './named-once.ts';
 

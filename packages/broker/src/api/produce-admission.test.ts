@@ -1,4 +1,4 @@
-import { ErrorCode } from '@tidelog/protocol';
+import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { TransactionGate } from '../coordinator/transaction/transaction-gate.ts';
 import { batchOf } from '../testing/records.ts';
@@ -12,12 +12,8 @@ test('a batch that comes just before its leader is sent back, also where it come
   let isHere = false;
   const admission = admitTransaction({
     gate: { admit: () => Promise.reject(new Error('there is nothing to ask')) } as unknown as TransactionGate,
-    request: {
-      transactionalId: 'id',
-      acks: -1,
-      timeoutMs: 1000,
-      topicData: [{ name: 't', topicId: '', partitionData: [{ index: 0, records }] }],
-    },
+    transactionalId: 'id',
+    produced: [{ name: 't', topicId: '', batches: [{ index: 0, records, header: readBatchHeader(records) }] }],
     apiVersion: 12,
     nameOf: () => 't',
     replicaOf: () => (isHere ? cluster.broker(1).replicas.get('t', 0) : undefined),

@@ -3,12 +3,12 @@
  * request. The connection's next request waits for that too, so that the batches of a producer stay in order.
  */
 import type { VerificationGuard } from '@tidelog/log';
-import { ErrorCode, readBatchHeader, type Produce, type RequestOf } from '@tidelog/protocol';
+import { ErrorCode } from '@tidelog/protocol';
 import { admissionError, type TransactionGate } from '../coordinator/transaction/transaction-gate.ts';
 import type { Replica } from '../replication/replica.ts';
+import type { ProducedBatch, ProducedTopic } from './produced-topics.ts';
 
-type TopicData = RequestOf<typeof Produce>['topicData'][number];
-type Records = TopicData['partitionData'][number]['records'];
+type Records = ProducedBatch['records'];
 
 export interface ProduceAdmission {
   /** Resolves when the coordinator has answered; undefined when it is not asked. */
@@ -19,9 +19,10 @@ export interface ProduceAdmission {
 
 export interface AdmissionRequest {
   readonly gate: TransactionGate;
-  readonly request: RequestOf<typeof Produce>;
+  readonly transactionalId: string | null;
+  readonly produced: readonly ProducedTopic[];
   readonly apiVersion: number;
-  readonly nameOf: (topic: TopicData) => string | undefined;
+  readonly nameOf: (topic: ProducedTopic) => string | undefined;
   readonly replicaOf: (topic: string, partition: number) => Replica | undefined;
 }
 
@@ -31,8 +32,7 @@ const abortableSince = 11;
 
 /** Undefined when the transaction is open already in all partitions, or there is none. */
 export function admitTransaction(asked: AdmissionRequest): ProduceAdmission | undefined {
-  const { gate, request, apiVersion, nameOf, replicaOf } = asked;
-  const { transactionalId } = request;
+  const { gate, transactionalId, produced, apiVersion, nameOf, replicaOf } = asked;
   if (transactionalId === null) return undefined;
   const verifyOnly = apiVersion < addsSince;
   const guards = new Map<Records, VerificationGuard>();
@@ -40,11 +40,10 @@ export function admitTransaction(asked: AdmissionRequest): ProduceAdmission | un
   const ledElsewhere = new Map<Records, () => Replica | undefined>();
   const topics: { name: string; partitions: number[] }[] = [];
   let producer = { producerId: -1, producerEpoch: -1 };
-  for (const topic of request.topicData) {
+  for (const topic of produced) {
     const name = nameOf(topic) ?? '';
     const partitions: number[] = [];
-    for (const { index, records } of topic.partitionData) {
-      const header = records === null ? undefined : readBatchHeader(records, 0);
+    for (const { index, records, header } of topic.batches) {
       if (header?.isTransactional !== true) continue;
       const replica = replicaOf(name, index);
       if (replica?.role !== 'leader') {

@@ -11,7 +11,7 @@ import {
   ErrorCode,
   errorName,
   Produce,
-  readBatchHeader,
+  type BatchHeader,
   type Decompressed,
   type EncodeOf,
   type RequestOf,
@@ -24,6 +24,7 @@ import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { PendingProduce, type PartitionResponse } from './pending-produce.ts';
 import { admitTransaction, type ProduceAdmission } from './produce-admission.ts';
+import { producedTopics, type ProducedTopic } from './produced-topics.ts';
 
 export interface ProduceDeps {
   readonly replicas: Replicas;
@@ -66,13 +67,14 @@ function handleProduce(
     return acknowledged.then(() => respond(deps, topics, context));
   };
   // Compressed batches take their time to be validated.
-  const topics = context.inSteps(appendAll(deps, { pending, request, context }));
+  const topics = context.inSteps(appendAll(deps, { pending, request, context, produced: producedTopics(request) }));
   return topics instanceof Promise ? topics.then(finish) : finish(topics);
 }
 
 interface ProduceTurn {
   readonly pending: PendingProduce;
   readonly request: ProduceRequest;
+  readonly produced: readonly ProducedTopic[];
   readonly context: RequestContext;
 }
 
@@ -82,19 +84,19 @@ function* appendAll(
   turn: ProduceTurn,
 ): Generator<Promise<void> | undefined, TopicResponses[], undefined> {
   const { request, context, pending } = turn;
-  const refusal = checkRequest(deps, request, context);
+  const refusal = checkRequest(deps, turn);
   const admission = refusal === undefined ? admissionOf(deps, turn) : undefined;
   if (admission !== undefined) yield admission.done;
   const decompressed = { bytes: 0, maxBytes: decompressedBytesMin + decompressedGrowthMax * recordsBytesOf(request) };
   const topics: TopicResponses[] = [];
-  for (const topic of request.topicData) {
+  for (const topic of turn.produced) {
     const name = nameOf(deps, topic, context.apiVersion);
     const error = refusal ?? (name === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : checkTopic(deps, name, context));
     const partitionResponses: PartitionResponse[] = [];
-    for (const { index, records } of topic.partitionData) {
+    for (const { index, records, header } of topic.batches) {
       const response = pending.add(index);
       if (error !== ErrorCode.NONE) refuse(response, error);
-      else append(deps, { turn, response, topic: name ?? '', records, decompressed, admission });
+      else append(deps, { turn, response, topic: name ?? '', records, header, decompressed, admission });
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
       partitionResponses.push(response);
       yield undefined;
@@ -104,11 +106,12 @@ function* appendAll(
   return topics;
 }
 
-function admissionOf(deps: ProduceDeps, { request, context }: ProduceTurn): ProduceAdmission | undefined {
+function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ProduceAdmission | undefined {
   const { apiVersion } = context;
   return admitTransaction({
     gate: deps.gate,
-    request,
+    transactionalId: request.transactionalId,
+    produced,
     apiVersion,
     // The coordinator hears only of topics that take the records: it has a marker written to each of them.
     nameOf: (topic) => {
@@ -143,12 +146,11 @@ function closeOnFailure(topics: readonly TopicResponses[]): NoResponse {
 }
 
 /** What refuses every partition of a request. */
-function checkRequest(deps: ProduceDeps, request: ProduceRequest, context: RequestContext): ErrorCode | undefined {
+function checkRequest(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ErrorCode | undefined {
   if (request.acks < -1 || request.acks > 1) return ErrorCode.INVALID_REQUIRED_ACKS;
   let producer: { readonly id: number; readonly epoch: number } | undefined;
-  for (const { partitionData } of request.topicData) {
-    for (const { records } of partitionData) {
-      const header = records === null ? undefined : readBatchHeader(records, 0);
+  for (const { batches } of produced) {
+    for (const { header } of batches) {
       if (header?.isTransactional !== true) continue;
       if (producer !== undefined && (producer.id !== header.producerId || producer.epoch !== header.producerEpoch)) {
         return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
@@ -165,11 +167,7 @@ function checkRequest(deps: ProduceDeps, request: ProduceRequest, context: Reque
     : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 }
 
-function nameOf(
-  { replicas }: ProduceDeps,
-  topic: { readonly name: string; readonly topicId: string },
-  version: number,
-): string | undefined {
+function nameOf({ replicas }: ProduceDeps, topic: ProducedTopic, version: number): string | undefined {
   return version >= topicIdsSince ? replicas.image.topics.getById(topic.topicId)?.name : topic.name;
 }
 
@@ -186,19 +184,20 @@ interface PartitionAppend {
   readonly response: PartitionResponse;
   readonly topic: string;
   readonly records: Chunks | null;
+  readonly header: BatchHeader | undefined;
   readonly decompressed: Decompressed;
   readonly admission: ProduceAdmission | undefined;
 }
 
 function append(deps: ProduceDeps, asked: PartitionAppend): void {
-  const { turn, response, topic, records, decompressed, admission } = asked;
+  const { turn, response, topic, records, header, decompressed, admission } = asked;
   const { pending, request, context } = turn;
   const { replicas, metrics } = deps;
   const replica = replicas.get(topic, response.index);
   if (replica === undefined) return refuse(response, replicas.errorOf(topic, response.index));
   const counts = metrics.of(topic);
   counts.totalProduceRequests++;
-  const problem = problemOf(records, context.apiVersion);
+  const problem = problemOf(asked, context.apiVersion);
   if (problem !== undefined || records === null) {
     return refuse(response, problem?.error ?? ErrorCode.INVALID_RECORD, problem?.detail);
   }
@@ -210,7 +209,7 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
   }
   const acks = request.acks as Acks;
   const waiter = acks === 0 ? undefined : pending.waiterOf(response);
-  const outcome = replica.append(records, { acks, origin: 'client', decompressed, verificationGuard, waiter });
+  const outcome = replica.append(records, { acks, origin: 'client', header, decompressed, verificationGuard, waiter });
   if (outcome.kind === 'refused') {
     waiter?.withdraw();
     refuse(response, outcome.error, outcome.detail);
@@ -236,8 +235,7 @@ interface Problem {
 }
 
 /** What a partition of a request must be: exactly one whole batch of magic 2, in a codec that the version may use. */
-function problemOf(records: Chunks | null, version: number): Problem | undefined {
-  const header = records === null || records.byteLength === 0 ? undefined : readBatchHeader(records, 0);
+function problemOf({ records, header }: PartitionAppend, version: number): Problem | undefined {
   if (records === null || header === undefined) return invalid('there is no record batch');
   if (header.magic !== 2) return invalid(`a record batch has magic ${header.magic}, 2 is needed`);
   if (header.sizeInBytes > records.byteLength) return invalid('the record batch is cut off');

@@ -7,7 +7,7 @@
  */
 import type { Chunks, Clock } from '@tidelog/core';
 import type { AppendOutcome, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
-import { ErrorCode, type Decompressed } from '@tidelog/protocol';
+import { ErrorCode, type BatchHeader, type Decompressed } from '@tidelog/protocol';
 import type { LeaderOptions } from './core/leader-state.ts';
 import type {
   AppendWaiter,
@@ -30,6 +30,7 @@ export interface ReplicaAppend {
   readonly expectedLeaderEpoch?: number;
   readonly verificationGuard?: VerificationGuard | undefined;
   readonly transactionVersion?: number;
+  readonly header?: BatchHeader | undefined;
   readonly decompressed?: Decompressed;
   /** Told once when the acks are had, or cannot be had any more. Not called for acks 0 or a refused append. */
   readonly waiter?: AppendWaiter | undefined;

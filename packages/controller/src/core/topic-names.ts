@@ -2,11 +2,11 @@
  * Which names a topic may have, and which it may not have beside others: metric names turn '.' into '_', so two topics
  * that differ only in those would be one there.
  */
-import { ErrorCode } from '@tidelog/protocol';
+import { topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
 import { refusal, type Verdict } from './decision.ts';
 
-const maxLength = 249;
 const metadataTopic = '__cluster_metadata';
 
 export function judgeTopicName(name: string): Verdict {
@@ -15,14 +15,8 @@ export function judgeTopicName(name: string): Verdict {
 }
 
 function whyInvalid(name: string): string | undefined {
-  if (name === '') return 'Topic name is invalid: the empty string is not allowed';
-  if (name === '.' || name === '..') return `Topic name is invalid: '.' or '..' is not allowed`;
-  if (name.length > maxLength) {
-    return `Topic name is invalid: '${name.slice(0, 32)}...' is longer than the max allowed length ${maxLength}`;
-  }
-  if (!/^[a-zA-Z0-9._-]+$/.test(name)) {
-    return `Topic name is invalid: '${name}' has characters other than ASCII alphanumerics, '.', '_' and '-'`;
-  }
+  const problem = topicNameProblem(name);
+  if (problem !== undefined) return `Topic name is invalid: ${problem}`;
   return name === metadataTopic ? `Creation of internal topic ${metadataTopic} is prohibited.` : undefined;
 }
 

@@ -61,7 +61,7 @@ const decompressedBytesMin = 16 * 1024 * 1024;
 
 /** Checks a client's batch, and applies the topic's timestamp type and codec to it. */
 export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Refused {
-  const header = readBatchHeader(records, 0);
+  const header = options.header ?? readBatchHeader(records, 0);
   if (header === undefined) return refuse(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes hold no batch`);
   const { maxMessageBytes } = config;
   const unframed = validateClientFrame(header, { available: records.byteLength, maxMessageBytes });

@@ -3,7 +3,7 @@
  * log and the console, and Kafka's per-batch record errors (KIP-467).
  */
 import type { Chunks, Millis } from '@tidelog/core';
-import type { Decompressed, ErrorCode } from '@tidelog/protocol';
+import type { BatchHeader, Decompressed, ErrorCode } from '@tidelog/protocol';
 
 /**
  * Who appends, which decides what is checked and what is assigned:
@@ -25,6 +25,8 @@ export interface AppendOptions {
   readonly requestTime?: Millis;
   /** KIP-890: proof that the coordinator knows of the transaction; needed for the first batch of one. */
   readonly verificationGuard?: VerificationGuard | undefined;
+  /** Of a client's batch, where the caller has read it already. */
+  readonly header?: BatchHeader | undefined;
   /** Shared by the appends of one request, for which it bounds what their compressed batches become. */
   readonly decompressed?: Decompressed;
   /** The transaction.version of a marker (KIP-1228): 2 and up demand a higher epoch than the log's. Default 0. */

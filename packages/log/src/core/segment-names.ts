@@ -72,8 +72,3 @@ function suffixed(log: TopicPartition, suffix: string): string {
 export function isDeletedDirectory(name: string): boolean {
   return /\.[0-9a-zA-Z_-]+-delete$/.test(name);
 }
-
-/** Whether a topic's name can be a directory's: Kafka's own rule, so that no name leads out of the log directory. */
-export function isLegalTopic(topic: string): boolean {
-  return /^[a-zA-Z0-9._-]{1,249}$/.test(topic) && topic !== '.' && topic !== '..';
-}

@@ -2,37 +2,36 @@
  * All logs of a process, over one or more log directories (`log.dirs`). Opens them, makes and deletes them, keeps the
  * checkpoints, and says which directory has failed. A new log goes to the directory that holds the fewest.
  */
-import { randomUuid, zeroUuid, type Logger, type Uuid, type World } from '@tidelog/core';
-import { AgingClock } from '../shared/aging-clock.ts';
-import { Checkpoints } from './checkpoints.ts';
+import { isLegalTopicName, randomUuid, zeroUuid, type Logger, type Uuid, type World } from '@tidelog/core';
 import { LogCleaner } from '../compaction/log-cleaner.ts';
 import { encodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { RetentionWait } from '../core/retention.ts';
 import {
   deletedDirectoryName,
-  isLegalTopic,
   partitionDirectoryName,
   partitionMetadataFileName,
   strayDirectoryName,
 } from '../core/segment-names.ts';
-import { Departures } from './departures.ts';
-import type { DirectoryHealth } from '../shared/directory-health.ts';
-import { FileHandles } from '../segment/file-handles.ts';
-import { IndexCache } from '../segment/index-cache.ts';
-import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
-import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
-import { asOffline, closeDirectory, namesIn, openDirectory, writeCleanMarker } from './directory-files.ts';
-import { LogOfflineError } from '../shared/log-offline-error.ts';
-import { LogState } from '../partition/log-state.ts';
-import { PartitionLog } from '../partition/partition-log.ts';
-import { pause } from '../shared/pause.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBuffers } from '../memory/read-buffers.ts';
+import { TailBudget } from '../memory/tail.ts';
+import { LogState } from '../partition/log-state.ts';
+import { PartitionLog } from '../partition/partition-log.ts';
+import { FileHandles } from '../segment/file-handles.ts';
+import { IndexCache } from '../segment/index-cache.ts';
+import { AgingClock } from '../shared/aging-clock.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
+import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
+import { LogOfflineError } from '../shared/log-offline-error.ts';
+import { pause } from '../shared/pause.ts';
 import { Slots } from '../shared/slots.ts';
+import { TurnEnd } from '../shared/turn-end.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { Departures } from './departures.ts';
+import { asOffline, closeDirectory, namesIn, openDirectory, writeCleanMarker } from './directory-files.ts';
+import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
 import { loadLogs } from './store-loader.ts';
 import type { CreateLog, LogStoreConfig, LogStoreOptions } from './store-options.ts';
-import { TailBudget } from '../memory/tail.ts';
-import { TurnEnd } from '../shared/turn-end.ts';
 
 interface TakenOut {
   readonly state: LogState;
@@ -128,7 +127,7 @@ export class LogStore {
   /** Makes a log, or answers the one that is there. Throws LogOfflineError when no directory can hold it. */
   create(options: CreateLog): PartitionLog {
     const { topic, topicId, partition, config } = options;
-    if (!isLegalTopic(topic)) throw new Error(`${JSON.stringify(topic)} cannot be the name of a topic`);
+    if (!isLegalTopicName(topic)) throw new Error(`${JSON.stringify(topic)} cannot be the name of a topic`);
     const known = this.#logs.get(partitionDirectoryName({ topic, partition }));
     if (known !== undefined) return this.#adopt(known, options);
     this.#checkName(partitionDirectoryName({ topic, partition }));

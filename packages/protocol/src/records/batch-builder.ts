@@ -66,11 +66,6 @@ export function buildBatch(input: BatchInput): Buffer {
   return batch;
 }
 
-/** The bytes that buildBatch makes of these records when they are not compressed. */
-export function sizeOfBatch(records: readonly RecordInput[], baseOffset = 0): number {
-  return batchHeaderLength + new BodyWriter(records, baseOffset, records[0]?.timestamp ?? -1).length;
-}
-
 /** The most that a record can add to a batch: for deciding whether one more fits. */
 export function maxSizeOfRecord({ key, value, headers }: Pick<RecordInput, 'key' | 'value' | 'headers'>): number {
   return maxRecordOverhead + (key?.length ?? 0) + (value?.length ?? 0) + sizeOfHeaders(headers);

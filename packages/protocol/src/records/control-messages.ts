@@ -12,10 +12,9 @@ import {
   VotersRecord,
 } from '../data/control-records.ts';
 import { ErrorCode, ProtocolError } from '../errors.ts';
-import type { EncodeOf, Message, ValueOf } from '../schema/message.ts';
-import type { ControlRecordInput } from './control-records.ts';
+import type { Message, ValueOf } from '../schema/message.ts';
 
-const messages = {
+export const quorumMessages = {
   LEADER_CHANGE: LeaderChangeMessage,
   SNAPSHOT_HEADER: SnapshotHeaderRecord,
   SNAPSHOT_FOOTER: SnapshotFooterRecord,
@@ -23,21 +22,8 @@ const messages = {
   KRAFT_VOTERS: VotersRecord,
 } as const;
 
-export type QuorumRecordName = keyof typeof messages;
-export type QuorumMessage<Name extends QuorumRecordName> = ValueOf<(typeof messages)[Name]>;
-export type QuorumMessageInput<Name extends QuorumRecordName> = EncodeOf<(typeof messages)[Name]>;
-
-/** A control record for buildControlBatch. */
-export function controlRecord<Name extends QuorumRecordName>(
-  type: Name,
-  message: QuorumMessageInput<Name> & { readonly version: number },
-): ControlRecordInput {
-  const codec: Message<unknown, QuorumMessageInput<Name>> = messages[type] as Message<
-    unknown,
-    QuorumMessageInput<Name>
-  >;
-  return { type, value: codec.encode(message, message.version).toBuffer() };
-}
+export type QuorumRecordName = keyof typeof quorumMessages;
+export type QuorumMessage<Name extends QuorumRecordName> = ValueOf<(typeof quorumMessages)[Name]>;
 
 /** The message in the value of a control record. A version newer than ours is read as far as we know it. */
 export function readControlMessage<Name extends QuorumRecordName>(
@@ -47,6 +33,6 @@ export function readControlMessage<Name extends QuorumRecordName>(
   if (value === null || value.length < 2) {
     throw new ProtocolError(ErrorCode.INVALID_RECORD, `${type}: a control record without a message`);
   }
-  const codec = messages[type] as Message<QuorumMessage<Name>>;
+  const codec = quorumMessages[type] as Message<QuorumMessage<Name>>;
   return codec.decode(Chunks.of(value), Math.min(value.readInt16BE(0), codec.versions.max));
 }

@@ -1,7 +1,7 @@
 import { Chunks, must, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { ErrorCode, ProtocolError } from '../errors.ts';
-import { buildBatch, maxSizeOfRecord, sizeOfBatch } from './batch-builder.ts';
+import { buildBatch, maxSizeOfRecord } from './batch-builder.ts';
 import { readBatchHeader } from './batch-header.ts';
 import { recordsOf } from './records-of.ts';
 import { cutAt, inPieces, randomBatch } from './testing/random-batches.ts';
@@ -27,7 +27,6 @@ test.each(codecs)('what is built with %s is valid and comes back, in any pieces'
     const maxTimestamp = Math.max(...input.records.map(({ timestamp }) => timestamp));
     const expectedResult = { error: ErrorCode.NONE, detail: '', recordErrors: [], maxTimestamp };
     expect(validateRecords(chunks, header, options)).toEqual(expectedResult);
-    if (codec === 'none') expect(built.length).toBe(sizeOfBatch(input.records));
   }
 });
 
@@ -56,7 +55,7 @@ test('no record adds more to a batch than was foretold', () => {
   for (let round = 0; round < 100; round++) {
     const { records } = randomBatch(random, 5);
     const foretold = records.reduce((sum, record) => sum + maxSizeOfRecord(record), 61);
-    expect(sizeOfBatch(records)).toBeLessThanOrEqual(foretold);
+    expect(buildBatch({ records }).length).toBeLessThanOrEqual(foretold);
   }
 });
 
