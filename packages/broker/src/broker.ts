@@ -2,43 +2,44 @@
  * One broker: its replicas, its place in the cluster and the handlers that clients and other brokers reach. Follows the
  * metadata as a publisher; what it wants changed it asks the controller for, on the wire.
  */
-import { zeroUuid, type Logger, type Metrics, type Millis, type Timer, type Uuid, type World } from '@tidelog/core';
+import { zeroUuid, type Logger, type Metrics, type Timer, type Uuid, type World } from '@tidelog/core';
 import type { DirectoryStatus, LogStore } from '@tidelog/log';
 import {
   amountsToKeep,
   cleanerConfigOf,
   ConfigResourceType,
   effectiveBrokerConfig,
-  type EffectiveConfigs,
   effectiveTopicConfig,
   logConfigOf,
   producerRulesOf,
-  type MetadataDelta,
-  type MetadataImage,
-  type MetadataLoader,
   resourceOfKey,
   topicConfigValues,
   type Authorizer,
   type ClientQuotas,
+  type EffectiveConfigs,
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataLoader,
 } from '@tidelog/metadata';
 import type { BoundHandler } from '@tidelog/net';
 import type { BrokerConfig } from './broker-config.ts';
 import { brokerHandlers } from './broker-handlers.ts';
 import type { ControllerChannel, PeerConnections } from './channels.ts';
 import { GroupCoordinator } from './coordinator/group/group-coordinator.ts';
-import { TransactionCoordinator } from './coordinator/transaction/transaction-coordinator.ts';
 import { PartitionMarkers } from './coordinator/transaction/partition-markers.ts';
+import { TransactionCoordinator } from './coordinator/transaction/transaction-coordinator.ts';
 import { TransactionGate } from './coordinator/transaction/transaction-gate.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
+import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import { Comeback, lateReplicas, type LateReplica } from './lifecycle/core/comeback.ts';
 import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
-import { GroupLags } from './lag/group-lag.ts';
 import { ProducerIds } from './producer-ids.ts';
 import { Replicas } from './replication/replicas.ts';
 import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
+import { otherClocks, type ControllerTime } from './retention/other-clocks.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
 
 export interface BrokerOptions {
@@ -57,12 +58,6 @@ export interface BrokerOptions {
   readonly peers: PeerConnections;
   /** Undefined while there is no controller, or nothing was read of it; left out: there is nobody else. */
   readonly controllerTime?: () => ControllerTime | undefined;
-}
-
-/** What a controller's wall clock said, in milliseconds since 1970; 0 and less: there was none before this node. */
-export interface ControllerTime {
-  readonly saidBy: 'another node' | 'earlier controller';
-  readonly time: Millis;
 }
 
 /** What is known of the broker only once its listeners are bound. */
@@ -290,14 +285,20 @@ export class Broker {
     if (state === 'stopped' || state === 'failed') this.#onStopped?.();
   }
 
-  #checkRetention(): Promise<void> {
-    const { store, controllerTime } = this.#options;
+  async #checkRetention(): Promise<void> {
+    const { store, controllerTime, config, peers } = this.#options;
     const said = controllerTime?.();
     if (said?.saidBy === 'another node') store.aging.compare(said.time);
     else if (said !== undefined && said.time > 0) store.aging.startFrom(said.time);
+    // Before it runs, a broker may know only some of the others.
+    if (said !== undefined && this.state === 'running' && store.aging.leadMs > 0) {
+      const { image } = this.replicas;
+      store.aging.compareAll(await otherClocks({ nodeId: config.nodeId, image, peers, controller: said }));
+      if (this.#closed) return;
+    }
     // What is old can wait until there is anything to tell it by.
     const isUnknown = controllerTime !== undefined && said === undefined;
-    return isUnknown && !store.aging.isVouchedFor ? Promise.resolve() : this.#retention.run();
+    if (!isUnknown || store.aging.isVouchedFor) await this.#retention.run();
   }
 
   #onDirectoryOffline(): void {

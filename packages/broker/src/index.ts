@@ -1,6 +1,6 @@
 export { dataPathHandlers, type DataPathDeps } from './api/data-path-handlers.ts';
 export type { BrokerConfig } from './broker-config.ts';
-export { Broker, type BrokerOptions, type BrokerStart, type ControllerTime } from './broker.ts';
+export { Broker, type BrokerOptions, type BrokerStart } from './broker.ts';
 export type { ControllerChannel, PeerConnection, PeerConnections, SendOptions } from './channels.ts';
 export {
   defaultConsumerGroupTimings,
@@ -44,3 +44,4 @@ export type {
 } from './replication/replica.ts';
 export type { ReplicasDeps, ReplicationConfig, TopicSettings } from './replication/replication-deps.ts';
 export { Replicas } from './replication/replicas.ts';
+export type { ControllerTime } from './retention/other-clocks.ts';

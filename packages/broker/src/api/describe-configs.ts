@@ -2,7 +2,7 @@
  * DescribeConfigs v1-4: what a topic's, broker's, group's or client-metrics subscription's configs come to, where each
  * value is from and what else it could have been. Sensitive values are never shown.
  */
-import { isLegalTopicName } from '@tidelog/core';
+import { isLegalTopicName, type Clock } from '@tidelog/core';
 import {
   clusterResource,
   ConfigResourceType,
@@ -17,10 +17,12 @@ import {
 } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeConfigs, ErrorCode, lazyList, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import { wallClockKey } from '../retention/other-clocks.ts';
 import { describeLoggers, type BrokerLoggerDeps } from './broker-loggers.ts';
 import { namedOnce } from './named-once.ts';
 
 export interface DescribeConfigsDeps extends BrokerLoggerDeps {
+  readonly clock: Clock;
   readonly image: () => MetadataImage;
   /** server.properties with its overrides, as texts. */
   readonly staticConfig: ReadonlyMap<string, string>;
@@ -87,6 +89,8 @@ function describe(deps: DescribeConfigsDeps, { request, resource, context }: Que
   const configs = [...(found as ReadonlyMap<string, EffectiveConfig>).values()]
     .filter(({ definition }) => !definition.internal && (wanted === undefined || wanted.has(definition.name)))
     .map((config) => shape(config, request, resourceType));
+  if (resourceType === ConfigResourceType.BROKER && wanted?.has(wallClockKey) === true)
+    configs.push(timeOf(deps.clock));
   return { errorCode: ErrorCode.NONE, errorMessage: null, resourceType, resourceName, configs };
 }
 
@@ -104,6 +108,19 @@ function shape(config: EffectiveConfig, request: Request, resourceType: number):
       : [],
     configType: typeCodes[definition.type],
     documentation: request.includeDocumentation ? definition.documentation : null,
+  };
+}
+
+function timeOf(clock: Clock): Result['configs'][number] {
+  return {
+    name: wallClockKey,
+    value: String(Math.round(clock.wall())),
+    readOnly: true,
+    configSource: ConfigSource.DEFAULT_CONFIG,
+    isSensitive: false,
+    synonyms: [],
+    configType: typeCodes.long,
+    documentation: null,
   };
 }
 

@@ -84,6 +84,7 @@ test('a topic, known or unknown, by name or by id', async () => {
 test('the configs of a broker, with all the keys that were asked for', async () => {
   const image = (): TestController['image'] => new TestController().image;
   const bound = bind(describeConfigs, {
+    clock: createNodeWorld().clock,
     nodeId: 1,
     logger: silentLogger,
     image,

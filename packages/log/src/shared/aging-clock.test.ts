@@ -65,13 +65,16 @@ test('a jump before anything was looked at is passed on to the next process', as
   expect(await look()).toEqual(everything);
 });
 
-test('the clock of another node confirms a jump when it says the same', async () => {
+test('a jump is confirmed by most other nodes, and not by one whose clock has jumped as well', async () => {
   const { fixture, world, look } = await filled();
-  world.wallStart += 8 * dayMs;
+  const { aging } = fixture.store;
   await look();
-  fixture.store.aging.compare(world.clock.wall() - 8 * dayMs);
+  world.wallStart += 8 * dayMs;
+  const [same, earlier] = [world.clock.wall() - 1000, world.clock.wall() - 8 * dayMs];
+  aging.compare(same);
+  for (const others of [[], [same, earlier], [same, undefined]]) aging.compareAll(others);
   expect(await look()).toEqual(everything);
-  fixture.store.aging.compare(world.clock.wall() - 1000);
+  aging.compareAll([same, same, earlier]);
   expect(await look()).toEqual(nothing);
 });
 
@@ -81,7 +84,7 @@ test('a node that remembers nothing goes by the clock of another one that says l
   await fixture.kill();
   fixture.store.aging.compare(world.clock.wall() - 8 * dayMs);
   expect(await look()).toEqual(everything);
-  fixture.store.aging.compare(world.clock.wall());
+  fixture.store.aging.compareAll([world.clock.wall()]);
   expect(await look()).toEqual(nothing);
 });
 

@@ -58,12 +58,19 @@ export class AgingClock {
     this.#time.resume(time, this.#clocks());
   }
 
-  /** What the wall clock of another node says: two that agree are right. */
+  /** What the wall clock of another node says. That is enough to begin with, and not enough to believe a jump. */
   compare(otherWall: Millis): void {
     const clocks = this.#clocks();
     if (!AgingTime.agree(otherWall, clocks.wall)) this.startFrom(otherWall);
-    else if (this.#isHeldBack) this.#confirm('another node agrees');
-    else this.#time.resume(clocks.wall, clocks);
+    else if (this.#leadOf(clocks) === 0) this.#time.resume(clocks.wall, clocks);
+  }
+
+  /** What the wall clocks of all other nodes say, undefined for each that is silent. A majority confirms a jump. */
+  compareAll(otherWalls: readonly (Millis | undefined)[]): void {
+    const clocks = this.#clocks();
+    const { length } = otherWalls.filter((wall) => wall !== undefined && AgingTime.agree(wall, clocks.wall));
+    if (length * 2 <= otherWalls.length || this.#leadOf(clocks) === 0) return;
+    this.#confirm(`${length} of ${otherWalls.length} other nodes agree`);
   }
 
   /** It was so late already: what a process that remembers nothing has to go by. */
@@ -103,7 +110,7 @@ export class AgingClock {
       const what =
         `the wall clock is ${hours} hours ahead of where it was, or of another node's, ` +
         'or this broker was down for so long';
-      const detail = `${what}. Until another node agrees with it nothing is deleted for having grown older by that`;
+      const detail = `${what}. Until most other nodes agree with it nothing is deleted for having grown older by that`;
       this.#logger.warn(
         { leadMs },
         `${detail}; if it is right, remove ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,

@@ -9,7 +9,7 @@ function timeIn(leaderEpoch: number, leaderId: number): ReturnType<typeof contro
 }
 
 test('another node has the time that it has written', () => {
-  expect(timeIn(4, 2)).toEqual({ saidBy: 'another node', time: loader.lastLoadedTimestamp });
+  expect(timeIn(4, 2)).toEqual({ saidBy: 'another node', nodeId: 2, time: loader.lastLoadedTimestamp });
 });
 
 test('a controller does not take its own word for another one, but goes by what was there before it', () => {

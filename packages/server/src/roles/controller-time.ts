@@ -18,5 +18,5 @@ export function controllerTime({ nodeId, raft, loader }: ControllerTimeDeps): Co
   // In the epoch that this node led there is no leader after it has resigned.
   if (leaderId < 0 || leaderEpoch !== loader.lastLoadedEpoch) return undefined;
   if (leaderId === nodeId) return { saidBy: 'earlier controller', time: loader.earlierTimestamp };
-  return { saidBy: 'another node', time: loader.lastLoadedTimestamp };
+  return { saidBy: 'another node', nodeId: leaderId, time: loader.lastLoadedTimestamp };
 }
