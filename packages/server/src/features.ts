@@ -19,6 +19,7 @@ export function advertisedFeatures(image: MetadataImage, kraftVersion: number): 
       return { name, minVersion: minSupportedVersion, maxVersion: maxSupportedVersion };
     }),
     finalized: Array.from(levels, ([name, level]) => ({ name, minVersion: level, maxVersion: level })),
-    finalizedEpoch: image.offset,
+    // The metadata log begins with the quorum's own records, before any level is in force.
+    finalizedEpoch: image.features.size === 0 ? -1 : image.offset,
   };
 }

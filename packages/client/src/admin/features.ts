@@ -1,5 +1,5 @@
 /** The levels of the cluster's features (KIP-584). All that are changed at once change together, or none does. */
-import { ApiVersions, UpdateFeatures } from '@tidelog/protocol';
+import { ApiVersions, UpdateFeatures, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
 import { check } from '../kafka-error.ts';
@@ -26,15 +26,28 @@ const upgrade = 1;
 const downgrades = { safe: 2, unsafe: 3 } as const;
 
 export async function describeFeatures(cluster: Cluster, options: AdminOptions): Promise<Record<string, Feature>> {
-  const software = { clientSoftwareName: 'tidelog-client', clientSoftwareVersion: '0.1.0' };
-  const answer = await cluster.ask(to.any, ApiVersions, software, options);
-  check('Cannot describe the features', answer.errorCode);
+  const answer = await askWhoKnows(cluster, options);
   const levels = new Map(answer.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   return Object.fromEntries(
     answer.supportedFeatures.map(({ name, minVersion: lowest, maxVersion: highest }) => {
       return [name, { level: levels.get(name) ?? 0, lowest, highest, epoch: answer.finalizedFeaturesEpoch }];
     }),
   );
+}
+
+/** A broker that has just started answers ApiVersions before it has read which levels are in force. */
+async function askWhoKnows(cluster: Cluster, options: AdminOptions): Promise<ResponseOf<typeof ApiVersions>> {
+  const software = { clientSoftwareName: 'tidelog-client', clientSoftwareVersion: '0.1.0' };
+  const patience = cluster.patience(options);
+  for (;;) {
+    const answer = await cluster.ask(to.any, ApiVersions, software, { ...options, timeoutMs: patience.leftMs });
+    check('Cannot describe the features', answer.errorCode);
+    if (answer.finalizedFeaturesEpoch >= 0 || answer.supportedFeatures.length === 0) return answer;
+    patience.failed(new Error('the broker has not read the metadata yet'));
+    if (!(await patience.backOff())) throw patience.timedOut('Describing the features');
+    // Only a broker that has read it says who the others are, and the one that answered last is asked next.
+    await cluster.reach({ ...options, timeoutMs: patience.leftMs });
+  }
 }
 
 export async function updateFeatures(

@@ -1,0 +1,20 @@
+import { ApiVersions } from '@tidelog/protocol';
+import { createCluster } from '@tidelog/testing';
+import { expect, test } from 'vitest';
+import type { Exchange } from '../cluster/exchange.ts';
+import { Kafka } from '../kafka.ts';
+
+test('a broker that has not read the metadata yet is not taken for one whose features are off', async () => {
+  await using cluster = await createCluster({ brokers: 3 });
+  for (const id of [1, 2, 3]) cluster.kill(id);
+  const first = cluster.restart(1);
+  const answered = Promise.withResolvers<void>();
+  const onEnded = ({ api, error }: Exchange): void => {
+    if (api === ApiVersions && error === undefined) answered.resolve();
+  };
+  await using kafka = new Kafka({ brokers: cluster.bootstrapBrokers, watcher: { onEnded } });
+  const features = kafka.admin.describeFeatures();
+  await answered.promise;
+  await Promise.all([first, cluster.restart(2)]);
+  expect((await features)['transaction.version']?.level).toBe(2);
+});
