@@ -18,7 +18,7 @@ export interface SaslOptions {
   /** sasl.enabled.mechanisms, in the order in which they are offered. */
   readonly mechanisms: readonly ServerMechanism[];
   /** connections.max.reauth.ms; 0 is no limit. */
-  readonly maxReauthMs: Millis;
+  readonly maxReauthMs: (mechanism: string) => Millis;
   /** sasl.server.max.receive.size: the longest request before the login. */
   readonly maxReceiveBytes: number;
   /** connection.failed.authentication.delay.ms */

@@ -41,7 +41,7 @@ const sasl: SaslOptions = {
       return { user: 'carol', expiresAt: world.clock.wall() + 60_000 };
     }),
   ],
-  maxReauthMs: 0,
+  maxReauthMs: () => 0,
   maxReceiveBytes: 65_536,
   failedDelayMs: 20,
 };
@@ -253,7 +253,7 @@ test('a request before the login may be no longer than sasl.server.max.receive.s
 });
 
 test('who logs in again goes on as the same user, or not at all (KIP-368)', async () => {
-  const { later, running } = await startWithClock({ maxReauthMs: 60_000 });
+  const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
   const client = running.connect();
   expect(await logIn(client)).toMatchObject({ errorCode: 0, sessionLifetimeMs: 60_000 });
   later(50_000);
@@ -269,7 +269,7 @@ test('who logs in again goes on as the same user, or not at all (KIP-368)', asyn
 });
 
 test('a session that has ended serves nothing but a new login', async () => {
-  const { later, running } = await startWithClock({ maxReauthMs: 60_000 });
+  const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
   const client = running.connect();
   await logIn(client);
   later(60_000);
@@ -279,7 +279,7 @@ test('a session that has ended serves nothing but a new login', async () => {
 });
 
 test('our client logs in again before its session ends', async () => {
-  const running = await start({ maxReauthMs: 1200 });
+  const running = await start({ maxReauthMs: () => 1200 });
   let logins = 0;
   const counted: ClientMechanism = {
     name: 'PLAIN',

@@ -41,6 +41,12 @@ export class ConfigReader {
     return this.isSet(own) ? own : key;
   }
 
+  /** The same for SASL, where `listener.name.<listener>.<mechanism>.<key>` comes first. */
+  saslKeyFor({ listener, mechanism }: { readonly listener: string; readonly mechanism: string }, key: string): string {
+    const own = `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.${key}`;
+    return this.isSet(own) ? own : this.keyFor(listener, key);
+  }
+
   isSet(key: string): boolean {
     return this.texts.has(key);
   }

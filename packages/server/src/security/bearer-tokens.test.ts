@@ -111,3 +111,9 @@ test('a listener whose tokens could not be checked does not open', () => {
   const any = { 'sasl.oauthbearer.expected.issuer': '', 'sasl.oauthbearer.allow.unverified.issuer': 'true' };
   expect(objection(any)).toHaveProperty('sasl');
 });
+
+test("the audience of a listener's mechanism replaces that of the node", async () => {
+  const narrower = { 'listener.name.client.oauthbearer.sasl.oauthbearer.expected.audience': 'shop' };
+  expect(await check(await signed(), narrower)).toEqual({ refused: "the token's aud is not the expected one" });
+  expect(await check(await signed({ audience: 'shop' }), narrower)).toMatchObject({ user: 'alice' });
+});

@@ -39,7 +39,7 @@ const keys = {
 
 /** Throws a ConfigError when a listener could not check its tokens. */
 export function checkTokenSettings(reader: ConfigReader, listener: string): void {
-  const of = (key: string): string => reader.keyFor(listener, key);
+  const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
   const jwks = of(keys.jwks);
   const url = reader.optionalString(jwks);
   if (url === undefined) {
@@ -63,7 +63,7 @@ export function checkTokenSettings(reader: ConfigReader, listener: string): void
 }
 
 export function tokenCheck(reader: ConfigReader, listener: string, world: World): CheckToken {
-  const of = (key: string): string => reader.keyFor(listener, key);
+  const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
   const audience = reader.list(of(keys.audience));
   const issuer = reader.optionalString(of(keys.issuer));
   const userClaim = reader.string(of(keys.user));

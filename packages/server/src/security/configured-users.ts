@@ -51,7 +51,7 @@ export class ConfiguredUsers {
     const ofFile = entry?.find((login) => login.module === module);
     if (ofFile !== undefined && !this.#reader.isSet(own)) return ofFile;
     // Kafka takes only the longer name; who has one listener, or one mechanism, means this all the same.
-    const key = this.#reader.isSet(own) ? own : this.#reader.keyFor(listener, jaasConfig);
+    const key = this.#reader.saslKeyFor({ listener, mechanism }, jaasConfig);
     const text = this.#reader.texts.get(key);
     if (text === undefined) return undefined;
     const login = explained(key, 'it cannot be read as JAAS', () => parseJaasLogin(text));
@@ -74,7 +74,8 @@ export class ConfiguredUsers {
   ownTokens(listener: string): ClientCredentials {
     const reader = this.#reader;
     const options = this.jaasOf(listener, 'OAUTHBEARER')?.options;
-    const of = (key: string): string | undefined => reader.optionalString(reader.keyFor(listener, key));
+    const of = (key: string): string | undefined =>
+      reader.optionalString(reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key));
     const url = of('sasl.oauthbearer.token.endpoint.url');
     const clientId = of('sasl.oauthbearer.client.credentials.client.id') ?? options?.get('clientId');
     const clientSecret = of('sasl.oauthbearer.client.credentials.client.secret') ?? options?.get('clientSecret');

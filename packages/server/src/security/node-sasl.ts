@@ -74,7 +74,8 @@ export class NodeSasl {
     if (offered === undefined) return undefined;
     return {
       mechanisms: offered.map((mechanism) => this.#mechanism(listener, mechanism, firstImage)),
-      maxReauthMs: reader.number(reader.keyFor(listener, 'connections.max.reauth.ms')),
+      maxReauthMs: (mechanism) =>
+        reader.number(reader.saslKeyFor({ listener, mechanism }, 'connections.max.reauth.ms')),
       maxReceiveBytes: reader.number(reader.keyFor(listener, 'sasl.server.max.receive.size')),
       failedDelayMs: reader.number('connection.failed.authentication.delay.ms'),
     };

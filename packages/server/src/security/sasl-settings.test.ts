@@ -106,3 +106,32 @@ test('what cannot be enforced is refused with what to do', async () => {
   const handler = 'listener.name.broker.plain.sasl.server.callback.handler.class';
   expect(await objection({ ...secured, [handler]: 'org.example.Own' })).toContain('cannot run here');
 });
+
+test("a mechanism's connections.max.reauth.ms comes before the listener's, and that before the node's", async () => {
+  const sasl = await open({
+    ...secured,
+    'connections.max.reauth.ms': '3000',
+    'listener.name.broker.connections.max.reauth.ms': '2000',
+    'listener.name.broker.scram-sha-512.connections.max.reauth.ms': '1000',
+  });
+  expect(sasl.inbound('BROKER')?.maxReauthMs('SCRAM-SHA-512')).toBe(1000);
+  expect(sasl.inbound('BROKER')?.maxReauthMs('PLAIN')).toBe(2000);
+  expect(sasl.inbound('CLIENT')?.maxReauthMs('SCRAM-SHA-512')).toBe(3000);
+});
+
+const bearer = 'listener.name.broker.oauthbearer.sasl.oauthbearer';
+const byTokens = {
+  ...secured,
+  'listener.name.broker.sasl.enabled.mechanisms': 'OAUTHBEARER',
+  'sasl.mechanism.inter.broker.protocol': 'OAUTHBEARER',
+  [`${bearer}.jwks.endpoint.url`]: 'https://issuer.example/keys',
+  [`${bearer}.expected.audience`]: 'kafka',
+  [`${bearer}.expected.issuer`]: 'https://issuer.example',
+  [`${bearer}.token.endpoint.url`]: 'https://issuer.example/token',
+  [`${bearer}.client.credentials.client.id`]: 'node',
+  [`${bearer}.client.credentials.client.secret`]: 'hush',
+};
+
+test('all that tokens need may be set under the name of the mechanism', async () => {
+  expect((await open(byTokens)).outbound('BROKER')?.name).toBe('OAUTHBEARER');
+});

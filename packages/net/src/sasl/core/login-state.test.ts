@@ -5,14 +5,14 @@ import { LoginState } from './login-state.ts';
 const alice = { principal: 'User:alice' };
 
 function loggedIn(maxReauthMs = 0, login: { principal: string; validMs?: number } = alice): LoginState {
-  const state = new LoginState({ mechanisms: ['PLAIN', 'SCRAM-SHA-512'], maxReauthMs });
+  const state = new LoginState({ mechanisms: ['PLAIN', 'SCRAM-SHA-512'], maxReauthMs: () => maxReauthMs });
   expect(state.onHandshake('PLAIN', 0)).toBe(ErrorCode.NONE);
   state.onSucceeded(login, 0);
   return state;
 }
 
 test('before the login nothing is served but what it takes, and not for ever', () => {
-  const state = new LoginState({ mechanisms: ['PLAIN'], maxReauthMs: 0 });
+  const state = new LoginState({ mechanisms: ['PLAIN'], maxReauthMs: () => 0 });
   expect(state.refusalOf(Heartbeat.key, 0)).toContain('has not logged in');
   for (const api of [ApiVersions, SaslHandshake, SaslAuthenticate]) expect(state.refusalOf(api.key, 0)).toBeUndefined();
   for (let i = 0; i < 16; i++) expect(state.refusalOf(ApiVersions.key, 0)).toBeUndefined();
@@ -21,7 +21,7 @@ test('before the login nothing is served but what it takes, and not for ever', (
 
 test('a session lasts as long as what was shown is valid, and no longer than connections.max.reauth.ms', () => {
   const lasts = (maxReauthMs: number, validMs?: number) => {
-    const state = new LoginState({ mechanisms: ['PLAIN'], maxReauthMs });
+    const state = new LoginState({ mechanisms: ['PLAIN'], maxReauthMs: () => maxReauthMs });
     return state.onSucceeded(validMs === undefined ? alice : { ...alice, validMs }, 0);
   };
   expect([lasts(0), lasts(5000), lasts(0, 3000), lasts(5000, 3000), lasts(1000, 3000)]).toEqual([
@@ -51,4 +51,11 @@ test('another login on the same connection keeps the user and the mechanism, and
   const otherMechanism = loggedIn();
   expect(otherMechanism.onHandshake('SCRAM-SHA-512', 1000)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
   expect(otherMechanism.refusalOf(Heartbeat.key, 1000)).toContain('its login has failed');
+});
+
+test('a session has the limit of the mechanism that the client chose', () => {
+  const maxReauthMs = (mechanism: string): number => (mechanism === 'PLAIN' ? 5000 : 0);
+  const state = new LoginState({ mechanisms: ['SCRAM-SHA-512', 'PLAIN'], maxReauthMs });
+  state.onHandshake('PLAIN', 0);
+  expect(state.onSucceeded(alice, 0)).toBe(5000);
 });

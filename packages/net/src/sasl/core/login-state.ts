@@ -13,7 +13,7 @@ export interface LoginRules {
   /** In the order in which they are offered. */
   readonly mechanisms: readonly string[];
   /** connections.max.reauth.ms; 0 is no limit. */
-  readonly maxReauthMs: Millis;
+  readonly maxReauthMs: (mechanism: string) => Millis;
 }
 
 export interface Login {
@@ -108,7 +108,7 @@ export class LoginState {
     this.#principal = principal;
     this.#isExchanging = false;
     this.#loggedInAt = now;
-    const { maxReauthMs } = this.#rules;
+    const maxReauthMs = this.#rules.maxReauthMs(this.#mechanism);
     const lastsMs = Math.min(validMs ?? Infinity, maxReauthMs > 0 ? maxReauthMs : Infinity);
     this.#endsAt = now + lastsMs;
     return lastsMs === Infinity ? 0 : lastsMs;
