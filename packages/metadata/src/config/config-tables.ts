@@ -80,10 +80,15 @@ const listenerPrefix = /^listener\.name\.[^.]+\.(.+)$/;
 export function brokerDefinition(name: string): ConfigDefinition | undefined {
   const known = configDefinitions.broker.get(name);
   if (known !== undefined) return known;
-  const rest = listenerPrefix.exec(name)?.[1];
-  if (rest === undefined) return undefined;
-  const base = configDefinitions.broker.get(rest) ?? configDefinitions.broker.get(rest.slice(rest.indexOf('.') + 1));
+  const base = configDefinitions.broker.get(unprefixedKey(name));
   return base === undefined ? undefined : { ...base, name };
+}
+
+/** A key without the listener and the mechanism before it. */
+export function unprefixedKey(name: string): string {
+  const rest = listenerPrefix.exec(name)?.[1];
+  if (rest === undefined) return name;
+  return configDefinitions.broker.has(rest) ? rest : rest.slice(rest.indexOf('.') + 1);
 }
 
 /** Whether a key applies to a single listener. */

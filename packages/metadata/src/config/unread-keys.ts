@@ -4,6 +4,8 @@
  *
  * When a feature arrives that reads keys, take them out.
  */
+import { unprefixedKey } from './config-tables.ts';
+
 export interface UnreadKey {
   readonly why: string;
   /** What the key forbids would be allowed, so it must not be taken for done. */
@@ -68,7 +70,7 @@ const reasons: readonly Reason[] = [
     why: 'tokens are fetched by client credentials only, and anew when they are due',
     keys: [
       'sasl.oauthbearer.assertion.*',
-      'sasl.oauthbearer.jwt.*',
+      'sasl.oauthbearer.jwt.retriever.class',
       'sasl.oauthbearer.jwks.endpoint.retry.*',
       'sasl.oauthbearer.scope.claim.name',
       'sasl.login.*',
@@ -111,9 +113,10 @@ const reasons: readonly Reason[] = [
   },
 ];
 
-/** Why nothing reads a key; undefined for one that has an effect. */
+/** Why nothing reads a key, with or without a listener before it; undefined for one that has an effect. */
 export function unreadKey(name: string): UnreadKey | undefined {
-  const reason = reasons.find(({ keys }) => keys.some((key) => matches(key, name)));
+  const unprefixed = unprefixedKey(name);
+  const reason = reasons.find(({ keys }) => keys.some((key) => matches(key, unprefixed)));
   return reason && { why: reason.why, protects: reason.protects ?? false };
 }
 

@@ -135,3 +135,21 @@ const byTokens = {
 test('all that tokens need may be set under the name of the mechanism', async () => {
   expect((await open(byTokens)).outbound('BROKER')?.name).toBe('OAUTHBEARER');
 });
+
+test.each([
+  ['sasl.oauthbearer.jwt.validator.class', byTokens],
+  [`${bearer}.jwt.validator.class`, byTokens],
+  ['principal.builder.class', {}],
+  ['listener.name.ssl.principal.builder.class', { listeners: 'SSL://localhost:9092' }],
+  ['listener.name.ssl.ssl.engine.factory.class', { listeners: 'SSL://localhost:9092' }],
+])('a foreign class in %s is refused', async (key, settings) => {
+  expect(await objection({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*cannot run here`));
+});
+
+test("Kafka's own classes may be named", async () => {
+  const classes = {
+    'sasl.oauthbearer.jwt.validator.class': 'org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator',
+    'principal.builder.class': 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',
+  };
+  expect(await open({ ...byTokens, ...classes })).toBeInstanceOf(NodeSasl);
+});

@@ -40,7 +40,11 @@ export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): 
   for (const name of own.filter(asksForSasl)) {
     const key = reader.keyFor(name, 'sasl.enabled.mechanisms');
     const all = reader.list(key).map((mechanism) => mechanismOf(mechanism, key));
-    for (const mechanism of all) refuseForeignCode(reader, name, mechanism);
+    for (const mechanism of all) {
+      for (const plugIn of plugInsOf(mechanism)) {
+        refuseForeignCode(reader, reader.saslKeyFor({ listener: name, mechanism }, plugIn));
+      }
+    }
     if (all.includes('OAUTHBEARER')) checkTokenSettings(reader, name);
     const ours = used.get(name);
     if (ours !== undefined && !all.includes(ours)) {
@@ -48,6 +52,8 @@ export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): 
     }
     offered.set(name, all);
   }
+  // Principals are named at every listener, also at one without a login.
+  for (const name of own) refuseForeignCode(reader, reader.keyFor(name, 'principal.builder.class'));
   return { offered, used };
 }
 
@@ -63,18 +69,18 @@ function mechanismOf(text: string, key: string): SaslMechanism {
   );
 }
 
+/** The keys that name classes with a say in a login. */
+function plugInsOf(mechanism: SaslMechanism): readonly string[] {
+  const common = ['sasl.server.callback.handler.class', 'principal.builder.class'];
+  return mechanism === 'OAUTHBEARER' ? [...common, 'sasl.oauthbearer.jwt.validator.class'] : common;
+}
+
 /** Kafka's own classes, which do what is done here anyway. */
-const known = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer)\./;
+const known = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|authenticator)\./;
 
 /** A class that decides who may log in cannot run here, and without it others could. */
-function refuseForeignCode(reader: ConfigReader, listener: string, mechanism: SaslMechanism): void {
-  for (const key of ['sasl.server.callback.handler.class', 'principal.builder.class']) {
-    const own = `${mechanism.toLowerCase()}.${key}`;
-    const name = [reader.keyFor(listener, own), reader.keyFor(listener, key)].find((one) => reader.isSet(one));
-    const value = name === undefined ? '' : (reader.texts.get(name) ?? '').trim();
-    if (name === undefined || value === '' || known.test(value) || value.endsWith('.DefaultKafkaPrincipalBuilder')) {
-      continue;
-    }
-    throw new ConfigError(name, `${name}: code in Java that decides who may log in cannot run here: leave it out`);
-  }
+function refuseForeignCode(reader: ConfigReader, key: string): void {
+  const value = reader.texts.get(key)?.trim() ?? '';
+  if (value === '' || known.test(value)) return;
+  throw new ConfigError(key, `${key}: code in Java that decides who may log in cannot run here: leave it out`);
 }
