@@ -16,6 +16,16 @@ const valid: Creation = {
   permissionType: 3,
 };
 
+const filter = {
+  resourceTypeFilter: 2,
+  resourceNameFilter: 'orders',
+  patternTypeFilter: 3,
+  principalFilter: null,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
+};
+
 function create(harness: CoreHarness, creations: readonly Partial<Creation>[]): number[] {
   const request = { creations: creations.map((creation) => ({ ...valid, ...creation })) };
   return harness.decide((context) => decideCreateAcls(context, request)).results.map(({ errorCode }) => errorCode);
@@ -48,15 +58,6 @@ test.each<[string, Partial<Creation>, ErrorCode]>([
 test('an ACL that two filters match is removed once, and in both answers', () => {
   const harness = new CoreHarness();
   create(harness, [{}, { resourceName: 'other' }]);
-  const filter = {
-    resourceTypeFilter: 2,
-    resourceNameFilter: 'orders',
-    patternTypeFilter: 3,
-    principalFilter: null,
-    hostFilter: null,
-    operation: 1,
-    permissionType: 1,
-  };
   const filters = [filter, { ...filter, patternTypeFilter: 2 }, { ...filter, operation: 99 }];
   const { filterResults } = harness.decide((context) => decideDeleteAcls(context, { filters }));
   expect(filterResults.map(({ errorCode, matchingAcls }) => [errorCode, matchingAcls.length])).toEqual([
@@ -65,4 +66,30 @@ test('an ACL that two filters match is removed once, and in both answers', () =>
     [ErrorCode.INVALID_REQUEST, 0],
   ]);
   expect([...harness.state.image.acls.values()].map(({ resourceName }) => resourceName)).toEqual(['other']);
+});
+
+const ofUsers = (length: number): Partial<Creation>[] => Array.from({ length }, (_, i) => ({ principal: `User:${i}` }));
+
+test('a request makes 10,000 ACLs at most, or none', () => {
+  const harness = new CoreHarness();
+  expect(new Set(create(harness, ofUsers(10_001)))).toEqual(new Set([ErrorCode.POLICY_VIOLATION]));
+  expect(harness.state.image.acls.size).toBe(0);
+  create(harness, ofUsers(10_000));
+  create(harness, ofUsers(10_001));
+  expect(harness.state.image.acls.size).toBe(10_001);
+});
+
+test('a flood of filters, or of matches, deletes nothing', () => {
+  const harness = new CoreHarness();
+  create(harness, ofUsers(10_000));
+  const remove = (length: number, resourceNameFilter: string): number[] => {
+    const filters = Array.from({ length }, () => ({ ...filter, resourceNameFilter }));
+    const { filterResults } = harness.decide((context) => decideDeleteAcls(context, { filters }));
+    return [...new Set(filterResults.map(({ errorCode }) => errorCode))];
+  };
+  expect(remove(1001, 'absent')).toEqual([ErrorCode.POLICY_VIOLATION]);
+  expect(remove(2, 'orders')).toEqual([ErrorCode.POLICY_VIOLATION]);
+  expect(harness.state.image.acls.size).toBe(10_000);
+  expect(remove(1, 'orders')).toEqual([ErrorCode.NONE]);
+  expect(harness.state.image.acls.size).toBe(0);
 });

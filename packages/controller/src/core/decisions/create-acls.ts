@@ -21,6 +21,9 @@ type Creation = CreateAclsRequest['creations'][number];
 
 export type CreateAclsResponse = ResponseInputOf<typeof CreateAcls>;
 
+/** Kafka's limit on the records of one operation: a request that needs more is refused as a whole. */
+export const aclsPerRequestMax = 10_000;
+
 export function decideCreateAcls(
   { image, random }: DecisionContext,
   { creations }: CreateAclsRequest,
@@ -28,15 +31,20 @@ export function decideCreateAcls(
   const records: MetadataRecord[] = [];
   const existing = new Set<string>();
   for (const acl of image.acls.values()) existing.add(contentOf(acl));
-  const results = creations.map(({ resourcePatternType: patternType, ...creation }) => {
+  const results: CreateAclsResponse['results'][number][] = [];
+  for (const { resourcePatternType: patternType, ...creation } of creations) {
     const verdict = judge(creation, patternType);
-    if (verdict !== undefined) return verdict;
+    results.push(verdict ?? { errorCode: ErrorCode.NONE, errorMessage: null });
     const acl = { ...creation, patternType };
     const content = contentOf(acl);
-    if (!existing.has(content)) records.push({ type: 'accessControlEntry', id: randomUuid(random), ...acl });
+    if (verdict !== undefined || existing.has(content)) continue;
+    if (records.length === aclsPerRequestMax) {
+      const why = refusal(ErrorCode.POLICY_VIOLATION, `Over ${aclsPerRequestMax} new ACLs: send fewer at a time`);
+      return { records: [], response: { results: creations.map(() => why) } };
+    }
+    records.push({ type: 'accessControlEntry', id: randomUuid(random), ...acl });
     existing.add(content);
-    return { errorCode: ErrorCode.NONE, errorMessage: null };
-  });
+  }
   return { records, response: { results } };
 }
 
