@@ -72,4 +72,5 @@ export { aclMatcher, type AclFilter } from './authorizer/core/acl-filter.ts';
 export { StandardAuthorizer, superUsersOf } from './authorizer/standard-authorizer.ts';
 export { ClientQuotas, type ClientQuotasOptions, type QuotaKey, type QuotaRequest } from './quotas/client-quotas.ts';
 export { nearestKey } from './config/nearest-key.ts';
+export { isSecretKey } from './config/secret-keys.ts';
 export { unreadKey, type UnreadKey } from './config/unread-keys.ts';

@@ -13,6 +13,8 @@ test('the files of a node that runs are walked through as a tree', async () => {
   await using kafka = new Kafka(nodes.brokerAddress(1));
   await kafka.admin.createTopics({ orders: { partitions: 2, config: { 'retention.ms': 1000 } } });
   await kafka.admin.setScramPassword('alice', { password: 'hush' });
+  const secret = 'listener.name.plaintext.ssl.key.password';
+  await kafka.admin.alterConfig({ broker: 1 }, { [secret]: 'hush-key' });
   const directory = join(nodes.logDir(1), '__cluster_metadata-0');
   const shell = new MetadataShell(readImage(createNodeWorld().disk, silentLogger, { directory }));
   const run = (line: string): string => shell.run(line.split(' '));
@@ -23,6 +25,8 @@ test('the files of a node that runs are walked through as a tree', async () => {
   expect(run('ls partitions')).toBe('0\n1');
   expect(JSON.parse(run('cat partitions/1'))).toMatchObject({ leader: 1, isr: [1] });
   expect(run('cat /configs/TOPIC:orders/retention.ms')).toBe('"1000"');
+  expect(run(`cat /configs/BROKER:1/${secret}`)).toBe('"[hidden]"');
+  expect(run('cat /')).not.toContain('hush-key');
   expect(run('cat /scram')).not.toMatch(/[A-Za-z0-9+/]{20}|"data"/);
   expect(run('find leaderEp')).toBe(
     '/topics/byName/orders/partitions/0/leaderEpoch\n/topics/byName/orders/partitions/1/leaderEpoch',

@@ -1,8 +1,8 @@
 /**
  * A metadata image as a tree to walk through: what has parts is a directory, and a part that has none is a file. Bytes
- * are secrets or their salts, and are not shown.
+ * are secrets or their salts, and are not shown; nor are the passwords and keys among the settings.
  */
-import { ConfigResourceType, resourceOfKey, type MetadataImage } from '@tidelog/metadata';
+import { ConfigResourceType, isSecretKey, resourceOfKey, type MetadataImage } from '@tidelog/metadata';
 
 export interface Place {
   /** From the root down. */
@@ -10,11 +10,14 @@ export interface Place {
   readonly value: unknown;
 }
 
+const hidden = '[hidden]';
+
 export function rootOf(image: MetadataImage): Place {
   const configs = Array.from(image.configs.byResource, ([key, texts]) => {
     const { resourceType, resourceName } = resourceOfKey(key);
     const [type] = Object.entries(ConfigResourceType).find(([, code]) => code === resourceType) ?? [resourceType];
-    return [`${type}:${resourceName}`, texts] as const;
+    const shown = Array.from(texts, ([name, text]) => [name, isSecretKey(resourceType, name) ? hidden : text] as const);
+    return [`${type}:${resourceName}`, new Map(shown)] as const;
   });
   return { path: [], value: { ...image, configs: new Map(configs) } };
 }
@@ -56,7 +59,7 @@ function valueAt(root: unknown, path: readonly string[]): unknown {
 /** What `cat` shows: plain data for JSON. */
 export function plain(value: unknown): unknown {
   const parts = partsOf(value);
-  if (parts === undefined) return Buffer.isBuffer(value) ? '[hidden]' : value;
+  if (parts === undefined) return Buffer.isBuffer(value) ? hidden : value;
   if (Array.isArray(value)) return value.map(plain);
   return Object.fromEntries(Array.from(parts, ([name, part]) => [name, plain(part)]));
 }

@@ -4,9 +4,8 @@
  */
 import type { ClusterEvent } from '@tidelog/console';
 import {
-  brokerDefinition,
-  configDefinitions,
   ConfigResourceType,
+  isSecretKey,
   LeaderRecoveryState,
   resourceOfKey,
   type BrokerImage,
@@ -217,16 +216,7 @@ function isDeleted({ changes }: MetadataDelta, name: string): boolean {
 function differences(resourceType: number, before: ConfigTexts = new Map(), now: ConfigTexts = new Map()): string[] {
   const changed = [...new Set([...before.keys(), ...now.keys()])].filter((name) => before.get(name) !== now.get(name));
   return changed.slice(0, shownDetails).map((name) => {
-    if (isSecret(resourceType, name)) return `${name} (hidden)`;
+    if (isSecretKey(resourceType, name)) return `${name} (hidden)`;
     return `${name}: ${before.get(name) ?? 'not set'} \u2192 ${now.get(name) ?? 'not set'}`;
   });
-}
-
-/** What nobody knows may be one. */
-function isSecret(resourceType: number, name: string): boolean {
-  const definition =
-    resourceType === ConfigResourceType.TOPIC
-      ? configDefinitions.topic.get(name)
-      : (configDefinitions.group.get(name) ?? brokerDefinition(name));
-  return definition?.sensitive ?? true;
 }
