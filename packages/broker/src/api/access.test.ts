@@ -124,7 +124,11 @@ test.each(cases)('%s v%i needs %s: %s', async (_, _version, _needs, principal, a
     expectRefused(access, first[1], answer);
     // Nobody learns from a refusal what there is.
     const other = (await ask(access, principal, nothing)).replaceAll(nothing.name, orders.name);
-    if (!isById) expect(other).toBe(answer);
+    if (isById && first[1] === 'TOPIC') {
+      // As in Kafka an id is told to be unknown; the name that belongs to a known one is not told.
+      expect(other).toContain(`"errorCode":${ErrorCode.UNKNOWN_TOPIC_ID}`);
+      expect(answer).not.toContain(orders.name);
+    } else expect(other.replaceAll(nothing.topicId, orders.topicId)).toBe(answer);
   }
   for (const pattern of ['LITERAL', 'PREFIXED'] as const) {
     grant(principal, [{ needs, pattern }]);

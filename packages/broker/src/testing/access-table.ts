@@ -24,6 +24,7 @@ import {
   Fetch,
   FindCoordinator,
   Heartbeat,
+  IncrementalAlterConfigs,
   InitProducerId,
   JoinGroup,
   LeaveGroup,
@@ -122,6 +123,12 @@ export const accessTable: readonly Access[] = [
   access(DescribeConfigs, ['DESCRIBE_CONFIGS TOPIC'], ({ name }) => configsOf(2, name)),
   access(DescribeConfigs, ['DESCRIBE_CONFIGS GROUP'], ({ name }) => configsOf(32, name)),
   access(DescribeConfigs, ['DESCRIBE_CONFIGS CLUSTER'], () => configsOf(4, '1')),
+  // Loggers are the one kind of resource that a broker alters without the controller.
+  access(DescribeConfigs, ['DESCRIBE_CONFIGS CLUSTER'], () => configsOf(8, '1')),
+  access(IncrementalAlterConfigs, ['ALTER_CONFIGS CLUSTER'], () => ({
+    resources: [{ resourceType: 8, resourceName: '1', configs: [{ name: 'root', configOperation: 0, value: 'INFO' }] }],
+    validateOnly: true,
+  })),
   access(ListConfigResources, ['DESCRIBE_CONFIGS CLUSTER'], () => ({ resourceTypes: [] })),
   access(DescribeUserScramCredentials, ['DESCRIBE CLUSTER'], () => ({ users: null })),
   access(DescribeClientQuotas, ['DESCRIBE_CONFIGS CLUSTER'], () => ({ components: [], strict: false })),
