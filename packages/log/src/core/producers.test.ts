@@ -36,8 +36,13 @@ test.each([
     bumps: true,
     error: ErrorCode.NONE,
   },
-  // Not INVALID_TXN_STATE, which a producer whose transaction took too long could not go on after (KAFKA-19690).
-  { name: 'the transaction that it ends is over', epoch: 0, bumps: true, error: ErrorCode.INVALID_PRODUCER_EPOCH },
+  // Not INVALID_TXN_STATE, which a producer whose transaction took too long could not go on after.
+  {
+    name: 'the transaction that it ends is over (KAFKA-19690)',
+    epoch: 0,
+    bumps: true,
+    error: ErrorCode.INVALID_PRODUCER_EPOCH,
+  },
   { name: 'a repeated one leaves a later transaction verified', epoch: 2, bumps: true, error: ErrorCode.NONE },
   {
     name: 'without epochs of their own nothing stays verified',
@@ -63,17 +68,16 @@ test('a producer that was replaced does not take the verification from its succe
   expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.NONE);
 });
 
-test('a marker that comes late does not end the next transaction, and one that is repeated is accepted', () => {
+test('a late marker does not end the next transaction (KAFKA-19446), a repeated one is taken (KAFKA-19999)', () => {
   const producers = new Producers();
   const checks = { origin: 'coordinator', verificationRequired: false, verificationGuard: undefined } as const;
   const errorOfMarker = (producerEpoch: number): number =>
     producers.check(markerOf(producerEpoch), { ...checks, marker, transactionVersion: 2 })?.error ?? ErrorCode.NONE;
   producers.onBatch(data(0), 0);
-  // KAFKA-19446
   expect(errorOfMarker(0)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
   expect(errorOfMarker(1)).toBe(ErrorCode.NONE);
   end(producers, 1, 1);
-  // KAFKA-19999: its answer was lost, or another coordinator has taken over.
+  // Its answer was lost, or another coordinator has taken over.
   expect(errorOfMarker(1)).toBe(ErrorCode.NONE);
   producers.onBatch(data(1), 2);
   expect(errorOfMarker(1)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);

@@ -249,20 +249,33 @@ test('an empty abort right after a commit is a transaction of its own (KAFKA-184
   expect(bench.end(2)).toBe('INVALID_TXN_STATE | CompleteAbort 7@2');
 });
 
-// KAFKA-20310 and KAFKA-20357: the log says what was before and what comes.
-test('the last epoch is followed by a new id, and a repetition gets the same one, also after a fail-over', () => {
+test('the last epoch is followed by a new id, whose first use waits and is not fenced (KAFKA-18660)', () => {
   const bench = begun(32_766);
   expect(bench.add(32_766)).toBe('NONE | Ongoing 7@32766');
   expect(bench.end(32_766)).toBe('needs an id | Ongoing 7@32766');
   expect(bench.end(32_766, { freshProducerId: 8 })).toBe('8@0 | PrepareCommit 7@32767');
-  // It is at work under its new id already, and must only wait (KAFKA-18660).
   expect(bench.add(0, { producerId: 8 })).toBe('waits | PrepareCommit 7@32767');
   expect(bench.end(0, { producerId: 8, isCommit: false })).toBe('CONCURRENT_TRANSACTIONS | PrepareCommit 7@32767');
   expect(bench.init({ producerId: 8, producerEpoch: 0 })).toBe('CONCURRENT_TRANSACTIONS | PrepareCommit 7@32767');
+});
+
+test('an EndTxn that is repeated after a fail-over gets the same new id (KAFKA-20310)', () => {
+  const bench = begun(32_766);
+  bench.add(32_766);
+  bench.end(32_766, { freshProducerId: 8 });
   bench.failOver();
   bench.written();
   bench.failOver();
   expect(bench.end(32_766)).toBe('8@0 | CompleteCommit 8@0');
+  expect(bench.add(0, { producerId: 8 })).toBe('NONE | Ongoing 8@0');
+});
+
+test('an InitProducerId that is repeated after a fail-over gets the same new id (KAFKA-20357)', () => {
+  const bench = begun(32_766);
+  const exhausted = { producerId: 7, producerEpoch: 32_766 };
+  expect(bench.init({ ...exhausted, freshProducerId: 8 })).toBe('8@0 | Empty 8@0');
+  bench.failOver();
+  expect(bench.init(exhausted)).toBe('8@0 | Empty 8@0');
   expect(bench.add(0, { producerId: 8 })).toBe('NONE | Ongoing 8@0');
 });
 
