@@ -193,10 +193,9 @@ test('a peer that answers nonsense, too much or out of turn is a protocol error'
 
 test('a peer that accepts and says nothing is given up in time', async () => {
   const port = await strangePeer(() => undefined);
-  const connection = connectionTo(port, { connectTimeoutMs: 50 });
-  const before = performance.now();
-  expect(await codeOf(connection.send(Heartbeat, beat('x')))).toBe('connect');
-  expect(performance.now() - before).toBeLessThan(5000);
+  const connection = connectionTo(port, { connectTimeoutMs: 50, requestTimeoutMs: 3_600_000 });
+  const tooLong = { code: 'connect', message: expect.stringContaining('not ready within 50 ms') };
+  await expect(connection.send(Heartbeat, beat('x'))).rejects.toMatchObject(tooLong);
 });
 
 test('a peer that knows only an older ApiVersions is asked again in its version', async () => {

@@ -63,11 +63,9 @@ function partitionsOf(response: ResponseOf<typeof Fetch>): number[] {
 }
 
 test('a fetch waits for data and is woken by it, not by its time', async () => {
-  const start = performance.now();
-  const waiting = fetch(broker, { topicId, offset: 0, maxWaitMs: 10_000 });
+  const waiting = fetch(broker, { topicId, offset: 0, maxWaitMs: 3_600_000 });
   await produce(broker, { topicId, values: ['late'] });
   expect(valuesIn((await waiting).records)).toEqual(['0:late']);
-  expect(performance.now() - start).toBeLessThan(9000);
 });
 
 test('a fetch that finds nothing answers at the end of its time', async () => {
