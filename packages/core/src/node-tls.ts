@@ -88,6 +88,7 @@ export class TlsAcceptor {
     };
     server.on('secureConnection', (stream) => {
       stream.allowHalfOpen = true;
+      closeOnRenegotiation(stream);
       const isDistrusted = !stream.authorized && stream.getPeerX509Certificate() !== undefined;
       if (isDistrusted) fail(stream, distrust(stream.authorizationError));
       else this.#handshakeOf(stream)?.onSecure(stream);
@@ -103,6 +104,13 @@ export class TlsAcceptor {
   #handshakeOf(stream: TLSSocket & { readonly _parent?: Stream }): Handshake | undefined {
     return stream._parent && this.#handshakes.get(stream._parent);
   }
+}
+
+/** OpenSSL declines it in silence, and leaves the connection open. TLS 1.3 has no such thing. */
+function closeOnRenegotiation(stream: TLSSocket): void {
+  if (stream.getProtocol() === 'TLSv1.3') return;
+  stream.disableRenegotiation();
+  stream.on('error', () => stream.destroy());
 }
 
 /** Node's code for why a certificate does not count, such as CERT_HAS_EXPIRED. */

@@ -24,6 +24,7 @@ import { Pipeline, type PipelineOwner } from './pipeline.ts';
 import { RefusedRequestError } from './refused-request-error.ts';
 import { bareAnswer, bareMessageMinBytes } from './sasl/bare-messages.ts';
 import { InboundLogin, type SaslOptions } from './sasl/inbound-login.ts';
+import { adviceOn } from './tls/secure-step.ts';
 import type { TurnFlush } from './turn-flush.ts';
 
 /** A frame holds an API key, a version and a correlation id at least. */
@@ -109,7 +110,11 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
       onData: (chunk) => this.#onData(chunk),
       onEnd: () => this.#onEnd(),
       onDrain: () => this.#onDrain(),
-      onClose: () => this.#becomeClosed(),
+      onClose: (reason) => {
+        const advice = reason && adviceOn(reason);
+        if (advice?.kind === 'again') this.#complain('tls-again', `connection closed: ${advice.text}`, {});
+        this.#becomeClosed();
+      },
     });
   }
 

@@ -208,6 +208,7 @@ test('before the login only its own requests and ApiVersions are served, one at 
   client.heartbeat('now');
   await until(() => client.closed);
   expect(running.bench.started).toEqual([]);
+  expect(running.log.complaints.at(-1)).toContain('the client has not logged in');
 });
 
 test('an old client sends the messages of its mechanism bare, and is answered so (handshake v0)', async () => {
@@ -227,16 +228,23 @@ test('an old client sends the messages of its mechanism bare, and is answered so
   expect(wrong.frames).toHaveLength(1);
 });
 
-test('a message without a handshake, and a second handshake within a login, end the connection', async () => {
+test('a message without a handshake ends the connection', async () => {
   const running = await start();
   const early = running.connect();
   expect(await token(early, plainMessage('alice', 'secret'))).toMatchObject({
     errorCode: ErrorCode.ILLEGAL_SASL_STATE,
   });
+  await until(() => early.ended);
+  expect(running.log.complaints[0]).toContain('SaslHandshake comes first');
+});
+
+test('a second handshake within a login ends the connection', async () => {
+  const running = await start();
   const twice = running.connect();
   await handshake(twice, 'PLAIN');
   expect(await handshake(twice, 'PLAIN')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE });
-  await until(() => early.ended && twice.ended);
+  await until(() => twice.ended);
+  expect(running.log.complaints[0]).toContain('the client begins another login before the first one has ended');
 });
 
 test('a request before the login may be no longer than sasl.server.max.receive.size', async () => {

@@ -92,24 +92,27 @@ test('a client that names no host (no SNI), or another one, gets in', async () =
 });
 
 test('a handshake that stops half-way is given up in time', async () => {
-  const { ask, connect, listener } = await start({ ...server, handshakeTimeout: 200 });
+  const { ask, connect, listener, log } = await start({ ...server, handshakeTimeout: 200 });
   const half = connect();
   // The head of a ClientHello that has 512 bytes, and a few of them.
   half.send(Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, 0xfc, 0x03, 0x03]));
-  await until(() => half.closed);
+  await until(() => half.closed && log.complaints.length > 0);
+  expect(log.complaints[0]).toContain('it began no handshake, or did not end it in time');
   expect(await ask(client)).toBe('User:alice');
   await listener.stop();
 });
 
 test('nobody negotiates anew within a connection (CVE-2011-1473)', async () => {
-  const { ask, listener } = await start();
+  const { ask, listener, log } = await start();
   const stream = connectTls({ ...client, host: '127.0.0.1', port: listener.port, maxVersion: 'TLSv1.2' });
   await once(stream, 'secureConnect');
-  const refused = new Promise<Error | null>((resolve) => {
-    stream.on('error', resolve);
-    stream.renegotiate({}, resolve);
+  const outcome = new Promise((resolve) => {
+    for (const event of ['error', 'close']) stream.on(event, () => resolve('refused'));
+    stream.resume().renegotiate({}, (error) => resolve(error === null ? 'negotiated' : 'refused'));
   });
-  expect(String(await refused)).toMatch(/renegotiation/i);
+  expect(await outcome).toBe('refused');
+  await until(() => listener.connectionCount === 0);
+  expect(log.complaints).toEqual(['connection closed: it wants another TLS handshake on the same connection']);
   expect(await ask(client)).toBe('User:alice');
   stream.destroy();
   await listener.stop();

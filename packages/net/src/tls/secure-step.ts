@@ -76,6 +76,6 @@ export function tlsStep({ tls, listenerName, logins, log }: TlsStepOptions): Sec
   };
 }
 
-function adviceOn({ code, message }: Error & { readonly code?: unknown }): HandshakeAdvice {
+export function adviceOn({ code, message }: Error & { readonly code?: unknown }): HandshakeAdvice {
   return typeof code === 'string' ? handshakeAdvice(code) : { kind: 'dropped', text: message };
 }

@@ -40,7 +40,7 @@ const advice: readonly (HandshakeAdvice & { readonly codes: RegExp })[] = [
       "it does not trust this node's certificate, or looks for another name in it " +
       '(ssl.truststore.location of the client, advertised.listeners?)',
   },
-  { kind: 'again', codes: /RENEGOTIATION/, text: 'it wants another handshake on the same connection' },
+  { kind: 'again', codes: /RENEGOTIATION/, text: 'it wants another TLS handshake on the same connection' },
   { kind: 'expired', codes: /^CERT_HAS_EXPIRED/, text: 'its certificate has expired' },
   { kind: 'early', codes: /^CERT_NOT_YET_VALID/, text: 'its certificate is not valid yet; do the clocks agree?' },
   {
