@@ -3,7 +3,7 @@
  * with a prefix, for who has sent the token and for who has not. A route that is not in the table fails.
  */
 import { Kafka } from '@tidelog/client';
-import type { EventPage } from '@tidelog/console';
+import type { EventPage, TrafficView } from '@tidelog/console';
 import { randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
 import { emptyMetadataImage, MetadataDelta, StandardAuthorizer, type Operation } from '@tidelog/metadata';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
@@ -165,6 +165,7 @@ async function start(
       history,
       findings: () => [],
       drained: () => new Set(),
+      trafficIntervalMs: 20,
     });
     done();
   });
@@ -201,6 +202,24 @@ test('of what happened everybody sees what is about their topics, groups or clus
   expect(await seen()).toEqual([]);
   expect(await seen(['DESCRIBE', 'TOPIC'])).toEqual(['a topic']);
   expect(await seen(['DESCRIBE', 'GROUP'], ['DESCRIBE', 'CLUSTER'])).toEqual(['a group', 'the cluster']);
+});
+
+test('the traffic is that of the topics which the principal may describe', async () => {
+  await kafka.admin.createTopics({ ordnance: {}, wages: {} });
+  const need = ['DESCRIBE', 'TOPIC'] as const;
+  const { app } = await start('User:alice', [
+    ['ALLOW', 'PREFIXED', need],
+    ['DENY', 'LITERAL', need],
+  ]);
+  const producer = kafka.producer();
+  const read = async (): Promise<TrafficView> => (await app.inject('/traffic')).json<TrafficView>();
+  // The first look is what later ones are compared with. The allowed topic is written last, so it is seen last.
+  await expect.poll(async () => (await read()).times).not.toEqual([]);
+  for (const topic of ['orders', 'wages', 'ordnance']) await producer.send(topic, { value: 'x' });
+  const seen = async (): Promise<string[]> => (await read()).topics.map(({ name }) => name);
+  await expect.poll(seen).toContain('ordnance');
+  expect(await seen()).toEqual(['ordnance']);
+  await app.close();
 });
 
 test('every route is in the table', async () => {

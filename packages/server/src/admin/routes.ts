@@ -38,12 +38,14 @@ export interface RoutesOptions {
   readonly history: EventHistory;
   readonly findings: () => readonly Finding[];
   readonly drained: () => ReadonlySet<number>;
+  /** Between two looks at the traffic; a few seconds when not given. */
+  readonly trafficIntervalMs?: number;
 }
 
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   const { kafka, identity, history, findings, drained } = options;
   const times = new UnreadTimes(kafka.cluster);
-  const traffic = new Traffic({ kafka, times });
+  const traffic = new Traffic({ kafka, times }, options.trafficIntervalMs);
   const groupEvents = new GroupEvents(kafka);
   const viewerOf: AdminContext['viewerOf'] = ({ ip }) => new Viewer(identity, ip);
   const drains = new Drains(kafka);

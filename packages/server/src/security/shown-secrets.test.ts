@@ -1,9 +1,6 @@
 import { Kafka } from '@tidelog/client';
-import { plainLogin } from '@tidelog/net';
-import { createCluster, type LogLine } from '@tidelog/testing';
+import { createCluster, freePorts, type LogLine } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { openAdmin } from '../admin/admin-endpoint.ts';
-import { adminOptions } from '../testing/admin-options.ts';
 
 const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const jaas = `${module} username="node" password="hush-node" user_node="hush-node" user_alice="hush-alice";`;
@@ -19,16 +16,22 @@ const settings = {
 
 test('passwords in the settings are shown by no API, no page of the console and no line of the log', async () => {
   const lines: LogLine[] = [];
-  await using cluster = await createCluster({ settings, onLog: (line) => void lines.push(line) });
+  const [port] = await freePorts(1);
+  const url = `http://127.0.0.1:${port}`;
+  await using cluster = await createCluster({
+    settings: { ...settings, 'admin.listeners': url },
+    onLog: (line) => void lines.push(line),
+  });
   const alice = { username: 'alice', password: 'hush-alice' };
   await using kafka = new Kafka({ brokers: cluster.bootstrap, sasl: { mechanism: 'PLAIN', ...alice } });
   await kafka.admin.alterConfig({ broker: 1 }, { 'listener.name.plaintext.ssl.key.password': 'hush-later' });
   const described = await kafka.admin.describeConfig({ broker: 1 });
   expect(JSON.stringify(described)).toContain('delegation.token.secret.key');
 
-  const api = await openAdmin({ ...adminOptions(), security: { sasl: plainLogin(alice) } }, cluster.bootstrap);
-  const page = await (await fetch(`http://127.0.0.1:${api?.port}/api/brokers/1/configs`)).text();
-  await api?.close();
+  const headers = { authorization: `Bearer ${settings['admin.token']}` };
+  const get = async (path: string): Promise<string> => await (await fetch(`${url}/api/${path}`, { headers })).text();
+  await expect.poll(() => get('events')).toContain('ssl.key.password');
+  const page = await get('brokers/1/configs');
   expect(page).toContain('delegation.token.secret.key');
 
   const mistyped = { mechanism: 'PLAIN', username: 'alice', password: 'hush-wrong' } as const;
@@ -36,5 +39,5 @@ test('passwords in the settings are shown by no API, no page of the console and 
   await expect(wrong.admin.listTopics()).rejects.toThrow();
   await wrong.close();
   expect(lines.some(({ message }) => message.includes('login refused'))).toBe(true);
-  expect(JSON.stringify([described, lines]) + page).not.toContain('hush');
+  expect(JSON.stringify([described, lines]) + page + (await get('events'))).not.toContain('hush');
 });
