@@ -39,7 +39,7 @@ import { Replicas } from './replication/replicas.ts';
 import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
-import { otherClocks, type ControllerTime } from './retention/other-clocks.ts';
+import { judgeClock, type ControllerTime } from './retention/other-clocks.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
 
 export interface BrokerOptions {
@@ -287,18 +287,13 @@ export class Broker {
 
   async #checkRetention(): Promise<void> {
     const { store, controllerTime, config, peers } = this.#options;
-    const said = controllerTime?.();
-    if (said?.saidBy === 'another node') store.aging.compare(said.time);
-    else if (said !== undefined && said.time > 0) store.aging.startFrom(said.time);
-    // Before it runs, a broker may know only some of the others.
-    if (said !== undefined && this.state === 'running' && store.aging.leadMs > 0) {
-      const { image } = this.replicas;
-      store.aging.compareAll(await otherClocks({ nodeId: config.nodeId, image, peers, controller: said }));
-      if (this.#closed) return;
+    if (controllerTime !== undefined) {
+      // Before it runs, a broker may know only some of the others.
+      const image = this.state === 'running' ? this.replicas.image : undefined;
+      const others = { nodeId: config.nodeId, image, peers, controller: controllerTime() };
+      if (!(await judgeClock(store.aging, others)) || this.#closed) return;
     }
-    // What is old can wait until there is anything to tell it by.
-    const isUnknown = controllerTime !== undefined && said === undefined;
-    if (!isUnknown || store.aging.isVouchedFor) await this.#retention.run();
+    await this.#retention.run();
   }
 
   #onDirectoryOffline(): void {

@@ -1,9 +1,10 @@
 /**
- * What the wall clocks of the other nodes say, for a broker whose own has jumped. Kafka's protocol has no request for
- * the time: brokers tell it in DescribeConfigs, under a key that is shown only when it is asked for by name. The active
- * controller, which need not be a broker, has said it in the metadata log.
+ * Holds a broker's wall clock against those of the other nodes. The active controller says its time in the metadata
+ * log. The brokers are asked only after a jump, or where nothing is remembered. Kafka's protocol has no request for the
+ * time: they tell it in DescribeConfigs, under a key that is shown only when it is asked for by name.
  */
 import type { Millis } from '@tidelog/core';
+import type { LogStore } from '@tidelog/log';
 import { ConfigResourceType, type MetadataImage } from '@tidelog/metadata';
 import { DescribeConfigs } from '@tidelog/protocol';
 import type { PeerConnections } from '../channels.ts';
@@ -17,24 +18,28 @@ export type ControllerTime =
   | { readonly saidBy: 'another node'; readonly nodeId: number; readonly time: Millis }
   | { readonly saidBy: 'earlier controller'; readonly time: Millis };
 
-export interface ClockQuestion {
+export interface OtherNodes {
   readonly nodeId: number;
-  readonly image: MetadataImage;
+  /** Undefined while it may lack brokers. */
+  readonly image: MetadataImage | undefined;
   readonly peers: PeerConnections;
-  readonly controller: ControllerTime;
+  /** Undefined while there is none, or nothing was read of it. */
+  readonly controller: ControllerTime | undefined;
 }
 
-/** One entry for each other node; undefined for one that does not tell. Never rejects. */
-export async function otherClocks({
-  nodeId,
-  image,
-  peers,
-  controller,
-}: ClockQuestion): Promise<(Millis | undefined)[]> {
+/** Resolves with whether there is a time to tell old records by: they can wait until there is. Never rejects. */
+export async function judgeClock(aging: LogStore['aging'], others: OtherNodes): Promise<boolean> {
+  const { nodeId, image, peers, controller } = others;
+  if (controller === undefined) return aging.isVouchedFor;
+  if (controller.saidBy === 'another node') aging.compare(controller.time);
+  else if (controller.time > 0) aging.startFrom(controller.time);
+  const isInDoubt = !aging.isVouchedFor || aging.leadMs > 0;
+  if (!isInDoubt || image === undefined) return aging.isVouchedFor;
   const brokers = Array.from(image.cluster.brokers.values(), ({ id }) => id).filter((id) => id !== nodeId);
   const clocks = await Promise.all(brokers.map((id) => clockOf(peers, id)));
-  const isOneMore = controller.saidBy === 'another node' && !brokers.includes(controller.nodeId);
-  return isOneMore ? [...clocks, controller.time] : clocks;
+  if (controller.saidBy === 'another node' && !brokers.includes(controller.nodeId)) clocks.push(controller.time);
+  aging.compareAll(clocks);
+  return aging.isVouchedFor || clocks.length === 0 || clocks.some((time) => time !== undefined);
 }
 
 async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis | undefined> {

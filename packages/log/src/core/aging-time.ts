@@ -43,10 +43,10 @@ export class AgingTime {
     return 0;
   }
 
-  /** The wall clock is right. */
-  confirm(): void {
+  /** The wall clock is right, also where a later time was believed before. */
+  confirm({ wall, monotonic }: Clocks): void {
     this.#isVouchedFor = true;
-    this.#known = undefined;
+    this.#known = { time: wall, at: monotonic };
   }
 
   /** There is nothing else to go by. */

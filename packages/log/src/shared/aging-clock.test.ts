@@ -88,6 +88,25 @@ test('a node that remembers nothing goes by the clock of another one that says l
   expect(await look()).toEqual(nothing);
 });
 
+test('a wrong date that was set right is forgotten: the next jump does not bring it back', async () => {
+  const { fixture, world, look } = await filled();
+  world.wallStart += 8 * dayMs;
+  await fixture.kill();
+  expect(fixture.store.aging.leadMs).toBe(0);
+  world.wallStart -= 8 * dayMs;
+  fixture.store.aging.compare(world.clock.wall());
+  world.wallStart += 20 * dayMs;
+  expect(await look()).toEqual(everything);
+});
+
+test('a node that remembers nothing goes by the earliest of clocks that do not agree', async () => {
+  const { fixture, world, look } = await filled();
+  world.wallStart += 8 * dayMs;
+  await fixture.kill();
+  fixture.store.aging.compareAll([world.clock.wall(), world.clock.wall() - 8 * dayMs]);
+  expect(await look()).toEqual(everything);
+});
+
 test('a controller that remembers nothing goes on from what was written before it; that confirms nothing', async () => {
   const { fixture, world, look } = await filled();
   const before = world.clock.wall();

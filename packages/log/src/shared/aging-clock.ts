@@ -62,15 +62,16 @@ export class AgingClock {
   compare(otherWall: Millis): void {
     const clocks = this.#clocks();
     if (!AgingTime.agree(otherWall, clocks.wall)) this.startFrom(otherWall);
-    else if (this.#leadOf(clocks) === 0) this.#time.resume(clocks.wall, clocks);
+    else if (this.#leadOf(clocks) === 0) this.#time.confirm(clocks);
   }
 
   /** What the wall clocks of all other nodes say, undefined for each that is silent. A majority confirms a jump. */
   compareAll(otherWalls: readonly (Millis | undefined)[]): void {
     const clocks = this.#clocks();
-    const { length } = otherWalls.filter((wall) => wall !== undefined && AgingTime.agree(wall, clocks.wall));
-    if (length * 2 <= otherWalls.length || this.#leadOf(clocks) === 0) return;
-    this.#confirm(`${length} of ${otherWalls.length} other nodes agree`);
+    const told = otherWalls.filter((wall) => wall !== undefined);
+    const { length } = told.filter((wall) => AgingTime.agree(wall, clocks.wall));
+    if (length * 2 > otherWalls.length) this.#confirm(`${length} of ${otherWalls.length} other nodes agree`);
+    else if (told.length > 0) this.compare(Math.min(...told));
   }
 
   /** It was so late already: what a process that remembers nothing has to go by. */
@@ -92,7 +93,8 @@ export class AgingClock {
   }
 
   #confirm(reason: string): void {
-    this.#time.confirm();
+    this.#time.confirm(this.#clocks());
+    if (!this.#isHeldBack) return;
     this.#isHeldBack = false;
     this.#seen.clear();
     this.#logger.info({ reason }, 'the wall clock is right: records grow old by it again');
