@@ -41,6 +41,11 @@ export class PartitionHistory {
     return this.#cluster.deletedRecords.endOf(this.name);
   }
 
+  /** Whether a client saw the record, at an offset that is deleted by now. */
+  isDeleted(value: string): boolean {
+    return (this.#offsetOf.get(value) ?? Infinity) < this.deletedEnd;
+  }
+
   onSent(value: string, sent: Sent): void {
     this.#sent.set(value, sent);
   }
@@ -103,6 +108,8 @@ export class PartitionHistory {
     for (const [value, offset] of this.#acknowledged) {
       const at = places.get(value);
       if (at === undefined && (this.#offsetOf.get(value) ?? 0) < this.deletedEnd) continue;
+      // A plain producer may have written it twice, and the one that it heard of may be the one that is deleted.
+      if (offset >= 0 && offset < this.deletedEnd && this.#sent.get(value)?.idempotent === false) continue;
       if (at === undefined) this.#fail('acknowledged record lost', `${value}, acknowledged at ${offset}, is nowhere`);
       if (offset >= 0 && !at.includes(offset)) {
         this.#fail('acknowledged record moved', `${value} was acknowledged at ${offset} and is at ${at.join(', ')}`);

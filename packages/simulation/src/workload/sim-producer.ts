@@ -192,7 +192,10 @@ export class SimProducer {
     if (isRetriable(errorCode) && errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return false;
     // A batch that overtook one that failed is refused; that is what the sequence is for.
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && batch !== this.#queue[0]) return false;
-    const { name, topic, partition, client } = this.#options;
+    const { name, topic, partition, client, history } = this.#options;
+    // A replica that was made after a batch was deleted cannot know it for a repetition, as in Kafka.
+    const isDeleted = batch.values.some((value) => history.isDeleted(value));
+    if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && isDeleted) return true;
     throw new Violation(
       errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER ? 'acknowledged record lost' : 'unexpected refusal',
       `${topic}-${partition}: ${name}'s batch at sequence ${batch.baseSequence}, whose predecessors are all ` +
