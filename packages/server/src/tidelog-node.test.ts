@@ -1,5 +1,5 @@
 import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type World } from '@tidelog/core';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { MetricsRegistry } from './metrics/metrics-registry.ts';
 import { readIdentity } from './storage.ts';
 import { TidelogNode } from './tidelog-node.ts';
@@ -50,7 +50,7 @@ const alone = {
 test('a controller that has no other to join begins a cluster of its own', async () => {
   const on = world();
   const node = await start(on, alone);
-  await vi.waitFor(() => expect(node.raft.state().leaderId).toBe(1));
+  await expect.poll(() => node.raft.state().leaderId).toBe(1);
   await node.stop();
 });
 

@@ -1,7 +1,7 @@
 /** Four brokers, of which one does not come back: what it held is soon whole again without it. */
 import { must } from '@tidelog/core';
 import { Metadata, type ResponseOf } from '@tidelog/protocol';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { createCluster } from './index.ts';
 import { WireClient } from './testing/wire-client.ts';
 
@@ -25,7 +25,7 @@ test('replicas of a broker that stays away are made anew on another', { timeout:
   living = must(replicaNodes[0]);
   cluster.kill(lost);
   const others = [1, 2, 3, 4].filter((id) => id !== lost);
-  await vi.waitFor(async () => expect(sorted((await partition()).isrNodes)).toEqual(others), { timeout: 60_000 });
+  await expect.poll(async () => sorted((await partition()).isrNodes)).toEqual(others);
   expect(sorted((await partition()).replicaNodes)).toEqual(others);
   await cluster.restart(lost);
   expect(await client.readAll('t')).toHaveLength(20);

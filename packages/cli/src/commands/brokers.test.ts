@@ -52,14 +52,12 @@ test('a drained broker leads nothing, holds nothing and gets nothing, and every 
   expect(said).toContain('tidelog cluster unregister --id 2');
   await run(addTopics, 'topics', 'create', 'later', ...create, ...at);
   const { cluster } = kafka;
-  await vi.waitFor(async () => {
+  const placements = async (): Promise<unknown> => {
     await cluster.metadata.refreshAll();
     const partitions = [...cluster.metadata.image.topics.values()].flatMap((topic) => topic.partitions);
-    expect(partitions).toHaveLength(12);
-    for (const { replicas, inSyncReplicas } of partitions) {
-      expect([replicas.includes(2), inSyncReplicas.length]).toEqual([false, 3]);
-    }
-  });
+    return partitions.map(({ replicas, inSyncReplicas }) => [replicas.includes(2), inSyncReplicas.length]);
+  };
+  await expect.poll(placements).toEqual(Array.from({ length: 12 }, () => [false, 3]));
   expect(await run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
 
   const ends = await offsetsAt(cluster, partitionsOf('orders'), -1);

@@ -14,7 +14,7 @@ const votersOf = ({ raft }: TidelogNode): string[] =>
   raft.state().voters.map(({ id, directoryId }) => `${id}:${directoryId}`);
 
 async function untilVoters(nodes: readonly TidelogNode[], expected: readonly string[]): Promise<void> {
-  await vi.waitFor(() => expect(nodes.map(votersOf)).toEqual(nodes.map(() => expected)), { timeout: 15_000 });
+  await expect.poll(() => nodes.map(votersOf)).toEqual(nodes.map(() => expected));
 }
 
 test('nodes formatted with --initial-controllers elect; one more joins over a broker, and one leaves', async () => {

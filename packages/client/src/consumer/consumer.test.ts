@@ -63,7 +63,7 @@ test.each([undefined, 'orders', []])('topics that are no list of names are refus
 });
 
 test('who reads to the end is told that a topic does not exist, in a group too', async () => {
-  await using kafka = new Kafka({ brokers: servers.bootstrapBrokers, timeoutMs: 500 });
+  await using kafka = new Kafka(servers.bootstrap);
   const consumer = kafka.consumer({ group: 'misspelt', topics: ['ordres'], stopAtEnd: true });
   await expect(read(consumer, 1)).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
 });

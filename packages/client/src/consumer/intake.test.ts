@@ -1,6 +1,6 @@
 /** What the program and the group do to a consumer's partitions while it reads them. */
 import { createNodeWorld, type World } from '@tidelog/core';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import type { Assignment } from './core/assignment.ts';
@@ -34,7 +34,7 @@ test('a partition that is lost while it is given up is read when it comes back',
   const consumer = kafka.consumer({ ...options, onRevoked, onLost: () => lost.resolve() });
   const seen = new Set<number>();
   const run = consumer.run(({ partition }) => void seen.add(partition));
-  await vi.waitFor(() => expect(consumer.assignment).toEqual(both(topic)));
+  await expect.poll(() => consumer.assignment).toEqual(both(topic));
   const other = kafka.consumer(options);
   const otherRun = other.run(() => undefined);
   await revoking.promise;
@@ -42,13 +42,13 @@ test('a partition that is lost while it is given up is read when it comes back',
   await lost.promise;
   await other.close();
   await otherRun;
-  await vi.waitFor(() => expect(consumer.assignment).toEqual(both(topic)));
+  await expect.poll(() => consumer.assignment).toEqual(both(topic));
   revoked.resolve();
   await kafka.producer().send(
     topic,
     [0, 1].map((partition) => ({ partition, value: 'x' })),
   );
-  await vi.waitFor(() => expect(seen).toEqual(new Set([0, 1])));
+  await expect.poll(() => seen).toEqual(new Set([0, 1]));
   await consumer.close();
   await run;
 });
@@ -64,13 +64,13 @@ test('a partition that is paused stays so when it was lost and comes back', asyn
   consumer.resume(topic, 1);
   const seen: number[] = [];
   const run = consumer.run(({ partition }) => void seen.push(partition));
-  await vi.waitFor(() => expect(consumer.assignment).toEqual(both(topic)));
+  await expect.poll(() => consumer.assignment).toEqual(both(topic));
   await kafka.admin.removeGroupMembers(topic);
   await lost.promise;
   for (const partition of [0, 1]) await kafka.producer().send(topic, { partition, value: 'x' });
-  await vi.waitFor(() => expect(seen).toEqual([1]));
+  await expect.poll(() => seen).toEqual([1]);
   consumer.resume(topic);
-  await vi.waitFor(() => expect(seen).toEqual([1, 0]));
+  await expect.poll(() => seen).toEqual([1, 0]);
   for (const offset of [-1, NaN, 0.5]) expect(() => consumer.seek(topic, 0, offset)).toThrow('An offset is');
   await consumer.close();
   await run;

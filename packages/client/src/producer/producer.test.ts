@@ -167,7 +167,7 @@ test('a record that cannot be written is refused alone, and not with the others 
     producer.send(refusing, { value: 'y' }),
     producer.send('strange', { value: 'a' }),
     producer.send('strange', { value: 'x', headers: { attempt: 1 as never } }),
-    producer.send('strange', { value: 'x', timestamp: Date.now() / 1000 + 0.5 }),
+    producer.send('strange', { value: 'x', timestamp: 1_700_000_000.5 }),
     producer.send('strange', { value: 'b' }),
   ];
   const ends = (await Promise.allSettled(sent)).map((end) => (end.status === 'rejected' ? String(end.reason) : 'sent'));
@@ -193,7 +193,7 @@ test('with acks 0 nothing that was sent is lost when the producer closes, howeve
   await Promise.all(sent);
   await kafka.close();
   const end = async (): Promise<unknown> => (await reader.admin.listOffsets({ unheard: 'latest' }))['unheard'];
-  await expect.poll(end, { timeout: 10_000 }).toEqual({ 0: 40 });
+  await expect.poll(end).toEqual({ 0: 40 });
 });
 
 test('who hears that a record was refused can write the next one at once', async () => {
