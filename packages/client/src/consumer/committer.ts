@@ -47,7 +47,7 @@ export class Committer {
   commit(feeds: readonly PartitionFeed[]): Promise<KafkaError | undefined> {
     const run = (): Promise<KafkaError | undefined> => {
       const news = feeds.flatMap((feed) => {
-        const offset = feed.committable;
+        const offset = feed.nextCommit;
         const isKnown = offset === feed.committed && !this.#mayBeForgotten(feed);
         return offset === undefined || isKnown ? [] : [{ feed, offset }];
       });
@@ -60,6 +60,7 @@ export class Committer {
 
   /** Commits exactly these offsets, also ones that go back. */
   commitTo(places: readonly Committed[]): Promise<KafkaError | undefined> {
+    for (const { feed, offset } of places) feed.named = offset;
     const run = (): Promise<KafkaError | undefined> => this.#commit(places);
     const result = this.#running.then(run, run);
     this.#running = result;

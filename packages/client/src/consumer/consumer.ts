@@ -55,6 +55,8 @@ export interface PartitionLag {
   readonly processed: number | undefined;
   /** What the group has committed; -1 for nothing. */
   readonly committed: number;
+  /** Where `commit()` would take the group: to `processed`, unless more was committed since the last seek. */
+  readonly nextCommit: number | undefined;
 }
 
 export class Consumer<M extends Message<unknown, unknown> = Message> implements AsyncIterable<M>, AsyncDisposable {
@@ -216,8 +218,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   lag(): PartitionLag[] {
     const now = this.#cluster.world.clock.monotonic();
-    return this.#intake.feeds.all.map(({ topic, partition, lag, heardAt, committable: processed, committed }) => {
-      return { topic: topic.name, partition, lag, ageMs: now - heardAt, processed, committed };
+    return this.#intake.feeds.all.map((feed) => {
+      const { topic, partition, lag, heardAt, committable: processed, committed, nextCommit } = feed;
+      return { topic: topic.name, partition, lag, ageMs: now - heardAt, processed, committed, nextCommit };
     });
   }
 

@@ -86,6 +86,8 @@ export class PartitionFeed {
   bufferedBytes = 0;
   /** What the group has committed. */
   committed = -1;
+  /** The offset that the program last named in a commit; -1 when reading has moved elsewhere since. */
+  named = -1;
   #progress: Progress | undefined;
   readonly #buffered: Buffered[] = [];
   /** In the first of them. */
@@ -114,6 +116,12 @@ export class PartitionFeed {
     return this.#progress?.committable;
   }
 
+  /** Where the group should be: what the program has committed ahead of its handlers is not taken back. */
+  get nextCommit(): number | undefined {
+    const { committable, named, committed } = this;
+    return committable === undefined ? undefined : Math.max(committable, Math.min(named, committed));
+  }
+
   /** All is handed out and finished that was there at the beginning. */
   get isAtEnd(): boolean {
     return this.firstEnd !== undefined && (this.committable ?? -1) >= this.firstEnd;
@@ -127,11 +135,16 @@ export class PartitionFeed {
 
   /** Begins to read at an offset; what was buffered or is with a handler has nothing to do with it any more. */
   seek(offset: number, leaderEpoch = -1): void {
+    this.named = -1;
+    this.positionEpoch = leaderEpoch;
+    this.#readFrom(offset);
+  }
+
+  #readFrom(offset: number): void {
     this.#forget();
     this.#progress = new Progress(offset);
     this.#readTo = offset;
     this.position = offset;
-    this.positionEpoch = leaderEpoch;
   }
 
   /** The broker that is taken for the leader has been replaced since something was read, and may lack it. */
@@ -219,7 +232,7 @@ export class PartitionFeed {
 
   /** Hands out again what was abandoned, and what came after it. */
   rewind(): void {
-    if (this.#progress?.isTorn === true) this.seek(this.#progress.committable, this.positionEpoch);
+    if (this.#progress?.isTorn === true) this.#readFrom(this.#progress.committable);
   }
 
   /** Resolves when no handler has a record of it. */

@@ -40,10 +40,10 @@ export class Commits {
   /** What is processed and not committed yet. */
   uncommitted(): Offsets {
     const topics = new Map<string, TopicOffsets>();
-    for (const { topic, partition, processed, committed } of this.#consumer.lag()) {
-      if (processed === undefined || processed === committed) continue;
+    for (const { topic, partition, nextCommit, committed } of this.#consumer.lag()) {
+      if (nextCommit === undefined || nextCommit === committed) continue;
       const one = topics.get(topic) ?? { topic, partitions: [] };
-      one.partitions.push({ partition, offset: String(processed) });
+      one.partitions.push({ partition, offset: String(nextCommit) });
       topics.set(topic, one);
     }
     return { topics: [...topics.values()] };

@@ -190,3 +190,16 @@ test('a consumer that wants no topic says so, and does not come back', async () 
   await consumer.run({ eachMessage: () => Promise.resolve() });
   expect(await crashed).toMatchObject({ error: { name: 'KafkaJSNonRetriableError' }, restart: false });
 });
+
+test('nothing is uncommitted below what a handler has committed', async () => {
+  await filled('ahead', 1);
+  const consumer = await consumerOf('ahead');
+  let uncommitted: unknown;
+  await runUntil(consumer, () => uncommitted !== undefined, {
+    eachBatch: async (payload) => {
+      await consumer.commitOffsets([{ topic: 'ahead', partition: 0, offset: '1' }]);
+      uncommitted = payload.uncommittedOffsets();
+    },
+  });
+  expect(uncommitted).toEqual({ topics: [] });
+});

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { shareCluster } from '../testing/shared-cluster.ts';
+
+const shared = shareCluster({ brokers: 1 });
+
+/** A topic with one record, and the options to read it for a group of the same name. */
+async function filled(topic: string): Promise<{ group: string; topics: string[]; partitions: number[] }> {
+  await shared.kafka.admin.createTopics({ [topic]: {} });
+  await shared.kafka.producer().send(topic, { value: 'a' });
+  return { group: topic, topics: [topic], partitions: [0] };
+}
+
+test.each([
+  ['failure', 1],
+  ['seek', 0],
+])('only a seek takes back what a handler has committed: after a %s the group is at %i', async (topic, offset) => {
+  const { kafka } = shared;
+  const consumer = kafka.consumer(await filled(topic));
+  const run = consumer.run(async () => {
+    await consumer.commit([{ topic, partition: 0, offset: 1 }]);
+    throw new Error('at most once');
+  });
+  await expect(run).rejects.toThrow('at most once');
+  if (topic === 'seek') consumer.seek(topic, 0, 0);
+  await consumer.close();
+  expect(await kafka.admin.committedOffsets(topic)).toEqual({ [topic]: { 0: offset } });
+});
