@@ -1,4 +1,6 @@
+import { OffsetFetch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { to } from '../cluster/target.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 1 });
@@ -24,4 +26,16 @@ test.each([
   if (topic === 'seek') consumer.seek(topic, 0, 0);
   await consumer.close();
   expect(await kafka.admin.committedOffsets(topic)).toEqual({ [topic]: { 0: offset } });
+});
+
+test('an offset that is repeated keeps its metadata', async () => {
+  const { kafka } = shared;
+  const options = { ...(await filled('noted')), stopAtEnd: true };
+  for (let runs = 0; runs < 2; runs++) {
+    await using consumer = kafka.consumer(options);
+    await consumer.run(() => consumer.commit([{ topic: 'noted', partition: 0, offset: 1, metadata: 'note' }]));
+  }
+  const request = { groups: [{ groupId: 'noted', topics: null }] };
+  const { groups } = await kafka.cluster.ask(to.group('noted'), OffsetFetch, request);
+  expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ committedOffset: 1, metadata: 'note' }]);
 });

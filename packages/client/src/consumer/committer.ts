@@ -48,8 +48,9 @@ export class Committer {
     const run = (): Promise<KafkaError | undefined> => {
       const news = feeds.flatMap((feed) => {
         const offset = feed.nextCommit;
-        const isKnown = offset === feed.committed && !this.#mayBeForgotten(feed);
-        return offset === undefined || isKnown ? [] : [{ feed, offset }];
+        if (offset === undefined) return [];
+        if (offset !== feed.committed) return [{ feed, offset }];
+        return this.#mayBeForgotten(feed) ? [{ feed, offset, metadata: feed.committedMetadata }] : [];
       });
       return news.length === 0 ? Promise.resolve(undefined) : this.#commit(news);
     };
@@ -101,6 +102,7 @@ export class Committer {
         if (place === undefined) continue;
         if (errorCode === ErrorCode.NONE) {
           place.feed.committed = place.offset;
+          place.feed.committedMetadata = place.metadata;
           this.#toldAt.set(place.feed, cluster.world.clock.monotonic());
         } else {
           cluster.logger.debug({ partition: place.feed.name, error: errorName(errorCode) }, 'a commit was refused');

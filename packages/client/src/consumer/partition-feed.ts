@@ -86,6 +86,7 @@ export class PartitionFeed {
   bufferedBytes = 0;
   /** What the group has committed. */
   committed = -1;
+  committedMetadata: string | undefined;
   /** The offset that the program last named in a commit; -1 when reading has moved elsewhere since. */
   named = -1;
   #progress: Progress | undefined;

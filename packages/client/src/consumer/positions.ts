@@ -29,6 +29,8 @@ export interface PositionsOptions {
 interface Offset {
   readonly offset: number;
   readonly leaderEpoch: number;
+  /** Of one that was committed. */
+  readonly metadata?: string;
 }
 
 const earliest = -2;
@@ -192,6 +194,7 @@ export class Positions {
       if (found !== undefined && found.offset >= 0) {
         feed.seek(found.offset, found.leaderEpoch);
         feed.committed = found.offset;
+        feed.committedMetadata = found.metadata;
       } else if (found !== undefined && readAt !== undefined) feed.seek(readAt);
       else if (found !== undefined || !asked.includes(feed)) fresh.push(feed);
     }
@@ -229,12 +232,12 @@ export class Positions {
       throw refused(`Cannot read the offsets of group ${groupId}`, group.errorCode);
     for (const { name, topicId, partitions } of topicsIn(group)) {
       const topic = name === '' ? metadata.image.nameOf(topicId) : name;
-      for (const { partitionIndex, errorCode, committedOffset, committedLeaderEpoch } of partitions) {
+      for (const { partitionIndex, errorCode, committedOffset, committedLeaderEpoch, metadata: note } of partitions) {
         const feed = feeds.find((one) => one.topic.name === topic && one.partition === partitionIndex);
         // The topic was deleted and made again.
         if (feed !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.doubt(feed.topic.name);
         if (feed === undefined || errorCode !== ErrorCode.NONE) continue;
-        found.set(feed, { offset: committedOffset, leaderEpoch: committedLeaderEpoch });
+        found.set(feed, { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: note ?? '' });
       }
     }
     return found;
