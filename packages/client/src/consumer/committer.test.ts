@@ -39,3 +39,15 @@ test('an offset that is repeated keeps its metadata', async () => {
   const { groups } = await kafka.cluster.ask(to.group('noted'), OffsetFetch, request);
   expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ committedOffset: 1, metadata: 'note' }]);
 });
+
+test('a topic that is made again while its consumer closes gets no offset of the old one', async () => {
+  const { kafka } = shared;
+  const onRevoked = async (): Promise<void> => {
+    await kafka.admin.deleteTopics(['remade']);
+    await filled('remade');
+  };
+  const consumer = kafka.consumer({ ...(await filled('remade')), stopAtEnd: true, onRevoked });
+  await consumer.run(() => undefined);
+  await consumer.close();
+  expect(await kafka.admin.committedOffsets('remade')).toEqual({});
+});

@@ -80,7 +80,10 @@ export class Committer {
     const topicIds = wanted.map(({ feed }) => feed.topicId);
     await cluster.metadata.know(new Set(wanted.map(({ feed }) => feed.topic.name)));
     // An offset of a topic that was deleted and made again says nothing about the new one.
-    const places = wanted.filter(({ feed }, i) => topicIds[i] === undefined || topicIds[i] === feed.topicId);
+    const places = wanted.filter(({ feed }, i) => {
+      const current = cluster.metadata.image.topics.get(feed.topic.name)?.topicId ?? feed.topicId;
+      return topicIds[i] === undefined || topicIds[i] === current;
+    });
     if (places.length === 0) return undefined;
     const byTopic = Map.groupBy(places, ({ feed }) => feed.topic.name);
     const topics = Array.from(byTopic, ([name, of]) => {
