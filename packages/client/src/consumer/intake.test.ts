@@ -129,3 +129,26 @@ test.each(['run', 'runBatches'] as const)('%s goes on where a handler fails at w
   expect(calls).toBe(2);
   await consumer.close();
 });
+
+test.each([undefined, 'anew'])('from latest, all of a topic that is made again is news: group %s', async (group) => {
+  const { kafka } = shared;
+  const topic = `latest-${group}`;
+  await kafka.admin.createTopics({ [topic]: {} });
+  // This client hears of the new topic only when it looks for it.
+  await using reader = new Kafka(shared.servers.bootstrap);
+  const consumer = reader.consumer({ group, topics: [topic], from: 'latest', commit: 'manual' });
+  const seen: string[] = [];
+  const run = consumer.run(({ value }) => void seen.push(String(value)));
+  await expect.poll(() => consumer.lag()[0]?.lag).toBe(0);
+  consumer.pause(topic);
+  await kafka.producer().send(topic, { value: 'old' });
+  await kafka.admin.deleteTopics([topic]);
+  await kafka.admin.createTopics({ [topic]: {} });
+  await kafka.producer().send(topic, [{ value: 'a' }, { value: 'b' }]);
+  await reader.cluster.metadata.refresh([topic]);
+  consumer.resume(topic);
+  await expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
+  expect(seen.slice(0, 2)).toEqual(['a', 'b']);
+  await consumer.close();
+  await run;
+});

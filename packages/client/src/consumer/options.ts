@@ -7,7 +7,8 @@ import type { Message, OnInvalid } from './message.ts';
 
 /**
  * Where to begin in a partition without a committed offset, or whose committed offset is gone (auto.offset.reset): at
- * the first record, behind the last one, at the first record of a time, or of so many milliseconds ago.
+ * the first record, behind the last one, at the first record of a time, or of so many milliseconds ago. A topic that
+ * is deleted and made again under a consumer is all news: `latest` begins at its first record.
  */
 export type StartAt = 'earliest' | 'latest' | Date | { readonly lastMs: Millis };
 

@@ -48,6 +48,8 @@ export class Positions {
   readonly #readAt = new WeakMap<PartitionFeed, number>();
   /** How far topics were read that gave way to others of their name. */
   readonly #left = new WeakMap<PartitionFeed, Map<Uuid, number>>();
+  /** By name, the topics that reading began in. A group may give their successors as new partitions. */
+  readonly #firstIds = new Map<string, Uuid>();
   /** Lost again since the answers were asked for that are awaited now, which mean nothing for them. */
   readonly #lostSince = new Set<PartitionFeed>();
 
@@ -83,6 +85,7 @@ export class Positions {
       this.#left.set(feed, left);
       if (committable !== undefined) left.set(former, committable);
       feed.renew(topicId);
+      this.#reset.delete(feed);
       this.#readAt.delete(feed);
       this.#lostSince.add(feed);
       // A broker that was behind had brought the old one back for a moment.
@@ -188,6 +191,7 @@ export class Positions {
         : await this.#committed(groupId, asked);
     const fresh: PartitionFeed[] = [];
     for (const feed of lost) {
+      this.#noteTopic(feed.topic.name);
       const found = committed.get(feed);
       const readAt = this.#readAt.get(feed);
       if (!this.#isAwaited(feed)) continue;
@@ -255,17 +259,29 @@ export class Positions {
 
   /** Where `from` says. */
   async #begin(feed: PartitionFeed): Promise<void> {
-    const found = (await this.#at(feed, this.#timestamp(feed.topic.name))) ?? (await this.#at(feed, latest));
+    const found = (await this.#at(feed, this.#timestamp(feed))) ?? (await this.#at(feed, latest));
     if (found === undefined || !this.#isAwaited(feed)) return;
     this.#reset.delete(feed);
     feed.seek(found.offset, found.leaderEpoch);
   }
 
-  #timestamp(topic: string): number {
+  #noteTopic(name: string): void {
+    const { topicId = zeroUuid } = this.#options.cluster.metadata.image.topics.get(name) ?? {};
+    if (topicId !== zeroUuid && !this.#firstIds.has(name)) this.#firstIds.set(name, topicId);
+  }
+
+  /** All records of such a topic were written after this consumer began. */
+  #isMadeAgain(name: string): boolean {
+    const { topicId = zeroUuid } = this.#options.cluster.metadata.image.topics.get(name) ?? {};
+    return topicId !== zeroUuid && topicId !== (this.#firstIds.get(name) ?? topicId);
+  }
+
+  #timestamp(feed: PartitionFeed): number {
+    const { name: topic } = feed.topic;
     const { from: choice, cluster } = this.#options;
     const from = typeof choice === 'function' ? choice(topic) : choice;
     if (from === 'earliest') return earliest;
-    if (from === 'latest') return latest;
+    if (from === 'latest') return this.#isMadeAgain(topic) && !this.#reset.has(feed) ? earliest : latest;
     return from instanceof Date ? from.getTime() : cluster.world.clock.wall() - from.lastMs;
   }
 
