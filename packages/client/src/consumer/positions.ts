@@ -64,7 +64,7 @@ export class Positions {
     this.#run().catch((error: unknown) => this.#options.onFailure(error));
   }
 
-  /** Reading goes on where the group says by now; if it says nothing, at the first message that is not processed. */
+  /** Reading goes on where the group says by now, but not before the first message that is not processed. */
   findAgain(feed: PartitionFeed): void {
     this.#reset.delete(feed);
     if (feed.committable !== undefined) this.#readAt.set(feed, feed.committable);
@@ -195,7 +195,7 @@ export class Positions {
       const found = committed.get(feed);
       const readAt = this.#readAt.get(feed);
       if (!this.#isAwaited(feed)) continue;
-      if (found !== undefined && found.offset >= 0) {
+      if (found !== undefined && found.offset >= (readAt ?? 0)) {
         feed.seek(found.offset, found.leaderEpoch);
         feed.committed = found.offset;
         feed.committedMetadata = found.metadata;

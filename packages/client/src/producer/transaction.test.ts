@@ -358,6 +358,27 @@ test('where a commit was lost and the group has none yet, reading goes on where 
   await expectIn(kafka, 'print', ['new']);
 });
 
+test('where a commit was lost and the offset of the group is gone, reading goes on where it was', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ expired: {} });
+  await kafka.producer().send('expired', { value: 'old' });
+  await kafka.admin.resetOffsets('expired', { expired: { 0: 0 } });
+  await kafka.admin.deleteRecords({ expired: { 0: 1 } });
+  await using cluster = deafCluster();
+  await using producer = new Producer(cluster, { transactionalId: 'expired' });
+  await using consumer = kafka.consumer({ group: 'expired', topics: ['expired'], from: 'latest' });
+  let attempts = 0;
+  const running = consumer.transform(producer, () => {
+    if (++attempts === 1) cluster.muteFor = 1;
+  });
+  await expect.poll(() => consumer.lag()[0]?.processed).toBe(1);
+  await kafka.producer().send('expired', { value: 'new' });
+  await expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
+  await consumer.close();
+  await running;
+  expect(attempts).toBeGreaterThan(1);
+});
+
 test('records that overtake others of their transaction come once more', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ overtaken: {} });
