@@ -23,6 +23,8 @@ export async function measureLatency(kafka: Kafka, options: LatencyOptions): Pro
   const run = `${process.pid}-${Date.now()}`;
   await using consumer = kafka.consumer({ topics: [topic], from: new Date() });
   const arriving = consumer[Symbol.asyncIterator]();
+  // Closing waits for the message in hand until the loop is left.
+  await using _ = { [Symbol.asyncDispose]: async () => void (await arriving.return?.()) };
   const status = new StatusLine();
   const progress = new ProgressLine(status, records);
   const total = new Tally(performance.now());

@@ -152,3 +152,17 @@ test.each([undefined, 'anew'])('from latest, all of a topic that is made again i
   await consumer.close();
   await run;
 });
+
+test('a handler without a group can still write while its client closes', async () => {
+  await shared.kafka.admin.createTopics({ lone: {} });
+  const kafka = new Kafka(shared.servers.bootstrap);
+  const producer = kafka.producer();
+  await producer.send('lone', { value: 'a' });
+  let closing: Promise<void> | undefined;
+  await kafka.consumer({ topics: ['lone'] }).run(async () => {
+    closing = kafka.close();
+    for (let sent = 0; sent < 20; sent++) await producer.send('lone', { value: 'b' });
+  });
+  await closing;
+  expect(await shared.kafka.admin.listOffsets({ lone: 'latest' })).toEqual({ lone: { 0: 21 } });
+});

@@ -168,7 +168,7 @@ export class Intake {
 
   #leave(): void {
     const { assignment } = this.feeds;
-    if (this.groupId === undefined || (this.#session === undefined && assignment.size === 0)) return this.#finish();
+    if (this.#session === undefined && assignment.size === 0) return this.#finish();
     const timer = this.#cluster.world.timers.after(closeMs, () => {
       this.#cluster.logger.warn({ waitedMs: closeMs }, 'closing without the handlers that have not finished');
       this.#handlersGivenUp.resolve();
@@ -287,6 +287,7 @@ export class Intake {
     for (const feed of feeds) feed.isRevoked = true;
     this.feeds.filled.wake();
     await Promise.race([Promise.all(feeds.map((feed) => feed.idle())), this.#handlersGivenUp.promise]);
+    if (this.groupId === undefined) return;
     // What was lost meanwhile may be here again already, and is read anew.
     if (!feeds.some((feed) => this.feeds.has(feed))) return;
     await this.#options.onRevoked?.(partitions);

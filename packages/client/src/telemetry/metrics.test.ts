@@ -13,6 +13,7 @@ test('records count for their topic, also where a fetch has waited for them and 
   await new Promise((done) => void setTimeout(done, 200));
   await kafka.producer().send('late', { value: 'a' });
   await reading;
+  await messages.return();
   expect(await register.metrics()).toContain('records_consumed_total{client_id="tidelog-client",topic="late"} 1');
 });
 
