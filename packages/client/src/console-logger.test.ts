@@ -1,0 +1,10 @@
+import { expect, test, vi } from 'vitest';
+import { consoleLogger } from './console-logger.ts';
+
+test('what JSON cannot say is logged all the same, in one line', () => {
+  using warn = vi.spyOn(console, 'warn').mockReturnValue();
+  const error: Record<string, unknown> = {};
+  error['self'] = error;
+  consoleLogger.warn({ error, id: 1n }, 'failed');
+  expect(warn).toHaveBeenCalledWith('@tidelog/client: failed (error: <ref *1> { self: [Circular *1] }, id: 1n)');
+});
