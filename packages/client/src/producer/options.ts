@@ -6,7 +6,8 @@ import type { HeadersInput } from './record.ts';
 export interface ProducerOptions {
   /**
    * When a record counts as delivered: when all in-sync replicas have it, when the leader has it (1), or when it was
-   * sent (0). Default `all`.
+   * sent (0). Default `all`. With 1 and with 0, records that are under way when a connection breaks are sent again,
+   * and may be written twice: 0 does not mean at most once.
    */
   readonly acks?: 'all' | 1 | 0 | undefined;
   /**
