@@ -57,6 +57,11 @@ export class FrameReader {
     return this.#lengthBytesSoFar + this.#bodyBytes;
   }
 
+  /** Bytes have come that `next` has not looked at. */
+  get hasUnread(): boolean {
+    return this.#chunks.length > 0;
+  }
+
   /** From the next frame on. */
   allow(limits: FrameLimits): void {
     this.#limits = limits;

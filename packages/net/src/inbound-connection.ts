@@ -65,6 +65,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #inFlightBytes = 0;
   #paused = false;
   #pumping = false;
+  /** The peer has ended its side behind frames that had to wait: draining begins when they are taken. */
+  #hasPeerEnded = false;
   #disconnectCallbacks: (() => void)[] | undefined;
 
   constructor(socket: Socket, peer: Peer, shared: ConnectionShared) {
@@ -209,7 +211,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
    * same: a producer that wants no answers is done when it has sent.
    */
   #onEnd(): void {
-    if (this.#pipeline.hasWaiting) this.drain();
+    if (this.#frames.hasUnread) this.#hasPeerEnded = true;
+    else if (this.#pipeline.hasWaiting) this.drain();
     else this.#end();
   }
 
@@ -244,6 +247,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     } finally {
       this.#pumping = false;
     }
+    if (this.#hasPeerEnded && !this.#frames.hasUnread) this.drain();
     if (this.closed) return;
     this.#partialFrames.update(this, this.#frames.partialBytes, frames > 0);
     const paused = this.#isBlocked();
@@ -294,7 +298,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #checkIdle(): void {
     const { world, limits, deadlines, metrics } = this.shared;
     const idleMs = world.clock.monotonic() - this.#lastActivity;
-    const isOursToAnswer = this.#state === 'open' && this.#pipeline.size > 0 && !this.#outbox.isClientBehind;
+    const isOpen = this.#state === 'open' && !this.#hasPeerEnded;
+    const isOursToAnswer = isOpen && this.#pipeline.size > 0 && !this.#outbox.isClientBehind;
     const leftMs = isOursToAnswer ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
     if (leftMs > 0) {
       this.#idleCheck = deadlines.after(leftMs, () => this.#checkIdle());

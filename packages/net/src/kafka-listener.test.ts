@@ -316,9 +316,9 @@ test('a client that ends its side still gets what was ready', async () => {
   expect(Buffer.concat(chunks).toString('hex')).toBe('00000006000000010003');
 });
 
-test('what a client sent before it went is served where it asked for no answer', async () => {
+test.each([3, 150])('%i requests that want no answer are served after their client went', async (count) => {
   const steps = function* (): Generator<Promise<void>, NoResponse> {
-    yield sleep(20);
+    yield sleep(served.length === 1 ? 20 : 0);
     return noResponse;
   };
   const served: string[] = [];
@@ -333,8 +333,9 @@ test('what a client sent before it went is served where it asked for no answer',
   );
   const { connect } = await start({ handlers: [bind(slow, undefined)] });
   const client = connect();
-  for (const name of ['a', 'b', 'c']) client.produce(name, 0, 0);
+  const names = Array.from({ length: count }, (_, i) => `${i}`);
+  for (const name of names) client.produce(name, 0, 0);
   client.socket.end();
-  await until(() => served.length === 3);
-  expect(served).toEqual(['a', 'b', 'c']);
+  await until(() => served.length === count);
+  expect(served).toEqual(names);
 });
