@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { get } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { X509Certificate } from 'node:crypto';
+import { PassThrough } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { MemoryDisk, testAuthority, testNode, testRenewedNode } from '@tidelog/core';
 import { createCluster, freePorts } from '@tidelog/testing';
@@ -48,19 +49,24 @@ test('metrics, health and the console are served over TLS where the listener say
   await expect(fetch(`http://127.0.0.1:${metrics}/healthz`)).rejects.toThrow();
 });
 
-test('connections that say nothing are as many as the broker can spare', async () => {
+test('connections that say nothing make room for a probe, before one that is being answered', async () => {
   const app = fastify({ forceCloseConnections: true });
+  const stream = new PassThrough();
+  stream.write('a');
+  app.get('/stream', (_, reply) => reply.send(stream));
   const port = await listen(app, { host: '127.0.0.1', port: 0 });
+  const streamed = await fetch(`http://127.0.0.1:${port}/stream`);
   const open = async (): Promise<Socket> => {
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'connect');
-    return socket;
+    return socket.resume();
   };
   const silent: Socket[] = [];
-  while (silent.length < 500) silent.push(await open());
-  await once((await open()).resume(), 'close');
-  silent.pop()?.destroy();
-  await expect.poll(() => fetch(`http://127.0.0.1:${port}/`).then(({ status }) => status, String)).toBe(404);
+  while (silent.length < 499) silent.push(await open());
+  expect((await fetch(`http://127.0.0.1:${port}/`)).status).toBe(404);
+  await expect.poll(() => silent[0]?.closed).toBe(true);
+  stream.end('b');
+  expect(await streamed.text()).toBe('ab');
   await app.close();
 });
 
