@@ -47,9 +47,10 @@ export class Committer {
   commit(feeds: readonly PartitionFeed[]): Promise<KafkaError | undefined> {
     const run = (): Promise<KafkaError | undefined> => {
       const news = feeds.flatMap((feed) => {
-        const offset = feed.committable;
-        const isKnown = offset === feed.committed && !this.#mayBeForgotten(feed);
-        return offset === undefined || isKnown ? [] : [{ feed, offset }];
+        const offset = feed.nextCommit;
+        if (offset === undefined) return [];
+        if (offset !== feed.committed) return [{ feed, offset }];
+        return this.#mayBeForgotten(feed) ? [{ feed, offset, metadata: feed.committedMetadata }] : [];
       });
       return news.length === 0 ? Promise.resolve(undefined) : this.#commit(news);
     };
@@ -60,6 +61,7 @@ export class Committer {
 
   /** Commits exactly these offsets, also ones that go back. */
   commitTo(places: readonly Committed[]): Promise<KafkaError | undefined> {
+    for (const { feed, offset } of places) feed.named = offset;
     const run = (): Promise<KafkaError | undefined> => this.#commit(places);
     const result = this.#running.then(run, run);
     this.#running = result;
@@ -78,7 +80,10 @@ export class Committer {
     const topicIds = wanted.map(({ feed }) => feed.topicId);
     await cluster.metadata.know(new Set(wanted.map(({ feed }) => feed.topic.name)));
     // An offset of a topic that was deleted and made again says nothing about the new one.
-    const places = wanted.filter(({ feed }, i) => topicIds[i] === undefined || topicIds[i] === feed.topicId);
+    const places = wanted.filter(({ feed }, i) => {
+      const current = cluster.metadata.image.topics.get(feed.topic.name)?.topicId ?? feed.topicId;
+      return topicIds[i] === undefined || topicIds[i] === current;
+    });
     if (places.length === 0) return undefined;
     const byTopic = Map.groupBy(places, ({ feed }) => feed.topic.name);
     const topics = Array.from(byTopic, ([name, of]) => {
@@ -100,6 +105,7 @@ export class Committer {
         if (place === undefined) continue;
         if (errorCode === ErrorCode.NONE) {
           place.feed.committed = place.offset;
+          place.feed.committedMetadata = place.metadata;
           this.#toldAt.set(place.feed, cluster.world.clock.monotonic());
         } else {
           cluster.logger.debug({ partition: place.feed.name, error: errorName(errorCode) }, 'a commit was refused');

@@ -1,6 +1,6 @@
 /** What the program and the group do to a consumer's partitions while it reads them. */
 import { createNodeWorld, type World } from '@tidelog/core';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import type { Assignment } from './core/assignment.ts';
@@ -34,7 +34,7 @@ test('a partition that is lost while it is given up is read when it comes back',
   const consumer = kafka.consumer({ ...options, onRevoked, onLost: () => lost.resolve() });
   const seen = new Set<number>();
   const run = consumer.run(({ partition }) => void seen.add(partition));
-  await vi.waitFor(() => expect(consumer.assignment).toEqual(both(topic)));
+  await expect.poll(() => consumer.assignment).toEqual(both(topic));
   const other = kafka.consumer(options);
   const otherRun = other.run(() => undefined);
   await revoking.promise;
@@ -42,13 +42,13 @@ test('a partition that is lost while it is given up is read when it comes back',
   await lost.promise;
   await other.close();
   await otherRun;
-  await vi.waitFor(() => expect(consumer.assignment).toEqual(both(topic)));
+  await expect.poll(() => consumer.assignment).toEqual(both(topic));
   revoked.resolve();
   await kafka.producer().send(
     topic,
     [0, 1].map((partition) => ({ partition, value: 'x' })),
   );
-  await vi.waitFor(() => expect(seen).toEqual(new Set([0, 1])));
+  await expect.poll(() => seen).toEqual(new Set([0, 1]));
   await consumer.close();
   await run;
 });
@@ -64,13 +64,13 @@ test('a partition that is paused stays so when it was lost and comes back', asyn
   consumer.resume(topic, 1);
   const seen: number[] = [];
   const run = consumer.run(({ partition }) => void seen.push(partition));
-  await vi.waitFor(() => expect(consumer.assignment).toEqual(both(topic)));
+  await expect.poll(() => consumer.assignment).toEqual(both(topic));
   await kafka.admin.removeGroupMembers(topic);
   await lost.promise;
   for (const partition of [0, 1]) await kafka.producer().send(topic, { partition, value: 'x' });
-  await vi.waitFor(() => expect(seen).toEqual([1]));
+  await expect.poll(() => seen).toEqual([1]);
   consumer.resume(topic);
-  await vi.waitFor(() => expect(seen).toEqual([1, 0]));
+  await expect.poll(() => seen).toEqual([1, 0]);
   for (const offset of [-1, NaN, 0.5]) expect(() => consumer.seek(topic, 0, offset)).toThrow('An offset is');
   await consumer.close();
   await run;
@@ -128,4 +128,41 @@ test.each(['run', 'runBatches'] as const)('%s goes on where a handler fails at w
   await consumer[way](handle, { signal: abort.signal });
   expect(calls).toBe(2);
   await consumer.close();
+});
+
+test.each([undefined, 'anew'])('from latest, all of a topic that is made again is news: group %s', async (group) => {
+  const { kafka } = shared;
+  const topic = `latest-${group}`;
+  await kafka.admin.createTopics({ [topic]: {} });
+  // This client hears of the new topic only when it looks for it.
+  await using reader = new Kafka(shared.servers.bootstrap);
+  const consumer = reader.consumer({ group, topics: [topic], from: 'latest', commit: 'manual' });
+  const seen: string[] = [];
+  const run = consumer.run(({ value }) => void seen.push(String(value)));
+  await expect.poll(() => consumer.lag()[0]?.lag).toBe(0);
+  consumer.pause(topic);
+  await kafka.producer().send(topic, { value: 'old' });
+  await kafka.admin.deleteTopics([topic]);
+  await kafka.admin.createTopics({ [topic]: {} });
+  await kafka.producer().send(topic, [{ value: 'a' }, { value: 'b' }]);
+  await reader.cluster.metadata.refresh([topic]);
+  consumer.resume(topic);
+  await expect.poll(() => consumer.lag()[0]?.processed).toBe(2);
+  expect(seen.slice(0, 2)).toEqual(['a', 'b']);
+  await consumer.close();
+  await run;
+});
+
+test('a handler without a group can still write while its client closes', async () => {
+  await shared.kafka.admin.createTopics({ lone: {} });
+  const kafka = new Kafka(shared.servers.bootstrap);
+  const producer = kafka.producer();
+  await producer.send('lone', { value: 'a' });
+  let closing: Promise<void> | undefined;
+  await kafka.consumer({ topics: ['lone'] }).run(async () => {
+    closing = kafka.close();
+    for (let sent = 0; sent < 20; sent++) await producer.send('lone', { value: 'b' });
+  });
+  await closing;
+  expect(await shared.kafka.admin.listOffsets({ lone: 'latest' })).toEqual({ lone: { 0: 21 } });
 });

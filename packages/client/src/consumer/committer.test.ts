@@ -1,0 +1,53 @@
+import { OffsetFetch } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { to } from '../cluster/target.ts';
+import { shareCluster } from '../testing/shared-cluster.ts';
+
+const shared = shareCluster({ brokers: 1 });
+
+/** A topic with one record, and the options to read it for a group of the same name. */
+async function filled(topic: string): Promise<{ group: string; topics: string[]; partitions: number[] }> {
+  await shared.kafka.admin.createTopics({ [topic]: {} });
+  await shared.kafka.producer().send(topic, { value: 'a' });
+  return { group: topic, topics: [topic], partitions: [0] };
+}
+
+test.each([
+  ['failure', 1],
+  ['seek', 0],
+])('only a seek takes back what a handler has committed: after a %s the group is at %i', async (topic, offset) => {
+  const { kafka } = shared;
+  const consumer = kafka.consumer(await filled(topic));
+  const run = consumer.run(async () => {
+    await consumer.commit([{ topic, partition: 0, offset: 1 }]);
+    throw new Error('at most once');
+  });
+  await expect(run).rejects.toThrow('at most once');
+  if (topic === 'seek') consumer.seek(topic, 0, 0);
+  await consumer.close();
+  expect(await kafka.admin.committedOffsets(topic)).toEqual({ [topic]: { 0: offset } });
+});
+
+test('an offset that is repeated keeps its metadata', async () => {
+  const { kafka } = shared;
+  const options = { ...(await filled('noted')), stopAtEnd: true };
+  for (let runs = 0; runs < 2; runs++) {
+    await using consumer = kafka.consumer(options);
+    await consumer.run(() => consumer.commit([{ topic: 'noted', partition: 0, offset: 1, metadata: 'note' }]));
+  }
+  const request = { groups: [{ groupId: 'noted', topics: null }] };
+  const { groups } = await kafka.cluster.ask(to.group('noted'), OffsetFetch, request);
+  expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ committedOffset: 1, metadata: 'note' }]);
+});
+
+test('a topic that is made again while its consumer closes gets no offset of the old one', async () => {
+  const { kafka } = shared;
+  const onRevoked = async (): Promise<void> => {
+    await kafka.admin.deleteTopics(['remade']);
+    await filled('remade');
+  };
+  const consumer = kafka.consumer({ ...(await filled('remade')), stopAtEnd: true, onRevoked });
+  await consumer.run(() => undefined);
+  await consumer.close();
+  expect(await kafka.admin.committedOffsets('remade')).toEqual({});
+});
