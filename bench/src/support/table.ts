@@ -6,7 +6,7 @@ import { short } from './statistics.ts';
 export function printTable(figures: readonly Figure[], remarks: readonly string[]): void {
   const table = new Table({
     head: ['part', 'what', 'Tidelog', '±', 'against', 'its figure', '±', 'ratio', 'must reach', ''],
-    style: { head: [], border: [] },
+    style: { head: [], border: [], compact: true },
     colAligns: ['left', 'left', 'right', 'right', 'left', 'right', 'right', 'right', 'left', 'left'],
   });
   const percent = (spread: number): string => `${Math.round(spread * 50)} %`;

@@ -32,8 +32,8 @@ import type {
 const smallPieceBytes = 2048;
 const gatheredBytes = 65_536;
 /**
- * A turn reads no more than this from a TLS client. A client that has enough requests in flight waits for answers: when
- * they come early, it encrypts its next requests while the rest is served, and not when nothing is left to do here.
+ * A turn reads no more than this from a TLS client, once it has a whole request. A client that has enough requests in
+ * flight waits for answers: when they come early, it encrypts its next requests while the rest is served.
  */
 const secureTurnBytes = 262_144;
 
@@ -53,11 +53,21 @@ function openStream({ host, port, tls }: StreamTarget, onOpen: () => void, onrea
   return stream.setNoDelay(true).setKeepAlive(true);
 }
 
+export interface NodeNetworkOptions {
+  readonly openStream?: OpenStream | undefined;
+  /** Hears how many bytes have come, of any connection, before its handlers do. */
+  readonly onReceived?: OnReceived | undefined;
+}
+
+type OnReceived = (bytes: number) => void;
+
 export class NodeNetwork implements Network {
   readonly #open: typeof openStream;
+  readonly #onReceived: OnReceived | undefined;
 
-  constructor(open: OpenStream = openStream) {
-    this.#open = open;
+  constructor(options: NodeNetworkOptions = {}) {
+    this.#open = options.openStream ?? openStream;
+    this.#onReceived = options.onReceived;
   }
 
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<ListeningSocket> {
@@ -65,7 +75,7 @@ export class NodeNetwork implements Network {
       const server = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true, highWaterMark: 1 });
       const acceptor = options.tls && new TlsAcceptor(options.tls);
       server.on('connection', (stream) => {
-        const socket = new NodeSocket(stream);
+        const socket = new NodeSocket(stream, this.#onReceived);
         onConnection(socket);
         if (acceptor === undefined || stream.destroyed) socket.use(stream);
         else acceptor.accept(stream, socket, options.handshakeDelayMs?.());
@@ -101,7 +111,7 @@ export class NodeNetwork implements Network {
       timer = setTimeout(fail, timeoutMs);
       stream.once('close', cancel);
     }
-    const socket = new NodeSocket(stream);
+    const socket = new NodeSocket(stream, this.#onReceived);
     inPlace.socket = socket;
     socket.use(stream);
     return socket;
@@ -151,6 +161,7 @@ function copyOf(bytes: Buffer): Buffer {
 class NodeSocket implements Socket, Handshake {
   /** With TLS, another one after the handshake. */
   #stream: Stream;
+  readonly #onReceived: OnReceived | undefined;
   #isInUse = false;
   #handlers: SocketHandlers | undefined;
   readonly remoteAddress: string;
@@ -165,7 +176,8 @@ class NodeSocket implements Socket, Handshake {
     if (!error && this.#stream.writableLength === 0) this.#handlers?.onDrain?.();
   };
 
-  constructor(stream: Stream) {
+  constructor(stream: Stream, onReceived: OnReceived | undefined) {
+    this.#onReceived = onReceived;
     this.#stream = stream;
     this.remoteAddress = plainAddress(stream.remoteAddress ?? '');
     this.remotePort = stream.remotePort ?? 0;
@@ -197,6 +209,7 @@ class NodeSocket implements Socket, Handshake {
   }
 
   onData(chunk: Buffer): void {
+    this.#onReceived?.(chunk.length);
     this.#handlers?.onData(chunk);
   }
 
@@ -252,7 +265,7 @@ class NodeSocket implements Socket, Handshake {
 
   #limitTurn(bytes: number): void {
     this.#bytesSinceHeld += bytes;
-    if (this.#bytesSinceHeld < secureTurnBytes) return;
+    if (this.#bytesSinceHeld < secureTurnBytes || this.#handlers?.owesAnswer?.() === false) return;
     this.#bytesSinceHeld = 0;
     this.#isHeld = true;
     this.#stream.pause();

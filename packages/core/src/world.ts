@@ -163,6 +163,8 @@ export interface SocketHandlers {
    * may do without.
    */
   place?(): Buffer | undefined;
+  /** False while there is no request to answer: a network gains nothing then by reading the rest in a later turn. */
+  owesAnswer?(): boolean;
   /** The peer has ended its side; what is written may still reach it. */
   onEnd?(): void;
   /** All that was written has left for the kernel; called after every write that could not leave at once. */

@@ -1,7 +1,7 @@
 /** `tidelog server`: one node, in the foreground, until SIGTERM or SIGINT. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { setFlagsFromString } from 'node:v8';
+import { createNodeWorld } from '@tidelog/core';
 import {
   collectProperties,
   createLogger,
@@ -12,8 +12,8 @@ import {
   TidelogNode,
   type ServerLogger,
 } from '@tidelog/server';
-import { createNodeWorld } from '@tidelog/core';
 import type { Command } from 'commander';
+import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
 
 interface ServerFlags {
@@ -59,7 +59,7 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
   const signal = stopSignal(logger);
   try {
     const start = TidelogNode.start({
-      world: createNodeWorld(),
+      world: createNodeWorld({ onReceived: receivedBuffersCollector() }),
       texts,
       logger,
       metrics: new MetricsRegistry(),
@@ -82,16 +82,6 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
   }
   await logger.open();
   process.exit(0);
-}
-
-/**
- * What a broker receives lies outside V8's heap and counts towards its limits. With a heap as small as ours the default
- * growth means a full collection for every 20 MB or so received. With room for four times what survived, CPU per GiB
- * fell by a third. To let what lies outside grow as well (V8's external-memory flags) saves another tenth, and costs
- * 200 MiB while clients do not read their responses: not worth it.
- */
-function collectLessOften(): void {
-  setFlagsFromString('--heap-growing-percent=300');
 }
 
 /** To a process that has started this one with a channel between them, as `tidelog dev` does. */
