@@ -1,11 +1,8 @@
 /** Bugs that show when a machine's clock or files are wrong, or topics are reconfigured, put in on purpose. */
 import { AgingTime, CheckedBytes, PartitionLog } from '@tidelog/log';
-import { allFaults } from './faults/nemesis.ts';
-import { redefine, wrap } from './groups/group-mutations.ts';
-import type { Mutation } from './mutations.ts';
+import { faultsNamed, redefine, together, wrap, type Mutation } from './mutating.ts';
 
 const settings: Mutation['settings'] = (picked) => ({ ...picked, brokers: 3, machineFaults: true });
-const faultsNamed = (...names: string[]): Mutation['faults'] => allFaults.filter(({ name }) => names.includes(name));
 
 const dateBelieved: Mutation = {
   name: 'records grow old by a wall clock that has jumped by days',
@@ -23,14 +20,11 @@ const cleanStopTrusted: Mutation = {
   faults: faultsNamed('damage at rest'),
   // Read from the replica in one's rack, the damaged one need not lead.
   settings: (picked) => ({ ...settings(picked), racks: 3 }),
-  apply: () => {
-    const undo = wrap(CheckedBytes.prototype, 'has', () => () => true);
-    const undoNext = redefine(CheckedBytes.prototype, 'next', () => undefined);
-    return () => {
-      undo();
-      undoNext();
-    };
-  },
+  apply: () =>
+    together(
+      wrap(CheckedBytes.prototype, 'has', () => () => true),
+      redefine(CheckedBytes.prototype, 'next', () => undefined),
+    ),
 };
 
 const syncAwaited: Mutation = {

@@ -7,7 +7,8 @@ import type { ClusterSettings } from './cluster/settings.ts';
 import type { LogLine } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';
 import { allFaults } from './faults/nemesis.ts';
-import { mutations, type Mutation } from './mutations.ts';
+import type { Mutation } from './mutating.ts';
+import { mutations } from './mutations.ts';
 import { runSeed, type RunResult } from './run-seed.ts';
 
 const flags = readFlags(help(), {

@@ -4,31 +4,11 @@
  */
 import type { Replica } from '@tidelog/broker';
 import { LogStore } from '@tidelog/log';
-import type { ClusterSettings } from './cluster/settings.ts';
-import type { SimCluster } from './cluster/sim-cluster.ts';
-import type { Fault } from './faults/fault.ts';
-import { allFaults } from './faults/nemesis.ts';
-import { groupMutations, redefine } from './groups/group-mutations.ts';
+import { groupMutations } from './groups/group-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
+import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
 import { transactionMutations } from './transactions/transaction-mutations.ts';
 import { voterMutations } from './voter-mutations.ts';
-
-export interface Mutation {
-  readonly name: string;
-  /** The invariants that it breaks; a violation of another one does not count. */
-  readonly breaks: readonly string[];
-  /** The first seed that shows it today, if that is not 1. */
-  readonly shownBy?: number;
-  /** It takes too long for every `npm test`: `npm run simulate -- --mutation 'its name' --seeds 25 --once`. */
-  readonly byHand?: boolean;
-  /** The faults that bring it out. */
-  readonly faults: readonly Fault[];
-  readonly settings: (settings: ClusterSettings) => ClusterSettings;
-  /** Puts the bug in; what comes back takes it out. */
-  readonly apply: (cluster: SimCluster) => () => void;
-}
-
-const faultsNamed = (...names: string[]): Fault[] => allFaults.filter(({ name }) => names.includes(name));
 
 /** The ways in which it shows that committed records are gone; which one comes first is chance. */
 const losses = ['leader completeness', 'acknowledged record lost', 'inconsistent offset', 'committed record lost'];
@@ -166,28 +146,6 @@ function cutAtHighWatermark(replica: Replica): () => void {
   return () => {
     prototype.assign = original;
   };
-}
-
-/** Of all objects of one's class. */
-function replaceGetter<T extends object, K extends keyof T>(of: T, name: K, get: (this: T) => T[K]): () => void {
-  return redefine(Object.getPrototypeOf(of) as T, name, get);
-}
-
-/** Production classes are reached through the first object of theirs that a node makes. */
-function onceSeen<T>(
-  cluster: SimCluster,
-  find: (replica: Replica) => T | undefined,
-  mutate: (found: T) => () => void,
-): () => void {
-  let undo = (): void => undefined;
-  const look = (): void => {
-    const replicas = cluster.upNodes.flatMap(({ node }) => [...(node?.broker?.broker.replicas.all() ?? [])]);
-    const found = replicas.map(find).find((one) => one !== undefined);
-    if (found === undefined) cluster.scheduler.after(10, undefined, 'mutation', look);
-    else undo = mutate(found);
-  };
-  look();
-  return () => undo();
 }
 
 export const mutations: readonly Mutation[] = [

@@ -15,7 +15,7 @@ import { machineFaults } from './faults/machine-faults.ts';
 import { operatorFaults } from './faults/operator-faults.ts';
 import { chooseSome, Nemesis } from './faults/nemesis.ts';
 import { GroupWorkload } from './groups/group-workload.ts';
-import type { Mutation } from './mutations.ts';
+import type { Mutation } from './mutating.ts';
 import { ClusterWatch } from './oracle/cluster-watch.ts';
 import type { PartitionViews } from './oracle/partition-views.ts';
 import { VoterWatch } from './oracle/voter-watch.ts';

@@ -4,7 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { withoutWiderWorld } from './cluster/settings.ts';
-import { mutations, type Mutation } from './mutations.ts';
+import type { Mutation } from './mutating.ts';
+import { mutations } from './mutations.ts';
 import { regressionSeeds, settingsOf } from './regression-seeds.ts';
 import { runSeed } from './run-seed.ts';
 import { Violation } from './violation.ts';

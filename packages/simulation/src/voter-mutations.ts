@@ -3,9 +3,7 @@
  * invariants that they break.
  */
 import { RaftCore } from '@tidelog/raft';
-import { allFaults } from './faults/nemesis.ts';
-import { wrap } from './groups/group-mutations.ts';
-import type { Mutation } from './mutations.ts';
+import { faultsNamed, wrap, type Mutation } from './mutating.ts';
 
 type Input = Parameters<RaftCore['step']>[0];
 
@@ -15,7 +13,7 @@ interface VoterBug extends Pick<Mutation, 'name' | 'breaks'> {
 }
 
 function voterMutation({ around, ...bug }: VoterBug): Mutation {
-  const faults = allFaults.filter(({ name }) => name === 'voter removal' || name === 'slow and lossy link');
+  const faults = faultsNamed('voter removal', 'slow and lossy link');
   return {
     ...bug,
     faults,

@@ -3,8 +3,7 @@
  * they break.
  */
 import { GroupCore, Turn, type GroupInput } from '@tidelog/broker';
-import { allFaults } from '../faults/nemesis.ts';
-import type { Mutation } from '../mutations.ts';
+import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
 interface GroupBug extends Pick<Mutation, 'name' | 'shownBy' | 'breaks' | 'apply'> {
@@ -16,33 +15,8 @@ interface GroupBug extends Pick<Mutation, 'name' | 'shownBy' | 'breaks' | 'apply
 const failovers = ['kill', 'pause', 'isolation', 'clean restart', 'preferred election'];
 
 function groupMutation({ kind, under = failovers, ...bug }: GroupBug): Mutation {
-  const faults = allFaults.filter(({ name }) => under.includes(name));
+  const faults = faultsNamed(...under);
   return { ...bug, faults, settings: (settings) => ({ ...settings, brokers: 3, groups: [kind] }) };
-}
-
-/** Wraps a method of a class; what comes back unwraps it. */
-export function wrap<T extends object, K extends keyof T>(
-  prototype: T,
-  name: K,
-  wrapped: (original: T[K]) => T[K],
-): () => void {
-  const original = prototype[name];
-  prototype[name] = wrapped(original);
-  return () => void (prototype[name] = original);
-}
-
-/** The same for a getter. */
-export function redefine<T extends object, K extends keyof T>(
-  prototype: T,
-  name: K,
-  get: (this: T) => T[K],
-): () => void {
-  const original = Reflect.getOwnPropertyDescriptor(prototype, name);
-  Object.defineProperty(prototype, name, { get, configurable: true });
-  return () => {
-    if (original === undefined) Reflect.deleteProperty(prototype, name);
-    else Object.defineProperty(prototype, name, original);
-  };
 }
 
 /** Gives a core another input instead of the one that came; undefined: none at all. */

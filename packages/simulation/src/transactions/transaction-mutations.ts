@@ -5,9 +5,7 @@
  */
 import { Replicas, TransactionsCore } from '@tidelog/broker';
 import { Consumer } from '@tidelog/client';
-import { allFaults } from '../faults/nemesis.ts';
-import { wrap } from '../groups/group-mutations.ts';
-import type { Mutation } from '../mutations.ts';
+import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 
 interface TransactionBug extends Pick<Mutation, 'name' | 'breaks' | 'apply' | 'byHand'> {
   /** Names of faults. */
@@ -25,7 +23,7 @@ const mixedUp = [
 ];
 
 function transactionMutation({ under, ...rest }: TransactionBug): Mutation {
-  const faults = allFaults.filter(({ name }) => under.includes(name));
+  const faults = faultsNamed(...under);
   const settings = { brokers: 3, transactions: 'new', wornIds: false } as const;
   return { ...rest, faults, settings: (others) => ({ ...others, ...settings }) };
 }
