@@ -24,6 +24,7 @@ export type {
   VerificationGuard,
 } from './core/outcomes.ts';
 export type { ProducerEntry } from './core/producer-entry.ts';
+export { Producers } from './core/producers.ts';
 export type { RetentionWait, Withheld } from './core/retention.ts';
 export type { AbortedEntry } from './core/transaction-index.ts';
 export type { LogDirectory } from './shared/directory-health.ts';
@@ -47,6 +48,9 @@ export type { LogStoreStats } from './shared/log-context.ts';
 export type { DirectoryStatus } from './store/log-directories.ts';
 export type { LogFacts } from './partition/log-facts.ts';
 export { LogOfflineError } from './shared/log-offline-error.ts';
+export { LogRecovery } from './partition/log-recovery.ts';
+export { LogState } from './partition/log-state.ts';
+export { Checkpoints } from './store/checkpoints.ts';
 export { LogStore } from './store/log-store.ts';
 export { PartitionLog } from './partition/partition-log.ts';
 export type { CreateLog, LogStoreConfig, LogStoreOptions } from './store/store-options.ts';

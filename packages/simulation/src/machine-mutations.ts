@@ -1,5 +1,7 @@
 /** Bugs that show when a machine's clock or files are wrong, or topics are reconfigured, put in on purpose. */
+import { Replicas } from '@tidelog/broker';
 import { AgingTime, CheckedBytes, PartitionLog } from '@tidelog/log';
+import { largeChange } from './faults/churn-faults.ts';
 import { faultsNamed, redefine, together, wrap, type Mutation } from './mutating.ts';
 
 const settings: Mutation['settings'] = (picked) => ({ ...picked, brokers: 3, machineFaults: true });
@@ -43,4 +45,17 @@ const syncAwaited: Mutation = {
     }),
 };
 
-export const machineMutations: readonly Mutation[] = [syncAwaited, dateBelieved, cleanStopTrusted];
+const foundByName: Mutation = {
+  name: 'a name means the replica of a deleted topic as long as that is there',
+  breaks: ['acknowledged elsewhere'],
+  faults: [largeChange],
+  settings: (picked) => ({ ...picked, brokers: 3, partitions: 1, churn: true, flushBeforeAck: false }),
+  apply: () =>
+    wrap(Replicas.prototype, 'get', () => {
+      return function get(this: Replicas, topic, partition) {
+        return [...this.all()].findLast((replica) => replica.topic === topic && replica.partition === partition);
+      };
+    }),
+};
+
+export const machineMutations: readonly Mutation[] = [syncAwaited, dateBelieved, cleanStopTrusted, foundByName];

@@ -4,6 +4,7 @@
  */
 import type { Replica } from '@tidelog/broker';
 import { LogStore } from '@tidelog/log';
+import { failoverMutations } from './failover-mutations.ts';
 import { groupMutations } from './groups/group-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
@@ -160,4 +161,5 @@ export const mutations: readonly Mutation[] = [
   ...voterMutations,
   ...transactionMutations,
   ...machineMutations,
+  ...failoverMutations,
 ];

@@ -88,10 +88,7 @@ export class Nemesis {
     cluster.fabric.heal();
     for (const node of cluster.nodes) {
       const wasIll = node.excuses > 0 || node.startedFull || node.hasFailedVolume;
-      for (const volume of node.volumes) {
-        volume.isFull = false;
-        Object.assign(volume.faults, { failed: false, readError: false, syncError: false, slowness: 1 });
-      }
+      for (const volume of node.volumes) volume.heal();
       node.supervised = true;
       node.wall.lookMs = 0;
       if (node.isPaused) node.resume();

@@ -52,7 +52,7 @@ export async function contentOf(cluster: SimCluster, replica: Replica, node: num
   return records;
 }
 
-/** Every batch that a replica has, in order and without a hole. */
+/** Every batch that a replica has, in order, without a hole, and of the epoch that its log has noted for it. */
 export async function* batchesIn(cluster: SimCluster, replica: Replica, node: number): AsyncGenerator<BatchSlice> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
   let offset = replica.logStartOffset;
@@ -69,6 +69,11 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
         throw new Violation('hole in a log', `${where}: ${offset} is followed by ${header.baseOffset}`);
       }
       if (!verifyCrc(bytes, 0, header)) throw new Violation('replica corrupt', `${where} at ${header.baseOffset}`);
+      const epoch = replica.log?.epochAt(header.lastOffset);
+      if (epoch !== header.partitionLeaderEpoch) {
+        const detail = `${where}: ${header.lastOffset} is of epoch ${header.partitionLeaderEpoch}, noted as ${epoch}`;
+        throw new Violation('epochs differ from batches', detail);
+      }
       yield batch;
       offset = header.lastOffset + 1;
     }

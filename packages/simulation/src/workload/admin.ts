@@ -94,8 +94,10 @@ export class Admin {
     });
   }
 
-  recreate(name: string): void {
-    this.#client.spawn(() => this.recreateNow(name));
+  /** Like the other topics, except for what is given. */
+  recreate(name: string, own: Partial<ClusterSettings> = {}): void {
+    const admin = new Admin(this.#client, { settings: { ...this.#settings, ...own }, topics: [name] });
+    this.#client.spawn(() => admin.recreateNow(name));
   }
 
   async recreateNow(name: string): Promise<void> {

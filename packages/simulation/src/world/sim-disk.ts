@@ -29,6 +29,8 @@ export interface VolumeFaults {
   syncError: boolean;
   /** How much slower than usual; 1 is healthy. */
   slowness: number;
+  /** What every asynchronous operation takes on top of that. */
+  delayMs: Millis;
   /** Names of files whose durable replacement is not synced: a fault of the program, for the mutation check. */
   unsyncedReplacement: RegExp | undefined;
 }
@@ -43,6 +45,7 @@ export class Volume {
     readError: false,
     syncError: false,
     slowness: 1,
+    delayMs: 0,
     unsyncedReplacement: undefined,
   };
   readonly #random: Random;
@@ -63,6 +66,25 @@ export class Volume {
 
   set isFull(full: boolean) {
     this.disk.capacityBytes = full ? this.disk.usedBytes() : Infinity;
+  }
+
+  heal(): void {
+    this.isFull = false;
+    Object.assign(this.faults, { failed: false, readError: false, syncError: false, slowness: 1, delayMs: 0 });
+  }
+
+  /** The kernel makes the content of these files durable unasked, as it may at any time. */
+  writeBack(paths: readonly string[]): void {
+    for (const path of paths) {
+      const file = this.disk.open(path, 'write');
+      this.withoutFaults(() => file.syncNow());
+      file.close();
+    }
+  }
+
+  /** The same for the names of all files: they get durable in their order, so with the newest one all are. */
+  writeBackNames(): void {
+    this.withoutFaults(() => this.disk.replaceFile(`${this.mountPoint}/.formatted`, Buffer.alloc(0)));
   }
 
   /** The machine comes back with another, empty disk. */
@@ -102,7 +124,7 @@ export class Volume {
 
   #newDisk(): MemoryDisk {
     const disk = new MemoryDisk({
-      defer: (completion) => this.#host.defer(this.#latency(), completion),
+      defer: (completion) => this.#host.defer(this.#latency() + this.faults.delayMs, completion),
       wall: () => this.#host.wall(),
     });
     disk.makeDirectory(this.mountPoint);

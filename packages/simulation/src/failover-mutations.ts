@@ -1,0 +1,177 @@
+/** Bugs that Tidelog had where leaders change and logs are cut or recovered, each with the fault that shows it. */
+import type { Replica } from '@tidelog/broker';
+import { must } from '@tidelog/core';
+import { Checkpoints, LogOfflineError, LogRecovery, LogState, Producers } from '@tidelog/log';
+import { ErrorCode } from '@tidelog/protocol';
+import type { ClusterSettings } from './cluster/settings.ts';
+import type { SimCluster } from './cluster/sim-cluster.ts';
+import {
+  electionAfterCut,
+  fullDiskOfNewLeader,
+  powerLossAfterCut,
+  raiseUnknownToLeader,
+  shortenedSegment,
+  syncErrorAtCut,
+} from './faults/failover-faults.ts';
+import { onceSeen, redefine, together, wrap, type Mutation } from './mutating.ts';
+
+/** What staged faults expect: no segment rolls, and no leader or ISR changes, unless they bring it about. */
+function staged({ overrides, ...own }: Partial<ClusterSettings> = {}): Mutation['settings'] {
+  return (picked) => ({
+    ...picked,
+    brokers: 3,
+    partitions: 1,
+    replicationFactor: 2,
+    flushBeforeAck: false,
+    separateMetadataVolume: true,
+    segmentBytes: 1_073_741_824,
+    segmentMs: 604_800_000,
+    ...own,
+    overrides: { 'log.flush.offset.checkpoint.interval.ms': '1000', ...overrides },
+  });
+}
+
+const producersReadLate: Mutation = {
+  name: 'a log that was cut takes batches while it reads its producers again',
+  breaks: ['duplicate'],
+  faults: [electionAfterCut],
+  settings: staged(),
+  apply: () => {
+    const emptied = new WeakSet<Producers>();
+    return together(
+      wrap(Producers.prototype, 'revertTo', () => {
+        return function revertTo(this: Producers): void {
+          if (this.size > 0) emptied.add(this);
+          this.clear();
+        };
+      }),
+      // The truncation asks first, and begins to read. Appends are not told.
+      redefine(Producers.prototype, 'isLost', function isLost() {
+        return emptied.delete(this);
+      }),
+    );
+  },
+};
+
+const answerMakesIsr: Mutation = {
+  name: 'the answer to AlterPartition shrinks the ISR before a raised min.insync.replicas is read',
+  breaks: ['leader completeness'],
+  faults: [raiseUnknownToLeader],
+  settings: staged({ minInsyncReplicas: 1, overrides: { 'replica.lag.time.max.ms': '1500' } }),
+  apply: (cluster) =>
+    wrapStep(cluster, (original) => {
+      return function step(this: PartitionCore, input, now, out): void {
+        original.call(this, input, now, out);
+        const { leader } = this;
+        if (input.type !== 'isrAnswered' || leader === undefined) return;
+        const { error, proposal, partitionEpoch } = input.answer;
+        if (error !== ErrorCode.NONE || leader.inSync.pending !== proposal) return;
+        const isr = proposal.isr.map(({ brokerId }) => brokerId);
+        const assignment = { ...must(this.assignment), isr, partitionEpoch };
+        leader.reassign({ assignment, minInsyncReplicas: leader.effectiveMinInsyncReplicas, log: leader }, now, out);
+      };
+    }),
+};
+
+/** No follower can reach the start of the epoch and join, and without one nothing is appended. */
+const epochBeyondEnd: Mutation = {
+  name: 'a leadership begins behind appends that were lost',
+  breaks: ['liveness'],
+  faults: [fullDiskOfNewLeader],
+  settings: staged(),
+  apply: (cluster) =>
+    wrapStep(cluster, (original) => {
+      return function step(this: PartitionCore, input, now, out): void {
+        const { leader } = this;
+        if (input.type !== 'appendsLost' || leader === undefined) original.call(this, input, now, out);
+        else leader.releaseAll(input.error, out);
+      };
+    }),
+};
+
+const staleEpochs: Mutation = {
+  name: 'an epoch that was cut off survives a power loss',
+  breaks: ['epochs differ from batches'],
+  faults: [powerLossAfterCut],
+  settings: staged(),
+  apply: () =>
+    wrapRecovery(async ({ epochs, epochFile }, recover) => {
+      const noted = epochs.entries;
+      const end = await recover();
+      const found = epochs.entries;
+      epochs.clear();
+      for (const { epoch, startOffset } of [...noted, ...found]) {
+        if (epoch > epochs.latest) epochs.assign(epoch, startOffset);
+      }
+      epochFile.write();
+      return end;
+    }),
+};
+
+const shortLogOpened: Mutation = {
+  name: 'a log that ends below its recovery point opens as if it were whole',
+  breaks: ['leader completeness', 'committed record lost'],
+  faults: [shortenedSegment],
+  settings: staged({ replicationFactor: 1, minInsyncReplicas: 1, flushBeforeAck: true }),
+  apply: () =>
+    wrapRecovery((state, recover) =>
+      recover().catch((error: unknown) => {
+        if (!(error instanceof LogOfflineError && error.message.includes('it ends at offset'))) throw error;
+        return recover(new LogRecovery(state, state.active.baseOffset));
+      }),
+    ),
+};
+
+const cutWithoutCheckpoint: Mutation = {
+  name: 'a log is cut although its lowered recovery point could not be written',
+  // The old records are there again, under the epochs of the new ones.
+  breaks: ['epochs differ from batches', 'replicas differ'],
+  faults: [syncErrorAtCut],
+  settings: staged(),
+  apply: () =>
+    wrap(Checkpoints.prototype, 'save', (original) => {
+      return function save(this: Checkpoints, directory): Promise<void> {
+        return original.call(this, directory).catch(() => undefined);
+      };
+    }),
+};
+
+type PartitionCore = Replica['core'];
+type Step = PartitionCore['step'];
+
+function wrapStep(cluster: SimCluster, wrapped: (original: Step) => Step): () => void {
+  return onceSeen(
+    cluster,
+    ({ core }) => Object.getPrototypeOf(core) as PartitionCore,
+    (prototype) => wrap(prototype, 'step', wrapped),
+  );
+}
+
+type Recover = (instead?: LogRecovery) => Promise<number>;
+
+/** A recovery keeps its log to itself: it is the one whose segments were opened just before. */
+function wrapRecovery(around: (state: LogState, recover: Recover) => Promise<number>): () => void {
+  const last: { state?: LogState } = {};
+  return together(
+    wrap(LogState.prototype, 'newSegment', (original) => {
+      return function newSegment(this: LogState, ...facts) {
+        last.state = this;
+        return original.apply(this, facts);
+      };
+    }),
+    wrap(LogRecovery.prototype, 'run', (original) => {
+      return function run(this: LogRecovery, facts): Promise<number> {
+        return around(must(last.state), (instead) => original.call(instead ?? this, facts));
+      };
+    }),
+  );
+}
+
+export const failoverMutations: readonly Mutation[] = [
+  producersReadLate,
+  answerMakesIsr,
+  epochBeyondEnd,
+  staleEpochs,
+  shortLogOpened,
+  cutWithoutCheckpoint,
+];
