@@ -1,11 +1,10 @@
 /** Bugs that show when a machine's clock or files are wrong, or topics are reconfigured, put in on purpose. */
+import { Replicas } from '@tidelog/broker';
 import { AgingTime, CheckedBytes, PartitionLog } from '@tidelog/log';
-import { allFaults } from './faults/nemesis.ts';
-import { redefine, wrap } from './groups/group-mutations.ts';
-import type { Mutation } from './mutations.ts';
+import { largeChange } from './faults/churn-faults.ts';
+import { faultsNamed, redefine, together, wrap, type Mutation } from './mutating.ts';
 
 const settings: Mutation['settings'] = (picked) => ({ ...picked, brokers: 3, machineFaults: true });
-const faultsNamed = (...names: string[]): Mutation['faults'] => allFaults.filter(({ name }) => names.includes(name));
 
 const dateBelieved: Mutation = {
   name: 'records grow old by a wall clock that has jumped by days',
@@ -23,14 +22,11 @@ const cleanStopTrusted: Mutation = {
   faults: faultsNamed('damage at rest'),
   // Read from the replica in one's rack, the damaged one need not lead.
   settings: (picked) => ({ ...settings(picked), racks: 3 }),
-  apply: () => {
-    const undo = wrap(CheckedBytes.prototype, 'has', () => () => true);
-    const undoNext = redefine(CheckedBytes.prototype, 'next', () => undefined);
-    return () => {
-      undo();
-      undoNext();
-    };
-  },
+  apply: () =>
+    together(
+      wrap(CheckedBytes.prototype, 'has', () => () => true),
+      redefine(CheckedBytes.prototype, 'next', () => undefined),
+    ),
 };
 
 const syncAwaited: Mutation = {
@@ -49,4 +45,17 @@ const syncAwaited: Mutation = {
     }),
 };
 
-export const machineMutations: readonly Mutation[] = [syncAwaited, dateBelieved, cleanStopTrusted];
+const foundByName: Mutation = {
+  name: 'a name means the replica of a deleted topic as long as that is there',
+  breaks: ['acknowledged elsewhere'],
+  faults: [largeChange],
+  settings: (picked) => ({ ...picked, brokers: 3, partitions: 1, churn: true, flushBeforeAck: false }),
+  apply: () =>
+    wrap(Replicas.prototype, 'get', () => {
+      return function get(this: Replicas, topic, partition) {
+        return [...this.all()].findLast((replica) => replica.topic === topic && replica.partition === partition);
+      };
+    }),
+};
+
+export const machineMutations: readonly Mutation[] = [syncAwaited, dateBelieved, cleanStopTrusted, foundByName];
