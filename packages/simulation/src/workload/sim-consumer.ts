@@ -135,8 +135,9 @@ export class SimConsumer {
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#readReplica !== undefined) return false;
     const { deletedEnd } = this.#options.history;
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#position < deletedEnd) {
-      this.#position = deletedEnd;
-      return true;
+      // No further than this leader says: it may have been replaced, and never have had what the next one deleted.
+      this.#position = Math.min(deletedEnd, Math.max(this.#position, fetched.logStartOffset));
+      return false;
     }
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       this.#fail('committed record lost', `offset ${this.#position}, read up to before, is out of the leader's range`);
