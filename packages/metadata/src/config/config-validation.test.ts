@@ -45,6 +45,11 @@ test('what protects something and is not enforced cannot be set, but to what it 
   expect(validateTopicConfig(texts({ [name]: '2147483639' })).size).toBe(1);
 });
 
+test('a class that names principals is not taken while a broker runs, since nothing would call it', () => {
+  const builder = texts({ 'principal.builder.class': 'com.example.Principals' });
+  expect(() => validateDynamicBrokerConfig(builder, { clusterDefault: false })).toThrow(/restart the broker/);
+});
+
 test('a group stays within the bounds of the broker', () => {
   const bounds = { configs: ConfigsImage.empty, brokerId: -1, staticConfig: texts({}) };
   expect(validateGroupConfig(texts({ 'consumer.session.timeout.ms': '50000' }), bounds).size).toBe(1);

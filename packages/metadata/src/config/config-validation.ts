@@ -44,7 +44,9 @@ export function validateDynamicBrokerConfig(
   for (const [name, text] of texts) {
     const definition = brokerDefinition(name);
     if (definition === undefined) throw unknownKey(configDefinitions.broker, name, 'broker');
-    if (definition.update === 'read-only' || (isListenerKey(name) && !changeableOfListener.test(name))) {
+    // A node judges this class when it starts, and refuses one that it cannot stand in for.
+    const isReadAtStart = definition.update === 'read-only' || name === 'principal.builder.class';
+    if (isReadAtStart || (isListenerKey(name) && !changeableOfListener.test(name))) {
       throw new ConfigError(
         name,
         `Cannot update these configs dynamically: ${name}; restart the broker with it instead`,
