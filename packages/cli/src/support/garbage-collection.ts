@@ -23,7 +23,7 @@ export function collectLessOften(): void {
 /**
  * Gives a function that is to hear of all bytes received. Large requests make so few objects that 64 MiB of dead
  * buffers gather before the young generation is full, and for those V8 collects the whole heap: a fifth of what
- * producing costs. A collection of the young generation frees them too, in less than a millisecond.
+ * producing costs. A collection of the young generation frees them too, in about a millisecond.
  */
 export function receivedBuffersCollector(): (bytes: number) => void {
   let received = 0;

@@ -6,6 +6,7 @@
  */
 import { Chunks } from '@tidelog/core';
 import type { AdmittedBatch } from '../core/admission.ts';
+import { UseOrder, type Used } from '../core/use-order.ts';
 import { largeBytes, TailMemory, type Block } from './tail-memory.ts';
 
 /** Of the budget, what may lie ready for the next appends. */
@@ -18,6 +19,9 @@ const blocksPerLogMin = 8;
  * gone only after a collection of the whole heap.
  */
 const largeAppendsMaxBytes = 4 * 1024 * 1024;
+
+/** However small they are: each is an object that the garbage collector has to move. */
+const unreadAppendsMax = 4096;
 
 /** What one append brought, once it is written. */
 export interface Appended {
@@ -57,8 +61,7 @@ export class TailBudget {
   readonly #max: number;
   readonly maxPerLog: number;
   readonly memory: TailMemory;
-  /** Least recently used first. */
-  readonly #tails = new Set<Tail>();
+  readonly #tails = new UseOrder<Tail>();
   bytes = 0;
 
   constructor({ total, perLog }: { readonly total: number; readonly perLog: number }) {
@@ -73,8 +76,7 @@ export class TailBudget {
   }
 
   touch(tail: Tail): void {
-    this.#tails.delete(tail);
-    this.#tails.add(tail);
+    this.#tails.touch(tail);
   }
 
   grow(tail: Tail, bytes: number): void {
@@ -91,11 +93,13 @@ export class TailBudget {
   }
 
   forget(tail: Tail): void {
-    this.#tails.delete(tail);
+    this.#tails.remove(tail);
   }
 }
 
-export class Tail {
+export class Tail implements Used<Tail> {
+  older: Tail | undefined;
+  newer: Tail | undefined;
   readonly #budget: TailBudget;
   #kept: (Kept | undefined)[] = [];
   /** Entries before it are gone; their slots are cut off now and then. */
@@ -103,6 +107,7 @@ export class Tail {
   #heldBytes = 0;
   /** Appended since the last read. */
   #unreadBytes = 0;
+  #unreadAppends = 0;
 
   constructor(budget: TailBudget) {
     this.#budget = budget;
@@ -112,7 +117,8 @@ export class Tail {
     const { memory, maxPerLog } = this.#budget;
     const { byteLength } = records;
     this.#unreadBytes += byteLength;
-    if (this.#unreadBytes > maxPerLog) {
+    this.#unreadAppends++;
+    if (this.#unreadBytes > maxPerLog || this.#unreadAppends > unreadAppendsMax) {
       if (this.#kept.length > 0) this.clear();
       return;
     }
@@ -136,6 +142,7 @@ export class Tail {
   /** Records from the batch that holds the offset on, or undefined when it is not in memory. */
   read({ offset, maxBytes, minOneBatch, upTo }: TailRead): TailData | undefined {
     this.#unreadBytes = 0;
+    this.#unreadAppends = 0;
     const first = this.#kept[this.#start];
     if (first === undefined || offset < first.firstOffset) return undefined;
     let index = this.#find(offset);

@@ -4,8 +4,10 @@
  * half of them are given back and the open is tried once more.
  */
 import { DiskError, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
+import { UseOrder, type Used } from '../core/use-order.ts';
 
-interface Handle {
+interface Handle extends Used<Handle> {
+  readonly path: string;
   readonly file: DiskFile;
   readonly mode: OpenMode;
   users: number;
@@ -16,7 +18,7 @@ interface Handle {
 export class FileHandles {
   readonly #disk: Disk;
   readonly #max: number;
-  /** Least recently used first. */
+  readonly #order = new UseOrder<Handle>();
   readonly #open = new Map<string, Handle>();
 
   constructor(disk: Disk, max: number) {
@@ -56,6 +58,7 @@ export class FileHandles {
     const handle = this.#open.get(path);
     if (handle === undefined) return;
     this.#open.delete(path);
+    this.#order.remove(handle);
     close(handle);
   }
 
@@ -67,16 +70,15 @@ export class FileHandles {
     const known = this.#open.get(path);
     if (known !== undefined) {
       if (known.mode === 'write' || mode === 'read') {
-        if (this.#open.size > 1) {
-          this.#open.delete(path);
-          this.#open.set(path, known);
-        }
+        this.#order.touch(known);
         return known;
       }
       this.forget(path);
     }
     this.#shrinkTo(this.#max - 1);
-    const handle: Handle = { file: this.#openFile(path, mode), mode, users: 0, doomed: false };
+    const file = this.#openFile(path, mode);
+    const handle: Handle = { path, file, mode, users: 0, doomed: false, older: undefined, newer: undefined };
+    this.#order.touch(handle);
     this.#open.set(path, handle);
     return handle;
   }
@@ -93,10 +95,8 @@ export class FileHandles {
 
   #shrinkTo(size: number): void {
     if (this.#open.size <= size) return;
-    for (const [path, handle] of this.#open) {
-      if (handle.users > 0) continue;
-      this.#open.delete(path);
-      handle.file.close();
+    for (const { path, users } of this.#order) {
+      if (users === 0) this.forget(path);
       if (this.#open.size <= size) return;
     }
   }

@@ -1,0 +1,32 @@
+import { must, SeededRandom } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { UseOrder, type Used } from './use-order.ts';
+
+interface Item extends Used<Item> {
+  readonly id: number;
+}
+
+const itemsOf = (length: number): Item[] =>
+  Array.from({ length }, (_, id) => ({ id, older: undefined, newer: undefined }));
+
+test('keeps the order of a Set in which what is used is taken out and put back', () => {
+  const random = new SeededRandom(1);
+  const [items, order, model] = [itemsOf(4), new UseOrder<Item>(), new Set<number>()];
+  for (let step = 0; step < 500; step++) {
+    const item = must(items[random.below(items.length)]);
+    model.delete(item.id);
+    if (random.next() < 0.4) order.remove(item);
+    else {
+      order.touch(item);
+      model.add(item.id);
+    }
+    expect(Array.from(order, ({ id }) => id)).toEqual([...model]);
+  }
+});
+
+test('goes on behind what is removed on the way', () => {
+  const order = new UseOrder<Item>();
+  for (const item of itemsOf(4)) order.touch(item);
+  for (const item of order) if (item.id !== 2) order.remove(item);
+  expect(Array.from(order, ({ id }) => id)).toEqual([2]);
+});
