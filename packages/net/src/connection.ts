@@ -8,11 +8,11 @@
  * A request that has no answer in time takes the connection with it, since answers come in order: on a dead path that
  * is how one finds out. What waits when a connection cannot be had is rejected rather than kept for the next attempt.
  */
-import { type Deadline, Deadlines, type Logger, type Millis, type World } from '@tidelog/core';
+import { Deadlines, type Deadline, type Logger, type Millis, type World } from '@tidelog/core';
 import { Vote, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { ConnectionSecurity } from './connection-security.ts';
 import { NetworkError } from './network-error.ts';
-import { PeerLink, type ExpectedPeers, type PeerVersions, type VersionOf } from './peer-link.ts';
+import { PeerLink, type ExpectedPeers, type VersionOf, type Waiter } from './peer-link.ts';
 import { TurnFlush } from './turn-flush.ts';
 
 export interface ConnectionOptions {
@@ -55,10 +55,11 @@ export interface SendOptions {
 /** A request, or how to make one for the version that both sides speak. */
 export type RequestFor<A extends Api> = RequestInputOf<A> | ((version: number) => RequestInputOf<A>);
 
-/** Something that waits for a link that is ready. */
-interface Waiting {
-  run(link: PeerLink): void;
-  reject(error: Error): void;
+/** A request from when it is asked for until it is answered, has failed or has timed out. */
+interface Waiting extends Waiter {
+  readonly use: (link: PeerLink, waiter: Waiter) => void;
+  /** Undefined until one is ready. */
+  link: PeerLink | undefined;
 }
 
 const defaults = {
@@ -92,7 +93,7 @@ export class Connection {
 
   /** Connects if need be. Rejects with NetworkError, or with ProtocolError if the request cannot be encoded. */
   send<A extends Api>(api: A, request: RequestFor<A>, options: SendOptions = {}): Promise<ResponseOf<A>> {
-    return this.#exchange(api, request, { ...options, by: 'send' });
+    return this.#exchange('send', api, request, options);
   }
 
   /**
@@ -100,18 +101,12 @@ export class Connection {
    * closes the connection earlier takes it back.
    */
   async post<A extends Api>(api: A, request: RequestFor<A>, options: SendOptions = {}): Promise<void> {
-    await this.#exchange(api, request, { ...options, by: 'post' });
+    await this.#exchange('post', api, request, options);
   }
 
   /** The versions the peer serves, by API key. */
   versions(timeoutMs?: Millis): Promise<ReadonlyMap<number, VersionOf>> {
-    return new Promise<PeerVersions>((resolve, reject) => {
-      const settled = this.#withTimeout('ApiVersions', timeoutMs, reject);
-      this.#enqueue(settled, {
-        run: (link) => settled.by(() => resolve(link.versions)),
-        reject: (error) => settled.by(() => reject(error)),
-      });
-    });
+    return this.#withLink('ApiVersions', timeoutMs, (link, waiter) => waiter.onResponse(link.versions));
   }
 
   /** Rejects what waits and connects no more. */
@@ -129,30 +124,48 @@ export class Connection {
   }
 
   #exchange<A extends Api>(
+    by: 'send' | 'post',
     api: A,
     request: RequestFor<A>,
-    options: SendOptions & { readonly by: 'send' | 'post' },
+    options: SendOptions,
   ): Promise<ResponseOf<A>> {
-    return new Promise((resolve, reject) => {
-      const settled = this.#withTimeout(api.name, options.timeoutMs, reject);
-      this.#enqueue(settled, {
-        run: (link) => {
-          settled.timesOut = (error) => link.close(error);
-          const waiter = {
-            onResponse: (response: unknown) => settled.by(() => resolve(response as ResponseOf<A>)),
-            onError: (error: Error) => settled.by(() => reject(error)),
-          };
-          const version = this.#versionFor(link, api, options);
-          link[options.by](api, version, requestFor(request, version), waiter);
-        },
-        reject: (error) => settled.by(() => reject(error)),
-      });
+    return this.#withLink(api.name, options.timeoutMs, (link, waiter) => {
+      const version = this.#versionFor(link, api, options);
+      link[by](api, version, requestFor(request, version), waiter);
     });
   }
 
-  #enqueue(settled: Settled, waiting: Waiting): void {
+  /**
+   * Settles by what the waiter is told, or by the timeout. No function is assigned to a property here: V8 makes those
+   * in the old generation, where each would keep its request and its answer until the whole heap is collected.
+   */
+  #withLink<T>(what: string, timeoutMs = this.#options.requestTimeoutMs, use: Waiting['use']): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const deadline = this.#deadlines.after(timeoutMs, () => {
+        this.#onTimeout(waiting, `no answer to ${what} from ${this.#peerName} within ${Math.round(timeoutMs)} ms`);
+      });
+      const onResponse = (response: unknown): void => {
+        this.#deadlines.cancel(deadline);
+        resolve(response as T);
+      };
+      const onError = (error: Error): void => {
+        this.#deadlines.cancel(deadline);
+        reject(error);
+      };
+      const waiting: Waiting = { use, link: undefined, onResponse, onError };
+      this.#enqueue(waiting);
+    });
+  }
+
+  #onTimeout(waiting: Waiting, text: string): void {
+    this.#waiting.delete(waiting);
+    waiting.onError(new NetworkError('timeout', text));
+    waiting.link?.close(new NetworkError('closed', `the connection to ${this.#peerName} was given up: ${text}`));
+  }
+
+  #enqueue(waiting: Waiting): void {
     if (this.#closed) {
-      waiting.reject(new NetworkError('closed', `the connection to ${this.#peerName} was closed here`));
+      waiting.onError(new NetworkError('closed', `the connection to ${this.#peerName} was closed here`));
       return;
     }
     this.#lastUse = this.#options.world.clock.monotonic();
@@ -160,7 +173,6 @@ export class Connection {
       run(waiting, this.#link);
       return;
     }
-    settled.timesOut = () => this.#waiting.delete(waiting);
     this.#waiting.add(waiting);
     if (this.#link === undefined && this.#attempt === undefined) this.#connectWhenDue();
   }
@@ -227,7 +239,7 @@ export class Connection {
   #rejectWaiting(error: NetworkError): void {
     const waiting = [...this.#waiting];
     this.#waiting.clear();
-    for (const one of waiting) one.reject(error);
+    for (const one of waiting) one.onError(error);
   }
 
   #expectUse(withinMs: Millis): void {
@@ -253,34 +265,6 @@ export class Connection {
       : 'The broker is too old for this: upgrade it, or do without';
     throw new NetworkError('unsupportedVersion', `${asked}, but ${this.#peerName} ${theirs}. ${todo}`);
   }
-
-  /** Settles once: by an answer, or by the timeout, whichever is first. */
-  #withTimeout(what: string, timeoutMs = this.#options.requestTimeoutMs, reject: (error: Error) => void): Settled {
-    const deadline = this.#deadlines.after(timeoutMs, () => {
-      const error = new NetworkError(
-        'timeout',
-        `no answer to ${what} from ${this.#peerName} within ${Math.round(timeoutMs)} ms`,
-      );
-      const { timesOut } = settled;
-      settled.by(() => reject(error));
-      timesOut?.(new NetworkError('closed', `the connection to ${this.#peerName} was given up: ${error.message}`));
-    });
-    const settled: Settled = {
-      timesOut: undefined,
-      by: (settle) => {
-        settled.by = () => undefined;
-        this.#deadlines.cancel(deadline);
-        settle();
-      },
-    };
-    return settled;
-  }
-}
-
-interface Settled {
-  /** What else happens at the timeout. */
-  timesOut: ((error: NetworkError) => unknown) | undefined;
-  by: (settle: () => void) => void;
 }
 
 const range = (version: number): VersionOf => ({ min: version, max: version });
@@ -292,8 +276,9 @@ export function requestFor<A extends Api>(request: RequestFor<A>, version: numbe
 
 function run(waiting: Waiting, link: PeerLink): void {
   try {
-    waiting.run(link);
+    waiting.link = link;
+    waiting.use(link, waiting);
   } catch (error) {
-    waiting.reject(error instanceof Error ? error : new Error(String(error)));
+    waiting.onError(error instanceof Error ? error : new Error(String(error)));
   }
 }
