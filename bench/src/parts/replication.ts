@@ -14,6 +14,7 @@ import { pause } from '../support/pause.ts';
 import { consumePerf, producePerf, type PerfLoad } from '../support/perf-tools.ts';
 import { cpuSeconds } from '../support/process-facts.ts';
 import { quantileOf } from '../support/statistics.ts';
+import { writeBack } from '../support/write-back.ts';
 
 interface Sample {
   readonly producedPerSecond: number;
@@ -83,6 +84,7 @@ let topics = 0;
 
 /** A name that is new; what was written is deleted afterwards. */
 async function withTopic<T>(cluster: LiveCluster, use: (topic: string) => Promise<T>): Promise<T> {
+  writeBack();
   const topic = `replicated-${topics++}`;
   const result = await use(topic);
   await cluster.first.connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });
@@ -98,6 +100,7 @@ async function measure(cluster: LiveCluster, load: PerfLoad, jars: KafkaJars): P
     const target = { bootstrap: cluster.bootstrap, topic, jars };
     const producedPerSecond = await producePerf(target, load, settings);
     const cpuMicrosPerRecord = ((cpu() - before) * 1e6) / load.records;
+    writeBack();
     const consumedPerSecond = await consumePerf(target, load.records);
     if (consumedPerSecond === undefined) throw new Error(`${cluster.name} did not give back all records`);
     return { producedPerSecond, cpuMicrosPerRecord, consumedPerSecond };

@@ -2,7 +2,6 @@
  * Produce and fetch over loopback against the limit program, in turns: one client process that sends prebuilt requests,
  * many in flight, to a broker and to a program that only does what cannot be left out.
  */
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,13 +10,14 @@ import { DeleteTopics } from '@tidelog/protocol';
 import type { LimitOrder } from '../programs/limit-server.ts';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
 import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset } from '../support/wire-client.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part, PartContext } from '../support/part.ts';
 import { pause } from '../support/pause.ts';
 import { cpuSeconds } from '../support/process-facts.ts';
 import { fetchRequest, produceRequest, type Shape } from '../support/requests.ts';
+import { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset } from '../support/wire-client.ts';
+import { writeBack } from '../support/write-back.ts';
 
 export const shapes: readonly (Shape & {
   readonly name: string;
@@ -182,8 +182,7 @@ interface Run {
 }
 
 async function sample({ load }: Pick<BrokerBench, 'load'>, { shape, pid, order }: Run): Promise<Sample> {
-  // Nobody pays for what was written before: with many unwritten pages the kernel holds up whoever writes next.
-  spawnSync('sync');
+  writeBack();
   const { requests, inFlight } = shape;
   const cpuBefore = cpuSeconds(pid);
   const full: LoadOrder = { ...order, shape, requests, inFlight };
