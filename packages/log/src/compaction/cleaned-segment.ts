@@ -65,9 +65,9 @@ export class CleanedSegment {
     segment.modifiedAt = modifiedAt;
     for (const path of segment.paths()) {
       if (world.disk.stat(path) === undefined) continue;
-      await handles.use(path, 'write', (file) => file.sync());
-      handles.forget(path);
+      await handles.useOnce(path, (file) => file.sync());
     }
+    handles.forget(segment.path);
     await world.disk.syncDirectory(this.#state.path);
   }
 

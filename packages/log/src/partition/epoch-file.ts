@@ -49,12 +49,11 @@ export class EpochFile {
     this.#unsynced = false;
     const { handles } = this.#state.context;
     try {
-      await handles.use(this.path, 'write', (file) => file.sync());
+      await handles.useOnce(this.path, (file) => file.sync());
     } catch (error) {
       this.#unsynced = true;
       throw error;
     }
-    handles.forget(this.path);
     return true;
   }
 }

@@ -110,6 +110,26 @@ test('no room for the transaction index stops nothing: the aborted transaction i
   expect(restarted.abortedTransactions({ from: 0, to: 2 })).toEqual(aborted);
 });
 
+test('aborted transactions outlive a power failure in a log that has the name of a deleted one', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 300 }, store: { transactionVerification: false } });
+  const { world, store } = fixture;
+  const withAbort = async (): Promise<PartitionLog> => {
+    const log = fixture.log();
+    fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
+    abort(fixture, log, 4);
+    await world.run(log.flush());
+    return log;
+  };
+  await withAbort();
+  await world.run(store.delete('t', 0));
+  const log = await withAbort();
+  while (log.segmentCount < 2) fixture.put(log, ['more']);
+  await world.run(log.flush());
+  await world.run(store.checkpoint());
+  const found = await fixture.crash(0);
+  expect(found.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
+});
+
 test('a read that a truncation overtakes neither fails the log nor returns what was cut off', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();

@@ -82,7 +82,7 @@ export class LogRecovery {
   /** The next segment may begin at the recovery point: then this one is not read after the next power failure. */
   async #syncAborted({ transactions }: Segment): Promise<void> {
     const { context, path } = this.#state;
-    const sync = (file: string): Promise<void> => context.handles.use(file, 'write', (handle) => handle.sync());
+    const sync = (file: string): Promise<void> => context.handles.useOnce(file, (handle) => handle.sync());
     if (await transactions.sync(sync)) await context.world.disk.syncDirectory(path);
   }
 

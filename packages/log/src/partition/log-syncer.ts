@@ -3,14 +3,14 @@
  * next one (group commit). Owns the recovery point. A sync that fails is never repeated: after it nobody knows what the
  * disk holds, so the directory goes offline.
  */
-import { DiskError } from '@tidelog/core';
+import { DiskError, type DiskFile } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { partitionMetadataFileName } from '../core/segment-names.ts';
+import type { Segment } from '../segment/segment.ts';
 import { offlineBecause } from '../shared/directory-health.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { saveSnapshot } from './producer-files.ts';
-import type { Segment } from '../segment/segment.ts';
 
 /** Between two attempts while there is no room. */
 const retryMs = 1000;
@@ -118,7 +118,7 @@ export class LogSyncer {
     this.#noRoom = undefined;
     try {
       for (const segment of dirty) {
-        if (state.segments.includes(segment)) await this.#syncSegment(segment);
+        if (isPartOf(this.#state, segment)) await this.#syncSegment(segment);
       }
       if (state.metadataUnsynced) await this.#syncMetadata();
       if (await state.epochFile.sync()) this.#newFiles = true;
@@ -152,20 +152,24 @@ export class LogSyncer {
   async #syncSegment(segment: Segment): Promise<void> {
     const { segments, context } = this.#state;
     context.stats.syncs++;
-    await this.#syncFile(segment.path);
+    await segment.use('write', (file) => this.#sync(file));
+    // Its names may be those of another segment by now, or of another log's.
+    if (!isPartOf(this.#state, segment)) return;
     if (await segment.transactions.sync((path) => this.#syncFile(path))) this.#newFiles = true;
     if (segment !== segments.at(-1)) await this.#syncIndexes(segment);
   }
 
   #syncFile(path: string): Promise<void> {
-    return this.#state.context.handles.use(path, 'write', async (file) => {
-      try {
-        await file.sync();
-      } catch (error) {
-        this.#syncFailed = true;
-        throw error;
-      }
-    });
+    return this.#state.context.handles.useOnce(path, (file) => this.#sync(file));
+  }
+
+  async #sync(file: DiskFile): Promise<void> {
+    try {
+      await file.sync();
+    } catch (error) {
+      this.#syncFailed = true;
+      throw error;
+    }
   }
 
   async #syncDirectory(path: string): Promise<void> {
@@ -185,10 +189,7 @@ export class LogSyncer {
   }
 
   async #syncMetadata(): Promise<void> {
-    const { context, path } = this.#state;
-    const metadata = `${path}/${partitionMetadataFileName}`;
-    await this.#syncFile(metadata);
-    context.handles.forget(metadata);
+    await this.#syncFile(`${this.#state.path}/${partitionMetadataFileName}`);
     await this.#syncDirectory(this.#state.directory.path);
     this.#state.metadataUnsynced = false;
   }
@@ -237,13 +238,16 @@ export class LogSyncer {
 
   /** Of a segment that is complete. */
   async #syncIndexes(segment: Segment): Promise<void> {
-    const { handles, world } = this.#state.context;
+    const { world } = this.#state.context;
     segment.spillIndexes({ sync: false });
     for (const path of segment.paths().slice(1)) {
       if (world.disk.stat(path) === undefined) continue;
       await this.#syncFile(path);
-      handles.forget(path);
     }
     this.#newFiles = true;
   }
+}
+
+function isPartOf({ gone, segments }: LogState, segment: Segment): boolean {
+  return !gone && segments.includes(segment);
 }

@@ -31,12 +31,11 @@ export async function saveSnapshot(state: LogState, offset: number, producers: I
   while (!encoder.advance(producersPerSlice)) await pause(world);
   if (truncations !== state.truncations || state.gone) return;
   const path = snapshotPath(state, offset);
-  await handles.use(path, 'write', async (file) => {
+  await handles.useOnce(path, async (file) => {
     await file.writeAsync([encoder.bytes], 0);
     file.truncate(encoder.bytes.length);
     await file.sync();
   });
-  handles.forget(path);
 }
 
 /** The newest good snapshot at or below the offset; answers where the batches to replay begin. */

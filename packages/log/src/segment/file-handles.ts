@@ -53,6 +53,19 @@ export class FileHandles {
     }
   }
 
+  /**
+   * The same for an asynchronous operation. Only a segment's `.log` is cached, which its segment forgets: a handle that
+   * stayed would sync a removed file in the place of the next one of that name.
+   */
+  async useOnce(path: string, operation: (file: DiskFile) => Promise<void>): Promise<void> {
+    const file = this.#openFile(path, 'write');
+    try {
+      await operation(file);
+    } finally {
+      file.close();
+    }
+  }
+
   /** Closes a file, now or when its users are done: it is about to be renamed, removed or given up. */
   forget(path: string): void {
     const handle = this.#open.get(path);
