@@ -10,6 +10,7 @@
  * else comes for some milliseconds.
  */
 import { Chunks, type Deadline, type Deadlines, type Millis, type World } from '@tidelog/core';
+import { defaultLogConfig } from '@tidelog/log';
 import { buildBatch, ErrorCode, maxSizeOfRecord, type Codec } from '@tidelog/protocol';
 import type { Replica } from '../../replication/replica.ts';
 import type { EncodedRecord } from './core/shard-core.ts';
@@ -165,7 +166,8 @@ export class ShardWriter {
   }
 
   get #batchLimit(): number {
-    return (this.#deps.replica.log?.config.maxMessageBytes ?? 1_048_588) - batchOverhead;
+    const { maxMessageBytes, segmentBytes } = this.#deps.replica.log?.config ?? defaultLogConfig;
+    return Math.min(maxMessageBytes, segmentBytes) - batchOverhead;
   }
 
   /** NONE, or the error of an append that left nothing of these decisions in the log (or lost the shard). */
