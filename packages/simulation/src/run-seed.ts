@@ -151,7 +151,9 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   const allAcknowledged = (): boolean => workload.allAcknowledged() && groups.allAcknowledged();
   await must(cluster, 'every record sent is acknowledged', allAcknowledged, restWithinMs);
   await must(cluster, 'what is damaged is fetched anew', () => cluster.rot === undefined, restWithinMs);
-  await must(cluster, 'every replica is in sync', () => inSyncEverywhere(cluster), restWithinMs);
+  // A node that was stopping when the faults ended is damaged after that.
+  const isWhole = (): boolean => inSyncEverywhere(cluster) && cluster.rot === undefined;
+  await must(cluster, 'every replica is in sync', isWhole, restWithinMs);
   await must(cluster, 'every controller is a voter', () => votersAreWhole(cluster), restWithinMs);
   await must(cluster, 'consumers read everything', () => workload.allRead(), restWithinMs);
   await must(cluster, 'every record is delivered to every group', () => groups.allDelivered(), restWithinMs);

@@ -55,6 +55,7 @@ export async function contentOf(cluster: SimCluster, replica: Replica, node: num
 /** Every batch that a replica has, in order, without a hole, and of the epoch that its log has noted for it. */
 export async function* batchesIn(cluster: SimCluster, replica: Replica, node: number): AsyncGenerator<BatchSlice> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
+  const deletedEnd = cluster.deletedRecords.endOf(`${replica.topic}-${replica.partition}`);
   let offset = replica.logStartOffset;
   while (offset < replica.logEndOffset) {
     const outcome = await settled(
@@ -70,7 +71,9 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
       }
       if (!verifyCrc(bytes, 0, header)) throw new Violation('replica corrupt', `${where} at ${header.baseOffset}`);
       const epoch = replica.log?.epochAt(header.lastOffset);
-      if (epoch !== header.partitionLeaderEpoch) {
+      // What was deleted just before a power failure may be there again, as in Kafka, and its epochs forgotten.
+      const isForgotten = epoch === -1 && header.lastOffset < deletedEnd;
+      if (epoch !== header.partitionLeaderEpoch && !isForgotten) {
         const detail = `${where}: ${header.lastOffset} is of epoch ${header.partitionLeaderEpoch}, noted as ${epoch}`;
         throw new Violation('epochs differ from batches', detail);
       }
