@@ -179,3 +179,11 @@ describe('a partition change', () => {
     expect(after?.directories).toEqual([directory(4), 'a', 'b', 'c']);
   });
 });
+
+it('a reassignment keeps a replica in sync until min.insync.replicas others are', () => {
+  const replicas = [4, 1, 2, 3];
+  const moving = { replicas, directories: replicas.map(directory), addingReplicas: [1], removingReplicas: [3] };
+  const scenario = { partition: { ...moving, isr: [3], leader: 3 }, alive: replicas };
+  expect(plan({ ...scenario, target: { isr: [3, 1] } })).toMatchObject({ ...moving, leader: 3 });
+  expect(plan({ ...scenario, target: { isr: [3, 1, 2] } })).toMatchObject({ replicas: [4, 1, 2], isr: [1, 2] });
+});

@@ -74,7 +74,7 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
     recovery: target.leaderRecoveryState ?? partition.leaderRecoveryState,
     leader: partition.leader,
   };
-  completeReassignment(work);
+  completeReassignment(work, options);
   settleEligible(work, options);
   elect(work, options);
   // Without ELR the last member stays in the ISR although it is gone: only it may lead again.
@@ -82,8 +82,11 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
   return recordOf(work, options);
 }
 
-/** Ends a reassignment whose new replicas are in sync (KIP-455). */
-function completeReassignment(work: Work): void {
+/**
+ * Ends a reassignment whose new replicas are in sync (KIP-455). A replica that has all that is committed is given up
+ * only where min.insync.replicas others are in sync: else one lost disk would lose records.
+ */
+function completeReassignment(work: Work, options: PartitionChangeOptions): void {
   if (work.adding.length === 0 && work.removing.length === 0) return;
   const replicas = without(work.replicas, work.removing);
   const isr = without(work.isr, work.removing);
@@ -91,6 +94,8 @@ function completeReassignment(work: Work): void {
   if (!work.adding.every((id) => isr.includes(id))) return;
   const before = work.replicas.length - work.adding.length;
   if (replicas.length < before && !replicas.every((id) => isr.includes(id))) return;
+  const dropsWholeOne = work.removing.some((id) => work.isr.includes(id) || work.elr.includes(id));
+  if (dropsWholeOne && !isEnough({ ...work, replicas, isr }, options)) return;
   work.replicas = replicas;
   work.isr = isr;
   work.adding = [];
