@@ -52,11 +52,11 @@ function coordinatorOn(cluster: TestCluster, broker: TestBroker, commitTimeoutMs
 interface ClusterSpec {
   readonly replicaLagTimeMaxMs?: number;
   readonly maxMessageBytes?: number;
+  readonly segmentBytes?: number;
 }
 
 async function clusterOf(brokers: number, minInsyncReplicas = 1, spec: ClusterSpec = {}): Promise<TestCluster> {
-  const { replicaLagTimeMaxMs = 300, maxMessageBytes } = spec;
-  const log = maxMessageBytes === undefined ? {} : { maxMessageBytes };
+  const { replicaLagTimeMaxMs = 300, ...log } = spec;
   const cluster = await TestCluster.start({ brokers, minInsyncReplicas, log, replication: { replicaLagTimeMaxMs } });
   cleanups.push(() => cluster.stop());
   return cluster;
@@ -277,6 +277,15 @@ test('a record that is too large for the log fails alone', async () => {
   const answers = [commit(coordinator, 2), commit(coordinator, 3, { metadata }), commit(coordinator, 4)];
   expect(await Promise.all(answers)).toEqual(['NONE', 'UNKNOWN_SERVER_ERROR', 'NONE']);
   expect(await fetch(coordinator)).toBe(4);
+});
+
+test('what is decided in one turn is written also where it is more than a segment holds', async () => {
+  const cluster = await clusterOf(1, 1, { segmentBytes: 1000 });
+  const coordinator = coordinatorOn(cluster, cluster.broker(1));
+  createTopics(cluster, [1]);
+  await eventually(() => commit(coordinator, 1), 'NONE');
+  const answers = [2, 3, 4].map((offset) => commit(coordinator, offset, { metadata: 'x'.repeat(500) }));
+  expect(await Promise.all(answers)).toEqual(['NONE', 'NONE', 'NONE']);
 });
 
 test('the late offsets of a transaction that is over are refused alone', async () => {
