@@ -8,7 +8,7 @@ import { afterEach, expect, test } from 'vitest';
 import type { ControllerChannel } from '../channels.ts';
 import { batchOf } from '../testing/records.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
-import { ReplicaLogs } from './replica-logs.ts';
+import { ReplicaLogs, type PlacedPartition } from './replica-logs.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const first = 'EEEEEEEEEEEEEEEEEEEEEQ';
@@ -53,7 +53,7 @@ async function open(options: { readonly unreadable?: boolean } = {}): Promise<Re
   return new ReplicaLogs({ store, logger: silentLogger, nodeId: 1, assignments });
 }
 
-function place(logs: ReplicaLogs, image: Partial<PartitionImage> = {}): PartitionLog | undefined {
+function placed(image: Partial<PartitionImage>): PlacedPartition {
   const whole: PartitionImage = {
     replicas: [1, 2],
     directories: [DirectoryId.UNASSIGNED, DirectoryId.UNASSIGNED],
@@ -69,7 +69,11 @@ function place(logs: ReplicaLogs, image: Partial<PartitionImage> = {}): Partitio
     ...image,
   };
   const settings = { log: defaultLogConfig, minInsyncReplicas: 1 };
-  const opened = logs.open({ topic: 'events', topicId, partition: 0, image: whole, settings }, { mayJoin: true });
+  return { topic: 'events', topicId, partition: 0, image: whole, settings };
+}
+
+function place(logs: ReplicaLogs, image: Partial<PartitionImage> = {}): PartitionLog | undefined {
+  const opened = logs.open(placed(image), { mayJoin: true });
   return opened === 'noRoom' ? undefined : opened;
 }
 
@@ -124,6 +128,17 @@ test('the last replica in sync is not thrown away when its log is damaged, but t
   const log = place(await open(), { directories: [first, second], isr: [1] });
   expect(log?.offline).toBeDefined();
   expect(await reports()).toEqual([DirectoryId.LOST]);
+});
+
+test('a damaged log that had to be kept makes way when others are in sync, without a restart', async () => {
+  await damage(place(await open(), { directories: [first, second] }));
+  const logs = await open();
+  place(logs, { directories: [first, second], isr: [] });
+  const directories = [DirectoryId.LOST, second];
+  expect(logs.mustMakeWay(placed({ directories, isr: [] }))).toBe(false);
+  expect(logs.mustMakeWay(placed({ directories, isr: [2] }))).toBe(true);
+  place(logs, { directories, isr: [2] });
+  expect(logs.mustMakeWay(placed({ directories, isr: [2] }))).toBe(false);
 });
 
 test('logs that the cluster does not place here are set aside with their records', async () => {

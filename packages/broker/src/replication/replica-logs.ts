@@ -94,6 +94,13 @@ export class ReplicaLogs {
     return true;
   }
 
+  /** Whether a log that was too damaged to be opened, and was kept because no other had everything, can go by now. */
+  mustMakeWay({ topic, partition, image }: PlacedPartition): boolean {
+    if (this.#assignedTo(image) !== DirectoryId.LOST || !this.#othersHaveAll(image)) return false;
+    const log = this.#deps.store.get(topic, partition);
+    return log?.offline?.position !== undefined && !this.#offline.has(log.directoryId);
+  }
+
   delete(topic: string, partition: number): void {
     this.#deps.store.delete(topic, partition).catch((cause: unknown) => {
       const fields = { topic, partition, cause: String(cause) };
@@ -120,10 +127,13 @@ export class ReplicaLogs {
     if (log === undefined) return undefined;
     if (log.topicId !== topicId) return this.#setAside(log, `the topic of this name has the id ${topicId}`);
     const isDamaged = (log.offline ?? log.damage) !== undefined && !this.#offline.has(log.directoryId);
+    if (!isDamaged || !this.#othersHaveAll(image)) return log;
+    return this.#setAside(log, 'it is damaged and is fetched again from its leader');
+  }
+
+  #othersHaveAll({ isr, elr }: PartitionImage): boolean {
     const { nodeId } = this.#deps;
-    const othersHaveAll = image.isr.length > 0 && !image.isr.includes(nodeId) && !image.elr.includes(nodeId);
-    if (isDamaged && othersHaveAll) return this.#setAside(log, 'it is damaged and is fetched again from its leader');
-    return log;
+    return isr.length > 0 && !isr.includes(nodeId) && !elr.includes(nodeId);
   }
 
   /** Of a log in several directories the replica is the one where the controller has it: the others are old. */

@@ -226,7 +226,8 @@ export class Replicas {
   #place(placed: PlacedPartition): void {
     const { topicId, partition, image, settings } = placed;
     const former = this.#table.get(topicId, partition);
-    const isReplaced = former !== undefined && this.#unfit.mustMakeWay(former, image);
+    const isReplaced =
+      former !== undefined && (this.#unfit.mustMakeWay(former, image) || this.#logs.mustMakeWay(placed));
     if (isReplaced) {
       this.#close(former);
       this.#unfit.onReplaced(placed);

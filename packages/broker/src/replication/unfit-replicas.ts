@@ -58,7 +58,8 @@ export class UnfitReplicas {
    */
   onPlaced(replica: Replica, { replicas, directories }: PartitionImage): void {
     const { topicId, partition, log, localId } = replica;
-    if (directories[replicas.indexOf(localId)] !== DirectoryId.UNFIT || this.#toldAt.has(keyOf(replica))) return;
+    const assigned = directories[replicas.indexOf(localId)];
+    if ((assigned !== DirectoryId.UNFIT && assigned !== DirectoryId.LOST) || this.#toldAt.has(keyOf(replica))) return;
     if (log === undefined || (log.offline ?? log.damage) !== undefined) return;
     this.#assignments.report({ topicId, partition, directoryId: log.directoryId });
   }
