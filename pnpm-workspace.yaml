@@ -8,4 +8,4 @@ allowBuilds:
   esbuild: false
 onlyBuiltDependencies:
   - node
-savePrefix: ''
+savePrefix: ""
