@@ -2,8 +2,9 @@
  * A process of an application that uses `@tidelog/client`, in a world of its own: it can be paused, go on, and be
  * killed, with its machine or alone.
  */
+import { Kafka, type Assignment, type Consumer, type ConsumerOptions, type Exchange } from '@tidelog/client';
 import type { Logger, Millis, SeededRandom } from '@tidelog/core';
-import { Kafka, type Assignment, type Consumer, type ConsumerOptions } from '@tidelog/client';
+import { InitProducerId } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { createOwner, type Owner } from '../scheduler.ts';
 import { createSimWorld } from '../world/sim-world.ts';
@@ -31,6 +32,8 @@ export class Application {
   readonly #owner: Owner;
   /** Infinity while it lives. */
   diedAt: Millis = Infinity;
+  /** When it last gave up a request for a transactional id that it had sent, and that may still arrive. */
+  lostInitAt: Millis | undefined;
 
   constructor({ cluster, random, name, number }: ApplicationOptions) {
     this.#cluster = cluster;
@@ -49,7 +52,17 @@ export class Application {
       random: random.fork(),
     });
     const brokers = nodes.map(({ hostName }) => `${hostName}:9092`);
-    this.kafka = new Kafka({ ...patience, brokers, clientId: name, world, logger: this.#logger() });
+    const onEnded = ({ api, sentAt, error }: Exchange): void => {
+      if (api === InitProducerId && sentAt !== undefined && error !== undefined) this.lostInitAt = scheduler.now;
+    };
+    this.kafka = new Kafka({
+      ...patience,
+      watcher: { onEnded },
+      brokers,
+      clientId: name,
+      world,
+      logger: this.#logger(),
+    });
   }
 
   get isPaused(): boolean {

@@ -81,6 +81,9 @@ export class TransactionHistory {
   /** A process was told that another one has its id: there has to be one, or one whose last words came late. */
   onFenced(life: WriterLife, message: string): void {
     const { place, committedAt } = life;
+    // No coordinator can tell its own InitProducerId that comes late from the first word of another process.
+    const { lostInitAt } = life.process;
+    if (lostInitAt !== undefined && committedAt <= lostInitAt + longestUnderWayMs) return;
     const others = (this.#lives.get(place) ?? []).filter((other) => other !== life);
     const isLone = others.every(({ process }) => process.diedAt + longestUnderWayMs < committedAt);
     if (isLone) this.#fail('a lone producer is fenced', `${place}.${life.life}: ${message}`);

@@ -13,7 +13,7 @@ export interface WriterLife {
   establishedAt: Millis | undefined;
   /** Its last commit that was acknowledged. */
   committedAt: Millis;
-  readonly process: { readonly diedAt: Millis };
+  readonly process: { readonly diedAt: Millis; readonly lostInitAt?: Millis | undefined };
 }
 
 export class Transaction {
