@@ -1,6 +1,7 @@
 /**
  * What a changed min.insync.replicas means for partitions that keep eligible leader replicas (KIP-966): an ISR that is
- * large enough by the new value commits without them, so they are not eligible any more.
+ * large enough by the new value commits without them, so they are not eligible any more. A reassignment that waited
+ * for more replicas in sync may be complete by it.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
@@ -15,11 +16,12 @@ export interface MinInSyncReplicasChange {
 
 export function planMinInSyncReplicas(context: DecisionContext, change: MinInSyncReplicasChange): MetadataRecord[] {
   const records: MetadataRecord[] = [];
-  for (const topic of topicsOf(context, context.index.eligible.topics())) {
+  const { eligible, reassigning } = context.index;
+  for (const topic of topicsOf(context, new Set([...eligible.topics(), ...reassigning.topics()]))) {
     const value = valueAfter(context, change, topic.name);
     if (value === minInSyncReplicas(context, topic.name)) continue;
     for (const [partitionId, partition] of topic.partitions) {
-      if (partition.elr.length === 0) continue;
+      if (partition.elr.length === 0 && partition.removingReplicas.length === 0) continue;
       const record = planChange(context, { topic, partitionId, partition, minInSyncReplicas: value });
       if (record !== undefined) records.push(record);
     }

@@ -186,4 +186,6 @@ it('a reassignment keeps a replica in sync until min.insync.replicas others are'
   const scenario = { partition: { ...moving, isr: [3], leader: 3 }, alive: replicas };
   expect(plan({ ...scenario, target: { isr: [3, 1] } })).toMatchObject({ ...moving, leader: 3 });
   expect(plan({ ...scenario, target: { isr: [3, 1, 2] } })).toMatchObject({ replicas: [4, 1, 2], isr: [1, 2] });
+  const stopped = { partition: { ...moving, isr: [3, 1], leader: 3 }, alive: [1], target: { isr: [1] } };
+  expect(plan(stopped)).toMatchObject({ ...moving, leader: 1, elr: [3] });
 });

@@ -94,7 +94,9 @@ function completeReassignment(work: Work, options: PartitionChangeOptions): void
   if (!work.adding.every((id) => isr.includes(id))) return;
   const before = work.replicas.length - work.adding.length;
   if (replicas.length < before && !replicas.every((id) => isr.includes(id))) return;
-  const dropsWholeOne = work.removing.some((id) => work.isr.includes(id) || work.elr.includes(id));
+  // One that leaves the ISR with this very change is about to be eligible.
+  const whole = [...work.isr, ...work.elr, ...(options.elrEnabled ? options.partition.isr : [])];
+  const dropsWholeOne = work.removing.some((id) => whole.includes(id) && options.uncleanShutdown?.has(id) !== true);
   if (dropsWholeOne && !isEnough({ ...work, replicas, isr }, options)) return;
   work.replicas = replicas;
   work.isr = isr;

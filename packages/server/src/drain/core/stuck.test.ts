@@ -22,6 +22,7 @@ test('the reason names the broker that has to be mended', () => {
   expect(reason({ leaderId: -1 })).toBe('orders-3 has no leader to copy from: start broker 1 or 2');
   expect(reason({}, { serving: new Set([1, 2, 3]) })).toContain('goes to broker 4, which does not serve: start it');
   expect(reason({}, { sizeOf: () => 2000 })).toContain('needs more space than broker 4 has');
+  expect(reason({ inSyncReplicas: [3, 4] }, { serving: new Set([3, 4]) })).toContain('in sync without broker 1: start');
   expect(reason({})).toContain('nothing has come from broker 1 to broker 4 for 12 s');
 });
 

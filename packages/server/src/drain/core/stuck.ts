@@ -33,6 +33,10 @@ function reasonOf(partition: PartitionState, { disks, serving, sizeOf, silentSec
   if (missing !== undefined) {
     return `${name} goes to broker ${missing}, which does not serve: start it, or run this again to send it elsewhere`;
   }
+  const away = partition.replicas.find((id) => !serving.has(id));
+  if (away !== undefined && adding.every((id) => inSyncReplicas.includes(id))) {
+    return `${name} would have too few replicas in sync without broker ${away}: start it, or reassign its replica too`;
+  }
   const full = adding.find((id) => (disks.get(id)?.usableBytes ?? Infinity) < sizeOf(partition));
   if (full !== undefined) {
     return `${name} needs more space than broker ${full} has: make room there (tidelog log-dirs shows what is full)`;
