@@ -214,8 +214,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   /**
    * The peer sends nothing more, and may be gone. What it has sent before and nobody has begun with is served all the
-   * same: a producer that wants no answers is done when it has sent. But where all memory for requests is taken, peers
-   * that are still there come first.
+   * same: a producer that wants no answers is done when it has sent. But where all memory for requests is taken now,
+   * peers that are still there come first.
    */
   #onEnd(): void {
     if (this.#frames.hasUnread && this.shared.budgets.requestBytes.hasRoom) this.#hasPeerEnded = true;

@@ -31,15 +31,17 @@ export interface OtherNodes {
 export async function judgeClock(aging: LogStore['aging'], others: OtherNodes): Promise<boolean> {
   const { nodeId, image, peers, controller } = others;
   if (controller === undefined) return aging.isVouchedFor;
-  if (controller.saidBy === 'another node') aging.compare(controller.time);
+  if (controller.saidBy === 'another node' && aging.isVouchedFor) aging.compare(controller.time);
   else if (controller.time > 0) aging.startFrom(controller.time);
   const isInDoubt = !aging.isVouchedFor || aging.leadMs > 0;
   if (!isInDoubt || image === undefined) return aging.isVouchedFor;
   const brokers = Array.from(image.cluster.brokers.values(), ({ id }) => id).filter((id) => id !== nodeId);
-  const clocks = await Promise.all(brokers.map((id) => clockOf(peers, id)));
-  if (controller.saidBy === 'another node' && !brokers.includes(controller.nodeId)) clocks.push(controller.time);
-  aging.compareAll(clocks);
-  return aging.isVouchedFor || clocks.length === 0 || clocks.some((time) => time !== undefined);
+  const clocks = new Map(await Promise.all(brokers.map(async (id) => [id, await clockOf(peers, id)] as const)));
+  if (controller.saidBy === 'another node')
+    clocks.set(controller.nodeId, clocks.get(controller.nodeId) ?? controller.time);
+  aging.compareAll([...clocks.values()]);
+  // Also where none has told: they may be too old for it, or not allow it, and the disk must not fill up for that.
+  return true;
 }
 
 async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis | undefined> {
