@@ -55,7 +55,7 @@ export { NodeClock, NodeRandom, NodeTimers } from './node-timers.ts';
 export { NodeNetwork, type OpenStream } from './node-network.ts';
 export { createNodeWorld } from './node-world.ts';
 export { NodeDisk } from './node-disk.ts';
-export { nodeTls } from './node-tls.ts';
+export { nodeTls, writeLargePiecesApart } from './node-tls.ts';
 export { MemoryDisk, type DiskOperation, type MemoryDiskOptions } from './testing/memory-disk.ts';
 export { modelSeeds } from './testing/model-seeds.ts';
 export { testAuthority, testClient, testNode, testRenewedNode } from './testing/certificates.ts';

@@ -77,7 +77,7 @@ export class NodeNetwork implements Network {
       server.on('connection', (stream) => {
         const socket = new NodeSocket(stream, this.#onReceived);
         onConnection(socket);
-        if (acceptor === undefined || stream.destroyed) socket.use(stream);
+        if (acceptor === undefined || stream.destroyed) socket.use(passReadsOn(stream));
         else acceptor.accept(stream, socket, options.handshakeDelayMs?.());
       });
       server.once('error', reject);
@@ -158,6 +158,20 @@ function copyOf(bytes: Buffer): Buffer {
   return copy;
 }
 
+/**
+ * After each piece that a stream is given it asks for more, in a tick of its own; over TLS that is every 16 KiB. A
+ * socket goes on reading unasked, so while nothing waits in it the pieces go straight to who listens.
+ */
+function passReadsOn(stream: Stream): Stream {
+  const push = stream.push.bind(stream);
+  stream.push = (chunk: Buffer | null): boolean => {
+    if (chunk === null || stream.readableFlowing !== true || stream.readableLength > 0) return push(chunk);
+    stream.emit('data', chunk);
+    return true;
+  };
+  return stream;
+}
+
 class NodeSocket implements Socket, Handshake {
   /** With TLS, another one after the handshake. */
   #stream: Stream;
@@ -222,7 +236,7 @@ class NodeSocket implements Socket, Handshake {
     writeLargePiecesApart(stream);
     this.#stream = stream;
     stream.on('data', ({ length }) => this.#limitTurn(length));
-    this.use(stream);
+    this.use(passReadsOn(stream));
     this.onOpen({ certificate: stream.getPeerX509Certificate() });
   }
 

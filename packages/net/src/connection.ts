@@ -48,7 +48,7 @@ export interface SendOptions {
   /** Exactly this version; otherwise the highest that both sides know. */
   readonly version?: number;
   /** No higher version than this one. */
-  readonly maxVersion?: number;
+  readonly maxVersion?: number | undefined;
   readonly timeoutMs?: Millis;
 }
 

@@ -98,7 +98,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         peer,
         logins: budgets.logins,
         onLoggedIn: (user) => {
-          this.#partialFrames.update(this, 0, false);
+          this.#partialFrames.forget(this);
           this.#partialFrames = budgets.partialFrames;
           this.#frames.allow({ minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes });
           this.peer = { ...peer, ...user };
@@ -344,7 +344,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const { requestBytes } = budgets;
     deadlines.cancel(this.#mutedUntil);
     requestBytes.forget(this.#roomForRequests);
-    this.#partialFrames.update(this, 0, false);
+    this.#partialFrames.forget(this);
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {
       tell(call.abandon(), this.peer, this.shared.log);

@@ -5,7 +5,15 @@
  *
  * A connection that is not being read has an excuse: its time starts again.
  */
-import type { Clock, Deadline, Deadlines, Millis } from '@tidelog/core';
+import {
+  DeadlineQueue,
+  must,
+  type Clock,
+  type Deadline,
+  type DeadlineEntry,
+  type Deadlines,
+  type Millis,
+} from '@tidelog/core';
 
 export interface PartialFrameHolder {
   /** We, not the peer, hold the frame up. */
@@ -19,17 +27,23 @@ export interface PartialFrameLimits {
   readonly partialFrameMinBytesPerSecond: number;
 }
 
+/**
+ * It stays from one frame to the next, with its deadline: nearly every read of a busy producer ends inside a frame, and
+ * would set a timer and clear one.
+ */
 interface Partial {
   bytes: number;
   beganAt: Millis;
-  deadline: Deadline;
+  /** Undefined between two frames. */
+  place: DeadlineEntry<PartialFrameHolder> | undefined;
+  check: Deadline;
 }
 
 export class PartialFrames {
   readonly #limits: PartialFrameLimits;
   readonly #clock: Clock;
   readonly #deadlines: Deadlines;
-  /** In the order in which the frames began. */
+  readonly #byBeginning = new DeadlineQueue<PartialFrameHolder>();
   readonly #partials = new Map<PartialFrameHolder, Partial>();
   #bytes = 0;
 
@@ -51,50 +65,57 @@ export class PartialFrames {
   /** The holder's unfinished frame has so many bytes now; `isNew` when an earlier one has ended since the last call. */
   update(holder: PartialFrameHolder, bytes: number, isNew: boolean): void {
     let partial = this.#partials.get(holder);
-    if (partial !== undefined && (bytes === 0 || isNew)) {
-      this.#forget(holder, partial);
-      partial = undefined;
-    }
+    if (partial !== undefined && (bytes === 0 || isNew)) this.#endFrame(partial);
     if (bytes === 0) return;
-    if (partial === undefined) {
-      this.#bytes += bytes;
-      const deadline = this.#deadlines.after(this.#limits.partialFrameTimeoutMs, () => this.#check(holder));
-      this.#partials.set(holder, { bytes, beganAt: this.#clock.monotonic(), deadline });
-    } else {
-      this.#bytes += bytes - partial.bytes;
-      partial.bytes = bytes;
+    partial ??= this.#watch(holder);
+    if (partial.place === undefined) {
+      partial.beganAt = this.#clock.monotonic();
+      partial.place = this.#byBeginning.add(holder, partial.beganAt);
     }
-    this.#evict();
+    this.#bytes += bytes - partial.bytes;
+    partial.bytes = bytes;
+    while (this.#bytes > this.maxBytes) this.#drop(must(this.#byBeginning.popDue(Infinity)), 'memory');
   }
 
-  #forget(holder: PartialFrameHolder, partial: Partial): void {
+  /** No more of the holder's frames count here. */
+  forget(holder: PartialFrameHolder): void {
+    const partial = this.#partials.get(holder);
+    if (partial === undefined) return;
+    this.#endFrame(partial);
     this.#partials.delete(holder);
-    this.#deadlines.cancel(partial.deadline);
-    this.#bytes -= partial.bytes;
+    this.#deadlines.cancel(partial.check);
   }
 
-  #evict(): void {
-    while (this.#bytes > this.#limits.partialFramesMaxBytes) {
-      const [oldest] = this.#partials;
-      if (oldest === undefined) return;
-      this.#forget(...oldest);
-      oldest[0].dropPartialFrame('memory');
-    }
+  #watch(holder: PartialFrameHolder): Partial {
+    const check = this.#deadlines.after(this.#limits.partialFrameTimeoutMs, () => this.#check(holder));
+    const partial = { bytes: 0, beganAt: 0, place: undefined, check };
+    this.#partials.set(holder, partial);
+    return partial;
+  }
+
+  #endFrame(partial: Partial): void {
+    if (partial.place === undefined) return;
+    this.#byBeginning.remove(partial.place);
+    this.#bytes -= partial.bytes;
+    partial.place = undefined;
+    partial.bytes = 0;
+  }
+
+  #drop(holder: PartialFrameHolder, reason: 'slow' | 'memory'): void {
+    this.forget(holder);
+    holder.dropPartialFrame(reason);
   }
 
   #check(holder: PartialFrameHolder): void {
-    const partial = this.#partials.get(holder);
-    if (partial === undefined) return;
+    const partial = must(this.#partials.get(holder));
+    if (partial.place === undefined) return this.forget(holder);
     const now = this.#clock.monotonic();
     if (holder.isPaused) partial.beganAt = now;
     const { partialFrameTimeoutMs, partialFrameMinBytesPerSecond } = this.#limits;
     const allowedMs = partialFrameTimeoutMs + (partial.bytes / partialFrameMinBytesPerSecond) * 1000;
     const leftMs = partial.beganAt + allowedMs - now;
-    if (leftMs > 0) {
-      partial.deadline = this.#deadlines.after(leftMs, () => this.#check(holder));
-      return;
-    }
-    this.#forget(holder, partial);
-    holder.dropPartialFrame('slow');
+    if (leftMs <= 0) return this.#drop(holder, 'slow');
+    // The next frame does not inherit the time that this one has earned.
+    partial.check = this.#deadlines.after(Math.min(leftMs, partialFrameTimeoutMs), () => this.#check(holder));
   }
 }
