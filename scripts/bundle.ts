@@ -53,7 +53,9 @@ export async function bundleCommand(to: string): Promise<void> {
     banner: {
       js:
         `import { createRequire as __createRequire } from 'node:module';` +
-        `const require = __createRequire(import.meta.url);`,
+        `const require = __createRequire(import.meta.url);` +
+        // These two globals are getters, which V8 calls at each use.
+        `const { Buffer, performance } = globalThis;`,
     },
     // No name is minified, so names are right without it; with it every closure costs an Object.defineProperty.
     keepNames: false,

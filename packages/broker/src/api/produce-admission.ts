@@ -63,7 +63,8 @@ export function admitTransaction(asked: AdmissionRequest): ProduceAdmission | un
   if (topics.length === 0 && ledElsewhere.size === 0) return undefined;
   let error: ErrorCode = ErrorCode.NONE;
   const ask = async (): Promise<void> => {
-    const code = await gate.admit({ transactionalId, ...producer, topics, verifyOnly });
+    const { producerId, producerEpoch } = producer;
+    const code = await gate.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
     error = admissionError(code, { knowsAbortable: apiVersion >= abortableSince });
   };
   return {

@@ -243,10 +243,8 @@ export class Cluster implements AsyncDisposable {
     request: RequestFor<A>,
     { purpose = 'general', maxVersion, requestTimeoutMs = this.requestTimeoutMs }: SendOptions,
   ): Promise<ResponseOf<A>> {
-    const options = { timeoutMs: requestTimeoutMs, ...(maxVersion === undefined ? {} : { maxVersion }) };
-    const sendTo = (endpoint: Endpoint): Promise<ResponseOf<A>> => {
-      return this.#exchange(endpoint, api, request, { ...options, purpose });
-    };
+    const options = { purpose, timeoutMs: requestTimeoutMs, maxVersion };
+    const sendTo = (endpoint: Endpoint): Promise<ResponseOf<A>> => this.#exchange(endpoint, api, request, options);
     const known = this.#known(target);
     if (known !== undefined) return sendTo(known);
     const found = target.kind === 'any' ? this.#any.ask(sendTo, { hedged: false }) : this.#find(target).then(sendTo);
@@ -315,8 +313,9 @@ export class Cluster implements AsyncDisposable {
     endpoint: Endpoint,
     api: A,
     request: RequestFor<A>,
-    { purpose, ...options }: { readonly purpose: Purpose; readonly timeoutMs?: Millis; readonly maxVersion?: number },
+    options: { readonly purpose: Purpose; readonly timeoutMs?: Millis; readonly maxVersion?: number | undefined },
   ): Promise<ResponseOf<A>> {
+    const { purpose } = options;
     const { watcher, world } = this.#options;
     const send = (body: RequestFor<A>): Promise<ResponseOf<A>> => {
       return this.#links.to(endpoint, purpose).send(api, body, options);

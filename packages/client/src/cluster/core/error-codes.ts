@@ -18,7 +18,8 @@ function collect(value: unknown, codes: number[]): void {
     for (const item of value) collect(item, codes);
     return;
   }
-  for (const [name, field] of Object.entries(value)) {
+  for (const name in value) {
+    const field = (value as Record<string, unknown>)[name];
     if ((name === 'errorCode' || name === 'partitionErrorCode') && typeof field === 'number') codes.push(field);
     else collect(field, codes);
   }
