@@ -1,14 +1,16 @@
 /** What authorisation costs: produce with 10,000 access control lists, against a broker without an authorizer. */
+import { must } from '@tidelog/core';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType, CreateAcls } from '@tidelog/protocol';
 import { BrokerProcess, tidelog } from '../support/broker-process.ts';
 import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
 import { figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
-import { inTurns, shapes, type BrokerBench, type Sample } from './throughput.ts';
+import { deletingAtOnce, roundOfTurns, type Contender } from '../support/short-turns.ts';
 
 /** The node itself comes as User:ANONYMOUS too: to the cluster, for which there is no list. */
 const settings = {
+  ...deletingAtOnce,
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'allow.everyone.if.no.acl.found': 'true',
 };
@@ -26,42 +28,40 @@ const acls = Array.from({ length: count }, (_, i) => ({
   permissionType: AclPermissionType.ALLOW,
 }));
 
+const shape = { recordBytes: 1024, requestBytes: 16 << 10, requests: 60_000, inFlight: 64 };
+
 export const authorization: Part = {
   name: 'acls',
   about: 'produce with 10,000 access control lists against none',
   async run({ rounds }) {
-    await using brokers = new AsyncDisposableStack();
     using load = new Forked('load.ts');
-    const open = async (more: Readonly<Record<string, string>>): Promise<BrokerBench> => {
-      const broker = brokers.use(await BrokerProcess.prepare(tidelog, more));
-      broker.spawn();
-      const connection = connectTo(broker.port);
-      brokers.defer(() => connection.close());
-      await firstAcknowledgedRecord(connection, 'warm');
-      return { broker, connection, load, usesTls: false, topics: 0 };
-    };
-    const benches = new Map([
-      ['none', await open({})],
-      ['lists', await open(settings)],
-    ]);
-    for (let at = 0; at < count; at += atOnce) {
-      const { results = [] } =
-        (await benches.get('lists')?.connection.send(CreateAcls, { creations: acls.slice(at, at + atOnce) })) ?? {};
-      if (results.length === 0 || results.some(({ errorCode }) => errorCode !== 0))
-        throw new Error('lists were refused');
+    const paces = { none: [] as number[], lists: [] as number[] };
+    // Two processes of one program differ by some percent: each round has its own, and warms them up.
+    for (let round = 0; round < rounds; round++) {
+      await using none = await BrokerProcess.prepare(tidelog, deletingAtOnce);
+      await using lists = await BrokerProcess.prepare(tidelog, settings);
+      const contenders = await Promise.all([start(none, []), start(lists, acls)]);
+      const measure = () => roundOfTurns(contenders, { load, shape, turns: 120, fetches: false });
+      await measure();
+      const [without, within] = (await measure()).produce;
+      paces.none.push(must(without).mebibytesPerSecond);
+      paces.lists.push(must(within).mebibytesPerSecond);
+      for (const { connection } of contenders) connection.close();
     }
-    const [shape] = shapes.filter(({ name }) => name === '1 KiB in 16 KiB');
-    if (shape === undefined) throw new Error('there is no such shape');
-    const samples = await inTurns(benches, { shape, kind: 'produce', rounds });
-    const valuesOf = (name: string, of: (sample: Sample) => number): number[] => (samples.get(name) ?? []).map(of);
-    const compared = (unit: string, of: (sample: Sample) => number) => {
-      const against = { name: 'no authorizer', values: valuesOf('none', of) };
-      return { part: 'acls', name: `produce ${shape.name}`, unit, values: valuesOf('lists', of), against };
-    };
+    const against = { name: 'no authorizer', values: paces.none };
     const goals = [{ kind: 'atLeast', value: 0.98, of: 'ratio' }] as const;
-    return [
-      figureOf({ ...compared('MiB/s', ({ mebibytesPerSecond }) => mebibytesPerSecond), goals }),
-      figureOf(compared('CPU ms/GiB', ({ cpuPerGibibyte }) => cpuPerGibibyte)),
-    ];
+    const name = 'produce 1 KiB in 16 KiB';
+    return [figureOf({ part: 'acls', name, unit: 'MiB/s', values: paces.lists, against, goals })];
   },
 };
+
+async function start(broker: BrokerProcess, entries: typeof acls): Promise<Contender> {
+  broker.spawn();
+  const connection = connectTo(broker.port);
+  await firstAcknowledgedRecord(connection, 'warm');
+  for (let at = 0; at < entries.length; at += atOnce) {
+    const { results } = await connection.send(CreateAcls, { creations: entries.slice(at, at + atOnce) });
+    if (results.some(({ errorCode }) => errorCode !== 0)) throw new Error('lists were refused');
+  }
+  return { broker, connection, usesTls: false };
+}

@@ -16,6 +16,7 @@ import type { Part, PartContext } from '../support/part.ts';
 import { pause } from '../support/pause.ts';
 import { cpuSeconds } from '../support/process-facts.ts';
 import { fetchRequest, produceRequest, type Shape } from '../support/requests.ts';
+import type { Sample } from '../support/short-turns.ts';
 import { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset } from '../support/wire-client.ts';
 import { writeBack } from '../support/write-back.ts';
 
@@ -30,23 +31,14 @@ export const shapes: readonly (Shape & {
   { name: '1 KiB in 1 MiB', recordBytes: 1024, requestBytes: 1 << 20, requests: 600, inFlight: 8 },
 ];
 
-export interface BrokerBench {
+interface Bench {
   readonly broker: BrokerProcess;
   readonly connection: Connection;
   readonly load: Forked;
-  /** The broker's listener speaks TLS. */
-  readonly usesTls: boolean;
-  topics: number;
-}
-
-export interface LimitBench {
-  readonly load: Forked;
-  readonly usesTls: boolean;
   readonly limit: Forked;
   readonly limitPort: number;
+  topics: number;
 }
-
-interface Bench extends BrokerBench, LimitBench {}
 
 export const produceThroughput: Part = {
   name: 'produce',
@@ -70,7 +62,7 @@ async function withBench(measure: (bench: Bench) => Promise<Figure[]>): Promise<
   const connection = connectTo(broker.port);
   try {
     await firstAcknowledgedRecord(connection, 'warm');
-    return await measure({ broker, connection, limit, limitPort, load, usesTls: false, topics: 0 });
+    return await measure({ broker, connection, limit, limitPort, load, topics: 0 });
   } finally {
     connection.close();
     rmSync(directory, { recursive: true, force: true });
@@ -112,21 +104,16 @@ async function measureShapes(bench: Bench, { rounds }: PartContext, kind: LoadOr
   return figures;
 }
 
-export interface Sample {
-  readonly mebibytesPerSecond: number;
-  readonly cpuPerGibibyte: number;
-}
+type BenchShape = (typeof shapes)[number];
 
-export type BenchShape = (typeof shapes)[number];
-
-async function onLimit(bench: LimitBench, shape: BenchShape, kind: LoadOrder['kind']): Promise<Sample> {
+async function onLimit(bench: Bench, shape: BenchShape, kind: LoadOrder['kind']): Promise<Sample> {
   const { frame, batchAt, batchBytes } = produceRequest('limit', shape);
   const told = { kind: 'produce', batchAt: batchAt + 4, batchBytes, frameBytes: frame.length } satisfies LimitOrder;
   await bench.limit.ask(told);
   const run = await sample(bench, {
     shape,
     pid: bench.limit.pid,
-    order: { port: bench.limitPort, topic: 'limit', usesTls: bench.usesTls, kind: 'produce' },
+    order: { port: bench.limitPort, topic: 'limit', kind: 'produce' },
   });
   if (kind === 'produce') return run;
   const frameBytes = fetchRequest('limit', { offset: 0, maxBytes: batchBytes }).length;
@@ -135,35 +122,17 @@ async function onLimit(bench: LimitBench, shape: BenchShape, kind: LoadOrder['ki
   return await sample(bench, {
     shape,
     pid: bench.limit.pid,
-    order: { port: bench.limitPort, topic: 'limit', usesTls: bench.usesTls, kind: 'fetch' },
+    order: { port: bench.limitPort, topic: 'limit', kind: 'fetch' },
   });
 }
 
-/**
- * What each broker or limit program reaches, by its name. The first round warms them up. Every other one goes the other
- * way round: writing to files costs up to three times as much after one who has written much than after another.
- */
-export async function inTurns(
-  benches: ReadonlyMap<string, BrokerBench | LimitBench>,
-  { shape, kind, rounds }: { shape: BenchShape; kind: LoadOrder['kind']; rounds: number },
-): Promise<ReadonlyMap<string, readonly Sample[]>> {
-  const samples = new Map(Array.from(benches.keys(), (name): [string, Sample[]] => [name, []]));
-  for (let round = -1; round < rounds; round++) {
-    for (const [name, bench] of round % 2 === 0 ? benches : [...benches].toReversed()) {
-      const sample = await ('limit' in bench ? onLimit(bench, shape, kind) : onBroker(bench, shape, kind));
-      if (round >= 0) samples.get(name)?.push(sample);
-    }
-  }
-  return samples;
-}
-
-async function onBroker(bench: BrokerBench, shape: BenchShape, kind: LoadOrder['kind']): Promise<Sample> {
+async function onBroker(bench: Bench, shape: BenchShape, kind: LoadOrder['kind']): Promise<Sample> {
   const topic = `bench-${String(bench.topics++).padStart(4, '0')}`;
   await createTopics(bench.connection, [{ name: topic, partitions: 1 }]);
   await firstAcknowledgedRecord(bench.connection, 'warm');
   // It may take a moment until the topic has a leader.
   while ((await logEndOffset(bench.connection, topic)) !== 0) await pause(2);
-  const order = { port: bench.broker.port, topic, usesTls: bench.usesTls };
+  const order = { port: bench.broker.port, topic };
   const produced = await sample(bench, { shape, pid: bench.broker.pid, order: { ...order, kind: 'produce' } });
   const end = await logEndOffset(bench.connection, topic);
   const expected = shape.requests * produceRequest(topic, shape).records;
@@ -178,10 +147,10 @@ async function onBroker(bench: BrokerBench, shape: BenchShape, kind: LoadOrder['
 interface Run {
   readonly shape: BenchShape;
   readonly pid: number;
-  readonly order: Pick<LoadOrder, 'port' | 'topic' | 'kind' | 'usesTls'>;
+  readonly order: Pick<LoadOrder, 'port' | 'topic' | 'kind'>;
 }
 
-async function sample({ load }: Pick<BrokerBench, 'load'>, { shape, pid, order }: Run): Promise<Sample> {
+async function sample({ load }: Bench, { shape, pid, order }: Run): Promise<Sample> {
   writeBack();
   const { requests, inFlight } = shape;
   const cpuBefore = cpuSeconds(pid);

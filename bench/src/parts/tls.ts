@@ -1,27 +1,31 @@
 /**
- * What TLS costs: produce and fetch over it, in turns against a broker in plaintext, Apache Kafka over TLS, and the
- * limit program over TLS, which shows how much of it is Node's own.
+ * What TLS costs: produce and fetch over it, in turns against a broker in plaintext and Apache Kafka over TLS.
  *
  * Of a produced GiB in requests of 16 KiB, TLS adds about 1,200 ms of CPU. A server of Node's that only receives pays
  * 800 of them: 330 for AES, 210 for copies, the rest for OpenSSL and an event for each record of 16 KiB. Without a gain
  * were: large buffers to read into (`onread`), joining a request's pieces, reading less of a connection per turn than
- * 256 KiB, going past the stream's own buffering, a larger young generation.
+ * 256 KiB, a larger young generation.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { testAuthority, testNode } from '@tidelog/core';
+import { must, testAuthority, testNode } from '@tidelog/core';
 import { BrokerProcess, tidelog, type Product } from '../support/broker-process.ts';
 import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
 import { products } from '../support/products.ts';
-import { inTurns, shapes, type BrokerBench, type LimitBench, type Sample } from './throughput.ts';
+import {
+  deletingAtOnce,
+  roundOfTurns,
+  type Contender,
+  type RoundSamples,
+  type Sample,
+} from '../support/short-turns.ts';
+import { shapes } from './throughput.ts';
 
 /** As it stands in a file of properties. */
 const line = (pem: string): string => pem.trim().replaceAll('\n', String.raw`\n`);
 const settings = {
+  ...deletingAtOnce,
   'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
   'ssl.keystore.type': 'PEM',
   'ssl.keystore.key': line(testNode.key),
@@ -32,34 +36,37 @@ const settings = {
   'ssl.truststore.certificates': line(testAuthority),
 };
 
+/** Apache Kafka is still compiling in the second, and would in the turns of the others. */
+const roundsToWarmUp = 2;
+
 export const tls: Part = {
   name: 'tls',
   about: 'produce and fetch over TLS against plaintext, and against Apache Kafka over TLS',
   async run(context) {
     await using brokers = new AsyncDisposableStack();
     using load = new Forked('load.ts');
-    const open = async (product: Product, usesTls: boolean): Promise<BrokerBench> => {
-      const broker = brokers.use(await BrokerProcess.prepare(product, usesTls ? settings : {}));
+    const open = async (product: Product, usesTls: boolean): Promise<Contender> => {
+      const broker = brokers.use(await BrokerProcess.prepare(product, usesTls ? settings : deletingAtOnce));
       broker.spawn();
       const connection = connectTo(broker.port, usesTls ? { tls: () => ({ ca: testAuthority }) } : {});
       brokers.defer(() => connection.close());
       await firstAcknowledgedRecord(connection, 'warm');
-      return { broker, connection, load, usesTls, topics: 0 };
+      return { broker, connection, usesTls };
     };
-    const directory = mkdtempSync(join(tmpdir(), 'tidelog-bench-limit-'));
-    brokers.defer(() => rmSync(directory, { recursive: true, force: true }));
-    using limit = new Forked('limit-server.ts', [join(directory, 'limit'), 'tls']);
-    const { port: limitPort } = await limit.next<{ port: number }>();
-    const benches = new Map<string, BrokerBench | LimitBench>([
-      ['plaintext', await open(tidelog, false)],
-      ['limit', { load, limit, limitPort, usesTls: true }],
-    ]);
-    for (const product of products(context, 'TLS')) benches.set(product.name, await open(product, true));
+    const contenders = [await open(tidelog, false)];
+    for (const product of products(context, 'TLS')) contenders.push(await open(product, true));
     const figures: Figure[] = [];
     for (const shape of shapes.filter(({ recordBytes }) => recordBytes === 1024)) {
+      const rounds: RoundSamples[] = [];
+      for (let round = -roundsToWarmUp; round < context.rounds; round++) {
+        const samples = await roundOfTurns(contenders, { load, shape, turns: 10, fetches: true });
+        if (round >= 0) rounds.push(samples);
+      }
       for (const kind of ['produce', 'fetch'] as const) {
-        const samples = await inTurns(benches, { shape, kind, rounds: context.rounds });
-        figures.push(...compared(`${kind} ${shape.name}`, samples));
+        const samples = contenders.map(({ broker, usesTls }, i) => {
+          return [usesTls ? broker.name : 'plaintext', rounds.map((round) => must(round[kind][i]))] as const;
+        });
+        figures.push(...compared(`${kind} ${shape.name}`, new Map(samples)));
       }
     }
     return figures;
@@ -80,7 +87,6 @@ function compared(name: string, samples: ReadonlyMap<string, readonly Sample[]>)
     ...figure('plaintext', 'MiB/s', { kind: 'atLeast', value: 0.6, of: 'ratio' }, pace),
     ...figure('kafka', 'MiB/s', { kind: 'atLeast', value: 1, of: 'ratio' }, pace),
     ...figure('plaintext', 'CPU ms/GiB', undefined, cpu),
-    ...figure('limit', 'CPU ms/GiB', undefined, cpu),
     ...figure('kafka', 'CPU ms/GiB', { kind: 'atMost', value: 1, of: 'ratio' }, cpu),
   ];
 }

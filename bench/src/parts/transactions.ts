@@ -9,6 +9,8 @@ import { cpuSeconds } from '../support/process-facts.ts';
 
 const topic = 'transactions';
 const recordsPerRound = 1_000_000;
+/** A tenth of a second: with turns of seconds the ratio was anything from 0.4 to 1. */
+const turn = { groups: 50, recordsPerGroup: 1000 };
 /** V8 compiles what runs often, and much runs once for each transaction: that takes it some ten thousand of them. */
 const warmUp = { groups: 15_000, recordsPerGroup: 10 };
 
@@ -22,20 +24,10 @@ async function throughput({ rounds, note }: PartContext): Promise<Figure[]> {
   await using broker = await started(await BrokerProcess.prepare(tidelog));
   using program = new Forked('transact.ts');
   const runs = { with: [] as Run[], without: [] as Run[] };
-  const measure = async (isTransactional: boolean): Promise<Run> => {
-    const recordsPerGroup = 1000;
-    const groups = recordsPerRound / recordsPerGroup;
-    const before = cpuSeconds(broker.pid);
-    const result = await program.ask<TransactResult>(orderOf(broker, { isTransactional, groups, recordsPerGroup }));
-    const cpu = cpuSeconds(broker.pid) - before + result.clientCpuSeconds;
-    return { perSecond: result.perSecond, cpuMicrosPerRecord: (cpu * 1e6) / recordsPerRound };
-  };
-  for (const isTransactional of [false, true]) {
-    await program.ask(orderOf(broker, { isTransactional, ...warmUp }));
-    await measure(isTransactional);
-  }
+  for (const isTransactional of [false, true]) await program.ask(orderOf(broker, { isTransactional, ...warmUp }));
+  await inTurns(program, broker);
   for (let round = 0; round < rounds; round++) {
-    const [without, within] = [await measure(false), await measure(true)];
+    const { without, within } = await inTurns(program, broker);
     note(`${Math.round(within.perSecond)} records/s, ${Math.round(without.perSecond)} without transactions`);
     runs.without.push(without);
     runs.with.push(within);
@@ -49,6 +41,25 @@ async function throughput({ rounds, note }: PartContext): Promise<Figure[]> {
     figure('records/s', { kind: 'atLeast', value: 0.9, of: 'ratio' }, ({ perSecond }) => perSecond),
     figure('µs CPU/record', { kind: 'atMost', value: 1.1, of: 'ratio' }, (run) => run.cpuMicrosPerRecord),
   ];
+}
+
+async function inTurns(program: Forked, broker: BrokerProcess): Promise<Record<'without' | 'within', Run>> {
+  const without = { isTransactional: false, seconds: 0, cpu: 0 };
+  const within = { isTransactional: true, seconds: 0, cpu: 0 };
+  const recordsPerTurn = turn.groups * turn.recordsPerGroup;
+  for (let records = 0; records < recordsPerRound; records += recordsPerTurn) {
+    for (const sum of [without, within]) {
+      const before = cpuSeconds(broker.pid);
+      const order = orderOf(broker, { isTransactional: sum.isTransactional, ...turn });
+      const { perSecond, clientCpuSeconds } = await program.ask<TransactResult>(order);
+      sum.seconds += recordsPerTurn / perSecond;
+      sum.cpu += cpuSeconds(broker.pid) - before + clientCpuSeconds;
+    }
+  }
+  const runOf = ({ seconds, cpu }: typeof without): Run => {
+    return { perSecond: recordsPerRound / seconds, cpuMicrosPerRecord: (cpu * 1e6) / recordsPerRound };
+  };
+  return { without: runOf(without), within: runOf(within) };
 }
 
 interface Run {

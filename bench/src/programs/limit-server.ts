@@ -3,12 +3,11 @@
  * each batch, writes the batches to a file, one gathering write per chunk that came, and acknowledges. For fetch it
  * reads as many bytes from that file and sends them. It knows the shape of the requests and looks at nothing else.
  *
- *   node limit-server.ts <file> [tls]   prints its port; a message {kind, batchAt, batchBytes} says what comes next
+ *   node limit-server.ts <file>   prints its port; a message {kind, batchAt, batchBytes} says what comes next
  */
 import { closeSync, openSync, readSync, rmSync, writevSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { createServer as createTlsServer } from 'node:tls';
-import { crc32c, testNode } from '@tidelog/core';
+import { crc32c } from '@tidelog/core';
 
 export interface LimitOrder {
   readonly kind: 'produce' | 'fetch';
@@ -18,7 +17,7 @@ export interface LimitOrder {
   readonly frameBytes: number;
 }
 
-const [, , path = '', security] = process.argv;
+const [, , path = ''] = process.argv;
 const produceAnswer = Buffer.concat([Buffer.from([0, 0, 0, 60]), Buffer.alloc(60)]);
 const answers = Buffer.concat(Array.from({ length: 4096 }, () => produceAnswer));
 /** A batch's checksum stands at byte 17 and covers what follows it. */
@@ -37,9 +36,7 @@ const onConnection = (socket: Socket): void => {
   if (order.kind === 'produce') receive(socket, order);
   else serve(socket, order);
 };
-// The cipher that a broker prefers.
-const tls = { ...testNode, ciphers: 'TLS_AES_128_GCM_SHA256', noDelay: true };
-const server = security === 'tls' ? createTlsServer(tls, onConnection) : createServer({ noDelay: true }, onConnection);
+const server = createServer({ noDelay: true }, onConnection);
 server.listen(0, '127.0.0.1', () => process.send?.(server.address()));
 
 function receive(socket: Socket, { batchAt, batchBytes, frameBytes }: LimitOrder): void {
