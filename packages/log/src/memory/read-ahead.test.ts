@@ -73,3 +73,20 @@ test('nothing is read ahead for a reader that has asked for more already', async
   await readAt(3 * batchesInARead);
   expect(reads).toBe(1);
 });
+
+test.each([
+  { batches: 'large', size: 150_000, given: 1 },
+  { batches: 'small', size: 1000, given: 149 },
+])(
+  'a reader whom nobody expects in $batches batches has little more read than it is given',
+  async ({ size, given }) => {
+    const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
+    const log = fixture.log(0);
+    for (let i = 0; i < 10 + given; i++) fixture.put(log, ['x'.repeat(size), 'x'.repeat(size)]);
+    const options = { offset: 10, maxBytes: 310_000, minOneBatch: true, upTo: log.logEndOffset };
+    const outcome = await fixture.world.run(Promise.resolve(log.read(options)));
+    expect(outcome).toMatchObject({ kind: 'data', firstOffset: 10 });
+    expect(outcome.kind === 'data' && outcome.records.byteLength).toBeGreaterThan(300_000);
+    expect(fixture.store.stats.bytesFromFiles).toBeLessThan(330_000);
+  },
+);

@@ -15,6 +15,11 @@ import { isMissing, type Segment } from '../segment/segment.ts';
 
 /** Read beyond what was asked for, because the index names a place somewhat before the offset. */
 const slackBytes = 8 * 1024;
+/**
+ * That place is mostly where the batch before begins, which may be as long as all that is wanted. Who wants so much has
+ * a glance at it first.
+ */
+const glanceFromBytes = 256 * 1024;
 
 /** A read from memory, or of nothing; undefined when it takes the files. */
 export function readFromMemory(state: LogState, options: ReadOptions): ReadOutcome | undefined {
@@ -129,8 +134,9 @@ class SegmentRead {
     const { offset, maxBytes } = this.#options;
     let position = start;
     let length = maxBytes + slackBytes;
-    while (position < this.#segment.writtenBytes) {
-      const scan = new BatchScan(await this.#read(position, length));
+    let isGlance = this.#mustPrecede && maxBytes >= glanceFromBytes;
+    for (; position < this.#segment.writtenBytes; isGlance = false) {
+      const scan = new BatchScan(await this.#read(position, isGlance ? slackBytes : length));
       if (this.#mustPrecede && position === start && !scan.mayPrecede(offset, this.#segment.baseOffset)) return 'lost';
       while (scan.look() && scan.lastOffset < offset && scan.isWhole) scan.skip();
       if (!scan.look()) {
@@ -139,7 +145,7 @@ class SegmentRead {
       } else if (scan.lastOffset < offset) {
         // This batch is longer than what was read, and not wanted: go on behind it.
         position += scan.at + scan.sizeInBytes;
-      } else if (scan.isWhole || !this.#mustBeWhole(scan)) {
+      } else if ((scan.isWhole && !isGlance) || !this.#mustBeWhole(scan)) {
         return this.#cut(scan, position);
       } else {
         position += scan.at;
@@ -155,6 +161,8 @@ class SegmentRead {
   }
 
   async #read(position: number, length: number): Promise<Buffer> {
+    if (this.#lent !== undefined) this.#state.context.readBuffers.giveBack(this.#lent);
+    this.#lent = undefined;
     const ahead = this.#ahead?.position === position ? await this.#ahead.bytes : undefined;
     this.#ahead = undefined;
     const { bytes, lent } =
