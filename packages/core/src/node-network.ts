@@ -185,6 +185,7 @@ class NodeSocket implements Socket, Handshake {
   #isPaused = false;
   /** Until the turn ends: it has read enough. */
   #isHeld = false;
+  #limitsTurns = false;
   #bytesSinceHeld = 0;
   readonly #onWritten = (error: Error | null | undefined): void => {
     if (!error && this.#stream.writableLength === 0) this.#handlers?.onDrain?.();
@@ -225,6 +226,7 @@ class NodeSocket implements Socket, Handshake {
   onData(chunk: Buffer): void {
     this.#onReceived?.(chunk.length);
     this.#handlers?.onData(chunk);
+    if (this.#limitsTurns) this.#limitTurn(chunk.length);
   }
 
   place(): Buffer | undefined {
@@ -235,7 +237,7 @@ class NodeSocket implements Socket, Handshake {
     stream.on('error', (error) => this.#onError(error));
     writeLargePiecesApart(stream);
     this.#stream = stream;
-    stream.on('data', ({ length }) => this.#limitTurn(length));
+    this.#limitsTurns = true;
     this.use(passReadsOn(stream));
     this.onOpen({ certificate: stream.getPeerX509Certificate() });
   }

@@ -16,13 +16,21 @@ export interface OutboxOptions {
   readonly onFlushed: () => void;
 }
 
+/** Who waits for one write, which has left when the socket has let go of so many of all bytes that it ever held. */
+interface Leaving {
+  readonly end: number;
+  readonly callbacks: readonly (() => void)[];
+}
+
 export class Outbox implements Flushable {
   readonly #options: OutboxOptions;
   #pieces: Buffer[] = [];
   #bytes = 0;
   /** To be told when the pieces have left; those of pieces that the socket still holds. */
   #onLeft: (() => void)[] = [];
-  #leaving: (() => void)[] = [];
+  #leaving: Leaving[] = [];
+  /** Of all bytes that were written, so many the socket had to hold. */
+  #heldEver = 0;
   #flushDue = false;
   /** The socket holds more than the client may leave unread. */
   #stalled = false;
@@ -62,9 +70,11 @@ export class Outbox implements Flushable {
     const pieces = this.#pieces;
     this.#pieces = [];
     this.#bytes = 0;
+    const heldBefore = socket.bufferedBytes;
     socket.write(pieces);
+    this.#heldEver += socket.bufferedBytes - heldBefore;
     if (this.#onLeft.length > 0) {
-      this.#leaving.push(...this.#onLeft);
+      this.#leaving.push({ end: this.#heldEver, callbacks: this.#onLeft });
       this.#onLeft = [];
     }
     this.#tellLeft();
@@ -80,12 +90,17 @@ export class Outbox implements Flushable {
     this.#count(this.#bytes);
   }
 
-  /** A socket that was closed holds nothing either, but what it held may still be read by the kernel. */
+  /**
+   * A client that asks again before it has read everything never lets the socket get empty. One that was closed holds
+   * nothing, but what it held may still be read by the kernel.
+   */
   #tellLeft(): void {
-    if (this.#leaving.length === 0 || this.#isClosed || this.#options.socket.bufferedBytes > 0) return;
-    const left = this.#leaving;
-    this.#leaving = [];
-    for (const callback of left) callback();
+    if (this.#leaving.length === 0 || this.#isClosed) return;
+    const left = this.#heldEver - this.#options.socket.bufferedBytes;
+    for (let first = this.#leaving[0]; first !== undefined && first.end <= left; first = this.#leaving[0]) {
+      this.#leaving.shift();
+      for (const callback of first.callbacks) callback();
+    }
   }
 
   discard(): void {
