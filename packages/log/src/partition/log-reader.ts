@@ -39,7 +39,7 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
   return { kind: 'data', records, firstOffset, giveBack, logStartOffset: offsets.start, fromMemory: true };
 }
 
-export async function readFromFiles(state: LogState, options: ReadOptions, again = true): Promise<ReadOutcome> {
+export async function readFromFiles(state: LogState, options: ReadOptions): Promise<ReadOutcome> {
   const { segments, truncations } = state;
   try {
     const outcome = await readSegments(state, options);
@@ -53,7 +53,7 @@ export async function readFromFiles(state: LogState, options: ReadOptions, again
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: error.message };
     }
     // Compaction or retention has taken the segment away, and its files are gone already.
-    if (isMissing(error) && again && segments !== state.segments) return readFromFiles(state, options, false);
+    if (isMissing(error) && segments !== state.segments) return readAgain(state, options);
     if (state.gone || options.offset < state.offsets.start || isMissing(error)) return { kind: 'outOfRange' };
     const failure = offlineBecause(error, 'reading');
     if (error.code === 'EIO') state.fail(failure);
@@ -61,7 +61,10 @@ export async function readFromFiles(state: LogState, options: ReadOptions, again
   }
 }
 
-/** The log was truncated while it was read: what was read, if anything, may be of two histories. */
+/**
+ * The log has changed while it was read, and may not have the offset any more. After a truncation what was read may be
+ * of two histories; of a segment that is gone nobody can say which records were aborted.
+ */
 function readAgain(state: LogState, options: ReadOptions): ReadOutcome | Promise<ReadOutcome> {
   return readFromMemory(state, options) ?? readFromFiles(state, options);
 }
@@ -76,6 +79,7 @@ async function readSegments(state: LogState, options: ReadOptions): Promise<Read
     if (segment.baseOffset >= upTo) break;
     const reader = new SegmentRead(state, segment, { ...options, upTo });
     const found = await reader.run();
+    if (state.segments[state.segmentIndexOf(segment.baseOffset)] !== segment) return readAgain(state, options);
     if (found !== undefined) return found;
   }
   return nothing(state, offset);

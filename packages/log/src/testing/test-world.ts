@@ -30,11 +30,21 @@ export class TestWorld implements World {
   now = 0;
   wallStart = 1_700_000_000_000;
   #turn: (() => void)[] = [];
+  #defer = (complete: () => void): void => queueMicrotask(complete);
   readonly #due = new DeadlineQueue<() => void>();
 
   constructor(seed = 1) {
     this.random = new SeededRandom(seed);
-    this.disk = new MemoryDisk({ wall: () => this.clock.wall() });
+    this.disk = new MemoryDisk({ wall: () => this.clock.wall(), defer: (complete) => this.#defer(complete) });
+  }
+
+  /** What `begin` asks of the disk takes so long; all else takes no time. */
+  slowly<T>(delayMs: number, begin: () => T): T {
+    const quick = this.#defer;
+    this.#defer = (complete) => void this.timers.after(delayMs, complete);
+    const begun = begin();
+    this.#defer = quick;
+    return begun;
   }
 
   /** Ends the current turn: runs what was scheduled for its end, and timers that are due. */
