@@ -72,8 +72,11 @@ async function inTurns(
   const sums = contenders.map(({ broker, usesTls }) => ({ broker, usesTls, mebibytes: 0, seconds: 0, cpu: 0 }));
   const requests = shape.requests / turns;
   const each = { ...what, shape, requests, inFlight: shape.inFlight, keepsConnection: true };
+  // Who goes first finds the machine asleep: each round another one does.
+  const first = topics % sums.length;
+  const inOrder = [...sums.slice(first), ...sums.slice(0, first)];
   for (let turn = 0; turn < turns; turn++) {
-    for (const sum of turn % 2 === 0 ? sums : sums.toReversed()) {
+    for (const sum of inOrder) {
       const { port, pid } = sum.broker;
       const order: LoadOrder = { ...each, port, usesTls: sum.usesTls, firstBatch: turn * requests };
       const cpuBefore = cpuSeconds(pid);
