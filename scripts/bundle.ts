@@ -54,9 +54,10 @@ export async function bundleCommand(to: string): Promise<void> {
       js:
         `import { createRequire as __createRequire } from 'node:module';` +
         `const require = __createRequire(import.meta.url);` +
-        // These two globals are getters, which V8 calls at each use.
-        `const { Buffer, performance } = globalThis;`,
+        `const { Buffer: __Buffer, performance: __performance } = globalThis;`,
     },
+    // These two globals are getters, which V8 calls at each use.
+    define: { Buffer: '__Buffer', performance: '__performance' },
     // No name is minified, so names are right without it; with it every closure costs an Object.defineProperty.
     keepNames: false,
     minifyWhitespace: true,

@@ -59,7 +59,7 @@ export const tls: Part = {
     for (const shape of shapes.filter(({ recordBytes }) => recordBytes === 1024)) {
       const rounds: RoundSamples[] = [];
       for (let round = -roundsToWarmUp; round < context.rounds; round++) {
-        const samples = await roundOfTurns(contenders, { load, shape, turns: 10, fetches: true });
+        const samples = await roundOfTurns(contenders, { load, shape, turns: 12, fetches: true });
         if (round >= 0) rounds.push(samples);
       }
       for (const kind of ['produce', 'fetch'] as const) {

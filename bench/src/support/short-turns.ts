@@ -51,7 +51,6 @@ export async function roundOfTurns(contenders: readonly Contender[], round: Roun
     await createTopics(connection, [{ name: topic, partitions: 1 }]);
     while ((await logEndOffset(connection, topic)) !== 0) await pause(2);
   }
-  writeBack();
   const produce = await inTurns(contenders, round, { topic, kind: 'produce' });
   const fetch = round.fetches ? await inTurns(contenders, round, { topic, kind: 'fetch' }) : [];
   const expected = round.shape.requests * produceRequest(topic, round.shape).records;
@@ -72,11 +71,9 @@ async function inTurns(
   const sums = contenders.map(({ broker, usesTls }) => ({ broker, usesTls, mebibytes: 0, seconds: 0, cpu: 0 }));
   const requests = shape.requests / turns;
   const each = { ...what, shape, requests, inFlight: shape.inFlight, keepsConnection: true };
-  // Who goes first finds the machine asleep: each round another one does.
-  const first = topics % sums.length;
-  const inOrder = [...sums.slice(first), ...sums.slice(0, first)];
+  writeBack();
   for (let turn = 0; turn < turns; turn++) {
-    for (const sum of inOrder) {
+    for (const sum of orderOf(sums, turn + topics)) {
       const { port, pid } = sum.broker;
       const order: LoadOrder = { ...each, port, usesTls: sum.usesTls, firstBatch: turn * requests };
       const cpuBefore = cpuSeconds(pid);
@@ -89,4 +86,11 @@ async function inTurns(
   return sums.map(({ mebibytes, seconds, cpu }) => {
     return { mebibytesPerSecond: mebibytes / seconds, cpuPerGibibyte: (cpu * 1000) / (mebibytes / 1024) };
   });
+}
+
+/** Each goes first as often as the others, and behind each of them: one leaves work behind, another a warm machine. */
+function orderOf<T>(all: readonly T[], turn: number): T[] {
+  const first = turn % all.length;
+  const order = [...all.slice(first), ...all.slice(0, first)];
+  return Math.floor(turn / all.length) % 2 === 0 ? order : order.toReversed();
 }

@@ -153,7 +153,7 @@ class SegmentRead {
         return this.#cut(scan, position);
       } else {
         position += scan.at;
-        length = Math.max(maxBytes, scan.sizeInBytes);
+        length = Math.max(length, scan.sizeInBytes);
         if (position + scan.sizeInBytes > this.#segment.writtenBytes) return 'lost';
       }
     }
