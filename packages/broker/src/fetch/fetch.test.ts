@@ -215,3 +215,12 @@ test('of a session that has more than fits an answer, all partitions have their 
   }
   expect(turns).toEqual([0, 1, 2, 0, 1, 2, 0, 1, 2]);
 });
+
+test('a consumer whose replica goes away while it is read is not told that its offset is out of range', async () => {
+  await produce(broker, { topicId, values: ['x'.repeat(20_000)] });
+  broker = await cluster.startBroker(1, await cluster.stopBroker(1));
+  await until(() => broker.replicas.isSettled, 'the logs are open');
+  const answer = fetch(broker, { topicId, offset: 0, position: { partitionMaxBytes: 100 } });
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: 2, replicas: [2], isr: [2] });
+  expect((await answer).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+});

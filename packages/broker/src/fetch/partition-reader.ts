@@ -89,8 +89,14 @@ export class PartitionReader {
       minOneBatch: limits.minOneBatch,
       upTo: bound,
     });
-    if (outcome instanceof Promise) return outcome.then((data) => this.#finish(before, replica, data));
-    return this.#finish(before, replica, outcome);
+    if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);
+    const { leaderEpoch } = replica;
+    return outcome.then((late) => {
+      if (!replica.isClosed && replica.leaderEpoch === leaderEpoch) return this.#finish(before, replica, late);
+      // What was checked holds no more: the log may be gone, or have another leader's history.
+      if (late.kind === 'data') late.giveBack?.();
+      return this.read(partition, limits);
+    });
   }
 
   /** The replica, or why there is none. A closed one (deleted, created again, moved) is looked up anew. */
