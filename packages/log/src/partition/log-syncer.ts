@@ -200,7 +200,9 @@ export class LogSyncer {
   }
 
   async #saveAfter(others: Promise<void>, offset: number, producers: readonly ProducerEntry[]): Promise<void> {
+    const { truncations } = this.#state;
     await others;
+    if (truncations !== this.#state.truncations) return;
     try {
       await saveSnapshot(this.#state, offset, producers);
       this.#newFiles = true;

@@ -171,3 +171,19 @@ test.each(Object.entries(ends))(
     expect(found.logEndOffset).toBe(isThere ? 6 : 4);
   },
 );
+
+test('a snapshot that waits for its turn during a truncation makes no duplicate of what was cut off', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 200 } });
+  const log = fixture.log();
+  const large = ['x'.repeat(100)];
+  const producer = { producerId: 7, producerEpoch: 0 };
+  for (const baseSequence of [0, 1, 2, 3]) fixture.put(log, large, { ...producer, baseSequence });
+  await fixture.world.run(log.truncateTo(1));
+  await fixture.world.settle();
+  fixture.put(log, ['a']);
+  fixture.put(log, ['b'], { producerId: 8, producerEpoch: 0, baseSequence: 0 });
+  // A cut below the high watermark has the producers read from the newest snapshot.
+  log.updateHighWatermark(3);
+  await fixture.world.run(log.truncateTo(2));
+  expect(fixture.put(log, large, { ...producer, baseSequence: 1 }).kind).toBe('accepted');
+});
