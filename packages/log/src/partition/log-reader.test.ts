@@ -19,3 +19,16 @@ test.each([
   await world.advance(100);
   expect((await world.run(read)).kind).toBe('outOfRange');
 });
+
+test('a read that a truncation overtakes does not cost the segment its indexes', async () => {
+  const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 }, store: { tailBytes: 0 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  for (let i = 0; i < 10; i++) fixture.put(log, ['x']);
+  const read = world.slowly(100, async () => await log.read({ offset: 8, maxBytes: 100, minOneBatch: true, upTo: 10 }));
+  await world.run(log.truncateTo(5));
+  await world.advance(100);
+  await world.run(read);
+  const again = await fixture.restart();
+  expect(await world.run(again.offsetForTimestamp(1, { upTo: 5 }))).toMatchObject({ offset: 0 });
+});

@@ -123,7 +123,8 @@ class SegmentRead {
     if (found !== 'lost') return found;
     const { path } = this.#segment;
     const { logger } = this.#state.context;
-    if (start > 0) {
+    // What a truncation has taken away meanwhile is not the fault of an index.
+    if (start > 0 && this.#state.truncations === truncations) {
       logger.warn({ path, position: start }, 'an index named a place where no batch is; it is not used any more');
       this.#segment.distrustIndexes();
       this.#mustPrecede = false;
