@@ -238,3 +238,19 @@ test('retention makes room on a disk that is full', async () => {
   expect(log.logStartOffset).toBeGreaterThan(0);
   expect(disk.usedBytes()).toBeLessThan(before - 500);
 });
+
+test('a write that fails after its log was deleted does not cut the next log of that name', async () => {
+  const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
+  const { world } = fixture;
+  world.disk.fault = () => void (world.now += 100);
+  fixture.put(fixture.log(), ['stalls']);
+  world.disk.fault = undefined;
+  world.slowly(100, () => fixture.put(fixture.log(), ['fails']));
+  await world.run(fixture.store.delete('t', 0));
+  const next = fixture.log();
+  for (const value of ['a', 'b', 'c']) fixture.put(next, [value]);
+  await world.settle();
+  world.disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
+  await world.advance(100);
+  expect((await readAll(world, next)).next).toBe(3);
+});

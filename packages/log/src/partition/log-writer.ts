@@ -219,6 +219,8 @@ export class LogWriter implements TurnTask {
     this.#release(this.#pendingBytes);
     this.#nextProducers = undefined;
     if (!error.isLackOfRoom) state.directory.takeOffline(offlineBecause(error, 'writing to'));
+    // The names of its files may be another log's by now.
+    if (state.gone) return;
     revertToWritten(state);
     // A segment that has just begun stays: its first batch is still to seal the one before.
     if (state.active === run.segment) this.#nextProducers = run.producers;
