@@ -43,6 +43,8 @@ export class EpochFile {
 
   /** Makes the last write durable; true when there was one, so that the directory has to be synced too. */
   async sync(): Promise<boolean> {
+    // The name may be another log's by now.
+    if (this.#state.gone) return false;
     this.writeIfChanged();
     if (!this.#unsynced) return false;
     // It may be written again meanwhile.

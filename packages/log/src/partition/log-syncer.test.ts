@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 test('a log that is written to during each sync is synced when a segment is full, and not all the time', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000 } });
@@ -15,4 +15,19 @@ test('a log that is written to during each sync is synced when a segment is full
   await fixture.world.settle();
   expect(log.segmentCount).toBe(2);
   expect(syncs).toBeLessThanOrEqual(4);
+});
+
+test('a sync that outlasts its log does not give its epochs to the next log of that name', async () => {
+  const fixture = await LogFixture.open();
+  const { world } = fixture;
+  const old = fixture.log();
+  old.assignEpoch(5, 0);
+  fixture.append(old, batch(['a']), { leaderEpoch: 5 });
+  world.turn();
+  world.slowly(100, () => old.sync());
+  fixture.append(old, batch(['b']), { leaderEpoch: 6 });
+  await world.run(fixture.store.delete('t', 0));
+  fixture.put(fixture.log(), ['c']);
+  await world.advance(100);
+  expect((await fixture.restart()).epochAt(0)).toBe(0);
 });
