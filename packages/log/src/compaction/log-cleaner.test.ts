@@ -119,3 +119,15 @@ test('a rate that is set while it runs holds from then on', async () => {
   for (let seconds = 0; seconds < 60 && !state.done; seconds++) await fixture.world.advance(1000);
   expect(await cleaned).toBe(true);
 });
+
+test('a log that is deleted while it is cleaned leaves no file open, which would keep its room', async () => {
+  const { fixture } = await filled();
+  const { disk } = fixture.world;
+  disk.fault = (operation, path) => {
+    if (operation === 'write' && path.endsWith('.log.cleaned')) void fixture.store.delete('t', 0);
+    return undefined;
+  };
+  expect(await clean(fixture)).toBe(false);
+  await fixture.world.settle();
+  expect(disk.openFiles).toBe(0);
+});

@@ -70,7 +70,8 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
     await cleaned.finish(segments.at(-1)?.modifiedAt ?? first.modifiedAt);
     run.check(segments);
   } catch (error) {
-    if (!state.gone) cleaned.discard();
+    if (state.gone) cleaned.segment.close();
+    else cleaned.discard();
     throw error;
   }
   // The tail in memory still holds what was removed.
