@@ -8,7 +8,18 @@ import type { TimestampedOffset } from '../core/outcomes.ts';
 import type { LogState } from './log-state.ts';
 import { soundPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment, type ScannedBatch, type ScanOptions } from '../segment/segment-scan.ts';
-import type { Segment } from '../segment/segment.ts';
+import { isMissing, type Segment } from '../segment/segment.ts';
+
+/** Runs a search when it is its turn, and again where a segment was taken away under it. */
+export async function lookUp<T>(state: LogState, search: () => Promise<T>): Promise<T> {
+  const { segments } = state;
+  try {
+    return await state.context.lookups.run(search);
+  } catch (error) {
+    if (isMissing(error) && segments !== state.segments) return lookUp(state, search);
+    throw error;
+  }
+}
 
 /** The first record at or after the log's start and below `upTo` whose timestamp is at least the one asked for. */
 export async function findByTimestamp(

@@ -25,7 +25,7 @@ import { offlineBecause } from '../shared/directory-health.ts';
 import { LogAppender } from './log-appender.ts';
 import { checkNext } from './log-damage.ts';
 import { LogFacts } from './log-facts.ts';
-import { findByTimestamp, findMaxTimestamp } from './log-lookup.ts';
+import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
 import { readFromFiles, readFromMemory } from './log-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
@@ -112,12 +112,12 @@ export class PartitionLog extends LogFacts {
 
   /** The first record below `upTo` whose timestamp is at least the one asked for. Throws DiskError or ProtocolError. */
   offsetForTimestamp(timestamp: number, { upTo }: { readonly upTo: number }): Promise<TimestampedOffset | undefined> {
-    return this.#state.context.lookups.run(() => findByTimestamp(this.#state, timestamp, upTo));
+    return lookUp(this.#state, () => findByTimestamp(this.#state, timestamp, upTo));
   }
 
   /** The record with the largest timestamp. Throws DiskError or ProtocolError. */
   maxTimestamp(): Promise<TimestampedOffset | undefined> {
-    return this.#state.context.lookups.run(() => findMaxTimestamp(this.#state));
+    return lookUp(this.#state, () => findMaxTimestamp(this.#state));
   }
 
   /** A leader's first act in its epoch: everything from the offset on is of that epoch. */
