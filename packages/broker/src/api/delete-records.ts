@@ -4,6 +4,7 @@
  * a key must stay.
  */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
+import type { LogStore } from '@tidelog/log';
 import type { Authorizer } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DeleteRecords, ErrorCode, type ResponseInputOf, type RequestOf } from '@tidelog/protocol';
@@ -14,6 +15,7 @@ import type { Replicas } from '../replication/replicas.ts';
 import { partitionsOnce } from './named-once.ts';
 
 export interface DeleteRecordsDeps {
+  readonly store: LogStore;
   readonly replicas: Replicas;
   readonly authorizer: Authorizer;
 }
@@ -29,7 +31,7 @@ async function handleDeleteRecords(
   request: DeleteRecordsRequest,
   context: RequestContext,
 ): Promise<DeleteRecordsResponse> {
-  const { replicas, authorizer } = deps;
+  const { store, replicas, authorizer } = deps;
   const named = partitionsOnce(request.topics, ({ partitionIndex }) => partitionIndex);
   const topics = named.map(async ({ name, partitions }) => {
     const isAllowed = authorizer.authorize(context, 'DELETE', { type: 'TOPIC', name });
@@ -41,7 +43,11 @@ async function handleDeleteRecords(
     });
     return { name, partitions: await Promise.all(answers) };
   });
-  return { topics: await Promise.all(topics) };
+  const answered = await Promise.all(topics);
+  const hasDeleted = answered.some(({ partitions }) => partitions.some((one) => one.errorCode === ErrorCode.NONE));
+  // Or a crash would bring the records back. A full disk does not fail it: this is how room is made.
+  if (hasDeleted) await store.checkpoint();
+  return { topics: answered };
 }
 
 function deleteUpTo(
