@@ -187,3 +187,22 @@ test('a snapshot that waits for its turn during a truncation makes no duplicate 
   await fixture.world.run(log.truncateTo(2));
   expect(fixture.put(log, large, { ...producer, baseSequence: 1 }).kind).toBe('accepted');
 });
+
+test.each([
+  { when: 'before there is room', hasRoomAgain: false, end: 20 },
+  { when: 'after there is room again', hasRoomAgain: true, end: 16 },
+])('a truncation waits for room for its checkpoints; a kill $when leaves no damage', async ({ hasRoomAgain, end }) => {
+  const { fixture, log } = await followed({ segmentBytes: 10_000, syncedTo: 20 });
+  const { world } = fixture;
+  world.disk.fault = (operation, path) => (operation === 'write' && path.includes('checkpoint') ? 'ENOSPC' : undefined);
+  const cut = log.truncateTo(16);
+  await world.advance(5000);
+  expect([log.offline, log.logEndOffset]).toEqual([undefined, 20]);
+  world.disk.fault = undefined;
+  if (hasRoomAgain) {
+    await world.advance(1000);
+    await world.run(cut);
+  }
+  const found = await fixture.kill();
+  expect([found.offline, found.logEndOffset]).toEqual([undefined, end]);
+});
