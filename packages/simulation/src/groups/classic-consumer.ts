@@ -148,8 +148,10 @@ export class ClassicConsumer extends GroupConsumer {
     const answer = await this.link.ask(Heartbeat, request, { channel: 'group' });
     if (answer === undefined) return await this.#pause();
     if (answer.response.errorCode !== ErrorCode.NONE) return await this.#onError(answer.response.errorCode);
-    if (fencedBy !== undefined && answer.wasCurrent) history.failFenced(member, 'is told that all is well', fencedBy);
-    this.onAccepted(answer);
+    // A coordinator that is loading has nothing against anybody, as in Kafka (seed 12011031).
+    const wasCurrent = answer.wasCurrent && answer.wasLoaded;
+    if (fencedBy !== undefined && wasCurrent) history.failFenced(member, 'is told that all is well', fencedBy);
+    this.onAccepted({ ...answer, wasCurrent });
     await client.sleep(heartbeatMs * (0.5 + client.random.next()));
     if (this.#assignedCount === undefined) return;
     // The leader watches the topic for all.

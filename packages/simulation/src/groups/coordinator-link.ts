@@ -15,6 +15,8 @@ export interface Answer<Response> {
   readonly sentAt: Millis;
   /** The broker was the coordinator when it was asked, by the best knowledge there is. */
   readonly wasCurrent: boolean;
+  /** It had the group loaded from then until the answer came. */
+  readonly wasLoaded: boolean;
 }
 
 export class CoordinatorLink {
@@ -40,9 +42,11 @@ export class CoordinatorLink {
     if (nodeId === undefined) return undefined;
     const sentAt = client.now;
     const wasCurrent = coordinators.isCurrent(nodeId, groupId);
+    const loadedIn = coordinators.loadedIn(nodeId, groupId);
     const response = await client.send({ nodeId, channel, timeoutMs }, api, request).catch(onlyNetworkErrors);
     coordinators.isCurrent(nodeId, groupId);
-    if (response !== undefined) return { response, sentAt, wasCurrent };
+    const wasLoaded = loadedIn !== undefined && loadedIn === coordinators.loadedIn(nodeId, groupId);
+    if (response !== undefined) return { response, sentAt, wasCurrent, wasLoaded };
     onLost?.(sentAt);
     this.#forget(nodeId);
     return undefined;

@@ -28,4 +28,13 @@ export class Coordinators {
     }
     return this.#newest.get(partition)?.leader === nodeId;
   }
+
+  /** The leader epoch in which a broker has the group loaded; undefined while it has not. */
+  loadedIn(nodeId: number, groupId: string): number | undefined {
+    const broker = this.#cluster.nodes.find(({ id }) => id === nodeId)?.node?.broker?.broker;
+    const count = broker?.replicas.image.topics.get(offsetsTopic)?.partitions.size;
+    if (broker === undefined || count === undefined) return undefined;
+    const partition = coordinatorPartition(groupId, count);
+    return broker.groups.serves(partition) ? broker.replicas.get(offsetsTopic, partition)?.leaderEpoch : undefined;
+  }
 }
