@@ -182,7 +182,11 @@ export class PartitionReader {
   #finish(before: PartitionResult, replica: Replica, outcome: ReadOutcome): PartitionResult {
     const { partition } = before;
     if (outcome.kind === 'outOfRange') return outOfRange(partition, replica);
-    if (outcome.kind === 'error') return failed(partition, outcome.error);
+    if (outcome.kind === 'error') {
+      const { unfit, image } = this.#deps.replicas;
+      if (this.isFollower) unfit.onFollowerStuck(replica, this.#reader.replicaId, image);
+      return failed(partition, outcome.error);
+    }
     const { records, giveBack } = outcome;
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;

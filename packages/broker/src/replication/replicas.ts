@@ -42,7 +42,7 @@ export class Replicas {
   readonly #fetchers: ReplicaFetchers;
   readonly #isrSender: IsrSender;
   readonly #directories: DirectoryAssignments;
-  readonly #unfit: UnfitReplicas;
+  readonly unfit: UnfitReplicas;
   readonly #brokers: BrokerView;
   readonly #host: ReplicaHost;
   readonly #listeners: LeadershipListener[] = [];
@@ -67,7 +67,7 @@ export class Replicas {
     this.quotas = new ReplicationQuotas({ clock: world.clock, nodeId, windows, windowMs, ratesOf: replicationRates });
     this.topicMetrics = new TopicMetrics(metrics, () => this.#image);
     this.#directories = new DirectoryAssignments({ world, logger, controller, nodeId: config.nodeId, brokerEpoch });
-    this.#unfit = new UnfitReplicas(world.clock, this.#directories);
+    this.unfit = new UnfitReplicas(world.clock, this.#directories);
     this.#fetchers = new ReplicaFetchers(peers, {
       world,
       logger,
@@ -76,8 +76,8 @@ export class Replicas {
       topicMetrics: this.topicMetrics,
       deadlines: this.deadlines,
       quotas: this.quotas,
-      onCaughtUp: (replica) => this.#unfit.onCaughtUp(replica),
-      onNoRoom: (replica) => this.#unfit.onUnfit(replica),
+      onCaughtUp: (replica) => this.unfit.onCaughtUp(replica),
+      onNoRoom: (replica) => this.unfit.onUnfit(replica),
     });
     this.#isrSender = new IsrSender({ world, logger, metrics, controller, nodeId: config.nodeId, brokerEpoch });
     this.#brokers = brokerViewOf(() => this.#image);
@@ -227,13 +227,13 @@ export class Replicas {
     const { topicId, partition, image, settings } = placed;
     const former = this.#table.get(topicId, partition);
     const isReplaced =
-      former !== undefined && (this.#unfit.mustMakeWay(former, image) || this.#logs.mustMakeWay(placed));
+      former !== undefined && (this.unfit.mustMakeWay(former, image) || this.#logs.mustMakeWay(placed));
     if (isReplaced) {
       this.#close(former);
-      this.#unfit.onReplaced(placed);
+      this.unfit.onReplaced(placed);
     }
     const replica = former === undefined || isReplaced ? this.#open(placed) : former;
-    if (replica === former) this.#unfit.onPlaced(replica, image);
+    if (replica === former) this.unfit.onPlaced(replica, image);
     else this.#table.add(replica);
     const { leader, leaderEpoch, partitionEpoch, replicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
@@ -243,7 +243,7 @@ export class Replicas {
   #open(placed: PlacedPartition): Replica {
     const { config, brokerEpoch, mayLead = () => true } = this.#deps;
     const { topic, topicId, partition } = placed;
-    const log = this.#logs.open(placed, { mayJoin: this.#unfit.mayJoin(placed) });
+    const log = this.#logs.open(placed, { mayJoin: this.unfit.mayJoin(placed) });
     const replica = new Replica({
       topic,
       topicId,
@@ -265,7 +265,7 @@ export class Replicas {
   /** Without a log a replica is offline for good, so another takes its place when there may be room. */
   #tryAgainLater(withoutLog: Replica): void {
     this.#waitingForRoom.add(withoutLog);
-    this.#unfit.onUnfit(withoutLog);
+    this.unfit.onUnfit(withoutLog);
     this.#roomTimer ??= this.#deps.world.timers.after(openRetryMs, () => {
       this.#roomTimer = undefined;
       const waiting = this.#waitingForRoom;
@@ -295,7 +295,7 @@ export class Replicas {
 
   #close(replica: Replica): void {
     this.#table.delete(replica);
-    this.#unfit.forget(replica);
+    this.unfit.forget(replica);
     replica.close();
   }
 
@@ -363,10 +363,10 @@ export class Replicas {
         // On a full disk each append of each log fails, and every fetch is an attempt.
         this.#repeated.write('error', 'appendFailed', { topic, partition, detail }, 'appends to a log failed');
         this.#fetchers.onLogFailed(replica);
-        if (replica.log !== undefined) this.#unfit.onUnfit(replica);
+        if (replica.log !== undefined) this.unfit.onUnfit(replica);
         this.#logs.reportIfLost(replica);
       },
-      onDamaged: (replica) => this.#unfit.onUnfit(replica),
+      onDamaged: (replica) => this.unfit.onUnfit(replica),
     };
   }
 }

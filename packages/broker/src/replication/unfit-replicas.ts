@@ -7,7 +7,7 @@
  *   fit ──a write failed, a checksum is wrong──▶ unfit ──has all that is committed──▶ fit
  */
 import type { Clock, Millis } from '@tidelog/core';
-import { DirectoryId, type PartitionImage } from '@tidelog/metadata';
+import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import type { DirectoryAssignments } from './directory-assignments.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaIdentity } from './replica-facts.ts';
@@ -29,7 +29,19 @@ export class UnfitReplicas {
   }
 
   onUnfit(replica: Replica): void {
-    if (replica.role === 'leader' && replica.inSyncReplicas.length < 2) return;
+    if (replica.role !== 'leader' || replica.inSyncReplicas.length > 1) this.#tell(replica);
+  }
+
+  /**
+   * A follower cannot get past the damage, so it will never be in sync. If it has all that is committed, it had better
+   * lead: else nothing is committed ever again.
+   */
+  onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
+    const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
+    if (isEligible && replica.log?.damage !== undefined) this.#tell(replica);
+  }
+
+  #tell(replica: Replica): void {
     const now = this.#clock.monotonic();
     const key = keyOf(replica);
     if (now - (this.#toldAt.get(key) ?? -Infinity) < retellMs) return;

@@ -106,11 +106,12 @@ export class TestController {
     if (current === undefined || at < 0) return;
     const directory = told.isUnfit ? DirectoryId.UNFIT : DirectoryId.UNASSIGNED;
     const directories = current.replicas.map((_, i) => current.directories[i] ?? DirectoryId.UNASSIGNED);
-    const isr = current.isr.filter((member) => !told.isUnfit || member !== told.brokerId);
+    const others = current.isr.filter((member) => !told.isUnfit || member !== told.brokerId);
+    const isr = others.length > 0 ? others : current.elr.slice(0, 1);
     const [next] = isr;
     if (next === undefined || directories[at] === directory) return;
     directories[at] = directory;
-    const leader = isr.includes(current.leader) ? {} : { leader: next };
+    const leader = isr.includes(current.leader) ? {} : { leader: next, eligibleLeaderReplicas: [] };
     this.commit({ type: 'partitionChange', topicId, partitionId, directories, isr, ...leader });
   }
 

@@ -68,6 +68,16 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
   });
 
+  it('has an eligible replica take over from the last in-sync one that is unfit, once it is back', () => {
+    const harness = twoInSync();
+    harness.silence(1);
+    assign(harness, 2, DirectoryId.UNFIT);
+    expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
+    harness.heartbeat(1);
+    assign(harness, 2, DirectoryId.UNFIT);
+    expect(harness.partition('t')).toMatchObject({ isr: [1], elr: [], leader: 1 });
+  });
+
   it('keeps a replica in a directory that is offline eligible: its data may come back', () => {
     const harness = twoInSync();
     assign(harness, 1, failed);

@@ -1,7 +1,7 @@
 /**
  * AssignReplicasToDirs (KIP-858): a broker says in which directories it put its replicas. A replica in a directory that
  * has failed meanwhile leaves the ISR and the leadership; one whose disk is full or damaged too, unless it is the last
- * in sync: it still serves what it has.
+ * in sync and no eligible one can take over: it still serves what it has.
  */
 import type { Uuid } from '@tidelog/core';
 import {
@@ -63,7 +63,6 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (!partition.replicas.includes(brokerId)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
   const others = without(partition.isr, [brokerId]);
-  if (directory === DirectoryId.UNFIT && others.length === 0) return ErrorCode.NONE;
   const directories = new Map([[brokerId, directory]]);
   const registered = context.image.cluster.broker(brokerId)?.logDirs ?? [];
   const isOnline = isOnlineDirectory(directory, registered);
@@ -75,6 +74,8 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
     // What is in a directory that is offline may come back with it, and what is lost does not.
     ...(isOnline ? {} : { leaving: brokerId, unclean: isReservedDirectory(directory) }),
   });
+  const hasSuccessor = others.length > 0 || partition.elr.includes(planned?.leader ?? noLeader);
+  if (directory === DirectoryId.UNFIT && !hasSuccessor) return ErrorCode.NONE;
   if (planned !== undefined) records.push(planned);
   return ErrorCode.NONE;
 }
