@@ -82,3 +82,15 @@ test('a truncation that damage hides the place of takes the log offline and cuts
   expect(log.offline?.message).toContain('damaged');
   expect(disk.stat(path)?.size).toBe(size);
 });
+
+test('a wrong offset index does not cost a segment its times after a restart', async () => {
+  const fixture = await sealed();
+  const { world } = fixture;
+  const log = fixture.log();
+  world.disk.flipBit(index, { position: 8 * 2 + 7, bit: 3 });
+  // The segment is sealed anew, and its indexes wait to be written.
+  await world.run(log.truncateTo(8));
+  await world.run(Promise.resolve(log.read({ offset: 3, maxBytes: 1, minOneBatch: true, upTo: 8 })));
+  const again = await fixture.restart();
+  expect(await world.run(again.offsetForTimestamp(start + 7, { upTo: 8 }))).toMatchObject({ offset: 7 });
+});

@@ -228,6 +228,8 @@ export class Segment {
     this.#cursor = undefined;
     this.offsetIndex.startEmpty();
     this.timeIndex.startEmpty();
+    // It may be written as it is now, and a restart takes the largest timestamp from it.
+    this.#indexTime();
   }
 
   /** The files of this segment that exist or may exist. */
