@@ -254,3 +254,14 @@ test('a write that fails after its log was deleted does not cut the next log of 
   await world.advance(100);
   expect((await readAll(world, next)).next).toBe(3);
 });
+
+test('a time index that could not be opened once is not taken for empty', async () => {
+  const fixture = await LogFixture.open();
+  const { world } = fixture;
+  fixture.put(fixture.log(), ['a']);
+  const log = await fixture.restart();
+  world.disk.fault = (operation, path) => (operation === 'open' && path.endsWith('.timeindex') ? 'EMFILE' : undefined);
+  await expect(world.run(log.offsetForTimestamp(1, { upTo: 1 }))).rejects.toThrow('EMFILE');
+  world.disk.fault = undefined;
+  expect(await world.run(log.offsetForTimestamp(1, { upTo: 1 }))).toMatchObject({ offset: 0 });
+});

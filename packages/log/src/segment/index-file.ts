@@ -137,7 +137,6 @@ export class IndexFile {
 
   #look(): void {
     if (this.#inFile >= 0) return;
-    this.#inFile = 0;
     const content = this.#content();
     const whole = Math.floor(content.length / this.entryBytes);
     // Kafka presizes the index of an active segment with zeros, which are no entries behind the first.
