@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 test('a search by time that retention overtakes finds the first record that is left', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, retentionBytes: 300 } });
@@ -11,4 +11,18 @@ test('a search by time that retention overtakes finds the first record that is l
   await world.run(store.runRetention());
   world.now += 100;
   expect(await world.run(found)).toMatchObject({ offset: 3 });
+});
+
+test.each([100, 10_000])('no deleted record has the largest timestamp, in segments of %i', async (segmentBytes) => {
+  const fixture = await LogFixture.open({ config: { segmentBytes } });
+  const log = fixture.log();
+  for (const timestamp of [9, 2, 5, 5, 3]) fixture.append(log, batch(['a', 'b'], { timestamp }));
+  fixture.world.turn();
+  log.updateHighWatermark(10);
+  const found: (number | undefined)[] = [];
+  for (const start of [0, 1, 2, 5, 8, 10]) {
+    log.incrementLogStartOffset(start, 'DeleteRecords');
+    found.push((await fixture.world.run(log.maxTimestamp()))?.offset);
+  }
+  expect(found).toEqual([0, 1, 4, 5, 8, undefined]);
 });

@@ -2,7 +2,7 @@
  * Finds records by time, through the time indexes and a look into the batches. Where a segment cannot be read as far as
  * the record there is no answer: a later record, or none, would have a consumer skip what is there.
  */
-import { DiskError, must } from '@tidelog/core';
+import { DiskError } from '@tidelog/core';
 import { recordsOf, type Record } from '@tidelog/protocol';
 import type { TimestampedOffset } from '../core/outcomes.ts';
 import type { LogState } from './log-state.ts';
@@ -57,30 +57,32 @@ async function findInSegment(
   return found;
 }
 
-/** The record with the largest timestamp; the first of them where several have it. */
+/** The record at or after the log's start with the largest timestamp; the first of them where several have it. */
 export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffset | undefined> {
-  let best: Segment | undefined;
-  for (const segment of state.segments) {
-    if (segment.writtenBytes > 0 && segment.maxTimestamp > (best?.maxTimestamp ?? -1)) best = segment;
-  }
-  if (best === undefined) return undefined;
-  const segment = must(best);
-  const timestamp = segment.maxTimestamp;
-  const from = await soundPositionBefore(segment, segment.newest.offset);
-  let found: TimestampedOffset | undefined;
-  await scanWhole(segment, {
-    from,
-    until: ({ header, bytes }) => {
-      if (header.maxTimestamp < timestamp) return false;
+  const { start } = state.offsets;
+  const segments = state.segments.slice(state.segmentIndexOf(start));
+  let best: TimestampedOffset | undefined;
+  // The first one has it, unless its newest record was deleted.
+  for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {
+    if (!outdoes({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
+    const { timestamp, offset } = segment.newest;
+    const look = ({ header, bytes }: ScannedBatch): boolean => {
+      if (header.maxTimestamp < (best?.timestamp ?? 0)) return false;
       for (const record of recordsOf(bytes, header)) {
-        if (record.timestamp < timestamp) continue;
-        found = describe(record, header.partitionLeaderEpoch);
-        return true;
+        if (record.offset < start) continue;
+        if (outdoes(record, best)) best = describe(record, header.partitionLeaderEpoch);
+        if (record.timestamp >= timestamp) return true;
       }
       return false;
-    },
-  });
-  return found;
+    };
+    await scanWhole(segment, { from: await soundPositionBefore(segment, Math.max(offset, start)), until: look });
+  }
+  return best;
+}
+
+function outdoes({ timestamp, offset }: Pick<Record, 'timestamp' | 'offset'>, best?: TimestampedOffset): boolean {
+  if (best === undefined) return timestamp >= 0;
+  return timestamp > best.timestamp || (timestamp === best.timestamp && offset < best.offset);
 }
 
 /** To the end, or to where the record was found. */
