@@ -3,7 +3,7 @@ import { Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from './partition-log.ts';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 function replicated(baseOffset: number, count: number, epoch: number): Chunks {
   const records = Array.from({ length: count }, () => ({ key: null, value: Buffer.from('v'), timestamp: 1 }));
@@ -64,4 +64,24 @@ test('a batch of an older epoch behind one of a newer epoch is what a truncation
   file.close();
   const again = await fixture.kill();
   expect([again.logEndOffset, again.latestEpoch]).toEqual([2, 4]);
+});
+
+test('a segment that was sealed at the recovery point keeps its largest timestamp when the power fails', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 150 } });
+  const { world } = fixture;
+  fixture.append(fixture.log(), batch(['a'], { timestamp: 1000 }));
+  let log = await fixture.restart();
+  fixture.append(log, batch(['b'], { timestamp: 2000 }));
+  await world.run(log.flush());
+  await world.run(fixture.store.checkpoint());
+  // The name of the next segment gets to the disk, and the last entry of the time index does not.
+  world.disk.open(`${log.path}/00000000000000000002.log`, 'write').close();
+  await world.run(world.disk.syncDirectory(log.path));
+  for (let crashes = 0; crashes < 2; crashes++) {
+    log = await fixture.crash();
+    expect(log.segments()[0]?.largestTimestamp).toBe(2000);
+    fixture.put(log, ['c']);
+    await world.run(log.flush());
+    await world.run(fixture.store.checkpoint());
+  }
 });

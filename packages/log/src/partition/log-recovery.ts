@@ -11,6 +11,7 @@ import { damage } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
+import { soundPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
 import type { Segment, WrittenBatch } from '../segment/segment.ts';
 
@@ -32,6 +33,7 @@ export class LogRecovery {
     const state = this.#state;
     const first = this.#firstToRead();
     const start = must(state.segments[first]).baseOffset;
+    if (first > 0 && start === this.#recoveryPoint) await sealAgain(must(state.segments[first - 1]));
     if (!epochsKnown) await this.#findEpochs(first);
     this.#noted = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
@@ -135,6 +137,17 @@ export class LogRecovery {
     cutAt(segment, position);
     segment.spillIndexes({ sync: false });
   }
+}
+
+/** One that ends at the recovery point may have been synced while it was active, which leaves out its time index. */
+async function sealAgain(segment: Segment): Promise<void> {
+  let { newest } = segment;
+  const onBatch = ({ header }: ScannedBatch): void => {
+    const { maxTimestamp: timestamp, lastOffset: offset } = asWritten(header);
+    if (timestamp > newest.timestamp) newest = { timestamp, offset };
+  };
+  await scanSegment(segment, { from: await soundPositionBefore(segment, newest.offset), onBatch });
+  segment.seal(newest);
 }
 
 function cutAt(segment: Segment, position: number): void {

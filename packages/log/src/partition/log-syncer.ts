@@ -44,7 +44,7 @@ export class LogSyncer {
     const { segments, offsets, recovered } = state;
     segments.forEach((segment, index) => {
       const end = segments[index + 1]?.baseOffset ?? offsets.end;
-      if (end > offsets.recoveryPoint || (recovered && segment === segments.at(-1))) this.#dirty.add(segment);
+      if (end > offsets.recoveryPoint || (recovered && end === offsets.recoveryPoint)) this.#dirty.add(segment);
     });
   }
 

@@ -163,8 +163,9 @@ export class Segment {
     if (this.writtenBytes === 0) this.#startEmpty();
   }
 
-  /** The segment takes no more batches: its largest timestamp becomes findable. */
-  seal(): void {
+  /** The segment takes no more batches: its largest timestamp, which recovery may know better, becomes findable. */
+  seal(found?: Newest): void {
+    this.#newest = found ?? this.#newest;
     if (this.sizeInBytes > 0 && this.#newest !== undefined) this.#indexTime();
   }
 
