@@ -83,8 +83,12 @@ async function answer(deps: ListOffsetsDeps, question: Question): Promise<Answer
   const leaderOnly = request.replicaId !== debugConsumer;
   const error = replica.checkEpoch(asked.currentLeaderEpoch, { leaderOnly });
   if (error !== ErrorCode.NONE) return failed(asked, error);
+  const { leaderEpoch } = replica;
   try {
-    return await lookUp(replica, question);
+    const result = await lookUp(replica, question);
+    // The log that was searched may be gone, or have another leader's history.
+    const isOvertaken = replica.isClosed || replica.leaderEpoch !== leaderEpoch;
+    return isOvertaken ? failed(asked, ErrorCode.NOT_LEADER_OR_FOLLOWER) : result;
   } catch (cause) {
     // A batch that cannot be read is the log's fault here, not the client's.
     if (!(cause instanceof DiskError || cause instanceof ProtocolError)) throw cause;

@@ -157,3 +157,14 @@ test('after an election the end is not known until the high watermark reaches th
     await pair.stop();
   }
 });
+
+test('ListOffsets: a search that the loss of the replica overtakes has no answer', async () => {
+  const id = 'MMMMMMMMMMMMMMMMMMMMMQ';
+  cluster.controller.createTopic({ name: 'moved', topicId: id, replicas: [[1]] });
+  await produce(broker, { topicId: id, values: ['v'] });
+  const topics = [{ name: 'moved', partitions: [{ partitionIndex: 0, timestamp: 1 }] }];
+  const answer = broker.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
+  const moved = { topicId: id, partitionId: 0, leader: 2, replicas: [2], isr: [2] };
+  cluster.controller.commit({ type: 'partitionChange', ...moved });
+  expect((await answer).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+});
