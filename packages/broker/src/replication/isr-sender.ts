@@ -82,7 +82,7 @@ export class IsrSender {
       const error = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (error !== ErrorCode.NONE) this.#logRefusal(replica, proposal, error);
       if (!verdicts.has(error)) {
-        this.#waiting.set(replica, proposal);
+        if (!this.#waiting.has(replica)) this.#waiting.set(replica, proposal);
         retry = true;
         continue;
       }

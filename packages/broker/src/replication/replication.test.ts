@@ -288,3 +288,21 @@ test('a follower without a session is not told of the same high watermark again 
   expect(answer.errorCode).toBe(ErrorCode.NONE);
   expect(performance.now() - startedAt).toBeGreaterThan(150);
 });
+
+test('an ISR change that is to be asked again does not take the place of a newer one', async () => {
+  await start({ brokers: 2 }, [[1, 2]]);
+  await produce(cluster.broker(1), { topicId });
+  const { controller } = cluster;
+  const change = { type: 'partitionChange', topicId, partitionId: 0, isr: [1] } as const;
+  const decide = controller.alterPartition.bind(controller);
+  // A controller that was replaced answers, while the next one changes the partition.
+  controller.alterPartition = () => {
+    controller.alterPartition = decide;
+    controller.commit(change);
+    const nothing = { leaderId: 0, leaderEpoch: 0, isr: [], leaderRecoveryState: 0, partitionEpoch: 0 };
+    const partitions = [{ partitionIndex: 0, errorCode: ErrorCode.NOT_CONTROLLER, ...nothing }];
+    return { errorCode: ErrorCode.NONE, topics: [{ topicId, partitions }] };
+  };
+  controller.commit(change);
+  await until(() => isr().length === 2, 'the ISR to grow');
+});
