@@ -43,12 +43,14 @@ export class BrokerFetcher {
   #performing = false;
   #deadline: Deadline | undefined;
   #armedFor: Millis = Infinity;
+  #brokerEpoch: number;
   #closed = false;
 
   constructor(leaderId: number, connection: PeerConnection, deps: BrokerFetcherDeps) {
     this.leaderId = leaderId;
     this.#connection = connection;
     this.#deps = deps;
+    this.#brokerEpoch = deps.brokerEpoch();
     const { config, quotas } = deps;
     this.#core = new FetcherCore({
       backoffMaxMs: config.replicaFetchBackoffMs,
@@ -136,9 +138,17 @@ export class BrokerFetcher {
       forgottenTopicsData: topicsOf(forgotten),
     };
     this.#connection.send(Fetch, request, { timeoutMs: config.replicaFetchWaitMaxMs + 30_000, version: 17 }).then(
-      (response) => this.tell({ type: 'answered', sequence, answer: answerOf(response) }),
+      (response) => this.#onResponse(sequence, response),
       (cause: unknown) => this.tell({ type: 'unanswered', sequence, reason: String(cause) }),
     );
+  }
+
+  #onResponse(sequence: number, response: ResponseOf<typeof Fetch>): void {
+    const brokerEpoch = this.#deps.brokerEpoch();
+    if (brokerEpoch <= this.#brokerEpoch) return this.tell({ type: 'answered', sequence, answer: answerOf(response) });
+    // The leader notes the epoch only for partitions that a request names, and lets none join with a former one.
+    this.#brokerEpoch = brokerEpoch;
+    this.tell({ type: 'unanswered', sequence, reason: 'this broker has registered anew' });
   }
 
   #positionsOf(followed: readonly FollowedPartition<Replica>[]): FetchTopics {

@@ -306,3 +306,15 @@ test('an ISR change that is to be asked again does not take the place of a newer
   controller.commit(change);
   await until(() => isr().length === 2, 'the ISR to grow');
 });
+
+test('a follower that registers anew while it runs joins the ISR of an idle partition again', async () => {
+  await start({ brokers: 2 }, [[1, 2]]);
+  await produce(cluster.broker(1), { topicId });
+  cluster.controller.commit(
+    { type: 'partitionChange', topicId, partitionId: 0, isr: [1] },
+    { type: 'unregisterBroker', brokerId: 2, brokerEpoch: 200 },
+  );
+  cluster.controller.registerBroker(2, 201);
+  cluster.broker(2).brokerEpoch = 201;
+  await until(() => isr().length === 2, 'the ISR to grow');
+});

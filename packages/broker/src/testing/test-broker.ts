@@ -62,20 +62,21 @@ export class TestBroker {
   readonly directory: string;
   readonly store: LogStore;
   readonly replicas: Replicas;
+  brokerEpoch: number;
   readonly #handlers: ReadonlyMap<number, BoundHandler>;
   readonly #slices: Slices;
   #correlationId = 0;
 
   private constructor(options: TestBrokerOptions, world: FaultyWorld, directory: string, store: LogStore) {
     const { nodeId, controller, peers, minInsyncReplicas = 1, logger = silentLogger } = options;
-    this.nodeId = nodeId;
+    [this.nodeId, this.brokerEpoch] = [nodeId, nodeId * 100];
     this.world = world;
     this.#slices = new Slices(world);
     this.directory = directory;
     this.store = store;
     const log = { ...defaultLogConfig, ...options.log };
     const config = { ...defaultReplicationConfig, nodeId, ...options.replication };
-    const brokerEpoch = (): number => nodeId * 100;
+    const brokerEpoch = (): number => this.brokerEpoch;
     this.replicas = new Replicas({
       world,
       store,
@@ -162,7 +163,7 @@ export class TestBroker {
 
   async stop({ clean = true }: { readonly clean?: boolean } = {}): Promise<void> {
     await this.replicas.close();
-    if (clean) await this.store.close({ brokerEpoch: this.nodeId * 100 });
+    if (clean) await this.store.close({ brokerEpoch: this.brokerEpoch });
   }
 
   removeFiles(): void {
