@@ -224,3 +224,10 @@ test('a consumer whose replica goes away while it is read is not told that its o
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: 2, replicas: [2], isr: [2] });
   expect((await answer).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
+
+test('a consumer does not go on with a session of a follower, whose bytes count for no client quota', async () => {
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
+  const request = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] };
+  const { sessionId } = await broker.request(Fetch, { ...request, replicaState: { replicaId: 9, replicaEpoch: -1 } });
+  expect((await ask({ sessionId, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+});

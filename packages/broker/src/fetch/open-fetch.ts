@@ -54,7 +54,10 @@ export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis,
 
 function continueSession(cache: SessionCache, demand: FetchDemand, now: Millis): OpenedFetch {
   const session = cache.get(demand.sessionId);
-  if (session === undefined) return { kind: 'refused', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
+  // Anybody can begin a session as a follower, and what is read in one counts for no client's quota.
+  if (session === undefined || session.isFollower !== demand.isFollower) {
+    return { kind: 'refused', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
+  }
   if (session.nextEpoch !== demand.sessionEpoch) {
     return { kind: 'refused', errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
   }
