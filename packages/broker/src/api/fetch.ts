@@ -49,7 +49,7 @@ function handleFetch(
   waiting?.hurry();
   if (waiting === undefined || waiting.isFinished) return serve(deps, request, context);
   // A read of the request before is on the disk; its answer belongs before this one's changes.
-  return new Promise<void>((resolve) => waiting.onFinished(resolve)).then(() => serve(deps, request, context));
+  return new Promise<void>((resolve) => waiting.onFinished(resolve)).then(() => handleFetch(deps, request, context));
 }
 
 function serve(

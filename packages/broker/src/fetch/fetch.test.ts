@@ -231,3 +231,15 @@ test('a consumer does not go on with a session of a follower, whose bytes count 
   const { sessionId } = await broker.request(Fetch, { ...request, replicaState: { replicaId: 9, replicaEpoch: -1 } });
   expect((await ask({ sessionId, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
+
+test('requests of a session that come while one reads the disk are served one after the other', async () => {
+  await produce(broker, { topicId, values: ['x'.repeat(20_000)] });
+  broker = await cluster.startBroker(1, await cluster.stopBroker(1));
+  const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 1 }] });
+  const answers = await Promise.all([
+    ask({ sessionId, sessionEpoch: 1, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }] }),
+    ask({ sessionId, sessionEpoch: 2, partitions: [{ partition: 0, fetchOffset: 1 }], maxWaitMs: 3_600_000 }),
+    ask({ sessionId, sessionEpoch: 3 }),
+  ]);
+  expect(answers.map(partitionsOf)).toEqual([[0], [], []]);
+});
