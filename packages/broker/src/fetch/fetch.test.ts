@@ -243,3 +243,10 @@ test('requests of a session that come while one reads the disk are served one af
   ]);
   expect(answers.map(partitionsOf)).toEqual([[0], [], []]);
 });
+
+test('a name longer than any topic has is not kept once for each partition', async () => {
+  const topics = [{ topic: 'x'.repeat(250), partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] }];
+  const request = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] };
+  const answer = await broker.request(Fetch, request, { version: 12 });
+  expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, sessionId: 0 });
+});

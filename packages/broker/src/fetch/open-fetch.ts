@@ -30,8 +30,18 @@ export type OpenedFetch =
     }
   | { readonly kind: 'incremental'; readonly session: FetchSession };
 
+const topicNameMaxLength = 249;
+
+/** A request has a name once, but the key of each of its partitions has it too. */
+function isOverlong({ topic }: FetchName): boolean {
+  return topic.length > topicNameMaxLength;
+}
+
 /** `wake` is told of changes to the partitions of a fetch without a session. */
 export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis, wake: () => void): OpenedFetch {
+  if (demand.partitions.some(isOverlong) || demand.forgotten.some(isOverlong)) {
+    return { kind: 'refused', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION };
+  }
   const { sessionId, sessionEpoch } = demand;
   if (sessionEpoch !== SessionEpoch.NONE && sessionEpoch !== SessionEpoch.BEGIN)
     return continueSession(cache, demand, now);
