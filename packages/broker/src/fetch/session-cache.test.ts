@@ -71,3 +71,10 @@ test('all sessions together hold so many partitions', () => {
   expect(ask(cache, {}, 1, 2)).toMatchObject({ kind: 'full', session: undefined });
   expect(ask(cache, {}, 1)).toMatchObject({ session: { size: 1 } });
 });
+
+test('sessions that were left behind do not hold all partitions for ever', () => {
+  const cache = new SessionCache(10, new SeededRandom(1), { perSession: 3, total: 4 });
+  ask(cache, {}, 1, 2);
+  ask(cache, {}, 1, 2);
+  expect(cache.create(3, { ...follower, now: sessionEvictionMs + 1 })).toBeDefined();
+});

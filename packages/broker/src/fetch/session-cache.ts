@@ -57,7 +57,8 @@ export class SessionCache {
   /** A session for `size` partitions, or undefined when there is no slot for it. */
   create(size: number, options: Omit<SessionOptions, 'id'>): FetchSession | undefined {
     const { perSession, total } = this.#limits;
-    if (size > perSession || this.partitions + size > total) return undefined;
+    if (size > perSession) return undefined;
+    while (this.partitions + size > total) if (!this.#evictFor(size, options)) return undefined;
     if (this.#sessions.size >= this.#slots && !this.#evictFor(size, options)) return undefined;
     let id = 0;
     while (id === 0 || this.#sessions.has(id)) id = this.#random.below(0x7fffffff);
