@@ -98,7 +98,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         peer,
         logins: budgets.logins,
         onLoggedIn: (user) => {
-          this.#partialFrames.forget(this);
+          budgets.strangersFrames.forget(this);
           this.#partialFrames = budgets.partialFrames;
           this.#frames.allow({ minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes });
           this.peer = { ...peer, ...user };

@@ -33,7 +33,7 @@ export interface InboundLoginOptions {
   readonly log: RateLimitedLog;
   readonly metrics: NetworkMetrics;
   readonly peer: Peer;
-  /** For the first time. */
+  /** Each time: the user stays the same, but may have gone over to a delegation token. */
   readonly onLoggedIn: (peer: Pick<Peer, 'principal' | 'isByToken'>) => void;
   /** Answers what is in flight, then closes. */
   readonly end: () => void;
@@ -125,15 +125,12 @@ export class InboundLogin implements PendingLogin {
   #succeed(step: Extract<ServerStep, { kind: 'authenticated' }>): AuthenticateResponse | Promise<AuthenticateResponse> {
     const { world, metrics, peer, logins, onLoggedIn } = this.#options;
     const { principal, expiresAt, bytes, isByToken = false } = step;
-    const isFirst = this.isPending;
     const validity = expiresAt === undefined ? {} : { validMs: expiresAt - world.clock.wall() };
     const lastsMs = this.#state.onSucceeded({ principal, ...validity }, world.clock.monotonic());
     if (typeof lastsMs === 'string') return this.#fail({ detail: lastsMs });
     metrics.successfulLogins.add(1, { listener: peer.listenerName });
-    if (isFirst) {
-      logins.remove(this);
-      onLoggedIn({ principal, isByToken });
-    }
+    logins.remove(this);
+    onLoggedIn({ principal, isByToken });
     return { errorCode: ErrorCode.NONE, errorMessage: null, authBytes: bytes, sessionLifetimeMs: Math.floor(lastsMs) };
   }
 

@@ -8,6 +8,7 @@ import { NetworkBudgets } from '../network-budgets.ts';
 import { framed, requestFrame, startListener, until, world, type RawClient, type Running } from '../testing/wire.ts';
 import { bearerLogin, plainLogin, scramLogin, type ClientMechanism } from './client-mechanisms.ts';
 import { plainMessage } from './core/plain.ts';
+import { authenticated } from './core/server-exchange.ts';
 import { TokenSecret } from './delegation-tokens.ts';
 import type { SaslOptions } from './inbound-login.ts';
 import { scramCredential } from './scram-hashes.ts';
@@ -332,4 +333,17 @@ test('what strangers have begun to send is bounded in all, apart from what users
   expect(budgets.strangersFrames.bytes).toBeLessThanOrEqual(200_000);
   expect(honest.closed).toBe(false);
   expect(running.log.complaints[0]).toContain('unfinished requests hold over 200000 bytes');
+});
+
+test('who began with a password and logs in again by a delegation token counts as its holder', async () => {
+  const respond = (message: Buffer) => ({ ...authenticated('alice'), isByToken: message.toString() === 'token' });
+  const { later, running } = await startWithClock({ mechanisms: [{ name: 'EITHER', begin: () => ({ respond }) }] });
+  const client = running.connect();
+  for (const shown of ['password', 'token']) {
+    await handshake(client, 'EITHER');
+    await token(client, Buffer.from(shown));
+    await ask(client, Heartbeat, 0, beat);
+    expect(running.bench.contexts.at(-1)?.isByToken).toBe(shown === 'token');
+    later(2000);
+  }
 });
