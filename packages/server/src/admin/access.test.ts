@@ -128,7 +128,7 @@ afterAll(async () => {
 async function start(
   principal: string,
   acls: readonly (readonly ['ALLOW' | 'DENY', 'LITERAL' | 'PREFIXED', Need])[],
-): Promise<{ app: FastifyInstance; served: string[] }> {
+): Promise<{ app: FastifyInstance; served: string[]; revoke: () => void }> {
   const options = { world: { clock }, logger: silentLogger, superUsers: [], allowEveryoneIfNoAclFound: false };
   const authorizer = new StandardAuthorizer(options);
   const delta = new MetadataDelta(emptyMetadataImage);
@@ -146,7 +146,13 @@ async function start(
       permissionType: AclPermissionType[permission],
     });
   }
-  authorizer.onMetadata(delta.apply({ offset: 0, epoch: 1 }), delta);
+  const image = delta.apply({ offset: 0, epoch: 1 });
+  authorizer.onMetadata(image, delta);
+  const revoke = (): void => {
+    const next = new MetadataDelta(image);
+    for (const [id] of delta.changes.acls) next.replay({ type: 'removeAccessControlEntry', id });
+    authorizer.onMetadata(next.apply({ offset: 1, epoch: 1 }), next);
+  };
   const app = fastify();
   const served: string[] = [];
   app.addHook('onRoute', ({ method, url }) => void served.push(`${String(method)} ${url}`));
@@ -169,7 +175,7 @@ async function start(
     });
     done();
   });
-  return { app, served };
+  return { app, served, revoke };
 }
 
 const cases = table.flatMap((one) => ['User:admin', 'User:ANONYMOUS'].map((who) => [one.route, who, one] as const));
@@ -220,6 +226,22 @@ test('the traffic is that of the topics which the principal may describe', async
   await expect.poll(seen).toContain('ordnance');
   expect(await seen()).toEqual(['ordnance']);
   await app.close();
+});
+
+test('a live view ends when its reader may not read the topic any more', async () => {
+  const { app, revoke } = await start('User:alice', [['ALLOW', 'LITERAL', ['READ', 'TOPIC']]]);
+  const { body } = await fetch(`${await app.listen({ host: '127.0.0.1', port: 0 })}/topics/orders/live`);
+  revoke();
+  await kafka.producer().send('orders', { value: 'secret' });
+  let text = '';
+  for await (const piece of body ?? []) {
+    text += Buffer.from(piece).toString();
+    if (text.includes('secret')) break;
+  }
+  app.server.closeAllConnections();
+  await app.close();
+  expect(text).not.toContain('secret');
+  expect(text).toContain('TOPIC_AUTHORIZATION_FAILED');
 });
 
 test('every route is in the table', async () => {

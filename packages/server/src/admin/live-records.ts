@@ -12,7 +12,7 @@
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaError, type Consumer, type Kafka, type Message } from '@tidelog/client';
-import type { LiveChoice } from '@tidelog/console';
+import type { LiveChoice, Problem } from '@tidelog/console';
 import type { FastifyReply } from 'fastify';
 import { placesIn, placesText } from './core/places.ts';
 import { latest, nameOf, offsetsAt } from './offsets.ts';
@@ -25,6 +25,8 @@ export interface LiveWanted extends LiveChoice {
   readonly topic: string;
   /** The id of the last event that the reader had. */
   readonly lastId: string;
+  /** Why the reader may not go on: the topic is read as the node, which no change of ACLs stops. */
+  readonly refusal: () => Problem | undefined;
 }
 
 /** Each may have a few megabytes in memory. */
@@ -89,6 +91,11 @@ async function* eventsOf(consumer: Consumer, wanted: LiveWanted, places: Map<num
   yield eventText('start', {}, placesText(places));
   try {
     for await (const { partition, messages } of consumer.batches({ maxMessages: 200 })) {
+      const refusal = wanted.refusal();
+      if (refusal !== undefined) {
+        yield eventText('problem', refusal);
+        return;
+      }
       const found = fits === undefined ? messages : messages.filter(fits);
       const next = (messages.at(-1)?.offset ?? -1) + 1;
       places.set(partition, next);

@@ -10,7 +10,7 @@ interface OfTopic {
   Params: { topic: string };
 }
 
-export function addRecordRoutes(app: FastifyInstance, { kafka }: AdminContext): void {
+export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
   app.get<OfTopic & { Querystring: RecordChoice }>(
     '/topics/:topic/records',
     describe({ summary: 'Records of a topic', needs: 'READ TOPIC', query: RecordChoice, gives: RecordPage }),
@@ -26,8 +26,9 @@ export function addRecordRoutes(app: FastifyInstance, { kafka }: AdminContext): 
       gives: RecordView,
       contentType: 'text/event-stream',
     }),
-    ({ params, query, headers }, reply) => {
-      return live.send({ ...query, ...params, lastId: String(headers['last-event-id'] ?? '') }, reply);
+    ({ params, query, headers, ip }, reply) => {
+      const refusal = () => viewerOf({ ip }).refuse({ operation: 'READ', on: 'TOPIC' }, params.topic);
+      return live.send({ ...query, ...params, refusal, lastId: String(headers['last-event-id'] ?? '') }, reply);
     },
   );
   const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
