@@ -70,3 +70,14 @@ test('a user is called as the certificate says, by the rules of the listener', a
   };
   expect((await certificates(rules)).read.inbound?.principalOf(certificate)).toBe('User:ALICE');
 });
+
+test('a certificate without alternative names may be followed by one that has some', async () => {
+  const { texts, read } = await certificates({
+    'ssl.allow.dn.changes': 'true',
+    'ssl.keystore.key': testClient.key,
+    'ssl.keystore.certificate.chain': testClient.cert,
+  });
+  expect(read.certificate?.subjectAltName).toBeUndefined();
+  texts.delete('ssl.keystore.key');
+  expect(await read.refresh()).toBe(true);
+});

@@ -134,7 +134,7 @@ function checkSameName(ssl: SslTexts, before: X509Certificate, after: X509Certif
   if (before.subject !== after.subject && !isAllowed('ssl.allow.dn.changes')) {
     refuse('ssl.allow.dn.changes', 'has another name');
   }
-  const names = (certificate: X509Certificate): string[] => (certificate.subjectAltName ?? '').split(', ');
+  const names = (certificate: X509Certificate): string[] => certificate.subjectAltName?.split(', ') ?? [];
   const isMissing = names(before).some((name) => !names(after).includes(name));
   if (isMissing && !isAllowed('ssl.allow.san.changes')) refuse('ssl.allow.san.changes', 'has fewer alternative names');
 }
