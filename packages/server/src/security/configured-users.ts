@@ -91,12 +91,6 @@ export class ConfiguredUsers {
     );
   }
 
-  /** What only nodes know that log in as this one does. */
-  ownSecret(listener: string, mechanism: SaslMechanism): string {
-    if (mechanism === 'OAUTHBEARER') return this.ownTokens(listener).clientSecret;
-    return this.ownLogin(listener, mechanism).password;
-  }
-
   /** As whom this node logs in where others have that listener. Throws a ConfigError when nothing says so. */
   ownLogin(listener: string, mechanism: SaslMechanism): Credentials {
     const options = this.jaasOf(listener, mechanism)?.options;

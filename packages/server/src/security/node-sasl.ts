@@ -4,7 +4,6 @@
  * The users of SCRAM are in the metadata. Those that settings name can log in before anybody has read that: the nodes
  * themselves are among them, and a quorum forms by what all of its members know.
  */
-import { createHash } from 'node:crypto';
 import type { World } from '@tidelog/core';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import {
@@ -45,7 +44,7 @@ export class NodeSasl {
   readonly #salted = new Map<string, ReadonlyMap<string, ScramCredential>>();
   /** The metadata as far as it is known, with more users and with delegation tokens. */
   #image: MetadataImage = emptyMetadataImage;
-  /** The same on nodes that log in as the same user, so that they answer alike about users that there are not. */
+  /** Strangers are shown salts that are made of it: by one from a password they could try guesses at home. */
   #secret: Buffer = Buffer.alloc(0);
 
   private constructor(options: NodeSaslOptions) {
@@ -131,9 +130,9 @@ export class NodeSasl {
   /** Salts the passwords of the settings, which takes some milliseconds each. */
   async #prepare(): Promise<void> {
     const { settings, world } = this.#options;
-    const secret = createHash('sha256');
-    for (const [listener, mechanism] of settings.used) secret.update(this.#users.ownSecret(listener, mechanism));
-    this.#secret = settings.used.size > 0 ? secret.digest() : world.random.bytes(32);
+    // What this node lacks for its own logins is told at the start.
+    for (const listener of settings.used.keys()) this.outbound(listener);
+    this.#secret = world.random.bytes(32);
     for (const [listener, offered] of settings.offered) {
       for (const mechanism of offered) {
         if (mechanism === 'PLAIN' || mechanism === 'OAUTHBEARER') continue;

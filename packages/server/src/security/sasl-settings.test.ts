@@ -153,3 +153,13 @@ test("Kafka's own classes may be named", async () => {
   };
   expect(await open({ ...byTokens, ...classes })).toBeInstanceOf(NodeSasl);
 });
+
+test("a stranger cannot check a guess at the node's password by the salt of a user that there is not", async () => {
+  const saltAt = async (node: NodeSasl): Promise<string | undefined> => {
+    const step = await node.inbound('CLIENT')?.mechanisms[0]?.begin().respond(Buffer.from('n,,n=nobody,r=abc'));
+    return step?.kind === 'challenge' ? /,s=([^,]+)/.exec(step.bytes.toString())?.[1] : undefined;
+  };
+  const [node, guessedRight] = [await open(secured), await open(secured)];
+  expect(await saltAt(node)).toBe(await saltAt(node));
+  expect(await saltAt(guessedRight)).not.toBe(await saltAt(node));
+});
