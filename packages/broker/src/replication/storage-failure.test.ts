@@ -243,18 +243,12 @@ test('the last in-sync replica gives way to an eligible one that cannot get past
   await start(2, { minInsyncReplicas: 2, log: { segmentBytes: 200 } });
   await produce(cluster.broker(1), { topicId, values: ['first'] });
   const behind = await cluster.stopBroker(2);
-  cluster.controller.commit({
-    type: 'partitionChange',
-    topicId,
-    partitionId: 0,
-    isr: [1],
-    eligibleLeaderReplicas: [2],
-  });
   for (const value of ['second', 'third']) await produce(cluster.broker(1), { topicId, values: [value], acks: 1 });
   const stopped = await cluster.stopBroker(1);
   damage(stopped, 'second');
   // In a new epoch a follower has to get to its beginning before it joins.
-  cluster.controller.elect(topicId, 0, { leader: 1 });
+  const alone = { leader: 1, isr: [1], eligibleLeaderReplicas: [2] };
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, ...alone });
   await cluster.startBroker(1, stopped);
   const successor = await cluster.startBroker(2, behind);
   await until(() => isr().length === 2, 'both to be in sync');
