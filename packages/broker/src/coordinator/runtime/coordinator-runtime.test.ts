@@ -9,6 +9,7 @@ import { heartbeatError, type ConsumerHeartbeatResponse } from '../group/core/co
 import { defaultGroupConfig } from '../group/core/group-config.ts';
 import type { CommitResponse, FetchResponseGroup } from '../group/core/offsets/offset-requests.ts';
 import { GroupCoordinator } from '../group/group-coordinator.ts';
+import { PartitionMarkers } from '../transaction/partition-markers.ts';
 import type { TransactionalProducer } from './core/turn.ts';
 
 const offsetsId = 'OOOOOOOOOOOOOOOOOOOOOA';
@@ -381,4 +382,24 @@ test('a shard that cannot be read is tried again, and until then its groups are 
   expect(await coordinator.list()).toEqual({ groups: [], error: ErrorCode.NONE });
   again.world.disk.readFault = undefined;
   await eventually(() => fetch(coordinator), 5);
+});
+
+test('the offsets of a transaction are not told before its marker is committed', async () => {
+  const cluster = await clusterOf(2, 1, { replicaLagTimeMaxMs: 60_000 });
+  const groups = coordinatorOn(cluster, cluster.broker(1), 100);
+  createTopics(cluster, [1, 2]);
+  await eventually(() => commit(groups, 1), 'NONE');
+  const { world, replicas } = cluster.broker(1);
+  const producer = { producerId: 7, producerEpoch: 0 };
+  const first = { ...producer, baseSequence: 0, supportsEpochBump: false };
+  const verificationGuard = must(replicas.get('__consumer_offsets', 0)?.log?.startVerification(first));
+  await eventually(() => commit(groups, 5, { producer: { ...producer, verificationGuard } }), 'NONE');
+  cluster.cut(2, 1);
+  const markers = new PartitionMarkers({ world, replicas, groups, timeoutMs: 60_000 });
+  const marker = { ...producer, coordinatorEpoch: 0, transactionResult: true, transactionVersion: 0 };
+  const [written] = markers.write(marker, [{ topic: '__consumer_offsets', partition: 0 }]);
+  expect(await fetch(groups)).not.toBe(5);
+  cluster.heal(2, 1);
+  await written;
+  expect(await fetch(groups)).toBe(5);
 });

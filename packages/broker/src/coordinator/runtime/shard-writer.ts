@@ -12,7 +12,7 @@
 import { Chunks, type Deadline, type Deadlines, type Millis, type World } from '@tidelog/core';
 import { defaultLogConfig } from '@tidelog/log';
 import { buildBatch, ErrorCode, maxSizeOfRecord, type Codec } from '@tidelog/protocol';
-import type { Replica } from '../../replication/replica.ts';
+import type { Replica, ReplicaWatcher } from '../../replication/replica.ts';
 import type { EncodedRecord } from './core/shard-core.ts';
 import type { Timeline } from './core/timeline.ts';
 import type { TransactionalProducer } from './core/turn.ts';
@@ -69,7 +69,7 @@ export class ShardWriter {
   #scheduled = false;
   #waits = false;
   #closed = false;
-  #onClose: () => void = () => undefined;
+  #watchers: ReplicaWatcher[] = [];
 
   constructor(deps: ShardWriterDeps) {
     this.#deps = deps;
@@ -82,23 +82,24 @@ export class ShardWriter {
   }
 
   /**
-   * What was loaded up to this offset may not be committed yet: until it is, what is decided waits behind it, so that
+   * What the log has up to this offset may not be committed yet: until it is, what is decided waits behind it, so that
    * nobody is told of an offset that another leader may not have.
    */
   awaitCommitted(end: number): void {
     const { replica, timeline } = this.#deps;
-    if (replica.highWatermark >= end) return;
-    const loaded = this.#batch(timeline.position, []);
+    if (this.#closed || replica.highWatermark >= end) return;
+    const awaited = this.#batch(timeline.position, []);
     const watcher = {
       onReplicaChanged: (): void => {
         if (replica.highWatermark < end) return;
         replica.unwatch(watcher);
-        loaded.done = true;
+        this.#watchers = this.#watchers.filter((one) => one !== watcher);
+        awaited.done = true;
         this.#release();
       },
     };
     replica.watch(watcher);
-    this.#onClose = () => replica.unwatch(watcher);
+    this.#watchers.push(watcher);
   }
 
   /** Nothing is on its way: what is decided without records may be answered at once. */
@@ -136,7 +137,7 @@ export class ShardWriter {
   close(error: ErrorCode): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#onClose();
+    for (const watcher of this.#watchers) this.#deps.replica.unwatch(watcher);
     const waiters = [
       ...this.#inFlight.flatMap((batch) => batch.waiters),
       ...this.#pending.flatMap((decision) => decision.waiters),

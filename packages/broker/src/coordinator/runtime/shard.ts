@@ -117,10 +117,15 @@ export class Shard<Input, Rec> {
     this.#run((turn) => this.core.step(input, turn), request);
   }
 
-  /** What the log says already: no decision before it may take it back when the log refuses that. */
+  /**
+   * What the log says already: no decision before it may take it back when the log refuses that, and nobody hears of
+   * it before it is committed.
+   */
   learn(input: Input): void {
     this.#writer.flush();
     this.submit(input);
+    const { log, logEndOffset } = this.#deps.replica;
+    this.#writer.awaitCommitted(log?.nextOffset ?? logEndOffset);
   }
 
   /** Everybody who waits hears NOT_COORDINATOR; the core is of no use any more. */

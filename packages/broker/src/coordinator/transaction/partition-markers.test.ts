@@ -1,6 +1,8 @@
-import { createNodeWorld, type Chunks } from '@tidelog/core';
+import { createNodeWorld, zeroUuid, type Chunks } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { OffsetStore } from '../group/core/offsets/offset-store.ts';
+import { Timeline } from '../runtime/core/timeline.ts';
 import { PartitionMarkers } from './partition-markers.ts';
 
 test('each partition gets the marker as it was made, whatever the log before has written into its own', async () => {
@@ -25,4 +27,41 @@ test('each partition gets the marker as it was made, whatever the log before has
   expect(await Promise.all(markers.write(marker, places))).toEqual([0, 0, 0]);
   expect(given).toEqual([given[0], given[0], given[0]]);
   expect(given[0]).not.toMatch(/^f+$/);
+});
+
+test('a repeated marker that is committed late does not end the offsets of the next transaction', async () => {
+  const commits: ((error: ErrorCode) => void)[] = [];
+  const appendAndCommit = () => {
+    const outcome = { kind: 'accepted', firstOffset: 0, lastOffset: 0, logAppendTimeMs: -1, sizeInBytes: 78 } as const;
+    return { outcome, committed: new Promise<ErrorCode>((resolve) => commits.push(resolve)) };
+  };
+  const offsets = new OffsetStore(new Timeline());
+  const groups = { serves: () => true, transactionEnded: () => offsets.endTransaction(7, true) };
+  const markers = new PartitionMarkers({
+    world: createNodeWorld(),
+    replicas: { appendAndCommit },
+    groups,
+    timeoutMs: 1000,
+  });
+  const commit = (offset: number): void => {
+    const value = { offset, leaderEpoch: -1, metadata: '', commitTimestamp: 0, expireTimestamp: -1, topicId: zeroUuid };
+    offsets.replay({ type: 'offset', groupId: 'g', topic: 't', partition: 0, value }, 7);
+  };
+  const marker = {
+    producerId: 7,
+    producerEpoch: 1,
+    coordinatorEpoch: 0,
+    transactionResult: true,
+    transactionVersion: 2,
+  };
+  const places = [{ topic: '__consumer_offsets', partition: 0 }];
+  commit(5);
+  const [first] = markers.write(marker, places);
+  const [repeated] = markers.write(marker, places);
+  commits[0]?.(ErrorCode.NONE);
+  await first;
+  commit(9);
+  commits[1]?.(ErrorCode.NONE);
+  await repeated;
+  expect([offsets.get('g', 't', 0)?.offset, offsets.isUnstable('g', 't', 0)]).toEqual([5, true]);
 });

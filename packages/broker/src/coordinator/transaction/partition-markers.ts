@@ -47,8 +47,9 @@ export class PartitionMarkers {
     if (isOffsets && !groups.serves(partition)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const { producerId, transactionResult: isCommit, transactionVersion } = marker;
     const append = { topic, partition, records: Chunks.of(batch), timeoutMs, transactionVersion };
-    const error = await replicas.appendAndCommit(append).committed;
-    if (error === ErrorCode.NONE && isOffsets) groups.transactionEnded(partition, { producerId, isCommit });
-    return error;
+    const { outcome, committed } = replicas.appendAndCommit(append);
+    // In the order of the log: when a repeated marker is committed, the next transaction may have offsets here.
+    if (outcome.kind !== 'refused' && isOffsets) groups.transactionEnded(partition, { producerId, isCommit });
+    return await committed;
   }
 }
