@@ -96,3 +96,17 @@ export function withPartitions(
   }
   return after;
 }
+
+type AskingProducer = Pick<Transaction, 'producerId' | 'producerEpoch'>;
+
+/** A producer that names its id and epoch to go on (KIP-360) may be an old one. */
+export function isHolder(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
+  return producerId === -1 || (producerId === known.producerId && producerEpoch === known.producerEpoch);
+}
+
+/** The epoch was raised for this very producer, or it was given a new id, and has not heard of that. */
+export function isAskingAgain(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
+  if (producerId === -1 || producerId !== known.previousProducerId) return false;
+  if (producerId === known.producerId) return producerEpoch === known.producerEpoch - 1;
+  return producerEpoch === lastClientEpoch && known.producerEpoch === 0;
+}

@@ -22,8 +22,10 @@ import type {
 import { decodeTransaction, encodeTransaction, type TransactionRecord } from './transaction-record-codec.ts';
 import {
   fenced,
+  isAskingAgain,
   isEnding,
   isExhausted,
+  isHolder,
   isIdle,
   lastClientEpoch,
   noPartitions,
@@ -380,18 +382,4 @@ function refused(errorCode: ErrorCode): ProducerAnswer {
 
 function accepted({ producerId, producerEpoch }: Pick<Transaction, 'producerId' | 'producerEpoch'>): ProducerAnswer {
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch };
-}
-
-type AskingProducer = Pick<InitInput, 'producerId' | 'producerEpoch'>;
-
-/** A producer that names its id and epoch to go on (KIP-360) may be an old one. */
-function isHolder(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
-  return producerId === -1 || (producerId === known.producerId && producerEpoch === known.producerEpoch);
-}
-
-/** The epoch was raised for this very producer, or it was given a new id, and has not heard of that. */
-function isAskingAgain(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
-  if (producerId === -1 || producerId !== known.previousProducerId) return false;
-  if (producerId === known.producerId) return producerEpoch === known.producerEpoch - 1;
-  return producerEpoch === lastClientEpoch && known.producerEpoch === 0;
 }
