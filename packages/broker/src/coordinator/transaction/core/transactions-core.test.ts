@@ -92,6 +92,11 @@ class Bench {
     this.written();
     this.log.pop();
     timeline.revertTo(position);
+    this.refused();
+  }
+
+  /** The log has refused a decision, about whatever id. */
+  refused(): void {
     this.#run((core, turn) => core.reverted(turn));
   }
 
@@ -408,4 +413,14 @@ test('a coordinator that was replaced lets nobody into a transaction that has en
   bench.isReplaced = true;
   expect(bench.add(0, { verifyOnly: true })).toMatch(/^NOT_COORDINATOR/);
   expect(bench.add(0)).toMatch(/^NOT_COORDINATOR/);
+});
+
+test('markers that are under way are not sent twice: the later ones would end the next transaction', () => {
+  const bench = begun();
+  bench.add(0);
+  bench.end(0, { bumpsEpoch: false });
+  bench.refused();
+  bench.now += 500;
+  bench.tick();
+  expect(bench.markers).toEqual(['commit 7@0 a,0']);
 });

@@ -72,6 +72,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   readonly #options: TransactionsCoreOptions;
   /** In the order of their time. */
   readonly #early = new Map<string, Early>();
+  /** Their markers are under way. A second set could come after the end, into an older client's next transaction. */
+  readonly #marking = new WeakSet<Transaction>();
   #abortAt: Millis = Infinity;
   #expireAt: Millis = Infinity;
   /** What is being ended is taken up again then. */
@@ -90,6 +92,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       case 'end':
         return this.#end(input, turn);
       case 'markersWritten':
+        this.#marking.delete(input.ending);
         return this.#complete(input.transactionalId, input.ending, turn);
       case 'describe':
         return turn.reply(input.to, this.transactions.get(input.transactionalId) ?? null);
@@ -104,6 +107,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     if (error !== ErrorCode.NONE || this.transactions.get(transactionalId) !== ending) return;
     const { partitions, status } = ending;
     if (partitions.size === 0) return this.#complete(transactionalId, ending, turn);
+    if (this.#marking.has(ending)) return;
+    this.#marking.add(ending);
     this.#options.writeMarkers({ transactionalId, ending, partitions, isCommit: status === 'PrepareCommit' });
   }
 
