@@ -1,6 +1,7 @@
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import {
   AddPartitionsToTxn,
+  EndTxn,
   ErrorCode,
   InitProducerId,
   OffsetFetch,
@@ -69,4 +70,22 @@ test('a transaction takes no partition that its coordinator has not heard of: it
   expect(await add()).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   lone.commit(...topic('t', topicId));
   expect(await add()).toBe(ErrorCode.NONE);
+});
+
+test('a transaction that was begun by a newer request and ended by an older one does not hang', async () => {
+  lone = await LoneBroker.start();
+  lone.commit(
+    ...topic('t', topicId),
+    ...topic('__consumer_offsets', 'OOOOOOOOOOOOOOOOOOOOOA'),
+    ...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'),
+  );
+  const { producerId, producerEpoch } = await begin('id');
+  const producer = { transactionalId: 'id', producerId, producerEpoch };
+  const partitions = [{ partitionIndex: 0, committedOffset: 8, committedMetadata: '' }];
+  await lone.request(TxnOffsetCommit, { ...producer, groupId: 'g', topics: [{ topicId, partitions }] });
+  const end = async (): Promise<number> =>
+    (await lone.request(EndTxn, { ...producer, committed: true }, { apiVersion: 4 })).errorCode;
+  expect(await end()).toBe(ErrorCode.NONE);
+  // CONCURRENT_TRANSACTIONS until its markers are written.
+  await expect.poll(end, { timeout: 10_000 }).toBe(ErrorCode.NONE);
 });

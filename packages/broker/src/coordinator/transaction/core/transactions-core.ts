@@ -278,7 +278,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const status = isCommit ? 'PrepareCommit' : 'PrepareAbort';
     const partitions = isOpen ? known.partitions : noPartitions;
     if (!bumpsEpoch) {
-      this.#prepare(transactionalId, { ...known, status, partitions, updatedAt: turn.wall }, turn);
+      // However it was begun: logs refuse markers of version 2 whose epoch was not raised.
+      this.#prepare(transactionalId, { ...known, status, partitions, updatedAt: turn.wall, clientVersion: 0 }, turn);
       return turn.reply(to, accepted(known));
     }
     const rotates = isExhausted(known);
