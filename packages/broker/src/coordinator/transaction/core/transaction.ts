@@ -99,6 +99,10 @@ export function withPartitions(
 
 type AskingProducer = Pick<Transaction, 'producerId' | 'producerEpoch'>;
 
+export function holdsEpoch(known: Transaction, { producerEpoch }: AskingProducer): boolean {
+  return producerEpoch === known.producerEpoch && producerEpoch <= lastClientEpoch;
+}
+
 /** A producer that names its id and epoch to go on (KIP-360) may be an old one. */
 export function isHolder(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
   return producerId === -1 || (producerId === known.producerId && producerEpoch === known.producerEpoch);

@@ -424,3 +424,12 @@ test('markers that are under way are not sent twice: the later ones would end th
   bench.tick();
   expect(bench.markers).toEqual(['commit 7@0 a,0']);
 });
+
+test('nobody goes on with the epoch that only fences: there is none above it to end a transaction with', () => {
+  const bench = begun(32_766);
+  bench.add(32_766);
+  bench.init();
+  bench.written();
+  expect(bench.add(32_767)).toBe('PRODUCER_FENCED | CompleteAbort 7@32767');
+  expect(bench.end(32_767, { isCommit: false, freshProducerId: 8 })).toBe('PRODUCER_FENCED | CompleteAbort 7@32767');
+});

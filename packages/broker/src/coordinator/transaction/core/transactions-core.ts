@@ -22,6 +22,7 @@ import type {
 import { decodeTransaction, encodeTransaction, type TransactionRecord } from './transaction-record-codec.ts';
 import {
   fenced,
+  holdsEpoch,
   isAskingAgain,
   isEnding,
   isExhausted,
@@ -215,7 +216,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     // What is being ended comes first: a producer that was given the next id or epoch must only wait.
     if (isEnding(known)) return this.#putOff(input, turn);
     if (known.producerId !== input.producerId) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    if (known.producerEpoch !== input.producerEpoch) return refuse(ErrorCode.PRODUCER_FENCED);
+    if (!holdsEpoch(known, input)) return refuse(ErrorCode.PRODUCER_FENCED);
     const isOpen = known.status === 'Ongoing';
     const partitions = withPartitions(isOpen ? known.partitions : noPartitions, topics);
     if (isOpen && partitions === undefined) return this.#confirm(input, ErrorCode.NONE, turn);
@@ -260,7 +261,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       // The next transaction, which is given up before the last one is over.
       if (bumpsEpoch && isEnding(known)) return turn.answer(to, refused(ErrorCode.CONCURRENT_TRANSACTIONS));
       if (known.producerId !== input.producerId) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-      if (known.producerEpoch !== input.producerEpoch) return refuse(ErrorCode.PRODUCER_FENCED);
+      if (!holdsEpoch(known, input)) return refuse(ErrorCode.PRODUCER_FENCED);
     }
     if (isEnding(known)) {
       const isSame = isCommit === (known.status === 'PrepareCommit');
