@@ -433,3 +433,16 @@ test('nobody goes on with the epoch that only fences: there is none above it to 
   expect(bench.add(32_767)).toBe('PRODUCER_FENCED | CompleteAbort 7@32767');
   expect(bench.end(32_767, { isCommit: false, freshProducerId: 8 })).toBe('PRODUCER_FENCED | CompleteAbort 7@32767');
 });
+
+test('an id that cannot be written again is refused, and does not break the shard', () => {
+  const bench = new Bench();
+  const asked = { transactionalId: '\u{fffd}'.repeat(20_000), producerId: -1, producerEpoch: -1, freshProducerId: 7 };
+  const answers = [
+    bench.ask({ ...asked, type: 'init', timeoutMs: minuteMs }),
+    bench.ask({ ...asked, type: 'addPartitions', topics: [], verifyOnly: false, clientVersion: 0 }),
+    bench.ask({ ...asked, type: 'end', isCommit: true, bumpsEpoch: true }),
+  ];
+  bench.failOver();
+  const unknown = 'INVALID_PRODUCER_ID_MAPPING | none -@-';
+  expect(answers).toEqual(['INVALID_REQUEST | none -@-', unknown, unknown]);
+});

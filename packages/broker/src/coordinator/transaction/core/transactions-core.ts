@@ -7,6 +7,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
+import { fitsWire } from '../../group/core/text-limit.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
 import { Timeline } from '../../runtime/core/timeline.ts';
 import type { Requester, Turn } from '../../runtime/core/turn.ts';
@@ -172,6 +173,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
 
   #init(input: InitInput, turn: TransactionTurn): void {
     const { to, transactionalId, timeoutMs, freshProducerId } = input;
+    if (!fitsWire(transactionalId)) return turn.answer(to, refused(ErrorCode.INVALID_REQUEST));
     if (timeoutMs <= 0 || timeoutMs > this.#options.config.maxTimeoutMs) {
       return turn.answer(to, refused(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
     }
@@ -300,6 +302,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     response: ProducerAnswer | ErrorCode,
     turn: TransactionTurn,
   ): void {
+    if (!fitsWire(transactionalId)) return turn.answer(to, response);
     turn.append({ transactionalId, value: this.transactions.get(transactionalId) ?? null });
     turn.reply(to, response);
   }
