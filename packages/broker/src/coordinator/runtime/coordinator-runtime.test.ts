@@ -9,8 +9,10 @@ import { heartbeatError, type ConsumerHeartbeatResponse } from '../group/core/co
 import { defaultGroupConfig } from '../group/core/group-config.ts';
 import type { CommitResponse, FetchResponseGroup } from '../group/core/offsets/offset-requests.ts';
 import { GroupCoordinator } from '../group/group-coordinator.ts';
+import { TransactionsCore } from '../transaction/core/transactions-core.ts';
 import { PartitionMarkers } from '../transaction/partition-markers.ts';
 import type { TransactionalProducer } from './core/turn.ts';
+import { Shard } from './shard.ts';
 
 const offsetsId = 'OOOOOOOOOOOOOOOOOOOOOA';
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTA';
@@ -402,4 +404,26 @@ test('the offsets of a transaction are not told before its marker is committed',
   cluster.heal(2, 1);
   await written;
   expect(await fetch(groups)).toBe(5);
+});
+
+test('a shard that is closed in the moment in which its log is read stays closed', async () => {
+  const cluster = await clusterOf(1);
+  createTopics(cluster, [1]);
+  const { world, replicas } = cluster.broker(1);
+  await eventually(() => Promise.resolve(replicas.isSettled), true);
+  const config = { maxTimeoutMs: 1000, idExpirationMs: 1000, abortIntervalMs: 1000, expiryIntervalMs: 1000 };
+  const shard = new Shard({
+    world,
+    logger: silentLogger,
+    deadlines: replicas.deadlines,
+    replica: must(replicas.get('t', 0)),
+    leaderEpoch: 0,
+    core: new TransactionsCore({ config, writeMarkers: () => undefined, clockLeadMs: () => 0 }),
+    timings: { commitTimeoutMs: 1000, loadBufferBytes: 1000, codec: 'none' },
+    onLost: () => undefined,
+  });
+  const loading = shard.load();
+  shard.close();
+  await loading;
+  expect(shard.error).toBe(ErrorCode.NOT_COORDINATOR);
 });

@@ -92,7 +92,7 @@ export class Shard<Input, Rec> {
     try {
       const bufferBytes = timings.loadBufferBytes;
       const loaded = await loadShard({ world, replica, core, bufferBytes, isCancelled });
-      if (loaded === undefined) return;
+      if (loaded === undefined || isCancelled()) return;
       const { records } = loaded;
       core.timeline.recording = true;
       this.#state = 'active';
