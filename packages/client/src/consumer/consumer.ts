@@ -136,6 +136,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const { groupId } = this.#intake;
     if (groupId === undefined) throw new KafkaError('INVALID_ARGUMENT', 'Only a consumer with a group can transform');
     for (;;) {
+      // Who has to stop tries once more to leave nothing open, not for as long as the coordinator is away.
+      const isLast = this.#intake.isEnded || options.signal?.aborted === true;
       try {
         // Ends what the process or the attempt before has left open, so that the group can say how far it is.
         await producer.transaction(() => undefined);
@@ -146,7 +148,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         }
         return;
       } catch (error) {
-        if (!passes(error)) throw error;
+        if (isLast || !passes(error)) throw error;
         this.#cluster.logger.warn(
           { err: error },
           'a transaction has failed; its messages come again unless they count',

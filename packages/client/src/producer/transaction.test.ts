@@ -396,3 +396,18 @@ test('records that overtake others of their transaction come once more', async (
   }
   await expectIn(kafka, 'overtaken', ['a', 'b', 'c']);
 });
+
+test.each(['signal', 'close'])('transforming ends by %s also while no transaction can begin', async (way) => {
+  await using kafka = new Kafka(servers.bootstrap);
+  const name = `stopped-by-${way}`;
+  await kafka.admin.createTopics({ [name]: {} });
+  await kafka.producer().send(name, { value: 'a' });
+  await using cluster = deafCluster();
+  await using producer = new Producer(cluster, { transactionalId: name });
+  const consumer = kafka.consumer({ group: name, topics: [name] });
+  const stop = new AbortController();
+  cluster.muteFor = 10;
+  const end = (): void => (way === 'signal' ? stop.abort() : void consumer.close());
+  await expect(consumer.transform(producer, end, { signal: stop.signal })).rejects.toMatchObject({ code: 'TIMED_OUT' });
+  expect(cluster.muteFor).toBe(8);
+});
