@@ -61,7 +61,10 @@ class ScramExchange implements ServerExchange {
   }
 
   respond(message: Buffer): ServerStep | Promise<ServerStep> {
-    if (this.#server !== undefined) return this.#judge(this.#server.respond(message));
+    if (this.#server !== undefined) {
+      const step = this.#server.respond(message);
+      return this.#tokenId === undefined ? step : this.#judge(step, this.#tokenId);
+    }
     this.#tokenId = tokenIdOf(message);
     if (this.#tokenId === undefined) return this.#begin(message, this.#options.users);
     return this.#beginByToken(message, this.#tokenId);
@@ -81,12 +84,11 @@ class ScramExchange implements ServerExchange {
     return this.#server.respond(message);
   }
 
-  /** Who has shown a token acts as its owner. */
-  #judge(step: ServerStep): ServerStep {
-    if (this.#tokenId === undefined) return step;
-    if (this.#token === undefined)
-      return failed('there is no such delegation token, or its time is over', this.#tokenId);
-    const { owner, expiresAt } = this.#token;
+  /** Who has shown a token acts as its owner, unless it was revoked since the first message. */
+  async #judge(step: ServerStep, tokenId: string): Promise<ServerStep> {
+    const token = await this.#options.tokens?.(tokenId);
+    if (token === undefined) return failed('there is no such delegation token, or its time is over', tokenId);
+    const { owner, expiresAt } = token;
     return step.kind === 'authenticated' ? { ...step, principal: owner, expiresAt, isByToken: true } : step;
   }
 }

@@ -102,6 +102,10 @@ export class ScramServer {
     const isRight = this.#hash.isSame(this.#hash.digest(clientKey), credential.storedKey);
     if (!isKnown) return failed(`there is no such user for ${this.#hash.mechanism}`, user);
     if (!isRight) return failed('the password is wrong', user);
+    // The client chooses how long ago its first message was.
+    if (this.#users.credentialOf(user)?.storedKey.equals(credential.storedKey) !== true) {
+      return failed('the user was deleted or got another password during the login', user);
+    }
     const signature = this.#hash.hmac(credential.serverKey, signed).toString('base64');
     return authenticated(user, { bytes: Buffer.from(`v=${signature}`) });
   }

@@ -1,0 +1,37 @@
+import { SeededRandom } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { clientFinal, clientFirst, readServerFirst } from './core/scram-client.ts';
+import type { ScramCredential } from './core/scram-messages.ts';
+import { saltedPassword, scramCredential, scramHashes } from './scram-hashes.ts';
+import { scramMechanism } from './server-mechanisms.ts';
+
+const name = 'SCRAM-SHA-256';
+const salting = { salt: Buffer.from('salt'), iterations: 4096 };
+const known = await scramCredential(name, 'pencil', salting);
+const key = await saltedPassword(scramHashes[name], 'pencil', salting);
+
+/** How a login ends between whose two messages the credential has become `later`. */
+async function logIn(extension: string, later: ScramCredential | undefined): Promise<string> {
+  let credential: ScramCredential | undefined = known;
+  const exchange = scramMechanism(name, {
+    users: { credentialOf: () => credential, secret: Buffer.from('secret') },
+    tokens: () => Promise.resolve(credential && { credential, owner: 'User:alice', expiresAt: 1 }),
+    random: new SeededRandom(1),
+  }).begin();
+  const first = clientFirst('alice', 'nonce', extension);
+  const step = await exchange.respond(Buffer.from(first.message));
+  const answer = readServerFirst(first, step.kind === 'failed' ? step.detail : step.bytes.toString());
+  credential = later;
+  return (await exchange.respond(Buffer.from(clientFinal(scramHashes[name], key, { first, answer }).message))).kind;
+}
+
+test('a login that is held open does not outlive its user or password', async () => {
+  expect(await logIn('', { ...known })).toBe('authenticated');
+  expect(await logIn('', undefined)).toBe('failed');
+  expect(await logIn('', await scramCredential(name, 'pen', salting))).toBe('failed');
+});
+
+test('a login that is held open does not outlive its delegation token', async () => {
+  expect(await logIn(',tokenauth=true', known)).toBe('authenticated');
+  expect(await logIn(',tokenauth=true', undefined)).toBe('failed');
+});
