@@ -81,3 +81,13 @@ test('a certificate without alternative names may be followed by one that has so
   texts.delete('ssl.keystore.key');
   expect(await read.refresh()).toBe(true);
 });
+
+test('a certificate that takes longer to read does not replace the one that was set after it', async () => {
+  const { write, texts, read } = await certificates();
+  write('/tls/node.pem', testNode.key, testNode.cert, testAuthority);
+  const older = read.refresh();
+  texts.set('ssl.keystore.key', testRenewedNode.key);
+  texts.set('ssl.keystore.certificate.chain', testRenewedNode.cert);
+  await Promise.all([older, read.refresh()]);
+  expect(read.certificate?.serialNumber).toBe(new X509Certificate(testRenewedNode.cert).serialNumber);
+});

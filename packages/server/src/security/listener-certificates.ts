@@ -81,7 +81,10 @@ export class ListenerCertificates {
     const digest = digestOf(this.#options, ssl);
     if (digest === this.#digest) return false;
     this.#digest = digest;
-    this.#current = await this.#successor(ssl);
+    const next = await this.#successor(ssl);
+    // A later call has found something newer, and may be done already.
+    if (digest !== this.#digest) return false;
+    this.#current = next;
     return true;
   }
 
