@@ -256,3 +256,9 @@ test('a transaction gets no partition of a topic that its producer may not write
   );
   expect(transactionStates[0]?.topics).toEqual([]);
 });
+
+test('who only says that it is a follower gets no session, to which those of consumers would yield', async () => {
+  const follow = { ...fetchRequest(orders), sessionEpoch: 0, replicaState: { replicaId: 2, replicaEpoch: -1 } };
+  expect((await lone.request(Fetch, follow, { principal: 'User:stranger' })).sessionId).toBe(0);
+  expect((await lone.request(Fetch, follow, admin)).sessionId).not.toBe(0);
+});

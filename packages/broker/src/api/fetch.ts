@@ -5,7 +5,7 @@
 import type { World } from '@tidelog/core';
 import { clusterResource, type Authorizer, type ClientQuotas } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
-import { ErrorCode, Fetch, type RequestOf } from '@tidelog/protocol';
+import { ErrorCode, Fetch, SessionEpoch, type RequestOf } from '@tidelog/protocol';
 import { DelayedFetch } from '../fetch/delayed-fetch.ts';
 import { buildFetchResponse, type FetchResponse } from '../fetch/fetch-response.ts';
 import type { RoundResult } from '../fetch/fetch-round.ts';
@@ -60,11 +60,10 @@ function serve(
   const reader = readerOf(deps, request, context);
   const isFollower = reader.replicaId >= 0;
   // Whoever only says that it is one gets nothing, and that at its own expense.
-  if (isFollower && deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter')) {
-    context.exemptFromQuotas();
-  }
+  const isImpostor = isFollower && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
+  if (isFollower && !isImpostor) context.exemptFromQuotas();
   const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : bytesAtOnce(deps, context));
-  const demand = demandOf(request, { version: context.apiVersion, reader, deps });
+  const demand = demandOf(request, { version: context.apiVersion, reader, deps, isImpostor });
   const opened = openFetch(deps.sessions, demand, deps.world.clock.monotonic(), () => delayed.wake());
   if (opened.kind === 'refused') return { errorCode: opened.errorCode, responses: [] };
   let response: FetchResponse | undefined;
@@ -172,7 +171,12 @@ function readerOf({ authorizer }: FetchDeps, request: FetchRequest, context: Req
 
 function demandOf(
   request: FetchRequest,
-  { version, reader, deps }: { readonly version: number; readonly reader: FetchReader; readonly deps: FetchDeps },
+  {
+    version,
+    reader,
+    deps,
+    isImpostor,
+  }: { readonly version: number; readonly reader: FetchReader; readonly deps: FetchDeps; readonly isImpostor: boolean },
 ): FetchDemand {
   const usesTopicIds = version >= topicIdsSince;
   const partitions: RequestedPartition[] = [];
@@ -189,7 +193,10 @@ function demandOf(
       : { topic: topic.topic, topicId: '', partition };
   }
   const isFollower = reader.replicaId >= 0;
-  const { sessionId, sessionEpoch } = request;
+  const { sessionId } = request;
+  // No session for it: those of consumers would have to yield to that.
+  const sessionEpoch =
+    isImpostor && request.sessionEpoch === SessionEpoch.BEGIN ? SessionEpoch.NONE : request.sessionEpoch;
   const wakesForHighWatermark = isFollower && deps.rackAwareReads;
   return { sessionId, sessionEpoch, usesTopicIds, isFollower, wakesForHighWatermark, partitions, forgotten };
 }

@@ -64,7 +64,7 @@ export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis,
 
 function continueSession(cache: SessionCache, demand: FetchDemand, now: Millis): OpenedFetch {
   const session = cache.get(demand.sessionId);
-  // Anybody can begin a session as a follower, and what is read in one counts for no client's quota.
+  // What is read in a follower's session counts for no client's quota.
   if (session === undefined || session.isFollower !== demand.isFollower) {
     return { kind: 'refused', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   }
