@@ -61,6 +61,10 @@ export class FetchPartition implements ReplicaWatcher {
   }
 
   move(position: FetchPosition): void {
+    const { fetchOffset, currentLeaderEpoch } = this.position;
+    const goesOn = position.fetchOffset > fetchOffset && position.currentLeaderEpoch === currentLeaderEpoch;
+    // A follower that begins anew has forgotten what it was told, and needs it to know that it has caught up.
+    if (this.isFollowers && !goesOn) this.sentHighWatermark = -1;
     this.position = position;
     this.isNews = true;
     this.dirty = true;
