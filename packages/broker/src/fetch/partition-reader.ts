@@ -3,7 +3,7 @@
  * whether there is a response yet is the fetch's business.
  */
 import { Chunks, DiskError } from '@tidelog/core';
-import type { ReadOutcome } from '@tidelog/log';
+import { LogOfflineError, type ReadOutcome } from '@tidelog/log';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import type { ReadBound } from '../replication/replica-facts.ts';
@@ -206,7 +206,7 @@ export class PartitionReader {
       const end = endOffsetOf(result.records);
       return { ...result, abortedTransactions: aborted.filter(({ firstOffset }) => firstOffset < end) };
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
+      if (!(error instanceof DiskError || error instanceof LogOfflineError)) throw error;
       return failed(result.partition, ErrorCode.KAFKA_STORAGE_ERROR);
     }
   }

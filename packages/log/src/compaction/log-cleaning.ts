@@ -7,6 +7,7 @@ import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import { groupSegments } from '../core/compaction/segment-groups.ts';
 import { collectAborted, type AbortedEntry } from '../core/transaction-index.ts';
+import { abortedOf } from '../partition/log-damage.ts';
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import { CleanedSegment } from './cleaned-segment.ts';
@@ -83,8 +84,7 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
 /** Every aborted transaction that has data below the offset; all of them have ended. */
 function abortedIn(state: LogState, to: number): AbortedEntry[] {
   const found: AbortedEntry[] = [];
-  for (const segment of state.segments)
-    if (collectAborted(segment.transactions.entries(), { from: 0, to }, found)) break;
+  for (const segment of state.segments) if (collectAborted(abortedOf(state, segment), { from: 0, to }, found)) break;
   return found;
 }
 

@@ -2,9 +2,12 @@
  * Bytes that were sound when they were written, and are not any more. The log goes on with the rest: whoever wants what
  * is damaged gets an error, its owner is told, and the files stay as they are. What nobody reads is found by checkNext.
  */
+import { suffixes } from '../core/segment-names.ts';
+import type { AbortedEntry } from '../core/transaction-index.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
+import type { Segment } from '../segment/segment.ts';
 
 export class DamagedBatchError extends LogOfflineError {}
 
@@ -18,6 +21,16 @@ export function noteDamage(state: LogState, error: DamagedBatchError): void {
   state.damage = error;
   if (!isKnown) state.context.logger.error({ log: state.name, path, position }, error.message);
   state.onDamage?.(error);
+}
+
+/** What the transaction index of a segment has. Throws DiskError, and DamagedBatchError. */
+export function abortedOf(state: LogState, segment: Segment): readonly AbortedEntry[] {
+  const entries = segment.transactions.entries();
+  if (entries !== 'damaged') return entries;
+  const path = segment.pathOf(suffixes.txnIndex);
+  const error = new DamagedBatchError(`${path} is damaged: it does not say which transactions were aborted`, { path });
+  noteDamage(state, error);
+  throw error;
 }
 
 /** Bytes that are checked in one step. */

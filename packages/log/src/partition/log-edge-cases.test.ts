@@ -319,3 +319,24 @@ test.each(['at once', 'after a restart'])(
     }
   },
 );
+
+test('a transaction index that cannot be decoded is damage until a recovery makes it anew', async () => {
+  const fixture = await LogFixture.open({ store: { transactionVerification: false } });
+  const path = '/data/t-0/00000000000000000000.txnindex';
+  const writeAborted = (producerId: number): void => {
+    fixture.put(fixture.log(), ['t'], { producerId, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
+    abort(fixture, fixture.log(), producerId);
+  };
+  const aborted = (log: PartitionLog) => log.abortedTransactions({ from: 0, to: 4 });
+  writeAborted(4);
+  await fixture.restart();
+  fixture.world.disk.flipBit(path, { position: 1, bit: 0 });
+  expect(() => aborted(fixture.log())).toThrow(`${path} is damaged`);
+  expect(fixture.log().damage).toMatchObject({ path });
+  // The next entry must not make it look sound.
+  writeAborted(5);
+  await fixture.restart();
+  expect(() => aborted(fixture.log())).toThrow(`${path} is damaged`);
+  fixture.put(fixture.log(), ['more']);
+  expect(aborted(await fixture.kill())).toMatchObject([{ producerId: 4 }, { producerId: 5 }]);
+});

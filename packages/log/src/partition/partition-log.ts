@@ -23,7 +23,7 @@ import type { VerificationStart } from '../core/producers.ts';
 import { collectAborted, type AbortedEntry } from '../core/transaction-index.ts';
 import { offlineBecause } from '../shared/directory-health.ts';
 import { LogAppender } from './log-appender.ts';
-import { checkNext } from './log-damage.ts';
+import { abortedOf, checkNext } from './log-damage.ts';
 import { LogFacts } from './log-facts.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
 import { readFromFiles, readFromMemory } from './log-reader.ts';
@@ -100,12 +100,13 @@ export class PartitionLog extends LogFacts {
     return offsets.highWatermark;
   }
 
-  /** The aborted transactions that a reader of committed data at [from, to) has to skip. */
+  /** What a reader of committed data at [from, to) has to skip. Throws DiskError, and LogOfflineError for damage. */
   abortedTransactions({ from, to }: { readonly from: number; readonly to: number }): AbortedTransaction[] {
     const { segments } = this.#state;
     const found: AbortedEntry[] = [];
     for (let index = this.#state.segmentIndexOf(from); index < segments.length; index++) {
-      if (collectAborted(segments[index]?.transactions.entries() ?? [], { from, to }, found)) break;
+      const segment = segments[index];
+      if (segment !== undefined && collectAborted(abortedOf(this.#state, segment), { from, to }, found)) break;
     }
     return found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
   }

@@ -2,6 +2,8 @@
  * The `.txnindex` of one segment: made at the first abort, read when somebody asks, small enough to be kept whole. An
  * entry counts from the moment it is added; it goes to the file with the next spill, so that a disk without room costs
  * nothing but another attempt. Entries ascend by their marker.
+ *
+ * A file that cannot be decoded is left as it is until a scan makes it anew: written over, it would pass for whole.
  */
 import { decodeAborted, encodeAborted, txnEntryBytes, type AbortedEntry } from '../core/transaction-index.ts';
 import type { FileHandles } from './file-handles.ts';
@@ -11,7 +13,7 @@ export class TransactionIndexFile {
   readonly #handles: FileHandles;
   #exists: boolean;
   /** What is in the file; undefined before anybody has looked. */
-  #written: AbortedEntry[] | undefined;
+  #written: AbortedEntry[] | 'damaged' | undefined;
   #added: AbortedEntry[] = [];
   #unsynced = false;
 
@@ -25,8 +27,9 @@ export class TransactionIndexFile {
     return this.#added.length > 0;
   }
 
-  entries(): readonly AbortedEntry[] {
+  entries(): readonly AbortedEntry[] | 'damaged' {
     const written = this.#inFile();
+    if (written === 'damaged') return written;
     return this.#added.length === 0 ? written : [...written, ...this.#added];
   }
 
@@ -38,6 +41,10 @@ export class TransactionIndexFile {
   spill(): void {
     if (this.#added.length === 0) return;
     const written = this.#inFile();
+    if (written === 'damaged') {
+      this.#added = [];
+      return;
+    }
     const content = this.#added.map((entry) => encodeAborted(entry));
     this.#handles.once(this.#path(), 'write', (file) => {
       file.write(content, written.length * txnEntryBytes);
@@ -69,7 +76,8 @@ export class TransactionIndexFile {
   /** Drops the aborted transactions whose marker lies at or above the offset. */
   truncate(offset: number): void {
     this.#added = this.#added.filter((entry) => entry.lastOffset < offset);
-    if (this.#exists) this.#keep(this.#inFile().filter((entry) => entry.lastOffset < offset));
+    const written = this.#inFile();
+    if (this.#exists && written !== 'damaged') this.#keep(written.filter((entry) => entry.lastOffset < offset));
   }
 
   /** Before a scan that finds them all again. */
@@ -78,13 +86,13 @@ export class TransactionIndexFile {
     if (this.#exists) this.#keep([]);
   }
 
-  #inFile(): AbortedEntry[] {
+  #inFile(): AbortedEntry[] | 'damaged' {
     if (this.#written === undefined) {
       const content = this.#exists
         ? this.#handles.once(this.#path(), 'read', (file) => file.read(0, file.size()))
         : Buffer.alloc(0);
       const whole = content.subarray(0, content.length - (content.length % txnEntryBytes));
-      this.#written = decodeAborted(whole) ?? [];
+      this.#written = decodeAborted(whole) ?? 'damaged';
     }
     return this.#written;
   }
