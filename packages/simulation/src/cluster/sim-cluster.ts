@@ -156,6 +156,7 @@ export class SimCluster {
     if (line.message === shardBroke) this.#onBrokenShard(line);
     const { log, reason, logStartOffset } = line.fields;
     if (reason === 'retention.bytes') this.deletedRecords.onAsked(String(log), Number(logStartOffset));
+    if (reason === 'retention.ms') this.deletedRecords.onAged(String(log), Number(logStartOffset));
   }
 
   /** It is loaded anew, so that clients may never notice: a bug all the same, unless a disk gave it wrong bytes. */

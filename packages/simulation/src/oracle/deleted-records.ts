@@ -5,9 +5,20 @@
  */
 export class DeletedRecords {
   readonly #ends = new Map<string, number>();
+  readonly #backdatedEnds = new Map<string, number>();
 
   onAsked(partition: string, offset: number): void {
     this.#ends.set(partition, Math.max(offset, this.endOf(partition)));
+  }
+
+  /** A leader whose clock is days behind has put its time on records up to here (seed 12013073). */
+  onBackdated(partition: string, end: number): void {
+    this.#backdatedEnds.set(partition, Math.max(end, this.#backdatedEnds.get(partition) ?? 0));
+  }
+
+  /** retention.ms has deleted so far. No run is long enough for that, but with records that were old when they came. */
+  onAged(partition: string, offset: number): void {
+    if (offset <= (this.#backdatedEnds.get(partition) ?? 0)) this.onAsked(partition, offset);
   }
 
   /** 0: nothing was to be deleted. */

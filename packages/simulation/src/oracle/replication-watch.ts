@@ -93,8 +93,18 @@ export class ReplicationWatch {
     replica.watch({
       onReplicaChanged: (change) => {
         if (change === 'highWatermark') this.#onHighWatermark(id, replica, { rises: true });
+        else this.#noteBackdating(id, replica);
       },
     });
+  }
+
+  #noteBackdating(id: number, replica: Replica): void {
+    const config = replica.log?.config;
+    if (config?.messageTimestampType !== 'LogAppendTime' || replica.role !== 'leader') return;
+    const { nodes, deletedRecords } = this.#cluster;
+    const behindMs = -(nodes[id - 1]?.wall.offsetMs ?? 0);
+    const isOld = config.retentionMs >= 0 && behindMs > config.retentionMs;
+    if (isOld) deletedRecords.onBackdated(`${replica.topic}-${replica.partition}`, replica.logEndOffset);
   }
 
   #onHighWatermark(id: number, replica: Replica, { rises }: { readonly rises: boolean }): void {
