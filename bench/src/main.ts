@@ -27,6 +27,7 @@ import { replication } from './parts/replication.ts';
 import { scrapes } from './parts/scrapes.ts';
 import { simulate } from './parts/simulate.ts';
 import { tail } from './parts/tail.ts';
+import { takeover } from './parts/takeover.ts';
 import { fetchThroughput, produceThroughput } from './parts/throughput.ts';
 import { tls } from './parts/tls.ts';
 import { transactionalIds } from './parts/transactional-ids.ts';
@@ -57,6 +58,7 @@ const parts: readonly Part[] = [
   clusterScale,
   replication,
   failover,
+  takeover,
   groups,
   compaction,
   offsetsReload,

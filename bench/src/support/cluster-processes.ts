@@ -3,7 +3,7 @@
  * get the same settings and otherwise their shipped defaults.
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Product } from './broker-process.ts';
@@ -85,11 +85,17 @@ export class ClusterProcesses implements AsyncDisposable {
     return pid;
   }
 
-  start(id: number): void {
+  /** What it has printed. */
+  output(id: number): string {
+    return readFileSync(join(this.node(id).directory, 'output.log'), 'utf8');
+  }
+
+  /** `flags` are for Node, or for the Java machine. */
+  start(id: number, flags: readonly string[] = []): void {
     const { directory } = this.node(id);
     const [program, args] = this.#program(['server'], 'kafka.Kafka');
     const file = join(directory, 'server.properties');
-    const child = spawn(program, [...args, file], { stdio: ['ignore', 'pipe', 'pipe'], cwd: directory });
+    const child = spawn(program, [...flags, ...args, file], { stdio: ['ignore', 'pipe', 'pipe'], cwd: directory });
     const keep = (chunk: Buffer): void => appendFileSync(join(directory, 'output.log'), chunk);
     child.stdout.on('data', keep);
     child.stderr.on('data', keep);
