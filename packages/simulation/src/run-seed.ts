@@ -13,6 +13,7 @@ import { inSyncEverywhere } from './faults/loss-budget.ts';
 import { connectionFaults } from './faults/connection-faults.ts';
 import { machineFaults } from './faults/machine-faults.ts';
 import { operatorFaults } from './faults/operator-faults.ts';
+import { transactionFaults } from './faults/transaction-faults.ts';
 import { chooseSome, Nemesis } from './faults/nemesis.ts';
 import { GroupWorkload } from './groups/group-workload.ts';
 import type { Mutation } from './mutating.ts';
@@ -79,6 +80,9 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const transactions = new TransactionWorkload(cluster, random.fork());
   addNemesis(settings.machineFaults, machineFaults);
   addNemesis(settings.operatorFaults, operatorFaults);
+  if (settings.transactionMoves && transactions.isPresent && faults === undefined) {
+    nemeses.push(new Nemesis({ cluster, random: random.fork(), admin, faults: transactionFaults }));
+  }
   const undo = options.mutation?.apply(cluster);
   const onRejection = (error: unknown): void => cluster.fail(error, cluster.scheduler.current);
   process.on('unhandledRejection', onRejection);

@@ -54,13 +54,15 @@ export interface ClusterSettings {
   readonly wornIds: boolean;
   /** Replicas of a broker that stays away are made anew on another, where there is one. */
   readonly replacesLost: boolean;
+  /** An operator moves the partitions of transactions and of their coordinators, where there are any. */
+  readonly transactionMoves: boolean;
 }
 
 /** A batch of the fast producer has to fit into a segment. */
 export const bulkSegmentBytes = 150_000;
 
 /** What most people choose, and topics of the brokers themselves have. */
-const usualReplication = { replicationFactor: 3, minInsyncReplicas: 2 } as const;
+export const usualReplication = { replicationFactor: 3, minInsyncReplicas: 2 } as const;
 
 export function minInsyncReplicasOf(topic: string, settings: ClusterSettings): number {
   return (topic.startsWith('__') ? usualReplication : settings).minInsyncReplicas;
@@ -70,6 +72,7 @@ export function minInsyncReplicasOf(topic: string, settings: ClusterSettings): n
 export const withoutWiderWorld = {
   machineFaults: false,
   operatorFaults: false,
+  transactionMoves: false,
   churn: false,
   bulk: false,
   retentionBytes: -1,
@@ -134,6 +137,7 @@ export function pickSettings(random: SeededRandom): ClusterSettings {
     ...(random.next() < 0.7 ? usualReplication : pickReplication(random, brokers)),
     retentionBytes: random.next() < 0.7 ? -1 : oneOf(10_000, 50_000, 200_000),
     replacesLost: random.next() < 0.5,
+    transactionMoves: random.next() < 0.6,
   };
 }
 

@@ -1,25 +1,19 @@
 /** What an operator does at bad times: moves replicas, changes leaders, creates and deletes a topic of one name. */
-import { duration, pick, type Fault } from './fault.ts';
+import { duration, pick, type Fault, type FaultContext } from './fault.ts';
+
+interface MovedTopic {
+  readonly topic: string;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+}
 
 const reassignment: Fault = {
   name: 'reassignment',
-  inject({ admin, random, cluster, note, later }) {
-    const topic = pick(random, admin.topics);
+  inject(context) {
+    const topic = pick(context.random, context.admin.topics);
     if (topic === undefined) return false;
-    const ids = shuffled(
-      cluster.nodes.map(({ id }) => id),
-      () => random.next(),
-    );
-    const partition = random.below(cluster.settings.partitions);
-    const { replicationFactor } = cluster.settings;
-    const isFewer = random.next() < 0.3 && replicationFactor > 2;
-    const few = ids.slice(0, isFewer ? replicationFactor - 1 : replicationFactor);
-    note(`${topic}-${partition} moves to nodes ${few.join(', ')}`);
-    admin.reassign({ topic, partition, replicas: few });
-    if (isFewer) {
-      const all = ids.slice(0, replicationFactor);
-      later(duration(random, 10_000), () => admin.reassign({ topic, partition, replicas: all }));
-    }
+    const { partitions, replicationFactor } = context.cluster.settings;
+    move(context, { topic, partitions, replicationFactor });
     return true;
   },
 };
@@ -41,6 +35,25 @@ const recreation: Fault = {
     return true;
   },
 };
+
+/** Moves one of the partitions anywhere; now and then to one replica fewer, for a while. */
+export function move(
+  { admin, random, cluster, note, later }: FaultContext,
+  { topic, partitions, replicationFactor }: MovedTopic,
+): void {
+  const ids = shuffled(
+    cluster.nodes.map(({ id }) => id),
+    () => random.next(),
+  );
+  const partition = random.below(partitions);
+  const isFewer = random.next() < 0.3 && replicationFactor > 2;
+  const few = ids.slice(0, isFewer ? replicationFactor - 1 : replicationFactor);
+  note(`${topic}-${partition} moves to nodes ${few.join(', ')}`);
+  admin.reassign({ topic, partition, replicas: few });
+  if (!isFewer) return;
+  const all = ids.slice(0, replicationFactor);
+  later(duration(random, 10_000), () => admin.reassign({ topic, partition, replicas: all }));
+}
 
 function shuffled<T>(items: readonly T[], next: () => number): T[] {
   return items

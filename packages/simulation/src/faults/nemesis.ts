@@ -16,6 +16,7 @@ import { networkFaults } from './network-faults.ts';
 import { operatorFaults } from './operator-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { targetedFaults } from './targeted-faults.ts';
+import { transactionFaults } from './transaction-faults.ts';
 import { volumeFaults } from './volume-faults.ts';
 import { voterFaults } from './voter-faults.ts';
 
@@ -35,6 +36,7 @@ export const allFaults: readonly Fault[] = [
   ...connectionFaults,
   ...machineFaults,
   ...operatorFaults,
+  ...transactionFaults,
 ];
 
 export interface NemesisOptions {
