@@ -242,3 +242,36 @@ test('a classic member that was given an id and never joined keeps no consumer o
   expect(new ConsumerMembers(bench).join('n')).toBe('epoch 1, has 6');
   expect(classic.join('a', { metadata: subscription(), apiVersion: 9 })).toBe('generation 1 of range, after ');
 });
+
+/** Two static classic members, stable, with three partitions each. */
+function staticGroup(): { harness: GroupHarness; classic: ClassicMembers; consumer: ConsumerMembers } {
+  const harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 } });
+  harness.createTopic('t', 6);
+  const classic = new ClassicMembers(harness);
+  for (const name of ['a', 'b']) classic.join(name, { metadata: subscription(), instanceId: name });
+  harness.wait(6000);
+  for (const name of ['a', 'b']) classic.told(name);
+  classic.sync('a', { a: assignment(0, 1, 2), b: assignment(3, 4, 5) });
+  classic.sync('b');
+  return { harness, classic, consumer: new ConsumerMembers(harness) };
+}
+
+test('a static member that upgrades a group at rest disturbs no other member', () => {
+  const { classic, consumer } = staticGroup();
+  expect(consumer.join('successor', { topics: ['t'], instanceId: 'a' })).toBe('epoch 1, has 3');
+  expect(classic.heartbeat('b')).toBe('NONE');
+});
+
+test('partitions that the classic leader had not assigned yet get an owner when a static member upgrades', () => {
+  const { harness, consumer } = staticGroup();
+  harness.growTopic('t', 8);
+  expect(consumer.join('successor', { topics: ['t'], instanceId: 'a' })).toBe('epoch 2, has 4');
+});
+
+test('a member that waited for a rebalance gets its share when a static member upgrades', () => {
+  const { classic, consumer } = staticGroup();
+  expect(classic.join('c', { metadata: subscription(), instanceId: 'c' })).toBe('waits');
+  consumer.join('successor', { topics: ['t'], instanceId: 'a' });
+  consumer.settle(2);
+  expect(consumer.counts()).toEqual({ successor: 2 });
+});

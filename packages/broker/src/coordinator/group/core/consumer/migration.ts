@@ -48,10 +48,10 @@ export class Migration {
       if (awaitingSync !== undefined) turn.answer(awaitingSync, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
     }
     const { groupId, generationId: epoch } = group;
+    const metadataHash = this.#hashOfAssigned(group, members);
     const write = (record: Parameters<GroupHost['write']>[0]): void => this.#host.write(record, turn);
     write({ type: 'classicGroup', groupId, value: null });
-    const topics = new Set(members.flatMap(({ subscription }) => subscription.subscribedTopicNames));
-    write({ type: 'groupEpoch', groupId, value: { epoch, metadataHash: hashOfTopics(this.#host.image(), topics) } });
+    write({ type: 'groupEpoch', groupId, value: { epoch, metadataHash } });
     for (const { memberId, subscription, assignment } of members) {
       write({ type: 'member', groupId, memberId, value: subscription });
       write({ type: 'targetMember', groupId, memberId, value: assignment });
@@ -66,6 +66,22 @@ export class Migration {
     }
     write({ type: 'targetEpoch', groupId, value: { epoch, timestamp: 0 } });
     return true;
+  }
+
+  /**
+   * The hash of the topics says that the target was made for them as they are. Where the classic group had a rebalance
+   * under way or ahead it is 0, so that the next heartbeat begins an epoch: a static member that only takes its own
+   * place begins none, and no leader watches the topics any more.
+   */
+  #hashOfAssigned(group: ClassicGroup, members: readonly Upgraded[]): number {
+    if (group.state !== 'Stable') return 0;
+    const image = this.#host.image();
+    const names = new Set(members.flatMap(({ subscription }) => subscription.subscribedTopicNames));
+    for (const { id, partitions } of [...names].flatMap((name) => image.topics.get(name) ?? [])) {
+      const assigned = new Set(members.flatMap(({ assignment }) => [...(assignment.get(id) ?? [])]));
+      if (assigned.size !== partitions.size || [...assigned].some((p) => !partitions.has(p))) return 0;
+    }
+    return hashOfTopics(image, names);
   }
 
   /** Undefined when a member's bytes are not those of a consumer, or two claim the same partition. */
