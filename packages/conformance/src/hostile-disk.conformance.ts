@@ -160,7 +160,7 @@ test.skipIf(!canMount)('a full disk: KAFKA_STORAGE_ERROR, nothing lost, and on a
   }
 });
 
-test.skipIf(!canMount)('the full disk of one broker holds up no partition that others have too', async () => {
+test.skipIf(!canMount)('a full disk: that of one broker holds up no partition that others have too', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-full-'));
   const data = join(directory, 'node-2', 'data');
   mkdirSync(data, { recursive: true });
