@@ -1,0 +1,103 @@
+/**
+ * Apache Kafka's `kafka-transactions` against three broker processes. One transaction is open and well; another one
+ * hangs, as those of clients before KIP-890 could: no coordinator knows of it.
+ */
+import { Kafka, to } from '@tidelog/client';
+import { Chunks } from '@tidelog/core';
+import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { hasKafka, java } from './support/java.ts';
+import { patiently } from './support/patience.ts';
+import { runProgram } from './support/shell.ts';
+import { TidelogCluster } from './support/tidelog-process.ts';
+
+const minuteMs = 60_000;
+
+let cluster: TidelogCluster;
+let kafka: Kafka;
+
+/** The rows of the table that it prints, by the names of their columns. */
+async function tool(...args: string[]): Promise<Record<string, string | undefined>[]> {
+  const at = ['--bootstrap-server', cluster.bootstrap];
+  const printed = await runProgram(java('org.apache.kafka.tools.TransactionsCommand', ...at, ...args));
+  const lines = printed.split('\n').filter((line) => line.includes('\t'));
+  const [names = [], ...rows] = lines.map((line) => line.trim().split(/\s+/));
+  return rows.map((row) => Object.fromEntries(names.map((name, i) => [name, row[i]])));
+}
+
+async function committedIn(topic: string): Promise<string[]> {
+  const values: string[] = [];
+  const consumer = kafka.consumer({ topics: [topic], isolation: 'read_committed', stopAtEnd: true });
+  for await (const { value } of consumer) values.push(String(value));
+  return values;
+}
+
+/** A batch of a transaction that was never begun, twenty minutes old. */
+async function hang(topic: string): Promise<void> {
+  const producer = { producerId: 4711, producerEpoch: 3, baseSequence: 0, isTransactional: true };
+  const records = [{ key: null, value: Buffer.from('lost'), timestamp: Date.now() - 20 * minuteMs }];
+  const partitionData = [{ index: 0, records: Chunks.of(buildBatch({ ...producer, records })) }];
+  const request = {
+    transactionalId: 'gone',
+    acks: -1,
+    timeoutMs: minuteMs,
+    topicData: [{ name: topic, partitionData }],
+  };
+  const { responses } = await kafka.cluster.ask(to.leader(topic, 0), Produce, request, { maxVersion: 11 });
+  expect(responses[0]?.partitionResponses[0]).toMatchObject({ errorCode: ErrorCode.NONE });
+}
+
+describe.skipIf(!hasKafka)('kafka-transactions', () => {
+  beforeAll(async () => {
+    const settings = { 'transaction.partition.verification.enable': 'false' };
+    cluster = await TidelogCluster.start({ brokers: 3, settings });
+    kafka = new Kafka(cluster.bootstrap);
+    const shape = { partitions: 1, replicationFactor: 3 };
+    await kafka.admin.createTopics({ well: shape, stuck: shape });
+  });
+
+  afterAll(async () => {
+    await kafka?.close();
+    await cluster?.[Symbol.asyncDispose]();
+  });
+
+  test('list, describe and describe-producers tell of an open transaction, and it is not taken to hang', async () => {
+    const producer = kafka.producer({ transactionalId: 'alive', transactionTimeoutMs: 10 * minuteMs });
+    await producer.transaction(async (transaction) => {
+      // Old enough to be suspected: its coordinator has to vouch for it.
+      await transaction.send('well', { value: 'open', timestamp: Date.now() - 20 * minuteMs });
+      const listed = await tool('list');
+      expect(listed).toMatchObject([{ TransactionalId: 'alive', TransactionState: 'Ongoing' }]);
+      const [{ ProducerId, Coordinator } = {}] = listed;
+      expect(await tool('describe', '--transactional-id', 'alive')).toMatchObject([
+        {
+          ProducerId,
+          CoordinatorId: Coordinator,
+          TransactionState: 'Ongoing',
+          TransactionTimeoutMs: '600000',
+          TopicPartitions: 'well-0',
+        },
+      ]);
+      expect(await tool('describe-producers', '--topic', 'well', '--partition', '0')).toMatchObject([
+        { ProducerId, LastSequence: '0', CurrentTransactionStartOffset: '0' },
+      ]);
+      expect(await tool('find-hanging', '--topic', 'well')).toEqual([]);
+    });
+    await expect.poll(() => committedIn('well'), patiently).toEqual(['open']);
+  });
+
+  test('find-hanging finds a transaction that no coordinator will end, and abort lets readers go on', async () => {
+    await kafka.producer().send('stuck', { value: 'before' });
+    await hang('stuck');
+    await kafka.producer().send('stuck', { value: 'after' });
+    expect(await committedIn('stuck')).toEqual(['before']);
+    const hanging = [{ Topic: 'stuck', Partition: '0', ProducerId: '4711', ProducerEpoch: '3', StartOffset: '1' }];
+    // Two of them are followers.
+    for (const { nodeId } of cluster.nodes) {
+      expect(await tool('find-hanging', '--broker-id', String(nodeId))).toMatchObject(hanging);
+    }
+    await tool('abort', '--topic', 'stuck', '--partition', '0', '--start-offset', '1');
+    expect(await committedIn('stuck')).toEqual(['before', 'after']);
+    expect(await tool('find-hanging', '--topic', 'stuck')).toEqual([]);
+  });
+});
