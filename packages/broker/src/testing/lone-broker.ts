@@ -224,6 +224,7 @@ const config: BrokerConfig = {
   transactions: transactionConfig,
   groups: {
     ...defaultGroupConfig,
+    initialRebalanceDelayMs: 0,
     offsetsCommitTimeoutMs: 5000,
     offsetsLoadBufferSize: 65_536,
     offsetsTopicCodec: 'none',
@@ -244,5 +245,8 @@ const config: BrokerConfig = {
   producerIdExpirationCheckIntervalMs: dayMs,
   checkpointIntervalMs: dayMs,
   tokenSecret: new TokenSecret('secret'),
-  staticConfig: new Map([['log.cleaner.backoff.ms', '5']]),
+  staticConfig: new Map([
+    ['log.cleaner.backoff.ms', '5'],
+    ['group.consumer.assignment.interval.ms', '0'],
+  ]),
 };
