@@ -1,16 +1,12 @@
-import { noMetrics, type Metrics, type Reading } from '@tidelog/core';
+import type { Reading } from '@tidelog/core';
 import { expect, test } from 'vitest';
+import { readableMetrics } from './testing/readable-metrics.ts';
 import { TestController } from './testing/test-controller.ts';
 import { TopicMetrics } from './topic-metrics.ts';
 
 test('deleted topics give their places in the metrics to those that come after them, and stay in the total', () => {
-  let read = (): Reading => 0;
-  const metrics: Metrics = {
-    ...noMetrics,
-    counterOf: ({ name }, reading) => {
-      if (name === 'kafka_server_brokertopicmetrics_bytesin_total') read = reading;
-    },
-  };
+  const metrics = readableMetrics();
+  const read = (): Reading => metrics.read('kafka_server_brokertopicmetrics_bytesin_total');
   const controller = new TestController();
   const topicMetrics = new TopicMetrics(metrics, () => controller.image);
   const shown = (topic?: string): number | undefined =>

@@ -26,6 +26,7 @@ import { TransactionCoordinator } from '../coordinator/transaction/transaction-c
 import { PartitionMarkers } from '../coordinator/transaction/partition-markers.ts';
 import { TransactionGate } from '../coordinator/transaction/transaction-gate.ts';
 import { quotasWith } from './quotas.ts';
+import { readableMetrics } from './readable-metrics.ts';
 import { transactionConfig } from './transactions.ts';
 
 export const defaultReplicationConfig: Omit<ReplicationConfig, 'nodeId'> = {
@@ -62,6 +63,8 @@ export class TestBroker {
   readonly directory: string;
   readonly store: LogStore;
   readonly replicas: Replicas;
+  /** Of its replicas and topics. */
+  readonly metrics = readableMetrics();
   brokerEpoch: number;
   readonly #handlers: ReadonlyMap<number, BoundHandler>;
   readonly #slices: Slices;
@@ -85,7 +88,7 @@ export class TestBroker {
       peers,
       brokerEpoch,
       logger,
-      metrics: noMetrics,
+      metrics: this.metrics,
       replicationRates: ({ configs }) => {
         const rateOf = (side: string): number => {
           return Number(configs.clusterDefault().get(`${side}.replication.throttled.rate`) ?? Infinity);

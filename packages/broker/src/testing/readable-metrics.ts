@@ -1,0 +1,12 @@
+/** Metrics of which a test reads those that are read when somebody looks, as a scrape does. */
+import { must, noMetrics, type Metrics, type Reading } from '@tidelog/core';
+
+export interface ReadableMetrics extends Metrics {
+  read(name: string): Reading;
+}
+
+export function readableMetrics(): ReadableMetrics {
+  const readings = new Map<string, () => Reading>();
+  const keep: Metrics['gaugeOf'] = ({ name }, read) => void readings.set(name, read);
+  return { ...noMetrics, gaugeOf: keep, counterOf: keep, read: (name) => must(readings.get(name))() };
+}
