@@ -82,6 +82,19 @@ test('a follower without room leaves the ISR at once and holds up nobody; with r
   await until(() => isr().length === 3, 'the follower');
 });
 
+test('a partition counts as under-replicated for as long as a follower has no room', async () => {
+  await start(3, { minInsyncReplicas: 2 });
+  const leader = cluster.broker(1);
+  const count = (): unknown => leader.metrics.read('kafka_server_replicamanager_underreplicatedpartitions');
+  await produce(leader, { topicId });
+  expect(count()).toBe(0);
+  cluster.broker(3).world.disk.writeFault = 'ENOSPC';
+  await produce(leader, { topicId, acks: 1 });
+  await until(() => count() === 1, 'the metric to rise');
+  cluster.broker(3).world.disk.writeFault = undefined;
+  await until(() => count() === 0, 'the metric to fall');
+});
+
 test('a replica that is taken for unfit by an old report, which came late, says again where it is', async () => {
   await start(3);
   await produce(cluster.broker(1), { topicId });
