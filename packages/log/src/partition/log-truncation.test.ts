@@ -206,3 +206,27 @@ test.each([
   const found = await fixture.kill();
   expect([found.offline, found.logEndOffset]).toEqual([undefined, end]);
 });
+
+test('a truncation does as little to the index files of a long segment as to those of a short one', async () => {
+  const operationsOfCut = async (batches: number): Promise<string[]> => {
+    const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 } });
+    const log = fixture.log();
+    // Each batch has an entry in both indexes.
+    for (let i = 0; i < batches; i++) {
+      fixture.world.now++;
+      fixture.put(log, ['x']);
+    }
+    const restarted = await fixture.restart();
+    const operations: string[] = [];
+    fixture.world.disk.fault = (operation, path) => {
+      if (/0{20}\.(time)?index$/.test(path)) operations.push(`${operation} ${path}`);
+      return undefined;
+    };
+    await fixture.world.run(restarted.truncateTo(batches / 2));
+    await fixture.world.run(restarted.flush());
+    return operations;
+  };
+  const ofShort = await operationsOfCut(20);
+  expect(ofShort.filter((operation) => operation.startsWith('truncate'))).toHaveLength(2);
+  expect(await operationsOfCut(4000)).toEqual(ofShort);
+});
