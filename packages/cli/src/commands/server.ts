@@ -13,6 +13,7 @@ import {
   type ServerLogger,
 } from '@tidelog/server';
 import type { Command } from 'commander';
+import { optimizeSooner } from '../support/compilation.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
 
@@ -47,6 +48,7 @@ export function addServer(program: Command): void {
 
 export async function runServer(file: string | undefined, flags: ServerFlags): Promise<void> {
   collectLessOften();
+  optimizeSooner();
   const sources = {
     file: file === undefined ? undefined : readFileSync(file, 'utf8'),
     path: file,
