@@ -10,11 +10,9 @@ import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { findKafka, type KafkaJars } from '../support/kafka-jars.ts';
 import { createReplicated, LiveCluster } from '../support/live-cluster.ts';
 import type { Part, PartContext } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { consumePerf, producePerf, type PerfLoad } from '../support/perf-tools.ts';
-import { cpuSeconds } from '../support/process-facts.ts';
 import { quantileOf } from '../support/statistics.ts';
-import { writeBack } from '../support/write-back.ts';
+import { untilQuiet } from '../support/until-quiet.ts';
 
 interface Sample {
   readonly producedPerSecond: number;
@@ -44,14 +42,17 @@ export const replication: Part = {
     await using ours = await LiveCluster.start(tidelog);
     await using theirs = await LiveCluster.start({ name: 'kafka', jars });
     const figures: Figure[] = [];
+    const quiet = (): Promise<void> => untilQuiet(() => ours.cpuSeconds + theirs.cpuSeconds);
     for (const load of loads) {
       context.note(load.name);
-      const pair = await inTurns([ours, theirs], context, (cluster) => measure(cluster, load, jars));
+      const pair = await inTurns([ours, theirs], context, (cluster) => measure(cluster, load, { jars, quiet }));
       figures.push(...figuresOf(load.name, pair));
     }
     context.note('end to end');
-    const p99 = async (cluster: LiveCluster): Promise<number> =>
-      await withTopic(cluster, async (topic) => quantileOf(await endToEndLatencies(cluster, topic, latencies), 0.99));
+    const p99 = async (cluster: LiveCluster): Promise<number> => {
+      await quiet();
+      return quantileOf(await withTopic(cluster, (topic) => endToEndLatencies(cluster, topic, latencies)), 0.99);
+    };
     const pair = await inTurns([ours, theirs], context, p99);
     figures.push(figure('end to end, p99', 'ms', pair, (ms) => ms, { kind: 'atMost', value: 0.5, of: 'ratio' }));
     return figures;
@@ -84,23 +85,27 @@ let topics = 0;
 
 /** A name that is new; what was written is deleted afterwards. */
 async function withTopic<T>(cluster: LiveCluster, use: (topic: string) => Promise<T>): Promise<T> {
-  writeBack();
   const topic = `replicated-${topics++}`;
   const result = await use(topic);
   await cluster.first.connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });
   return result;
 }
 
-async function measure(cluster: LiveCluster, load: PerfLoad, jars: KafkaJars): Promise<Sample> {
+interface Machine {
+  readonly jars: KafkaJars;
+  /** Resolves when neither cluster has work left of a turn before. */
+  readonly quiet: () => Promise<void>;
+}
+
+async function measure(cluster: LiveCluster, load: PerfLoad, { jars, quiet }: Machine): Promise<Sample> {
   return await withTopic(cluster, async (topic) => {
     await createReplicated(cluster.first.connection, topic, partitions);
-    await pause(500);
-    const cpu = (): number => cluster.running.reduce((sum, { id }) => sum + cpuSeconds(cluster.pid(id)), 0);
-    const before = cpu();
+    await quiet();
+    const before = cluster.cpuSeconds;
     const target = { bootstrap: cluster.bootstrap, topic, jars };
     const producedPerSecond = await producePerf(target, load, settings);
-    const cpuMicrosPerRecord = ((cpu() - before) * 1e6) / load.records;
-    writeBack();
+    const cpuMicrosPerRecord = ((cluster.cpuSeconds - before) * 1e6) / load.records;
+    await quiet();
     const consumedPerSecond = await consumePerf(target, load.records);
     if (consumedPerSecond === undefined) throw new Error(`${cluster.name} did not give back all records`);
     return { producedPerSecond, cpuMicrosPerRecord, consumedPerSecond };

@@ -5,6 +5,7 @@ import type { Product } from './broker-process.ts';
 import { connectTo } from './wire-client.ts';
 import { ClusterProcesses, type NodeProcess } from './cluster-processes.ts';
 import { pause } from './pause.ts';
+import { cpuSeconds } from './process-facts.ts';
 
 export interface LiveNode extends NodeProcess {
   readonly connection: Connection;
@@ -55,6 +56,11 @@ export class LiveCluster implements AsyncDisposable {
 
   get bootstrap(): string {
     return this.running.map(({ port }) => `127.0.0.1:${port}`).join(',');
+  }
+
+  /** What the running nodes have used together. */
+  get cpuSeconds(): number {
+    return this.running.reduce((sum, { id }) => sum + cpuSeconds(this.pid(id)), 0);
   }
 
   pid(id: number): number {
