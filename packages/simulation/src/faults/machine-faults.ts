@@ -79,19 +79,18 @@ function damage({ cluster, random, note }: FaultContext, node: SimNode, name: st
   const directory = `${mountPoint}/${name}`;
   const logs = disk.list(directory).filter((file) => file.endsWith('.log'));
   const path = `${directory}/${pick(random, logs)}`;
-  const content = volume.withoutFaults(() => disk.readFile(path));
-  const batch = pick(random, [...batchesOf(Chunks.of(content))]);
+  const read = (): Buffer => volume.withoutFaults(() => disk.readFile(path));
+  const batch = pick(random, [...batchesOf(Chunks.of(read()))]);
   if (batch === undefined) return;
   const position = batch.position + noticedFrom + random.below(batch.header.sizeInBytes - noticedFrom);
-  const bit = random.below(8);
-  const wrong = (content[position] ?? 0) ^ (1 << bit);
-  disk.flipBit(path, { position, bit });
+  disk.flipBit(path, { position, bit: random.below(8) });
   note(`a bit at ${position} of ${path} of node ${node.id} flips`);
-  // The directory is another one when the replica has been fetched anew.
-  const isMended = (): boolean => {
-    if (disk.stat(path) === undefined) return true;
-    return volume.withoutFaults(() => disk.readFile(path))[position] !== wrong;
-  };
+  // A replica that was fetched anew has files of the same names. Where they are compacted other batches stand in the
+  // same place, and one byte of those may well be like the flipped one: only the whole batch tells.
+  const batchIn = (content: Buffer): Buffer =>
+    content.subarray(batch.position, batch.position + batch.header.sizeInBytes);
+  const damaged = batchIn(read());
+  const isMended = (): boolean => disk.stat(path) === undefined || !batchIn(read()).equals(damaged);
   cluster.rot = { node, directory, isMended };
 }
 
