@@ -10,7 +10,7 @@ import { orderOf, started } from './transactions.ts';
 
 /** Both take turns so often that what else the machine does meets both. */
 const turnsPerRound = 5;
-const commitsPerTurn = 400;
+const commitsOfTurn = { isTransactional: true, groups: 400, recordsPerGroup: 10, recordBytes: 100 };
 
 export const commits: Part = {
   name: 'commits',
@@ -28,8 +28,7 @@ export const commits: Part = {
       const commitMs = running.map(() => [] as number[]);
       for (let turn = 0; turn < turnsPerRound; turn++) {
         for (const [i, broker] of running.entries()) {
-          const order = orderOf(broker, { isTransactional: true, groups: commitsPerTurn, recordsPerGroup: 10 });
-          const result = await program.ask<TransactResult>(order);
+          const result = await program.ask<TransactResult>(orderOf(broker, commitsOfTurn));
           commitMs[i]?.push(...result.commitMs);
         }
       }

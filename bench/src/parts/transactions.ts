@@ -8,11 +8,19 @@ import type { Part, PartContext } from '../support/part.ts';
 import { cpuSeconds } from '../support/process-facts.ts';
 
 const topic = 'transactions';
-const recordsPerRound = 1_000_000;
-/** A tenth of a second: with turns of seconds the ratio was anything from 0.4 to 1. */
-const turn = { groups: 50, recordsPerGroup: 1000 };
+const turnsPerRound = 20;
+/**
+ * A tenth of a second each: with turns of seconds the ratio was anything from 0.4 to 1. A commit takes the same time
+ * whatever was written, so its share goes by the size of the records.
+ */
+const turns = [
+  { name: '100 B', groups: 50, recordsPerGroup: 1000, recordBytes: 100 },
+  { name: '1 KiB', groups: 20, recordsPerGroup: 1000, recordBytes: 1024 },
+] as const;
 /** V8 compiles what runs often, and much runs once for each transaction: that takes it some ten thousand of them. */
-const warmUp = { groups: 15_000, recordsPerGroup: 10 };
+const warmUp = { groups: 15_000, recordsPerGroup: 10, recordBytes: 100 };
+
+type Turn = (typeof turns)[number];
 
 export const transactions: Part = {
   name: 'transactions',
@@ -20,21 +28,27 @@ export const transactions: Part = {
   run: throughput,
 };
 
-async function throughput({ rounds, note }: PartContext): Promise<Figure[]> {
+async function throughput(context: PartContext): Promise<Figure[]> {
   await using broker = await started(await BrokerProcess.prepare(tidelog));
   using program = new Forked('transact.ts');
-  const runs = { with: [] as Run[], without: [] as Run[] };
   for (const isTransactional of [false, true]) await program.ask(orderOf(broker, { isTransactional, ...warmUp }));
-  await inTurns(program, broker);
+  const figures: Figure[] = [];
+  for (const turn of turns) figures.push(...(await compare(context, turn, () => inTurns(program, broker, turn))));
+  return figures;
+}
+
+async function compare({ rounds, note }: PartContext, turn: Turn, measure: () => Promise<Round>): Promise<Figure[]> {
+  const runs = { with: [] as Run[], without: [] as Run[] };
+  await measure();
   for (let round = 0; round < rounds; round++) {
-    const { without, within } = await inTurns(program, broker);
+    const { without, within } = await measure();
     note(`${Math.round(within.perSecond)} records/s, ${Math.round(without.perSecond)} without transactions`);
     runs.without.push(without);
     runs.with.push(within);
   }
   const figure = (unit: string, goal: Figure['goals'][number], of: (run: Run) => number): Figure => {
     const against = { name: 'without', values: runs.without.map(of) };
-    const name = '1,000 records a transaction';
+    const name = `1,000 records of ${turn.name} a transaction`;
     return figureOf({ part: 'transactions', name, unit, values: runs.with.map(of), against, goals: [goal] });
   };
   return [
@@ -43,11 +57,12 @@ async function throughput({ rounds, note }: PartContext): Promise<Figure[]> {
   ];
 }
 
-async function inTurns(program: Forked, broker: BrokerProcess): Promise<Record<'without' | 'within', Run>> {
+async function inTurns(program: Forked, broker: BrokerProcess, turn: Turn): Promise<Round> {
   const without = { isTransactional: false, seconds: 0, cpu: 0 };
   const within = { isTransactional: true, seconds: 0, cpu: 0 };
   const recordsPerTurn = turn.groups * turn.recordsPerGroup;
-  for (let records = 0; records < recordsPerRound; records += recordsPerTurn) {
+  const recordsPerRound = recordsPerTurn * turnsPerRound;
+  for (let done = 0; done < turnsPerRound; done++) {
     for (const sum of [without, within]) {
       const before = cpuSeconds(broker.pid);
       const order = orderOf(broker, { isTransactional: sum.isTransactional, ...turn });
@@ -61,6 +76,8 @@ async function inTurns(program: Forked, broker: BrokerProcess): Promise<Record<'
   };
   return { without: runOf(without), within: runOf(within) };
 }
+
+type Round = Record<'without' | 'within', Run>;
 
 interface Run {
   readonly perSecond: number;

@@ -11,6 +11,7 @@ export interface TransactOrder {
   readonly isTransactional: boolean;
   readonly groups: number;
   readonly recordsPerGroup: number;
+  readonly recordBytes: number;
 }
 
 export interface TransactResult {
@@ -21,13 +22,13 @@ export interface TransactResult {
 }
 
 const partitions = 6;
-const value = 'x'.repeat(100);
 const producers = new Map<string, Producer>();
 
 answerOrders(run);
 
 async function run(order: TransactOrder): Promise<TransactResult> {
-  const { isTransactional, groups, recordsPerGroup, topic } = order;
+  const { isTransactional, groups, recordsPerGroup, recordBytes, topic } = order;
+  const value = 'x'.repeat(recordBytes);
   const producer = producerFor(order);
   const commitMs: number[] = [];
   const cpu = process.cpuUsage();
