@@ -1,4 +1,5 @@
 import { createNodeWorld, randomUuid, silentLogger } from '@tidelog/core';
+import { DirectoryId } from '@tidelog/metadata';
 import type { AssignReplicasToDirs, RequestOf, ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { ControllerChannel } from '../channels.ts';
@@ -27,6 +28,34 @@ test('thousands of replicas are reported in parts, one after the other without a
   await until(() => reported.flat().length === 2400, 'the last report', 1500);
   expect(Math.max(...reported.map(({ length }) => length))).toBeLessThanOrEqual(500);
   expect(reported.flat()).toEqual(Array.from({ length: 2400 }, (_, partition) => partition));
+  assignments.close();
+});
+
+test('an unfit replica is reported without a pause after the report before: it might join meanwhile', async () => {
+  const world = createNodeWorld();
+  const delaysMs: number[] = [];
+  const after: typeof world.timers.after = (delayMs, task) => {
+    delaysMs.push(delayMs);
+    return world.timers.after(delayMs, task);
+  };
+  const replica = { topicId: randomUuid(world.random), partition: 0 };
+  let requests = 0;
+  const controller: ControllerChannel = {
+    send: (api) => {
+      if (++requests === 1) assignments.report({ ...replica, directoryId: DirectoryId.UNFIT });
+      return Promise.resolve({ errorCode: 0, directories: [] } as unknown as ResponseOf<typeof api>);
+    },
+  };
+  const assignments = new DirectoryAssignments({
+    world: { ...world, timers: { ...world.timers, after } },
+    logger: silentLogger,
+    controller,
+    nodeId: 1,
+    brokerEpoch: () => 1,
+  });
+  assignments.report({ ...replica, directoryId: randomUuid(world.random) });
+  await until(() => requests === 2, 'the second report');
+  expect(delaysMs).toEqual([0, 0]);
   assignments.close();
 });
 

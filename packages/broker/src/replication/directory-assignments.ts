@@ -4,6 +4,7 @@
  * taken.
  */
 import type { Logger, Uuid, World } from '@tidelog/core';
+import { DirectoryId } from '@tidelog/metadata';
 import { AssignReplicasToDirs, ErrorCode, errorName } from '@tidelog/protocol';
 import type { ControllerChannel } from '../channels.ts';
 
@@ -69,8 +70,14 @@ export class DirectoryAssignments {
       this.#deps.logger.debug({ reason: failure, replicas: batch.length }, 'directory assignments were not taken yet');
     }
     if (this.#waiting.size === 0) return;
-    this.#schedule(failure === undefined && batch.length === assignmentsMax ? 0 : retryBackoffMs);
+    const isPressing = batch.length === assignmentsMax || [...this.#waiting.values()].some(isBadNews);
+    this.#schedule(failure === undefined && isPressing ? 0 : retryBackoffMs);
   }
+}
+
+/** Until the controller hears it the replica may join the ISR, and so end a move that deletes the sound ones. */
+function isBadNews({ directoryId }: DirectoryAssignment): boolean {
+  return directoryId === DirectoryId.UNFIT || directoryId === DirectoryId.LOST;
 }
 
 function groupByDirectory(assignments: readonly DirectoryAssignment[]): {
