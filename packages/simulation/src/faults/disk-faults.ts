@@ -128,7 +128,7 @@ const bitFlip: Fault = {
     const logs = disk.list(directory).filter((name) => name.endsWith('.log'));
     const path = `${directory}/${pick(random, logs)}`;
     const size = disk.stat(path)?.size ?? 0;
-    if (size === 0 || cluster.rot !== undefined || !budget.mayLose(node)) return false;
+    if (size === 0 || cluster.rot !== undefined || !budget.mayDamage(node, replica)) return false;
     const position = random.below(size);
     note(`a bit at ${position} of ${path} of node ${node.id} flips, and its machine restarts`);
     node.excuses++;

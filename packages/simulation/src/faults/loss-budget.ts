@@ -16,6 +16,7 @@
  * again when the old voter is removed and the new one has joined. And while nobody can have been asked to remove one
  * that is alive: of two voters, one of them lost, neither is a minority, and that request may arrive late.
  */
+import type { Replica } from '@tidelog/broker';
 import type { Millis } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -64,6 +65,16 @@ export class LossBudget {
     if (this.isRepairing || !this.#allInSync()) return false;
     this.#loser = node;
     return true;
+  }
+
+  /**
+   * Whether a file of the replica may be damaged; takes the budget. Damage shows only when it is read: until then the
+   * replica may catch up, and end a move that leaves no other.
+   */
+  mayDamage(node: SimNode, { topicId, partition }: Replica): boolean {
+    const placed = node.node?.broker?.broker.replicas.image.topics.partition(topicId, partition);
+    const mayBeLast = placed !== undefined && placed.replicas.length - placed.removingReplicas.length === 1;
+    return !mayBeLast && this.mayLose(node);
   }
 
   /** Whether the disk with a node's metadata log and vote may be lost. */

@@ -57,7 +57,7 @@ const damageAtRest: Fault = {
     const replica = pick(random, [...(node?.node?.broker?.broker.replicas.all() ?? [])]);
     // One that stops for this has not lost anything yet.
     const isUnderWay = cluster.rot !== undefined || cluster.nodes.some(({ supervised }) => !supervised);
-    if (node === undefined || replica === undefined || isUnderWay || !budget.mayLose(node)) return false;
+    if (node === undefined || replica === undefined || isUnderWay || !budget.mayDamage(node, replica)) return false;
     note(`node ${node.id} stops, and a file of ${replica.topic}-${replica.partition} is going to be damaged`);
     const { life } = node;
     node.supervised = false;
