@@ -89,6 +89,8 @@ export class PeerLink {
   readonly #leaving = new Set<Waiter>();
   #nextCorrelationId = 0;
   #state: 'connecting' | 'negotiating' | 'loggingIn' | 'ready' | 'closed' = 'connecting';
+  /** It has answered a request that came after negotiation and login. */
+  #hasServed = false;
   #loginTimer: Timer | undefined;
   #versions: PeerVersions = new Map();
 
@@ -104,7 +106,7 @@ export class PeerLink {
       onData: (chunk) => this.#onData(chunk),
       ...(answersInOnePiece === true && { place: () => this.#frames.place() }),
       onDrain: () => this.#outbox.onDrain(),
-      onEnd: () => this.#fail(new NetworkError('closed', `${this.#peerName} closed the connection`)),
+      onEnd: () => this.#onEnd(),
       onClose: (reason) => this.#onClose(reason),
     });
   }
@@ -260,7 +262,18 @@ export class PeerLink {
     if (waiting === undefined) throw new Error(`nobody waits for correlation id ${correlationId}`);
     const response = decodeResponse(frame, waiting);
     this.#inFlight.splice(index, 1);
+    this.#hasServed ||= this.isReady;
     waiting.waiter.onResponse(response);
+  }
+
+  /** A broker that misses TLS or a login says nothing to the client: when it hangs up is all that tells of it. */
+  #onEnd(): void {
+    const { tls, sasl } = this.#options.security ?? {};
+    const isRefused = !this.#hasServed && this.#inFlight.length > 0;
+    let hint = '';
+    if (isRefused && this.#state === 'negotiating' && tls === undefined) hint = ' at once: it may ask for TLS';
+    if (isRefused && this.isReady && sasl === undefined) hint = ' at the first request: it may ask for a login';
+    this.#fail(new NetworkError('closed', `${this.#peerName} closed the connection${hint}`));
   }
 
   #onClose(reason: Error | undefined): void {

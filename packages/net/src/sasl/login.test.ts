@@ -190,7 +190,8 @@ test('SASL where none is asked for is refused, and the other way round', async (
   const error = await errorOf(connection(plaintext, plainLogin(alice)).send(Heartbeat, beat));
   expect(error.message).toContain('does not ask for SASL');
   const running = await start();
-  await errorOf(connection(running, undefined).send(Heartbeat, beat));
+  const refusal = await errorOf(connection(running, undefined).send(Heartbeat, beat));
+  expect(refusal.message).toContain('closed the connection at the first request: it may ask for a login');
   expect(running.log.complaints[0]).toContain('the client has not logged in: its security.protocol has no SASL');
 });
 

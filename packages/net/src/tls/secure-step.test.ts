@@ -16,14 +16,14 @@ async function start(options: TlsOptions = server, limits: KafkaListenerOptions[
     principalOf: ({ subject }) => (subject.includes('CN=alice') ? 'User:alice' : undefined),
   };
   const running = await startListener({ tls, limits });
-  const ask = async (with_: ConnectionOptions): Promise<string> => {
+  const ask = async (with_?: ConnectionOptions): Promise<string> => {
     const connection = new Connection({
       world,
       host: '127.0.0.1',
       port: running.listener.port,
       clientId: 'test',
       logger: silentLogger,
-      security: { tls: () => with_ },
+      security: with_ === undefined ? {} : { tls: () => with_ },
     });
     try {
       await connection.send(Heartbeat, { groupId: 'now', generationId: 0, memberId: '' });
@@ -73,12 +73,13 @@ test('of those who never end their handshake the first are closed, and others ge
 });
 
 test('plaintext on a port with TLS is closed, and told as what it is', async () => {
-  const { connect, listener, log } = await start();
+  const { ask, connect, listener, log } = await start();
   const plaintext = connect();
   plaintext.apiVersions(3, 1);
   await until(() => plaintext.closed && log.lines.some(({ level }) => level === 'warn'));
   expect(log.lines.find(({ level }) => level === 'warn')?.message).toContain('it speaks plaintext, and this port TLS');
   expect(plaintext.frames).toEqual([]);
+  await expect(ask()).rejects.toThrow('closed the connection at once: it may ask for TLS');
   await listener.stop();
 });
 
