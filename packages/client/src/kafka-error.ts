@@ -153,10 +153,11 @@ const advice = {
   NOT_ENOUGH_REPLICAS: 'Fewer replicas are in sync than min.insync.replicas asks for: look after the brokers',
   NOT_ENOUGH_REPLICAS_AFTER_APPEND:
     'Fewer replicas are in sync than min.insync.replicas asks for: look after the brokers',
-  TOPIC_AUTHORIZATION_FAILED: 'Grant this principal the operation on the topic (kafka-acls)',
-  GROUP_AUTHORIZATION_FAILED: 'Grant this principal Read on the group (kafka-acls)',
-  CLUSTER_AUTHORIZATION_FAILED: 'Grant this principal the operation on the cluster (kafka-acls)',
-  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: 'Grant this principal Write on the transactional id (kafka-acls)',
+  TOPIC_AUTHORIZATION_FAILED: 'Grant this principal the operation on the topic (tidelog acls, kafka-acls)',
+  GROUP_AUTHORIZATION_FAILED: 'Grant this principal Read on the group (tidelog acls, kafka-acls)',
+  CLUSTER_AUTHORIZATION_FAILED: 'Grant this principal the operation on the cluster (tidelog acls, kafka-acls)',
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
+    'Grant this principal Write on the transactional id (tidelog acls, kafka-acls)',
   UNSUPPORTED_VERSION: 'The broker is too old for this: upgrade it, or do without',
   PRODUCER_FENCED: 'Another producer with the same transactional id has taken over: close this one',
   INVALID_PRODUCER_EPOCH: 'Another producer with the same transactional id has taken over: close this one',
@@ -171,5 +172,5 @@ const advice = {
   DELEGATION_TOKEN_NOT_FOUND: 'There is none with that HMAC',
   DELEGATION_TOKEN_EXPIRED: 'Its time is over: issue another one',
   DELEGATION_TOKEN_OWNER_MISMATCH: 'Let its owner or one of its renewers do it',
-  DELEGATION_TOKEN_AUTHORIZATION_FAILED: 'Grant this principal CreateTokens on the owner (kafka-acls)',
+  DELEGATION_TOKEN_AUTHORIZATION_FAILED: 'Grant this principal CreateTokens on the owner (tidelog acls, kafka-acls)',
 } as const satisfies Partial<Record<KafkaErrorCode, string>> as Readonly<Partial<Record<KafkaErrorCode, string>>>;

@@ -59,7 +59,7 @@ export class Patience {
   timedOut(what: string): KafkaError {
     const { timeoutMs } = this.#options;
     const last = this.#lastFailure instanceof Error ? `: ${this.#lastFailure.message}` : '';
-    return new KafkaError('TIMED_OUT', `${what} did not succeed within ${timeoutMs} ms${last}`, {
+    return new KafkaError('TIMED_OUT', `${what} did not succeed within ${Math.round(timeoutMs)} ms${last}`, {
       cause: this.#lastFailure,
     });
   }
@@ -93,7 +93,9 @@ export async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal |
 /** The promise's value, or REQUEST_TIMED_OUT when it takes longer. */
 export async function within<T>(world: World, ms: Millis, promise: Promise<T>): Promise<T> {
   const { promise: late, reject } = Promise.withResolvers<never>();
-  const timer = world.timers.after(ms, () => reject(new KafkaError('REQUEST_TIMED_OUT', `No answer within ${ms} ms`)));
+  const timer = world.timers.after(ms, () =>
+    reject(new KafkaError('REQUEST_TIMED_OUT', `No answer within ${Math.round(ms)} ms`)),
+  );
   try {
     return await Promise.race([promise, late]);
   } finally {
