@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { afterAll, expect, test } from 'vitest';
-import { keyValues, oneName, withCommonOptions } from './common-options.ts';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { keyValues, oneName, withAdmin, withCommonOptions } from './common-options.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-options-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -58,4 +58,15 @@ test('a name stands alone or behind its option', () => {
   expect(oneName('--topic', undefined, 'orders')).toBe('orders');
   expect(() => oneName('--topic', 'a', 'b')).toThrow('say one name: "a" or --topic "b"');
   expect(() => oneName('--topic', undefined, undefined)).toThrow('say which: a name, or --topic <name>');
+});
+
+test('at a terminal a verb is not begun where no broker answers; in a script it is, and may wait for one', async () => {
+  const { isTTY } = process.stderr;
+  onTestFinished(() => void (process.stderr.isTTY = isTTY));
+  const run = (): Promise<string> =>
+    withAdmin({ bootstrapServer: '127.0.0.1:1', timeout: '30000' }, async () => 'begun');
+  process.stderr.isTTY = true;
+  await expect(run()).rejects.toThrow('No broker answers at 127.0.0.1:1');
+  process.stderr.isTTY = false;
+  expect(await run()).toBe('begun');
 });

@@ -49,10 +49,14 @@ async function readCommandConfig(command: Command): Promise<void> {
   for (const warning of properties.warnings) console.error(warning);
 }
 
-/** Runs a verb with a connection that is closed at its end. */
+/**
+ * Runs a verb with a connection that is closed at its end. At a terminal it says at once that no broker answers; a
+ * script may have started its cluster just now, and most verbs wait for that, as Kafka's tools do.
+ */
 export async function withAdmin<T>(flags: CommonFlags, run: (admin: Admin) => Promise<T>): Promise<T> {
   const { bootstrapServer: brokers, timeout, clientId, tls, sasl } = flags;
   await using admin = new Admin(brokers, Number(timeout), { clientId, tls, sasl });
+  if (process.stderr.isTTY) await admin.checkReachable();
   return await run(admin);
 }
 
