@@ -19,9 +19,9 @@ test('ACLs are made, listed and taken out, by the options of kafka-acls too', as
   const adding = ['kafka-acls', '--add', '--allow-principal', 'User:alice', '--consumer', '--topic', 'orders'];
   await printed(...withoutKafkaNames([...adding, '--group', 'billing']));
   await printed('acls', 'create', '--deny-principal', 'bob', '--topic', 'ord', '--resource-pattern-type', 'prefixed');
-  await expect.poll(() => printed('acls', 'list')).toMatch(/GROUP +billing +LITERAL +User:alice +READ +\*/);
+  await expect.poll(() => printed('acls', 'list')).toMatch(/GROUP +billing +LITERAL +User:alice +ALLOW +READ +\*/);
   const ofOrders = await printed('acls', 'list', '--topic', 'orders', '--resource-pattern-type', 'match');
-  expect(ofOrders).toMatch(/TOPIC +ord +PREFIXED +User:bob +not +ALL/);
+  expect(ofOrders).toMatch(/TOPIC +ord +PREFIXED +User:bob +DENY +ALL/);
   expect(ofOrders).not.toContain('billing');
 
   const ofAlice = ['acls', 'delete', '--allow-principal', 'alice', '--topic', 'orders'];

@@ -110,7 +110,7 @@ function print(flags: CommonFlags, acls: readonly Acl[], none: string): void {
       { title: 'NAME', value: ({ resourceName }) => resourceName },
       { title: 'PATTERN', value: ({ patternType }) => patternType },
       { title: 'PRINCIPAL', value: ({ principal }) => principal },
-      { title: 'MAY', value: ({ permission }) => (permission === 'DENY' ? 'not' : '') },
+      { title: 'PERMISSION', value: ({ permission }) => permission },
       { title: 'OPERATION', value: ({ operation }) => operation },
       { title: 'FROM', value: ({ host }) => host },
     ],

@@ -47,6 +47,7 @@ function mechanisms(name: string, others: readonly Mechanism[] = []): readonly M
 async function list(flags: CommonFlags): Promise<void> {
   const users = await withAdmin(flags, ({ kafka }) => kafka.admin.listScramUsers());
   if (flags.json === true) return printJson(users);
+  if (users.length === 0) return console.log("There are none, but for those in the nodes' own settings.");
   printTable(users, [
     { title: 'USER', value: ({ user }) => user },
     { title: 'MECHANISMS', value: ({ credentials }) => credentials.map(({ mechanism }) => mechanism).join(', ') },
