@@ -2,6 +2,10 @@
  * Three nodes, three replicas and acks=all on one machine: Apache Kafka's own perf tools against Tidelog and against
  * Apache Kafka, with the same options, in turns; and how long a record takes from end to end when there is no load.
  * min.insync.replicas is 2 and there is one topic per turn.
+ *
+ * On two cores consuming measures mostly the tool. Of the 1.3 s that it fetches 400 MB, its one reading thread computes
+ * for 1.0 s, waits 0.3 s for a processor (its compilers have the other) and 0.06 s for the brokers. Theirs are another
+ * 0.45 s of processor time, half of it the kernel's two copies, which Apache Kafka's sendfile saves.
  */
 import { DeleteTopics } from '@tidelog/protocol';
 import { tidelog } from '../support/broker-process.ts';
