@@ -73,6 +73,8 @@ const damageAtRest: Fault = {
 };
 
 function damage({ cluster, random, note }: FaultContext, node: SimNode, name: string): void {
+  // A bit has flipped elsewhere while the node stopped. The cluster knows of one at a time, and would forget that one.
+  if (cluster.rot !== undefined) return;
   const volume = node.dataVolumes.find(({ mountPoint, disk }) => disk.stat(`${mountPoint}/${name}`) !== undefined);
   if (volume === undefined) return;
   const { disk, mountPoint } = volume;
