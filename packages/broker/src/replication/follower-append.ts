@@ -71,7 +71,7 @@ async function rejoin(followed: Followed, log: PartitionLog, ask: AskLeader): Pr
   // What was agreed with one leader is wrong under the next one, this replica among them.
   const unless = (): boolean => followed.removed || followed.replica.log !== log;
   if (unless()) return;
-  const plan = planOutOfRange({ logStartOffset, logEndOffset }, log);
+  const plan = planOutOfRange({ leaderEpoch: followed.leaderEpoch, logStartOffset, logEndOffset }, log);
   if (plan.kind === 'truncate') await log.truncateTo(plan.offset, { unless });
   else if (plan.kind === 'restart') await log.truncateFullyAndStartAt(plan.offset, { unless });
 }

@@ -32,5 +32,10 @@ test.each([
   ['the leader begins behind', { logStartOffset: 40, logEndOffset: 50 }, { kind: 'restart', offset: 40 }],
   ['both overlap', { logStartOffset: 5, logEndOffset: 50 }, { kind: 'continue', offset: 30 }],
 ])('out of range: %s', (_, leader, plan) => {
-  expect(planOutOfRange(leader, log)).toEqual(plan);
+  for (const leaderEpoch of [5, 6]) expect(planOutOfRange({ ...leader, leaderEpoch }, log)).toEqual(plan);
+});
+
+test('batches of an epoch that no leader has had yet are cut off, and not offered again and again', () => {
+  const leader = { leaderEpoch: 4, logStartOffset: 5, logEndOffset: 50 };
+  expect(planOutOfRange(leader, log)).toEqual({ kind: 'truncate', offset: 20 });
 });

@@ -27,19 +27,23 @@ export function planTruncation(diverging: EpochEnd, log: OwnLog): number {
 
 /** What the leader said about its log when the follower's offset was out of its range. */
 export interface LeaderRange {
+  readonly leaderEpoch: number;
   readonly logStartOffset: number;
   readonly logEndOffset: number;
 }
 
 export type OutOfRangePlan =
-  /** The leader has less (an unclean election): give up the rest. */
+  /** The leader has less (an unclean election), or cannot have the last epoch: give up the rest. */
   | { readonly kind: 'truncate'; readonly offset: number }
   /** The leader's log begins after the follower's end: nothing of it is of use. */
   | { readonly kind: 'restart'; readonly offset: number }
   | { readonly kind: 'continue'; readonly offset: number };
 
-export function planOutOfRange(leader: LeaderRange, log: { readonly logEndOffset: number }): OutOfRangePlan {
+export function planOutOfRange(leader: LeaderRange, log: OwnLog): OutOfRangePlan {
   if (leader.logEndOffset < log.logEndOffset) return { kind: 'truncate', offset: leader.logEndOffset };
   if (leader.logStartOffset > log.logEndOffset) return { kind: 'restart', offset: leader.logStartOffset };
+  // No checksum covers the epoch of a batch. One that damage has raised above the leader's is out of range for ever.
+  const { endOffset } = log.endOffsetForEpoch(leader.leaderEpoch);
+  if (endOffset >= 0 && endOffset < log.logEndOffset) return { kind: 'truncate', offset: endOffset };
   return { kind: 'continue', offset: log.logEndOffset };
 }
