@@ -37,7 +37,9 @@ async function load(state: LogState, facts: LoadFacts): Promise<void> {
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
   const { epochsKnown, newestSnapshot } = loadSegments(state, facts);
   const { start } = state.offsets;
-  const cleanEnd = facts.clean ? cleanEndOf(state, facts.recoveryPoint, newestSnapshot) : undefined;
+  // A stop does not sync a log that took no batch, so the power may have torn the file of its epochs all the same.
+  const lacksEpochs = !epochsKnown && state.segments.some(({ sizeInBytes }) => sizeInBytes > 0);
+  const cleanEnd = facts.clean && !lacksEpochs ? cleanEndOf(state, facts.recoveryPoint, newestSnapshot) : undefined;
   // Nothing of a log is vouched for that begins above; its first batch may begin below the start.
   const vouchedEnd = recoveryPoint > start ? recoveryPoint : must(state.segments[0]).baseOffset;
   const found = cleanEnd ?? (await new LogRecovery(state, vouchedEnd).run({ epochsKnown }));

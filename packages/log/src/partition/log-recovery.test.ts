@@ -36,6 +36,20 @@ test('the epochs above the recovery point are those of the batches, not those of
   expect(epochs.map((epoch) => again.endOffsetForEpoch(epoch))).toEqual(before);
 });
 
+test('epochs that a power failure takes just after a clean stop are found again in the batches', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+  const { world } = fixture;
+  take(fixture, fixture.log(), replicated(0, 5, 3));
+  take(fixture, fixture.log(), replicated(5, 5, 4));
+  const log = await fixture.restart();
+  log.assignEpoch(5, 10);
+  await world.run(fixture.store.close({ brokerEpoch: 7 }));
+  // The name of the new file gets to the disk, and its content does not.
+  await world.run(world.disk.syncDirectory(log.path));
+  const again = await fixture.crash();
+  expect([again.epochAt(4), again.epochAt(5), again.logEndOffset]).toEqual([3, 4, 10]);
+});
+
 test('a log that ends below its recovery point is damaged, also where it ends with a whole batch', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
