@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { readFlags } from '@tidelog/testing';
 
 const help = `npm run explore                           half an hour of fresh seeds
@@ -86,7 +87,7 @@ function explore({ name, minutes, command }: Explorer, turn: number): void {
     maxBuffer: 1024 ** 3,
     env: { ...process.env, TIDELOG_SEED: `${seed}`, TIDELOG_SEEDS: '100' },
   });
-  const output = `${stdout}\n${stderr}`;
+  const output = stripVTControlCharacters(`${stdout}\n${stderr}`);
   const summary = output.split('\n').findLast((line) => /^(simulate: |socket: |chaos recovery| +Tests )/.test(line));
   console.log(`${name} from seed ${seed}, ${limit} min: ${summary?.trim() ?? ''}`);
   if (status === 0) return;
