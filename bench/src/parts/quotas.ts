@@ -1,6 +1,7 @@
 /**
  * Clients with a quota of 1 MB/s: how much they have in ten seconds, and what another producer keeps of its pace while
- * they want as much as they can get, against its pace alone.
+ * they want as much as they can get, against its pace alone. That goes in short turns, in both orders and each after
+ * the same rest: writing costs more after much was written, whoever else is there.
  */
 import { AlterClientQuotas, ErrorCode, errorName } from '@tidelog/protocol';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
@@ -9,12 +10,22 @@ import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wir
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
+import { pause } from '../support/pause.ts';
+import { deletingAtOnce } from '../support/short-turns.ts';
 
 const bytesPerSecond = 1_000_000;
 const shape = { recordBytes: 1024, requestBytes: 16 << 10, acks: -1 };
-/** What the quota gives in ten seconds. */
-const throttledOrder = { topic: 'throttled', inFlight: 16, requests: Math.ceil((10 * bytesPerSecond) / 16_100) };
-const otherOrder = { topic: 'other', shape, kind: 'produce', requests: 30_000, inFlight: 16 } as const;
+/** What was written is gone before the disk has to take it. */
+const settings = {
+  ...deletingAtOnce,
+  'log.segment.bytes': 1 << 27,
+  'log.retention.bytes': 1 << 27,
+  'log.retention.check.interval.ms': 300,
+};
+/** The other producer is done in about a third of it. */
+const turnSeconds = 0.4;
+const pairsPerRound = 24;
+const otherOrder = { topic: 'other', shape, kind: 'produce', requests: 3000, inFlight: 16 } as const;
 const withinFivePercent: readonly Goal[] = [
   { kind: 'atLeast', value: 0.95, of: 'figure' },
   { kind: 'atMost', value: 1.05, of: 'figure' },
@@ -24,31 +35,24 @@ export const quotas: Part = {
   name: 'quotas',
   about: 'clients with a quota of 1 MB/s, and another one beside them',
   async run({ rounds, note }) {
-    await using broker = await BrokerProcess.prepare(tidelog, { 'log.retention.bytes': 1 << 30 });
+    await using broker = await BrokerProcess.prepare(tidelog, settings);
     using throttled = new Forked('load.ts');
     using other = new Forked('load.ts');
     broker.spawn();
-    const { port } = broker;
-    await prepare(port);
-    const paceOfOther = async (): Promise<number> => {
-      const { records, seconds } = await other.ask<LoadResult>({ ...otherOrder, port });
-      return records / seconds;
-    };
-    await paceOfOther();
+    await prepare(broker.port);
+    const clients = new Clients(broker.port, { throttled, other });
     const alone: number[] = [];
     const beside: number[] = [];
     const rates = { produce: [] as number[], fetch: [] as number[] };
     for (let round = 0; round < rounds; round++) {
       note(`round ${round + 1}`);
       for (const kind of ['produce', 'fetch'] as const) {
-        alone.push(await paceOfOther());
-        // Who was there before may have something left of its quota.
-        const order = { ...throttledOrder, kind, port, shape: { ...shape, clientId: `throttled-${kind}-${round}` } };
-        const rate = throttled.ask<LoadResult>(order satisfies LoadOrder);
-        beside.push(await paceOfOther());
-        const { bytes, seconds } = await rate;
-        rates[kind].push(bytes / seconds / bytesPerSecond);
+        const [rate] = await Promise.all([clients.throttledRate(kind, 10), clients.otherSeconds(10)]);
+        rates[kind].push(rate);
       }
+      const paces = await clients.otherPaces();
+      alone.push(paces.alone);
+      beside.push(paces.beside);
     }
     const rateOf = (kind: 'produce' | 'fetch', name: string): Figure =>
       figureOf({ part: 'quotas', name, unit: 'of 1 MB/s', values: rates[kind], goals: withinFivePercent });
@@ -58,7 +62,7 @@ export const quotas: Part = {
       figureOf({
         part: 'quotas',
         name: 'another producer beside them',
-        unit: 'records/s',
+        unit: 'requests/s',
         values: beside,
         against: { name: 'alone', values: alone },
         goals: [{ kind: 'atLeast', value: 0.95, of: 'ratio' }],
@@ -66,6 +70,50 @@ export const quotas: Part = {
     ];
   },
 };
+
+class Clients {
+  readonly #port: number;
+  readonly #loads: Record<'throttled' | 'other', Forked>;
+  #clientIds = 0;
+
+  constructor(port: number, loads: Record<'throttled' | 'other', Forked>) {
+    this.#port = port;
+    this.#loads = loads;
+  }
+
+  /** As a share of the quota, of a client that wants at once what the quota gives in that time. */
+  async throttledRate(kind: LoadOrder['kind'], forSeconds: number): Promise<number> {
+    const requests = Math.ceil((forSeconds * bytesPerSecond) / 16_100);
+    // One that was there before may have something left of its quota.
+    const named = { ...shape, clientId: `throttled-${this.#clientIds++}` };
+    const order: LoadOrder = { topic: 'throttled', inFlight: 16, requests, kind, port: this.#port, shape: named };
+    const { bytes, seconds } = await this.#loads.throttled.ask<LoadResult>(order);
+    return bytes / seconds / bytesPerSecond;
+  }
+
+  /** For the work of so many turns. */
+  async otherSeconds(turns: number): Promise<number> {
+    const order = { ...otherOrder, requests: turns * otherOrder.requests, port: this.#port, keepsConnection: true };
+    return (await this.#loads.other.ask<LoadResult>(order)).seconds;
+  }
+
+  /** Requests a second. */
+  async otherPaces(): Promise<Record<'alone' | 'beside', number>> {
+    const seconds = { alone: 0, beside: 0 };
+    const turns: (keyof typeof seconds)[] = ['alone', 'beside'];
+    for (let pair = 0; pair < pairsPerRound; pair++) {
+      const kind = pair % 4 < 2 ? 'produce' : 'fetch';
+      for (const turn of turns) {
+        const company = turn === 'beside' ? this.throttledRate(kind, turnSeconds) : undefined;
+        const [took] = await Promise.all([this.otherSeconds(1), company, pause(turnSeconds * 1000)]);
+        seconds[turn] += took;
+      }
+      turns.reverse();
+    }
+    const requests = pairsPerRound * otherOrder.requests;
+    return { alone: requests / seconds.alone, beside: requests / seconds.beside };
+  }
+}
 
 /** Every client id has the quota but that of the other producer. */
 async function prepare(port: number): Promise<void> {
