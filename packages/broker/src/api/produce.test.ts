@@ -161,15 +161,19 @@ test('what comes behind a batch that waits for its transaction is refused as tha
     await new Promise((resolve) => void setImmediate(resolve));
     ids = await init();
   }
+  let message: string | null | undefined;
   const send = async (baseSequence: number): Promise<number | undefined> => {
     const { producerId, producerEpoch } = ids;
     const records = batchOf(['t'], { producerId, producerEpoch, baseSequence, isTransactional: true });
     const topicData = [{ topicId, partitionData: [{ index: 1, records }] }];
     const answer = await broker.request(Produce, { transactionalId, acks: -1, timeoutMs: 5000, topicData });
-    return answer.responses[0]?.partitionResponses[0]?.errorCode;
+    const response = answer.responses[0]?.partitionResponses[0];
+    message = response?.errorMessage;
+    return response?.errorCode;
   };
   cluster.controller.elect(stateId, 0, { leader: -1 });
   expect(await send(0)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+  expect(message).toMatch(/coordinator cannot say yet/);
   cluster.controller.elect(stateId, 0, { leader: 1 });
   expect(await send(1)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
   expect([await send(0), await send(1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE]);

@@ -204,8 +204,7 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
   const verificationGuard = admission?.of(records);
   if (typeof verificationGuard === 'number') {
     replica.onRefused(verificationGuard);
-    const isElsewhere = verificationGuard === ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    return refuse(response, verificationGuard, isElsewhere ? undefined : notInTransaction);
+    return refuse(response, verificationGuard, whyNotAdmitted(verificationGuard));
   }
   const acks = request.acks as Acks;
   const waiter = acks === 0 ? undefined : pending.waiterOf(response);
@@ -227,7 +226,12 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
   counts.bytesIn += outcome.sizeInBytes;
 }
 
-const notInTransaction = "the transaction's coordinator does not have this partition in it";
+function whyNotAdmitted(error: ErrorCode): string | undefined {
+  if (error === ErrorCode.NOT_LEADER_OR_FOLLOWER) return undefined;
+  return error === ErrorCode.NOT_ENOUGH_REPLICAS
+    ? "the transaction's coordinator cannot say yet whether this partition is in it: it is away, loading or busy"
+    : "the transaction's coordinator does not have this partition in it";
+}
 
 interface Problem {
   readonly error: ErrorCode;
