@@ -1,6 +1,14 @@
 /** Tidelog clusters inside a test process, with faults; and what the commands that test and measure share. */
 export { readFlags } from './flags.ts';
 export { freePorts } from './free-ports.ts';
-export { findChromium, findKafka, findKafkaStreams, findKcat, findLibrdkafka, findPrometheus } from './programs.ts';
+export {
+  findChromium,
+  findKafka,
+  findKafkaConnect,
+  findKafkaStreams,
+  findKcat,
+  findLibrdkafka,
+  findPrometheus,
+} from './programs.ts';
 export { createCluster, TestCluster, type BrokerAddress, type ClusterOptions } from './test-cluster.ts';
 export type { LogLine } from './log-line.ts';

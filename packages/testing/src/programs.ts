@@ -44,6 +44,12 @@ export function findKafkaStreams(): string | { readonly missing: string } {
   return noJava === undefined ? jars('kafka-streams', ['kafka-streams']) : { missing: noJava };
 }
 
+/** The class path of Kafka Connect, with a Java that compiles, or why there is none. */
+export function findKafkaConnect(): string | { readonly missing: string } {
+  const noJava = installed('javac', ['-version'], 'default-jdk-headless');
+  return noJava === undefined ? jars('kafka-connect', ['connect-runtime']) : { missing: noJava };
+}
+
 /** Where Python finds the module `confluent_kafka`, which brings librdkafka, or why there is none. */
 export function findLibrdkafka(): string | { readonly missing: string } {
   mkdirSync(cache, { recursive: true });

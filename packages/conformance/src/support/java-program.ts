@@ -1,4 +1,4 @@
-/** Our own Java programs in `programs/`, which use Apache Kafka's clients and Kafka Streams as applications do. */
+/** Our own Java programs in `programs/`, which use Apache Kafka's clients, Streams and Connect as applications do. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,8 +11,7 @@ export class JavaProgram implements Disposable {
   readonly #name: string;
   readonly #jars: string;
 
-  constructor(name: string) {
-    const jars = findKafkaStreams();
+  constructor(name: string, jars = findKafkaStreams()) {
     if (typeof jars !== 'string') throw new Error(jars.missing);
     this.#name = name;
     this.#jars = jars;

@@ -1,0 +1,91 @@
+/**
+ * A source in two workers of Kafka Connect with `exactly.once.source.support`, while every broker and every worker is
+ * killed, and once all brokers at the same time: each record is there once, and in order.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Kafka } from '@tidelog/client';
+import { findKafkaConnect, freePorts } from '@tidelog/testing';
+import { expect, test } from 'vitest';
+import { JavaProgram } from './support/java-program.ts';
+import { Restarted } from './support/restarted.ts';
+import { numbersIn } from './support/steady-writer.ts';
+import { TidelogCluster } from './support/tidelog-process.ts';
+
+const partitions = 4;
+const testMs = 3_600_000;
+const patiently = { timeout: testMs / 4, interval: 1000 };
+
+test('a source of Kafka Connect writes each record once, whatever is killed', { timeout: testMs }, async () => {
+  using program = new JavaProgram('Numbers', findKafkaConnect());
+  await using cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ numbers: { partitions } });
+  const [port = 0, otherPort = 0] = await freePorts(2);
+  using one = startWorker(program, cluster, port);
+  using other = startWorker(program, cluster, otherPort);
+  try {
+    for (const [round, ids] of [[1], [2], [1, 2, 3], [3]].entries()) {
+      // With another number of tasks the leader of the workers fences the producers of all former ones.
+      await expect.poll(() => configure({ port, tasks: 3 - (round % 2) }), patiently).toMatch(/^20/);
+      await goesOn(kafka);
+      const killed = ids.map((id) => cluster.node(id));
+      await Promise.all(killed.map((node) => node.signal('SIGKILL')));
+      for (const node of killed) node.spawn();
+      await Promise.all(killed.map((node) => node.ready()));
+      await goesOn(kafka);
+      (round % 2 === 0 ? one : other).kill('SIGKILL');
+    }
+    await goesOn(kafka);
+    for (const numbers of await numbersIn(kafka, 'numbers', partitions)) expect(numbers).toEqual([...numbers.keys()]);
+  } catch (error) {
+    console.log([one, other].map(({ printed }) => printed).join('\n---\n'));
+    throw error;
+  }
+});
+
+/** Until each partition has more than what was under way could bring. */
+async function goesOn(kafka: Kafka): Promise<void> {
+  const counts = async (): Promise<number[]> =>
+    (await numbersIn(kafka, 'numbers', partitions)).map(({ length }) => length);
+  const before = await counts();
+  const least = async (): Promise<number> => Math.min(...(await counts()).map((now, i) => now - (before[i] ?? 0)));
+  await expect.poll(least, patiently).toBeGreaterThan(50);
+}
+
+function startWorker(program: JavaProgram, { bootstrap }: TidelogCluster, port: number): Restarted {
+  const settings = {
+    'bootstrap.servers': bootstrap,
+    listeners: `http://127.0.0.1:${port}`,
+    'group.id': 'workers',
+    'exactly.once.source.support': 'enabled',
+    'config.storage.topic': 'connect-configs',
+    'offset.storage.topic': 'connect-offsets',
+    'status.storage.topic': 'connect-status',
+    'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
+    'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
+    // The rest only saves time.
+    'plugin.discovery': 'service_load',
+    'session.timeout.ms': 6000,
+    'heartbeat.interval.ms': 1000,
+    'scheduled.rebalance.max.delay.ms': 0,
+  };
+  const services = join(program.directory, 'META-INF/services');
+  mkdirSync(services, { recursive: true });
+  writeFileSync(join(services, 'org.apache.kafka.connect.source.SourceConnector'), 'Numbers\n');
+  const file = join(program.directory, `${port}.properties`);
+  const lines = Object.entries(settings).map((line) => `${line.join('=')}\n`);
+  writeFileSync(file, lines.join(''));
+  return new Restarted(program.command(file));
+}
+
+/** Makes the connector or changes it; gives the status and the text of the answer. */
+async function configure({ port, tasks }: { readonly port: number; readonly tasks: number }): Promise<string> {
+  const settings = { 'connector.class': 'Numbers', 'exactly.once.support': 'required', 'tasks.max': tasks, partitions };
+  const response = await fetch(`http://127.0.0.1:${port}/connectors/numbers/config`, {
+    method: 'PUT',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(settings),
+  });
+  return `${response.status} ${await response.text()}`;
+}
