@@ -15,12 +15,16 @@ import { machineFaults } from './faults/machine-faults.ts';
 import { operatorFaults } from './faults/operator-faults.ts';
 import { transactionFaults } from './faults/transaction-faults.ts';
 import { chooseSome, Nemesis } from './faults/nemesis.ts';
+import { offsetsTopic } from './groups/group-settings.ts';
 import { GroupWorkload } from './groups/group-workload.ts';
 import type { Mutation } from './mutating.ts';
 import { ClusterWatch } from './oracle/cluster-watch.ts';
 import type { PartitionViews } from './oracle/partition-views.ts';
 import { VoterWatch } from './oracle/voter-watch.ts';
 import { checkLogs } from './oracle/final-check.ts';
+import { checkTransactionalReplicas } from './oracle/transactional-replicas.ts';
+import { stateTopic } from './transactions/state-topic.ts';
+import { copiesTopic, ledgerTopic } from './transactions/transaction-settings.ts';
 import { TransactionWorkload } from './transactions/transaction-workload.ts';
 import { Violation } from './violation.ts';
 import { Workload } from './workload/workload.ts';
@@ -171,6 +175,7 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   await workload.check();
   await checkLogs(cluster, new Map([...workload.histories, ...groups.histories]));
   await transactions.check();
+  await checkTransactionalReplicas(cluster, [ledgerTopic, copiesTopic, stateTopic, offsetsTopic]);
 }
 
 async function must(cluster: SimCluster, what: string, condition: () => boolean, withinMs: number): Promise<void> {

@@ -52,7 +52,12 @@ export async function contentOf(cluster: SimCluster, replica: Replica, node: num
   return records;
 }
 
-/** Every batch that a replica has, in order, without a hole, and of the epoch that its log has noted for it. */
+/** The topics of the coordinators are, and no others. */
+export function isCompacted({ topic }: Replica): boolean {
+  return topic.startsWith('__');
+}
+
+/** Every batch that a replica has, in order, with no holes but compaction's, of the epoch that its log has noted. */
 export async function* batchesIn(cluster: SimCluster, replica: Replica, node: number): AsyncGenerator<BatchSlice> {
   const where = `${replica.topic}-${replica.partition} on node ${node}`;
   const deletedEnd = cluster.deletedRecords.endOf(`${replica.topic}-${replica.partition}`);
@@ -66,7 +71,7 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
     const from = offset;
     for (const batch of batchesOf(outcome.records)) {
       const { header, bytes } = batch;
-      if (header.baseOffset > offset) {
+      if (header.baseOffset > offset && !isCompacted(replica)) {
         throw new Violation('hole in a log', `${where}: ${offset} is followed by ${header.baseOffset}`);
       }
       if (!verifyCrc(bytes, 0, header)) throw new Violation('replica corrupt', `${where} at ${header.baseOffset}`);

@@ -1,0 +1,51 @@
+/** The comparison of replicas can fail: followers differ from their leader in what no client of a run sees. */
+import type { Replica } from '@tidelog/broker';
+import { expect, test } from 'vitest';
+import { offsetsTopic } from '../groups/group-settings.ts';
+import { onceSeen, redefine, wrap, type Mutation } from '../mutating.ts';
+import { runSeed } from '../run-seed.ts';
+import { stateTopic } from '../transactions/state-topic.ts';
+import { ledgerTopic } from '../transactions/transaction-settings.ts';
+
+type Bug = Pick<Mutation, 'name' | 'breaks' | 'apply'>;
+
+function followerOf(topic: string): (replica: Replica) => Replica | undefined {
+  return (replica) => (replica.topic === topic && replica.role === 'follower' ? replica : undefined);
+}
+
+const bugs: readonly Bug[] = [
+  {
+    name: 'a follower knows of no aborted transaction',
+    breaks: ['aborted transactions differ from markers'],
+    apply: (cluster) =>
+      onceSeen(
+        cluster,
+        (replica) => followerOf(ledgerTopic)(replica)?.log,
+        (log) => wrap(log, 'abortedTransactions', () => () => []),
+      ),
+  },
+  {
+    name: 'the last stable offset of a follower stands still',
+    breaks: ['stable offsets differ'],
+    apply: (cluster) =>
+      onceSeen(cluster, followerOf(offsetsTopic), (replica) => redefine(replica, 'lastStableOffset', () => 0)),
+  },
+  {
+    name: 'a follower has lost the last states of transactions',
+    breaks: ['replicas differ'],
+    apply: (cluster) =>
+      onceSeen(cluster, followerOf(stateTopic), (replica) =>
+        redefine(replica, 'logStartOffset', () => replica.logEndOffset),
+      ),
+  },
+];
+
+test.each(bugs)('finds that $name', { timeout: 600_000 }, async (bug) => {
+  const mutation: Mutation = {
+    ...bug,
+    faults: [],
+    settings: (others) => ({ ...others, brokers: 3, replicationFactor: 3, transactions: 'new' }),
+  };
+  const { violation, state } = await runSeed({ seed: 1, faultMs: 3000, mutation });
+  expect(violation, state).toMatchObject({ invariant: bug.breaks[0] });
+});
