@@ -48,10 +48,11 @@ export function checkDataBatch(header: BatchHeader, context: BatchContext): Refu
 
 function checkSequence(header: BatchHeader, { entry, verification }: BatchContext): Refusal | undefined {
   const first = header.baseSequence;
-  if (verification !== undefined && first > verification.lowestSequence) {
-    return outOfOrder(header, `sequence ${first} is above ${verification.lowestSequence}, which is being verified`);
-  }
   if (entry === undefined) {
+    // Only here: where the log knows what comes next, the lowest one may be of a late repetition of what it has.
+    if (verification !== undefined && first > verification.lowestSequence) {
+      return outOfOrder(header, `sequence ${first} is above ${verification.lowestSequence}, which is being verified`);
+    }
     if (verification?.supportsEpochBump !== true || first === 0) return undefined;
     return outOfOrder(header, `sequence ${first} is the first of an unknown producer; must be 0`);
   }

@@ -68,6 +68,27 @@ test('a producer that was replaced does not take the verification from its succe
   expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.NONE);
 });
 
+test('a batch that comes again after its transaction does not hold up the next one of the same epoch', () => {
+  const producers = new Producers();
+  producers.onBatch(data(0, 0), 0);
+  end(producers, 0, 1);
+  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
+  // Its producer gave the request up long ago. It is never appended, so nothing ends its verification.
+  producers.startVerification({ ...batch, baseSequence: 0 });
+  const guard = producers.startVerification({ ...batch, baseSequence: 1 });
+  expect(errorOf(producers, data(0, 2), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  expect(errorOf(producers, data(0, 1), guard)).toBe(ErrorCode.NONE);
+});
+
+test('the first batch of an unknown producer does not overtake one that is being verified', () => {
+  const producers = new Producers();
+  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
+  producers.startVerification({ ...batch, baseSequence: 3 });
+  const guard = producers.startVerification({ ...batch, baseSequence: 4 });
+  expect(errorOf(producers, data(0, 4), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  expect(errorOf(producers, data(0, 3), guard)).toBe(ErrorCode.NONE);
+});
+
 test('a late marker does not end the next transaction (KAFKA-19446), a repeated one is taken (KAFKA-19999)', () => {
   const producers = new Producers();
   const checks = { origin: 'coordinator', verificationRequired: false, verificationGuard: undefined } as const;
