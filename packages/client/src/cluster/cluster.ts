@@ -58,6 +58,8 @@ export interface AskOptions extends SendOptions {
   readonly timeoutMs?: Millis | undefined;
   /** Which codes in an answer mean "ask again"; by default those that pass by themselves (see `isPassing`). */
   readonly retryOn?: ((errorCode: number) => boolean) | undefined;
+  /** An attempt has failed, which may have had its effect all the same, and another one follows. */
+  readonly onRetry?: (() => void) | undefined;
 }
 
 export interface TopicOptions {
@@ -161,7 +163,10 @@ export class Cluster implements AsyncDisposable {
         patience.failed(error);
         this.doubt(target);
       }
-      if (await patience.backOff()) continue;
+      if (await patience.backOff()) {
+        options.onRetry?.();
+        continue;
+      }
       if (answer !== undefined) return answer;
       throw patience.timedOut(`${api.name} to ${describeTarget(target)}`);
     }

@@ -118,9 +118,18 @@ class DeafCluster extends Cluster {
   muteFor = 0;
   /** Refuses the next records after a while, as a leader does that has too few replicas at the moment. */
   isShortOfReplicas = false;
+  /** Runs when the brokers have answered the next EndTxn; what it throws comes instead of the answer. */
+  afterEnd: (() => unknown) | undefined;
 
   override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
     const [, api, request] = args;
+    if (api.name === EndTxn.name && this.afterEnd !== undefined) {
+      const answer = await super.send<A>(...args);
+      const { afterEnd } = this;
+      this.afterEnd = undefined;
+      await afterEnd();
+      return answer;
+    }
     if (api.name !== Produce.name || !this.isShortOfReplicas) return await super.send<A>(...args);
     this.isShortOfReplicas = false;
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -211,6 +220,23 @@ test('a commit without an answer is no failure that one may repeat, and leaves n
   await expect(write('e')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
   await expect(write('f')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
   await expectIn(kafka, 'unsure', ['a', 'b', 'c', 'd']);
+});
+
+test('a producer that is replaced before it asks again does not take its commit for refused', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ replaced: {} });
+  await using cluster = deafCluster();
+  await using producer = new Producer(cluster, { transactionalId: 'replaced' });
+  const write = (by: Producer, value: string): Promise<unknown> =>
+    by.transaction((tx) => tx.send('replaced', { value }));
+  cluster.afterEnd = async () => {
+    await write(kafka.producer({ transactionalId: 'replaced' }), 'b');
+    throw new KafkaError('REQUEST_TIMED_OUT', 'EndTxn was not answered');
+  };
+  const ended = await write(producer, 'a').catch((error: unknown) => error);
+  await expectIn(kafka, 'replaced', ['a', 'b']);
+  expect(ended).toMatchObject({ code: 'COMMIT_UNKNOWN' });
+  await expect(write(producer, 'c')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
 });
 
 /** As after a week in which nobody used the id. */

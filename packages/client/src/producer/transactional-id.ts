@@ -92,12 +92,14 @@ export class TransactionalId {
     this.isUsed = false;
     this.#identity = undefined;
     this.#unanswered = identity;
+    let attempts = 1;
     try {
-      await this.#end(identity, committed);
+      await this.#end(identity, committed, () => attempts++);
     } catch (error) {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#tooLate(error);
-      if (!isWorthRetrying(error)) throw error;
+      // That a repetition is refused, as when another producer has the place by now, says nothing of the first attempt.
+      if (attempts === 1 && !isWorthRetrying(error)) throw error;
       const text = `Nobody knows yet whether the transaction of ${this.id} was committed`;
       const todo = 'Look at what it has written, or at the offsets of its group, before you do it again';
       throw new KafkaError('COMMIT_UNKNOWN', `${text}: ${(error as Error).message}. ${todo}`, { cause: error });
@@ -156,10 +158,10 @@ export class TransactionalId {
     this.#unanswered = undefined;
   }
 
-  async #end(identity: Identity, committed: boolean): Promise<void> {
+  async #end(identity: Identity, committed: boolean, onRetry?: () => void): Promise<void> {
     const { producerId, epoch: producerEpoch } = identity;
     const request = { transactionalId: this.id, producerId, producerEpoch, committed };
-    const options = { maxVersion: this.#scope && older.end };
+    const options = { maxVersion: this.#scope && older.end, onRetry };
     const answer = await this.#cluster.ask(this.#coordinator, EndTxn, request, options);
     check(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, answer.errorCode);
     this.#unanswered = undefined;
