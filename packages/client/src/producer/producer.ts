@@ -41,7 +41,8 @@ export class Producer implements AsyncDisposable {
   readonly #lanes = new Map<string, TopicLane>();
   readonly #stopListening: () => void;
   readonly #place: TransactionalId | undefined;
-  #isInTransaction = false;
+  /** Records are taken only while the function of a transaction runs: any other could get into the next one. */
+  #transaction: 'none' | 'beginning' | 'working' | 'ending' = 'none';
   #room: PromiseWithResolvers<void> | undefined;
   /** Records from `enqueue` that did not arrive since the last flush. */
   #lost = { count: 0, first: undefined as Error | undefined };
@@ -96,9 +97,9 @@ export class Producer implements AsyncDisposable {
   async transaction<Result>(work: (transaction: Transaction) => Result | Promise<Result>): Promise<Result> {
     const place = this.#place;
     if (place === undefined) throw new KafkaError('INVALID_ARGUMENT', 'Make the producer with a transactionalId');
-    if (this.#isInTransaction) throw new KafkaError('INVALID_ARGUMENT', 'This producer has a transaction open');
+    if (this.#transaction !== 'none') throw new KafkaError('INVALID_ARGUMENT', 'This producer has a transaction open');
     if (this.#sender.fatal !== undefined) throw this.#sender.fatal;
-    this.#isInTransaction = true;
+    this.#transaction = 'beginning';
     try {
       this.#sender.adopt(await place.begin());
       const transaction = new Transaction({
@@ -108,16 +109,19 @@ export class Producer implements AsyncDisposable {
       });
       let result: Result;
       try {
+        this.#transaction = 'working';
         result = await work(transaction);
+        this.#transaction = 'ending';
         await transaction.settled();
       } catch (error) {
+        this.#transaction = 'ending';
         transaction.fail(error);
         throw (await this.#abort(place, transaction)) ?? place.explain(error);
       }
       if (place.isUsed) await place.end(true);
       return result;
     } finally {
-      this.#isInTransaction = false;
+      this.#transaction = 'none';
     }
   }
 
@@ -242,7 +246,7 @@ export class Producer implements AsyncDisposable {
     if (this.#sender.fatal !== undefined) throw this.#sender.fatal;
     if (this.#place !== undefined) {
       const text = 'A producer with a transactionalId writes in producer.transaction(...)';
-      if (!this.#isInTransaction) throw new KafkaError('INVALID_ARGUMENT', text);
+      if (this.#transaction !== 'working') throw new KafkaError('INVALID_ARGUMENT', text);
       this.#place.isUsed = true;
     }
     const { key, value, headers, partition, timestamp = this.#cluster.world.clock.wall() } = record;

@@ -239,6 +239,31 @@ test('a producer that is replaced before it asks again does not take its commit 
   await expect(write(producer, 'c')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
 });
 
+test('what is enqueued while a transaction is aborted is not committed with the next one', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ leaked: {} });
+  await using cluster = deafCluster();
+  await using producer = new Producer(cluster, { transactionalId: 'leaked', lingerMs: 60_000 });
+  let refusal: unknown;
+  // As the part of a Promise.all does that has not failed.
+  cluster.afterEnd = () => {
+    try {
+      producer.enqueue('leaked', { value: 'late' });
+    } catch (error) {
+      refusal = error;
+    }
+  };
+  const aborted = producer.transaction(() => {
+    producer.enqueue('leaked', { value: 'a' });
+    throw new Error('changed my mind');
+  });
+  await expect(aborted).rejects.toThrow('changed my mind');
+  await producer.transaction(() => producer.enqueue('leaked', { value: 'b' }));
+  await expect.poll(() => valuesIn(kafka, 'leaked'), { timeout: 60_000 }).toContain('b');
+  expect(await valuesIn(kafka, 'leaked')).toEqual(['b']);
+  expect(refusal).toMatchObject({ code: 'INVALID_ARGUMENT' });
+});
+
 /** As after a week in which nobody used the id. */
 async function forget(transactionalId: string): Promise<void> {
   const topicName = '__transaction_state';
