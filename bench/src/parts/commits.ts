@@ -4,8 +4,10 @@ import { BrokerProcess } from '../support/broker-process.ts';
 import { figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
+import { cpuSeconds } from '../support/process-facts.ts';
 import { products, Turns } from '../support/products.ts';
 import { quantileOf } from '../support/statistics.ts';
+import { untilQuiet } from '../support/until-quiet.ts';
 import { orderOf, started } from './transactions.ts';
 
 /** Both take turns so often that what else the machine does meets both. */
@@ -28,6 +30,7 @@ export const commits: Part = {
       const commitMs = running.map(() => [] as number[]);
       for (let turn = 0; turn < turnsPerRound; turn++) {
         for (const [i, broker] of running.entries()) {
+          await untilQuiet(() => running.reduce((sum, { pid }) => sum + cpuSeconds(pid), 0));
           const result = await program.ask<TransactResult>(orderOf(broker, commitsOfTurn));
           commitMs[i]?.push(...result.commitMs);
         }
