@@ -2,7 +2,7 @@
 import { Chunks } from '@tidelog/core';
 import type { Connection } from '@tidelog/net';
 import { buildBatch, ErrorCode, errorName, Fetch, Metadata, Produce } from '@tidelog/protocol';
-import { connectTo } from './wire-client.ts';
+import { connectTo, logEndOffset } from './wire-client.ts';
 import { createReplicated, type LiveCluster } from './live-cluster.ts';
 import { pause } from './pause.ts';
 
@@ -15,6 +15,8 @@ export async function endToEndLatencies(cluster: LiveCluster, topic: string, rec
   const port = await leaderOf(cluster, topic);
   const [producer, consumer] = [connectTo(port), connectTo(port)];
   try {
+    // It may hear later than the first node that it leads.
+    while ((await logEndOffset(producer, topic)) !== 0) await pause(20);
     const latencies: number[] = [];
     for (let offset = 0; offset < warmup + records; offset++) {
       const received = receive(consumer, topic, offset);
