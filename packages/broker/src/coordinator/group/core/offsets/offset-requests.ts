@@ -91,7 +91,7 @@ export class OffsetRequests {
       leaderEpoch: committedLeaderEpoch,
       metadata,
       commitTimestamp: turn.wall,
-      expireTimestamp: retentionTimeMs >= 0 ? turn.wall + retentionTimeMs : -1,
+      expireTimestamp: retentionTimeMs >= 0 ? Math.min(turn.wall + retentionTimeMs, Number.MAX_SAFE_INTEGER) : -1,
       topicId,
     };
     const record: OffsetRecord = {
