@@ -56,8 +56,10 @@ export class OffsetRecordReader {
   }
 }
 
+/** Saturates as the codecs do: they cannot write a number beyond 2^53. */
 function int64(bytes: Buffer, at: number): number {
-  return bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);
+  const value = bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);
+  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
 }
 
 function slowKey(key: Buffer, value: Buffer | null): OffsetRecord {

@@ -310,3 +310,13 @@ test('records read by hand are those that the codec reads', () => {
     expect(reader.read(key, bytes).value).toMatchObject({ offset: 5, expireTimestamp: decoded.expireTimestamp });
   }
 });
+
+test.each([Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER])(
+  'the offset %d is the same after a fail-over',
+  (offset) => {
+    const groups = harness();
+    commitOffset(groups, { ...simple, offset });
+    groups.failOver();
+    expect(fetchOffset(groups, { groupId: 's' })).toBe(offset);
+  },
+);
