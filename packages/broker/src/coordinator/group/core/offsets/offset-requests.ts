@@ -62,22 +62,32 @@ export class OffsetRequests {
     const error = commitError(group, input);
     if (error !== ErrorCode.NONE) return turn.answer(input.to, commitFailure(input.topics, error));
     if (group?.kind === 'classic') this.#onCommitted(group, input.memberId, turn);
+    // The last mention of a partition counts. It costs a request 14 bytes, and as a record up to 32 KiB.
+    const records = new Map<string, OffsetRecord>();
     const topics = input.topics.map((topic) => ({
       name: topic.name,
       topicId: topic.topicId,
-      partitions: topic.partitions.map((partition) => ({
-        partitionIndex: partition.partitionIndex,
-        errorCode: this.#commitOne(group, { input, topic, partition }, turn),
-      })),
+      partitions: topic.partitions.map((partition) => {
+        const { partitionIndex } = partition;
+        const record = this.#recordOf(group, { input, topic, partition }, turn);
+        if (typeof record === 'number') return { partitionIndex, errorCode: record };
+        records.set(`${topic.name}/${partitionIndex}`, record);
+        return { partitionIndex, errorCode: ErrorCode.NONE };
+      }),
     }));
+    for (const record of records.values()) {
+      this.#host.offsets.replay(record, input.producer?.producerId);
+      turn.append(record, input.producer);
+    }
     turn.reply(input.to, { topics });
   }
 
-  #commitOne(
+  /** What commits one partition, or why it is refused. */
+  #recordOf(
     group: Group | undefined,
     { input, topic, partition }: { input: CommitInput; topic: CommitTopic; partition: CommitPartition },
     turn: GroupTurn,
-  ): ErrorCode {
+  ): OffsetRecord | ErrorCode {
     const { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata } = partition;
     const metadata = committedMetadata ?? '';
     if (Buffer.byteLength(metadata) > this.#host.config.offsetMetadataMaxBytes || !fitsWire(metadata)) {
@@ -94,16 +104,7 @@ export class OffsetRequests {
       expireTimestamp: retentionTimeMs >= 0 ? Math.min(turn.wall + retentionTimeMs, Number.MAX_SAFE_INTEGER) : -1,
       topicId,
     };
-    const record: OffsetRecord = {
-      type: 'offset',
-      groupId: input.groupId,
-      topic: name,
-      partition: partitionIndex,
-      value,
-    };
-    this.#host.offsets.replay(record, input.producer?.producerId);
-    turn.append(record, input.producer);
-    return ErrorCode.NONE;
+    return { type: 'offset', groupId: input.groupId, topic: name, partition: partitionIndex, value };
   }
 
   fetch(group: Group | undefined, input: FetchInput, turn: GroupTurn): void {

@@ -320,3 +320,16 @@ test.each([Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER])(
     expect(fetchOffset(groups, { groupId: 's' })).toBe(offset);
   },
 );
+
+test('a partition that a commit names again and again is one record, with the last offset', () => {
+  const groups = harness();
+  const partitions = Array.from({ length: 100 }, (_, committedOffset) => {
+    return { partitionIndex: 0, committedOffset, committedLeaderEpoch: -1, committedMetadata: null };
+  });
+  const topic = { name: 't', topicId: idOf('t'), partitions };
+  const nobody = { groupId: 's', memberId: '', groupInstanceId: null, generationIdOrMemberEpoch: -1 };
+  const request = { ...nobody, apiVersion: 9, retentionTimeMs: -1, topics: [topic, topic] };
+  groups.ask((to) => ({ type: 'commitOffsets', to, ...request }));
+  expect(groups.log.length).toBe(1);
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(99);
+});
