@@ -124,12 +124,17 @@ export class ConsumerGroups {
     this.#host.write({ type: 'groupEpoch', groupId, value: null }, turn);
   }
 
-  /** The shard serves, or was rolled back: every member has a whole session again. */
+  /** The shard serves, or was rolled back: every member has its timers, and a session that runs is not begun anew. */
   armTimers(group: ConsumerGroup, turn: GroupTurn): void {
     for (const memberId of Array.from(group.timers.keys())) {
       if (!group.members.has(memberId)) this.members.cancelTimers(group, memberId);
     }
-    for (const member of group.members.values()) this.members.armTimers(group, member, turn);
+    for (const member of group.members.values()) {
+      const session = group.timers.get(member.memberId)?.session;
+      const due = session?.due ?? Infinity;
+      this.members.armTimers(group, member, turn);
+      if (session !== undefined && due < session.due) this.#host.timers.arm(session, due);
+    }
   }
 
   /** Decisions were undone, and one of them may have been what the group made of new metadata. */

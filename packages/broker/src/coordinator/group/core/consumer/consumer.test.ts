@@ -331,3 +331,17 @@ test('a hundred consumers of 300 partitions are stable 1.5 s after the last has 
   runFor(group, 20_000, due);
   expect(group.consumers.get('m0')?.heartbeatIntervalMs).toBe(5000);
 });
+
+test('appends that are refused for others do not keep a silent member in its group', () => {
+  const group = members();
+  const { harness } = group;
+  group.join('a');
+  harness.wait(40_000);
+  harness.holds = true;
+  const producer = { producerId: 7, producerEpoch: 0 };
+  commitOffset(harness, { groupId: 'other', memberId: '', generationId: -1, offset: 1, producer });
+  harness.fail(ErrorCode.INVALID_PRODUCER_EPOCH);
+  harness.holds = false;
+  harness.wait(5000);
+  expect(group.state).toBe('Empty');
+});
