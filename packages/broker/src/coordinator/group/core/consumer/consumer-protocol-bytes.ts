@@ -7,6 +7,7 @@ import { Chunks } from '@tidelog/core';
 import { ConsumerProtocolAssignment, ProtocolError } from '@tidelog/protocol';
 import { readSubscription } from '../classic/classic-records.ts';
 import type { ClassicProtocol } from '../classic/classic-group.ts';
+import { fitsWire } from '../text-limit.ts';
 import {
   assignmentOf,
   partitionsOf,
@@ -21,7 +22,7 @@ export interface EmbeddedSubscription {
   readonly owned: readonly TopicPartitions[];
 }
 
-/** Of a member's preferred protocol; undefined when any of its protocols is not a consumer's. */
+/** Of a member's preferred protocol; undefined when any of its protocols is not a consumer's, or cannot be written. */
 export function subscriptionIn(
   protocols: readonly ClassicProtocol[],
   image: MetadataImage,
@@ -29,6 +30,7 @@ export function subscriptionIn(
   const subscriptions = protocols.map(({ metadata }) => readSubscription(metadata));
   const [first] = subscriptions;
   if (first === undefined || subscriptions.includes(undefined)) return undefined;
+  if (![first.rackId, ...first.topics].every((text) => fitsWire(text))) return undefined;
   return {
     topics: [...new Set(first.topics)].sort(),
     rackId: first.rackId,

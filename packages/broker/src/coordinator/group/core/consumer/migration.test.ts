@@ -275,3 +275,17 @@ test('a member that waited for a rebalance gets its share when a static member u
   consumer.settle(2);
   expect(consumer.counts()).toEqual({ successor: 2 });
 });
+
+test.each(['topic', 'rack'])('a %s in a subscription that is too long as UTF-8 gets into no record', (where) => {
+  const text = 'x'.repeat(20_000);
+  const said = where === 'topic' ? { topics: [text] } : { topics: ['t'], rackId: text };
+  const body = ConsumerProtocolSubscription.encode(said, 3).toBuffer();
+  const metadata = Buffer.concat([Buffer.from([0, 3]), body]);
+  metadata.fill(0xff, metadata.indexOf(text), metadata.indexOf(text) + text.length);
+  const bridged = new Mixed();
+  bridged.consumer.join('n');
+  expect(bridged.classic.join('c', { metadata })).toBe('INCONSISTENT_GROUP_PROTOCOL');
+  const classic = new Mixed();
+  classic.classic.join('c', { metadata });
+  expect(classic.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
+});
