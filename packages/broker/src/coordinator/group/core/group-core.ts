@@ -188,6 +188,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
 
   loaded(turn: GroupTurn): void {
     this.#image = this.#newestImage();
+    // A group that only stores offsets has no record of its own.
+    for (const groupId of this.offsets.groupIds()) if (!this.groups.has(groupId)) this.#classic.create(groupId);
     for (const group of this.groups.values()) {
       if (group.kind === 'classic') this.#classic.loaded(group, turn);
       else this.#consumer.armTimers(group, turn);

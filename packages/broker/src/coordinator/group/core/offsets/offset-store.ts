@@ -71,6 +71,12 @@ export class OffsetStore {
     return this.#groups;
   }
 
+  /** Of the groups with offsets, committed or not; some more than once. */
+  *groupIds(): Generator<string> {
+    for (const groupId of this.#groups.keys()) if (this.hasAny(groupId)) yield groupId;
+    for (const groups of this.#pending.values()) yield* groups.keys();
+  }
+
   replay(record: OffsetRecord, producerId = -1): void {
     if (producerId >= 0) return this.#replayPending(producerId, record);
     this.#put(record, Infinity);

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { ClassicMembers, commitOffset, fetchOffset } from '../../../../testing/classic-members.ts';
 import { ConsumerMembers } from '../../../../testing/consumer-members.ts';
 import { codeOf, GroupHarness, idOf } from '../../../../testing/group-harness.ts';
+import { Turn } from '../../../runtime/core/turn.ts';
 import { encodeGroupRecord } from '../group-record-codec.ts';
 import { OffsetRecordReader } from './offset-record-codec.ts';
 
@@ -332,4 +333,24 @@ test('a partition that a commit names again and again is one record, with the la
   groups.ask((to) => ({ type: 'commitOffsets', to, ...request }));
   expect(groups.log.length).toBe(1);
   expect(fetchOffset(groups, { groupId: 's' })).toBe(99);
+});
+
+test('a group that only ever stored offsets is described after a fail-over as before', () => {
+  const groups = harness();
+  const described = (): unknown => groups.ask((to) => ({ type: 'describeClassic', groupId: 's', to })).response;
+  commitOffset(groups, { ...simple, offset: 5 });
+  const before = described();
+  groups.failOver();
+  expect(described()).toEqual(before);
+});
+
+test('a group that was loaded with nothing but offsets of an open transaction can be deleted', () => {
+  const former = harness();
+  commitOffset(former, { ...simple, offset: 8, producer });
+  const groups = harness();
+  for (const [offset, record] of former.log.entries()) groups.core.load({ ...record, offset, producerId: 7 });
+  groups.core.loaded(new Turn(groups.now, groups.now));
+  expect(groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to })).response).toBe(ErrorCode.NONE);
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
 });
