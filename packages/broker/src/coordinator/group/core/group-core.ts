@@ -223,7 +223,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     let group = this.groups.get(groupId);
     if (group?.kind === 'consumer') {
       if (!group.isEmpty) return this.#consumer.bridge.join(group, input, turn);
-      this.#consumer.delete(group, turn);
+      // Only for a member that comes: one with an id is refused below.
+      if (memberId === '') this.#consumer.delete(group, turn);
       group = undefined;
     }
     if (group === undefined && memberId !== '')

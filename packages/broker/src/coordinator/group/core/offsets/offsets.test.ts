@@ -354,3 +354,16 @@ test('a group that was loaded with nothing but offsets of an open transaction ca
   groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
 });
+
+test('a join under a forgotten id does not cut short the retention of an empty consumer group', () => {
+  const groups = new GroupHarness({ config: { offsetsRetentionMs: 30_000, offsetsRetentionCheckIntervalMs: 1000 } });
+  groups.createTopic('t', 2);
+  const group = new ConsumerMembers(groups);
+  group.join('a');
+  commitOffset(groups, { groupId: 'g', memberId: 'a', generationId: 1, offset: 4 });
+  groups.wait(40_000);
+  group.leave('a');
+  expect(new ClassicMembers(groups).join('c', { memberId: 'forgotten' })).toBe('UNKNOWN_MEMBER_ID');
+  groups.wait(2000);
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(4);
+});
