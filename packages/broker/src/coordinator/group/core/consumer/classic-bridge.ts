@@ -143,12 +143,13 @@ export class ClassicBridge {
       const errorCode = isFenced ? ErrorCode.FENCED_INSTANCE_ID : this.#leaveOne(group, id, turn);
       return { memberId, groupInstanceId, errorCode };
     });
+    if (results.some(({ errorCode }) => errorCode === ErrorCode.NONE)) this.#migration.maybeDowngrade(group, turn);
     return { errorCode: ErrorCode.NONE, members: results };
   }
 
   #leaveOne(group: ConsumerGroup, memberId: string, turn: GroupTurn): ErrorCode {
     if (!group.members.has(memberId)) return ErrorCode.UNKNOWN_MEMBER_ID;
-    this.#members.remove(group, memberId, turn);
+    this.#members.takeOut(group, memberId, turn);
     return ErrorCode.NONE;
   }
 

@@ -19,12 +19,17 @@ export class ConsumerMembers {
 
   /** Takes the member out; its partitions are free, and the group needs a new assignment. */
   remove(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
+    this.takeOut(group, memberId, turn);
+    this.#onRemoved(group, turn);
+  }
+
+  /** The same for one of several: the group stays a consumer group, whoever is left. */
+  takeOut(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
     this.#erase(group, memberId, turn);
     this.#epochs.dropRegexes(group, turn);
     this.#epochs.advanceGroup(group, true, turn);
     // Its time says since when nobody needs the group's offsets.
     if (group.isEmpty) this.#epochs.advanceTarget(group, turn);
-    this.#onRemoved(group, turn);
   }
 
   /** A static member is back under a new id and takes over what its former self had, at the group's epoch. */

@@ -289,3 +289,13 @@ test.each(['topic', 'rack'])('a %s in a subscription that is too long as UTF-8 g
   classic.classic.join('c', { metadata });
   expect(classic.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
 });
+
+test('one request removes the last consumer of the new protocol, and classic members that it names behind it', () => {
+  const group = new Mixed();
+  group.consumer.join('n');
+  const { memberId: classicId } = group.classic.idOf('a');
+  const members = ['n', classicId].map((memberId) => ({ memberId, groupInstanceId: null, reason: null }));
+  const { response } = group.harness.ask((to) => ({ type: 'leave', groupId: 'g', members, to }));
+  expect(response).toMatchObject({ members: [{ errorCode: ErrorCode.NONE }, { errorCode: ErrorCode.NONE }] });
+  expect([group.kind, group.classic.heartbeat('a')]).toEqual(['classic', 'UNKNOWN_MEMBER_ID']);
+});
