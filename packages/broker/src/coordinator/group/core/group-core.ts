@@ -286,10 +286,10 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
 
   /** And then empty groups without any. */
   #forget(groupId: string, turn: GroupTurn): void {
+    this.offsets.forget(groupId);
     if (this.offsets.hasAny(groupId) || this.offsets.hasPending(groupId)) return;
     const group = this.groups.get(groupId);
     if (group?.isEmpty === true) this.#removeGroup(group, turn);
-    if (this.timeline.isClean) this.offsets.forget(groupId);
   }
 
   #write(record: GroupRecord, turn: GroupTurn): void {

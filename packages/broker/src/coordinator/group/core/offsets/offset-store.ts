@@ -113,10 +113,14 @@ export class OffsetStore {
     }
   }
 
-  /** Forgets a group without offsets, so that groups that come and go leave nothing behind. */
+  /** Forgets a group's topics without offsets, and the group with the last: what goes leaves nothing behind. */
   forget(groupId: string): void {
-    if (this.hasAny(groupId)) return;
-    this.#groups.delete(groupId);
+    const topics = this.#groups.get(groupId);
+    if (topics === undefined) return;
+    for (const [topic, partitions] of topics) if (partitions.size === 0) this.#timeline.delete(topics, topic);
+    if (topics.size > 0) return;
+    this.#timeline.delete(this.#groups, groupId);
+    this.#timeline.onRevert(() => (this.#recent = undefined));
     this.#commits.delete(groupId);
     this.#recent = undefined;
   }

@@ -367,3 +367,31 @@ test('a join under a forgotten id does not cut short the retention of an empty c
   groups.wait(2000);
   expect(fetchOffset(groups, { groupId: 'g' })).toBe(4);
 });
+
+test('nothing is left of deleted groups and topics, also in a shard that always has a commit on its way', () => {
+  const groups = harness();
+  groups.createTopic('former', 1);
+  commitOffset(groups, { ...simple, groupId: 'deleted', offset: 5 });
+  commitOffset(groups, { ...simple, topic: 'former', offset: 5 });
+  groups.ask((to) => ({ type: 'deleteGroup', groupId: 'deleted', to }));
+  groups.deleteTopic(idOf('former'));
+  groups.holds = true;
+  commitOffset(groups, { ...simple, offset: 6 });
+  groups.wait(5000);
+  groups.commit();
+  const kept = Array.from(groups.core.offsets.groups(), ([groupId, topics]) => [groupId, ...topics.keys()]);
+  expect(kept).toEqual([['s', 't']]);
+});
+
+test('a group that was forgotten has its offsets again when its deletion is refused', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.holds = true;
+  groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to }));
+  groups.wait(5000);
+  commitOffset(groups, { ...simple, offset: 6 });
+  groups.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  groups.holds = false;
+  commitOffset(groups, { ...simple, partition: 1, offset: 7 });
+  expect([0, 1].map((partition) => fetchOffset(groups, { groupId: 's', partition }))).toEqual([5, 7]);
+});
