@@ -213,6 +213,8 @@ export class Shard<Input, Rec> {
     this.#timer = timers.after(Math.max(0, at - clock.monotonic()), () => {
       this.#timerAt = Infinity;
       this.#run((turn) => this.core.tick(turn));
+      // Changes without records have no commit of their own, and their way back keeps what they took away.
+      if (this.#writer.isIdle) this.core.timeline.commitTo(this.core.timeline.position);
     });
   }
 
