@@ -166,3 +166,19 @@ test('a handler without a group can still write while its client closes', async 
   await closing;
   expect(await shared.kafka.admin.listOffsets({ lone: 'latest' })).toEqual({ lone: { 0: 21 } });
 });
+
+test('a handler that has called seek can still write while its client closes', async () => {
+  await shared.kafka.admin.createTopics({ sought: {} });
+  const kafka = new Kafka(shared.servers.bootstrap);
+  const producer = kafka.producer();
+  await producer.send('sought', { value: 'a' });
+  const consumer = kafka.consumer({ topics: ['sought'] });
+  let closing: Promise<void> | undefined;
+  await consumer.run(async () => {
+    consumer.seek('sought', 0, 0);
+    closing = kafka.close();
+    for (let sent = 0; sent < 20; sent++) await producer.send('sought', { value: 'b' });
+  });
+  await closing;
+  expect(await shared.kafka.admin.listOffsets({ sought: 'latest' })).toEqual({ sought: { 0: 21 } });
+});

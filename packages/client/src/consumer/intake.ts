@@ -286,7 +286,7 @@ export class Intake {
     const feeds = this.feeds.of(partitions);
     for (const feed of feeds) feed.isRevoked = true;
     this.feeds.filled.wake();
-    await Promise.race([Promise.all(feeds.map((feed) => feed.idle())), this.#handlersGivenUp.promise]);
+    await Promise.race([Promise.all(feeds.flatMap((feed) => feed.idle() ?? [])), this.#handlersGivenUp.promise]);
     if (this.groupId === undefined) return;
     // What was lost meanwhile may be here again already, and is read anew.
     if (!feeds.some((feed) => this.feeds.has(feed))) return;

@@ -95,7 +95,9 @@ export class PartitionFeed {
   #cursor: RecordCursor | undefined;
   /** Behind the last batch that was read to its end, with whatever in it nobody is to see. */
   #readTo = 0;
-  #onIdle: (() => void) | undefined;
+  /** How many pieces are with handlers, also those from before a seek. */
+  #inHand = 0;
+  #idle: PromiseWithResolvers<void> | undefined;
 
   constructor(topic: TypedTopic<unknown, unknown>, partition: number, now: Millis) {
     this.topic = topic;
@@ -223,6 +225,7 @@ export class PartitionFeed {
     }
     const handedOut = new HandedOut(this, records, progress);
     progress.handOut(handedOut);
+    this.#inHand++;
     return handedOut;
   }
 
@@ -236,16 +239,16 @@ export class PartitionFeed {
     if (this.#progress?.isTorn === true) this.#readFrom(this.#progress.committable);
   }
 
-  /** Resolves when no handler has a record of it. */
-  async idle(): Promise<void> {
-    while (this.#progress?.isIdle === false) {
-      await new Promise<void>((resolve) => (this.#onIdle = resolve));
-    }
+  /** Resolves when no handler has a record of it; undefined when none has one now. */
+  idle(): Promise<void> | undefined {
+    return this.#inHand === 0 ? undefined : (this.#idle ??= Promise.withResolvers()).promise;
   }
 
-  /** Something was finished or abandoned. */
+  /** A piece was finished or abandoned. */
   settled(): void {
-    if (this.#progress?.isIdle !== false) this.#onIdle?.();
+    if (--this.#inHand > 0) return;
+    this.#idle?.resolve();
+    this.#idle = undefined;
   }
 
   /** The next record that is seen, not below an offset: a batch may begin before the one that was asked for. */
@@ -269,7 +272,6 @@ export class PartitionFeed {
     this.bufferedBytes = 0;
     this.#cursor = undefined;
     this.#progress = undefined;
-    this.#onIdle?.();
   }
 
   #corrupt({ baseOffset }: BatchHeader): KafkaError {
@@ -302,12 +304,14 @@ export class HandedOut implements Piece {
 
   /** All of them are processed, or those up to this offset. */
   finish(lastOffset = Infinity): void {
+    if (!this.isActive) return;
     this.#progress.finish(this, lastOffset + 1);
-    this.feed.settled();
+    if (!this.isActive) this.feed.settled();
   }
 
   /** What is not finished comes again, here after a `rewind` or to whoever has the partition next. */
   abandon(): void {
+    if (!this.isActive) return;
     this.#progress.abandon(this);
     this.feed.settled();
   }
