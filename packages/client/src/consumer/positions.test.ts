@@ -1,3 +1,5 @@
+import { Chunks } from '@tidelog/core';
+import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { Cluster } from '../cluster/cluster.ts';
 import { string } from '../serde/serde.ts';
@@ -94,4 +96,32 @@ test('a position that was reset and then chosen is found again where the group s
     found = Promise.withResolvers();
   }
   expect(feed.position).toBe(2);
+});
+
+test.each([
+  { processed: 2, goesOnAt: 2 },
+  { processed: 7, goesOnAt: 5 },
+])('of 10 fetched records the leader has 5: after $processed reading goes on at $goesOnAt', async (wanted) => {
+  const { admin, cluster } = shared.kafka;
+  const name = `shorter-${wanted.processed}`;
+  const some = (length: number) => Array.from({ length }, () => ({ key: null, value: Buffer.from('x'), timestamp: 1 }));
+  await admin.createTopics({ [name]: { partitions: 1, replicationFactor: 1 } });
+  await shared.kafka.producer().send(name, some(5));
+  const feed = new PartitionFeed(topic(name), 0, 0);
+  feed.seek(0);
+  feed.accept(
+    { records: Chunks.of(buildBatch({ records: some(10) })), abortedTransactions: null },
+    { isReadCommitted: false, fetchedBytes: 0, maxBufferedBytes: 1000 },
+  );
+  feed.positionEpoch = cluster.metadata.image.leaderOf(name, 0)?.leaderEpoch ?? 0;
+  const inHand = feed.take(wanted.processed);
+  const checked = Promise.withResolvers<void>();
+  const onFound = (): void => (feed.checkedEpoch < 0 ? positions.check(feed) : checked.resolve());
+  const positions = positionsIn(cluster, onFound, checked.reject);
+  positions.check(feed);
+  // Answers come in order: the check has had its own when this one comes.
+  await admin.listOffsets({ [name]: 'latest' });
+  inHand?.finish();
+  await checked.promise;
+  expect([feed.position, feed.nextCommit]).toEqual([wanted.goesOnAt, wanted.goesOnAt]);
 });

@@ -108,7 +108,10 @@ export class Positions {
     this.find();
   }
 
-  /** After an election: whether the new leader has what was read. If its log is shorter, reading goes on at its end. */
+  /**
+   * After an election: whether the new leader has what was fetched. If its log is shorter, reading goes on at its end,
+   * or at the first record before that which is not processed.
+   */
   check(feed: PartitionFeed): void {
     if (this.#checking.has(feed)) return;
     this.#checking.add(feed);
@@ -141,14 +144,15 @@ export class Positions {
     // Meanwhile it may have been told to read elsewhere.
     if (found === undefined || position === undefined || feed.position !== position) return;
     if (found.errorCode !== ErrorCode.NONE) throw refused(`Cannot check the position in ${feed.name}`, found.errorCode);
+    const isShorter = found.endOffset >= 0 && found.endOffset < position;
+    // Where to go on depends on what handlers finish: it is checked again when they have.
+    const idle = isShorter ? feed.idle() : undefined;
+    if (idle !== undefined) return await idle;
     feed.checkedEpoch = currentLeaderEpoch;
-    if (found.endOffset < 0 || found.endOffset >= position) return;
+    if (!isShorter) return;
     const lost = { partition: feed.name, offset: position, logEndOffset: found.endOffset };
-    cluster.logger.warn(
-      lost,
-      'the new leader lacks records that were read: an election lost them; reading on at its end',
-    );
-    feed.seek(found.endOffset, found.leaderEpoch);
+    cluster.logger.warn(lost, 'the new leader lacks records that were fetched: an election lost them');
+    feed.seek(Math.min(found.endOffset, feed.committable ?? Infinity), found.leaderEpoch);
   }
 
   async #run(): Promise<void> {
