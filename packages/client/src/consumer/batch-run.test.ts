@@ -69,3 +69,23 @@ test('a group goes on at offsets that were committed by hand', async () => {
   await consumer.close();
   expect(await kafka.admin.committedOffsets('exact')).toEqual({ exact: { 0: 4 } });
 });
+
+test.each(['leave', 'break', 'throw'])('what is left by %s comes again when the buffer was full', async (way) => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await filled(kafka, way, 3);
+  const consumer = kafka.consumer({ topics: [way], partitionFetchBytes: 1, stopAtEnd: true });
+  if (way === 'break') for await (const _ of consumer.batches({ maxMessages: 1 })) break;
+  if (way === 'throw') await expect(consumer.run(() => Promise.reject(new Error('no')))).rejects.toThrow('no');
+  const seen: number[] = [];
+  let mustLeave = way === 'leave';
+  const run = consumer.runBatches(
+    (batch) => {
+      if (mustLeave) batch.leave();
+      else seen.push(...offsetsOf(batch.messages));
+      mustLeave = false;
+    },
+    { maxMessages: 1 },
+  );
+  await expect.poll(() => seen).toEqual([0, 1, 2]);
+  await run;
+});

@@ -100,7 +100,7 @@ export class BatchRun {
       this.#loop.fail(error, handedOut);
       handedOut.abandon();
     }
-    feed.rewind();
+    this.#intake.feeds.rewind(feed);
     this.#busy.delete(feed);
     this.#loop.ended();
   }

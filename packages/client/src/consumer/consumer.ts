@@ -117,7 +117,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
           yield open;
         } finally {
           open.abandon();
-          open.feed.rewind();
+          this.#intake.feeds.rewind(open.feed);
         }
       }
     } finally {

@@ -71,6 +71,11 @@ export class Feeds {
     this.#order = [...this.#feeds.values()];
   }
 
+  /** What was abandoned is fetched again: no fetch may be under way for a feed that was full. */
+  rewind(feed: PartitionFeed): void {
+    if (feed.rewind()) this.onHungry();
+  }
+
   /** Of a whole topic unless a partition is named. It holds for partitions that come later, too. */
   setPaused(isPaused: boolean, topic: string, partition?: number): void {
     const before = this.#pauses.get(topic) ?? { isPaused: false, others: new Set() };

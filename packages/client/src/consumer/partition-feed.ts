@@ -234,9 +234,11 @@ export class PartitionFeed {
     return this.#progress === progress && !this.isRevoked;
   }
 
-  /** Hands out again what was abandoned, and what came after it. */
-  rewind(): void {
-    if (this.#progress?.isTorn === true) this.#readFrom(this.#progress.committable);
+  /** Hands out again what was abandoned, and what came after it. True when there is such a thing to fetch. */
+  rewind(): boolean {
+    if (this.#progress?.isTorn !== true) return false;
+    this.#readFrom(this.#progress.committable);
+    return true;
   }
 
   /** Resolves when no handler has a record of it; undefined when none has one now. */

@@ -69,7 +69,7 @@ export class RunLoop {
       while (this.#active > 0) await filled.wait();
     } finally {
       signal?.removeEventListener('abort', stop);
-      for (const feed of intake.feeds.all) feed.rewind();
+      for (const feed of intake.feeds.all) intake.feeds.rewind(feed);
     }
     if (this.#failure !== undefined) throw this.#failure.error;
     if (intake.failure !== undefined) throw intake.failure;
