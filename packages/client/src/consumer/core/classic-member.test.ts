@@ -251,3 +251,12 @@ test('what an assigner for kafkajs says has a version of its own, and the fields
   bench.join({ generationId: 1, leader: 'm1', other });
   expect(bench.step({ kind: 'learned', partitions: new Map([['a', 2]]) })).toBe('sync m1 a:1, m0 a:0');
 });
+
+test('a topic that a pattern finds while the member joins is asked for in another join', () => {
+  const bench = new Bench(cooperativeSticky);
+  bench.step({ kind: 'subscribed', topics: ['a'] });
+  bench.step({ kind: 'subscribed', topics: ['a', 'b'] });
+  bench.join({ generationId: 1 });
+  bench.sync(a(0));
+  expect(subscriptionIn(bench.subscription).topics).toEqual(['a', 'b']);
+});

@@ -81,6 +81,8 @@ export class ClassicMember {
   readonly #pause: RetryPause;
   readonly #isCooperative: boolean;
   #topics: readonly string[] = [];
+  /** The topics that it named when it joined. */
+  #named: readonly string[] = [];
   #memberId = '';
   #generationId = noGeneration;
   #owned: Assignment = nothing;
@@ -195,6 +197,7 @@ export class ClassicMember {
     const { groupId, instanceId, rackId, sessionTimeoutMs, rebalanceTimeoutMs, assignors } = this.#options;
     const subscription = { topics: this.#topics, owned: this.#owned, generationId: this.#generationId, rackId };
     this.#claimed = this.#owned;
+    this.#named = this.#topics;
     const request = {
       groupId,
       memberId: this.#memberId,
@@ -218,7 +221,7 @@ export class ClassicMember {
     if (response.errorCode !== ErrorCode.NONE) return this.#onError(response.errorCode, now, out);
     // What it held through a generation that it missed may have been another's in between.
     if (response.generationId !== this.#generationId + 1) this.#loseAll(out);
-    this.#mustJoin = false;
+    this.#mustJoin = !isSameSet(this.#named, this.#topics);
     this.#isSynced = false;
     this.#memberId = response.memberId;
     this.#generationId = response.generationId;
