@@ -182,3 +182,16 @@ test('a handler that has called seek can still write while its client closes', a
   await closing;
   expect(await shared.kafka.admin.listOffsets({ sought: 'latest' })).toEqual({ sought: { 0: 21 } });
 });
+
+test('a pattern finds a topic that is made later, without a group too', async () => {
+  const { kafka, servers } = shared;
+  await kafka.admin.createTopics({ 'found-first': {} });
+  await using hasty = new Kafka({ brokers: servers.bootstrap, world: hastyWorld(), requestTimeoutMs: 29_000 });
+  const consumer = hasty.consumer({ topics: [/^found-/] });
+  const run = consumer.run(() => undefined);
+  await expect.poll(() => consumer.assignment.size).toBe(1);
+  await kafka.admin.createTopics({ 'found-later': {} });
+  await expect.poll(() => consumer.assignment.size).toBe(2);
+  await consumer.close();
+  await run;
+});

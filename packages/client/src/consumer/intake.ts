@@ -189,8 +189,7 @@ export class Intake {
       // Nothing was there at the beginning.
       if (this.#options.stopAtEnd === true && this.feeds.all.length === 0) return this.#finish();
     } else if (group !== undefined) this.#session = this.#open(group, this.#options.protocol !== 'classic');
-    if (group === undefined) return;
-    this.#every(commitIntervalMs, () => this.#commitQuietly(this.feeds.all));
+    if (group !== undefined) this.#every(commitIntervalMs, () => this.#commitQuietly(this.feeds.all));
     if (this.#subscription.hasPatterns) this.#every(patternMs, () => this.#cluster.metadata.refreshAll());
   }
 
