@@ -1,6 +1,7 @@
 /** What the program and the group do to a consumer's partitions while it reads them. */
 import { createNodeWorld, type World } from '@tidelog/core';
 import { expect, test } from 'vitest';
+import type { Exchange } from '../cluster/exchange.ts';
 import { Kafka } from '../kafka.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import type { Assignment } from './core/assignment.ts';
@@ -192,6 +193,24 @@ test('a pattern finds a topic that is made later, without a group too', async ()
   await expect.poll(() => consumer.assignment.size).toBe(1);
   await kafka.admin.createTopics({ 'found-later': {} });
   await expect.poll(() => consumer.assignment.size).toBe(2);
+  await consumer.close();
+  await run;
+});
+
+test('a quiet topic that a pattern has found stays in the subscription', async () => {
+  await shared.kafka.admin.createTopics({ quiet: {}, named: {} });
+  const told = new Set<string>();
+  let refreshes = 0;
+  const onSent = ({ api, request }: Exchange): void => {
+    const { subscribedTopicNames } = request as { readonly subscribedTopicNames?: string[] };
+    if (subscribedTopicNames) told.add(subscribedTopicNames.join());
+    if (api.name === 'Metadata' && consumer.assignment.has('quiet')) refreshes++;
+  };
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, metadataMaxAgeMs: 20, watcher: { onSent } });
+  const consumer = kafka.consumer({ group: 'quiet', topics: ['named', /^quiet$/] });
+  const run = consumer.run(() => undefined);
+  await expect.poll(() => refreshes > 10 || told.size > 1).toBe(true);
+  expect([...told]).toEqual(['named,quiet']);
   await consumer.close();
   await run;
 });

@@ -33,6 +33,8 @@ export class Subscription {
       // A pattern with the flag `g` or `y` remembers where it stopped.
       return !isInternal && this.#patterns.some((pattern) => name.search(pattern) >= 0);
     });
+    // What is not looked at is forgotten, and would match no more.
+    for (const { name } of matching) metadata.topic(name);
     return [...new Set([...this.named, ...matching.map(({ name }) => name)])].sort();
   }
 
