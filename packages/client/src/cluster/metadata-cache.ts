@@ -120,7 +120,8 @@ export class MetadataCache {
     if (answer.errorCode !== ErrorCode.NONE) throw refused('No metadata', answer.errorCode);
     this.image.update(answer, { complete: isComplete });
     for (const name of isComplete ? [...this.#doubted] : [undefined, ...names]) this.#doubted.delete(name);
-    this.#refreshLater();
+    // An answer about some topics says nothing of the others, whose turn must not be put off.
+    if (isComplete || this.#timer === undefined) this.#refreshLater();
     for (const listener of this.#listeners) listener();
   }
 
@@ -128,6 +129,7 @@ export class MetadataCache {
     this.#timer?.cancel();
     if (this.#closed) return;
     this.#timer = this.#options.world.timers.after(this.#options.maxAgeMs, () => {
+      this.#timer = undefined;
       for (const name of this.image.topics.keys()) if (!this.#used.has(name)) this.image.forget(name);
       // Nobody waits for it; who needs it later asks again and learns why it cannot be had.
       this.refresh().catch(() => this.#refreshLater());

@@ -214,3 +214,17 @@ test('a quiet topic that a pattern has found stays in the subscription', async (
   await consumer.close();
   await run;
 });
+
+test('a new partition is found while the client keeps asking about other things', async () => {
+  const { admin } = shared.kafka;
+  await admin.createTopics({ grown: { partitions: 1 } });
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, metadataMaxAgeMs: 500 });
+  const consumer = kafka.consumer({ topics: ['grown'] });
+  const run = consumer.run(() => undefined);
+  await expect.poll(() => consumer.lag()[0]?.lag).toBe(0);
+  await admin.createPartitions({ grown: 2 });
+  const assignment = (): Promise<Assignment> => kafka.admin.listGroups().then(() => consumer.assignment);
+  await expect.poll(assignment).toEqual(both('grown'));
+  await consumer.close();
+  await run;
+});
