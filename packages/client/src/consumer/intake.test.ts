@@ -1,5 +1,6 @@
 /** What the program and the group do to a consumer's partitions while it reads them. */
-import { createNodeWorld, type World } from '@tidelog/core';
+import { connect, type Socket } from 'node:net';
+import { createNodeWorld, type OpenStream, type World } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import type { Exchange } from '../cluster/exchange.ts';
 import { Kafka } from '../kafka.ts';
@@ -227,4 +228,32 @@ test('a new partition is found while the client keeps asking about other things'
   await expect.poll(assignment).toEqual(both('grown'));
   await consumer.close();
   await run;
+});
+
+test('from a time, a record that is written while the beginning is looked for is read', async () => {
+  await shared.kafka.admin.createTopics({ timed: {} });
+  const sockets: Socket[] = [];
+  const openStream: OpenStream = ({ host, port }, onOpen) => {
+    const socket = connect({ host, port }, onOpen);
+    sockets.push(socket);
+    return socket;
+  };
+  let written: Promise<void> | undefined;
+  const writeBeforeNextRequest = async (): Promise<void> => {
+    const held = [...sockets];
+    for (const socket of held) socket.cork();
+    await shared.kafka.producer().send('timed', { value: 'a', timestamp: 2000 });
+    for (const socket of held) socket.uncork();
+  };
+  const onEnded = ({ api }: Exchange): void => {
+    if (api.name === 'ListOffsets') written ??= writeBeforeNextRequest();
+  };
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, openStream, watcher: { onEnded } });
+  const consumer = kafka.consumer({ topics: ['timed'], from: new Date(1000) });
+  const seen: number[] = [];
+  const run = consumer.run(({ offset }) => void seen.push(offset));
+  await expect.poll(() => consumer.lag()[0]?.processed).toBe(1);
+  expect(seen).toEqual([0]);
+  await consumer.close();
+  await Promise.all([run, written]);
 });

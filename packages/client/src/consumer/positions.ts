@@ -263,7 +263,10 @@ export class Positions {
 
   /** Where `from` says. */
   async #begin(feed: PartitionFeed): Promise<void> {
-    const found = (await this.#at(feed, this.#timestamp(feed))) ?? (await this.#at(feed, latest));
+    const timestamp = this.#timestamp(feed);
+    // For a time that no record has yet. Asked for afterwards, the end would be behind what is written in between.
+    const end = timestamp < 0 ? undefined : await this.#at(feed, latest);
+    const found = (await this.#at(feed, timestamp)) ?? end;
     if (found === undefined || !this.#isAwaited(feed)) return;
     this.#reset.delete(feed);
     feed.seek(found.offset, found.leaderEpoch);
