@@ -71,6 +71,7 @@ export class BatchWork {
     const { eachMessage, eachBatch } = this.#host;
     if (eachMessage !== undefined) await this.#eachMessage(eachMessage);
     else if (eachBatch !== undefined) await this.#eachBatch(eachBatch);
+    else this.#batch.leave();
   }
 
   /** What is not begun is left when the program has paused the partition, or it is read elsewhere. */

@@ -203,3 +203,15 @@ test('nothing is uncommitted below what a handler has committed', async () => {
   });
   expect(uncommitted).toEqual({ topics: [] });
 });
+
+test('a run without a handler processes nothing', async () => {
+  await filled('unhandled', 3);
+  const consumer = await consumerOf('unhandled');
+  let batches = 0;
+  consumer.on(consumer.events.END_BATCH_PROCESS, () => void batches++);
+  await runUntil(consumer, () => batches > 0, {});
+  const admin = kafka.admin();
+  const offsets = await admin.fetchOffsets({ groupId: 'unhandled', topics: ['unhandled'] });
+  await admin.disconnect();
+  expect(offsets).toMatchObject([{ partitions: [{ offset: '0' }] }]);
+});
