@@ -110,6 +110,7 @@ export class BatchWork {
     };
     const handle = async (): Promise<void> => {
       const rest = next === 0 ? messages : messages.slice(next);
+      if (rest.length === 0) return;
       await eachBatch({
         batch: kafkaBatch({ topic, partition, messages: rest, lag: this.#batch.lag }),
         resolveOffset,

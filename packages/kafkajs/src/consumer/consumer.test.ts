@@ -215,3 +215,18 @@ test('a run without a handler processes nothing', async () => {
   await admin.disconnect();
   expect(offsets).toMatchObject([{ partitions: [{ offset: '0' }] }]);
 });
+
+test('a handler that fails when it has resolved all is not called with an empty batch', async () => {
+  await filled('resolved', 3);
+  const consumer = await consumerOf('resolved');
+  const lastOffsets: string[] = [];
+  let isEnded = false;
+  consumer.on(consumer.events.END_BATCH_PROCESS, () => void (isEnded = true));
+  await runUntil(consumer, () => isEnded, {
+    eachBatch: ({ batch, resolveOffset }) => {
+      resolveOffset(batch.lastOffset());
+      return lastOffsets.push(batch.lastOffset()) === 1 ? Promise.reject(new Error('too late')) : Promise.resolve();
+    },
+  });
+  expect(lastOffsets).toEqual(['2']);
+});
