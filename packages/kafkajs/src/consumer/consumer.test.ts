@@ -230,3 +230,20 @@ test('a handler that fails when it has resolved all is not called with an empty 
   });
   expect(lastOffsets).toEqual(['2']);
 });
+
+test('a seek to the end does not override a later one', async () => {
+  const topic = 'overtaken';
+  await filled(topic, 3);
+  const consumer = await consumerOf(topic);
+  const seen: string[] = [];
+  await consumer.run({ eachMessage: ({ message }) => Promise.resolve(void seen.push(message.offset)) });
+  await expect.poll(() => seen).toHaveLength(3);
+  let isAnswered = false;
+  consumer.on(consumer.events.REQUEST, ({ payload }) => void (isAnswered ||= payload.apiName === 'ListOffsets'));
+  consumer.pause([{ topic }]);
+  for (const offset of ['-1', '1']) consumer.seek({ topic, partition: 0, offset });
+  await expect.poll(() => isAnswered).toBe(true);
+  consumer.resume([{ topic }]);
+  await expect.poll(() => seen.slice(3)).toEqual(['1', '2']);
+  await consumer.disconnect();
+});

@@ -58,6 +58,8 @@ export class GroupRun {
   readonly #options: GroupRunOptions;
   readonly #stopping = new AbortController();
   readonly #seeks = new Map<string, number>();
+  /** How often each partition was told to seek. */
+  readonly #seekCounts = new Map<string, number>();
   #consumer: ClientConsumer | undefined;
   #commits: Commits | undefined;
   #joined = Promise.withResolvers<void>();
@@ -121,6 +123,9 @@ export class GroupRun {
 
   /** A partition that is not here yet is read from there when it comes. */
   async seek(topic: string, partition: number, offset: number): Promise<void> {
+    const key = `${partition} ${topic}`;
+    const count = (this.#seekCounts.get(key) ?? 0) + 1;
+    this.#seekCounts.set(key, count);
     if (offset >= 0) return this.#seek(topic, partition, offset);
     const { cluster } = await this.#options.connect();
     this.#consumer?.pause(topic, partition);
@@ -131,7 +136,7 @@ export class GroupRun {
       const answer = await cluster.ask(to.leader(topic, partition), ListOffsets, request);
       const { errorCode = 0, offset: found = 0 } = answer.topics[0]?.partitions[0] ?? {};
       check(`Cannot find the offset ${offset} of ${topic}-${partition}`, errorCode);
-      this.#seek(topic, partition, found);
+      if (this.#seekCounts.get(key) === count) this.#seek(topic, partition, found);
     } finally {
       this.applyPauses();
     }
