@@ -247,3 +247,21 @@ test('a seek to the end does not override a later one', async () => {
   await expect.poll(() => seen.slice(3)).toEqual(['1', '2']);
   await consumer.disconnect();
 });
+
+test('a transaction has all that was sent before its commit, awaited or not', async () => {
+  const topic = 'unawaited';
+  await filled(topic, 1);
+  const producer = kafka.producer({ transactionalId: topic });
+  await producer.connect();
+  const transaction = await producer.transaction();
+  const ends = await Promise.allSettled([
+    transaction.send({ topic, messages: [{ value: 'a' }] }),
+    transaction.commit(),
+  ]);
+  await producer.disconnect();
+  expect(ends.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled']);
+  const seen: string[] = [];
+  await runUntil(await consumerOf(topic), () => seen.includes('a'), {
+    eachMessage: ({ message }) => Promise.resolve(void seen.push(String(message.value))),
+  });
+});

@@ -50,7 +50,14 @@ export async function openTransaction(producer: Producer, send: SendIn): Promise
       throw new KafkaJSNonRetriableError('this transaction was committed or aborted already: begin another one');
     return await explaining(run);
   };
-  const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> => whileActive(() => send(transaction, batch));
+  // The client's transaction hears of a send only when its topic is known.
+  const sending = new Set<Promise<unknown>>();
+  const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
+    whileActive(() => {
+      const sent = send(transaction, batch);
+      sending.add(sent);
+      return sent.finally(() => sending.delete(sent));
+    });
   return {
     send: ({ topic, messages, compression }) => sendBatch({ topicMessages: [{ topic, messages }], compression }),
     sendBatch,
@@ -68,7 +75,7 @@ export async function openTransaction(producer: Producer, send: SendIn): Promise
     commit: () =>
       whileActive(async () => {
         isActive = false;
-        ending.resolve();
+        Promise.all(sending).then(() => ending.resolve(), ending.reject);
         await ended;
       }),
     abort: () =>
