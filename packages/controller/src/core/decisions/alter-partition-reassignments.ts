@@ -88,7 +88,9 @@ function cancelled(context: DecisionContext, { topic, partitionId, partition }: 
   // Only replicas that lack data would be left: someone must be there to lead, and be allowed to.
   const mayLoseData =
     uncleanElectionEnabled(context, topic.name) && replicas.some((id) => context.image.cluster.isActive(id));
-  if (isr.length === 0 && partition.isr.length > 0 && !mayLoseData) {
+  // Where no replica is in sync the eligible ones have the records, or else the one that led last (KIP-966).
+  const best = [partition.isr, partition.elr, partition.lastKnownElr].find((ids) => ids.length > 0);
+  if (best?.every((id) => addingReplicas.includes(id)) === true && !mayLoseData) {
     const detail =
       `Unable to revert partition assignment for ${topic.name}:${partitionId} because it would require an unclean ` +
       'leader election.';

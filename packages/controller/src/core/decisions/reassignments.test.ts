@@ -2,6 +2,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import { decideAlterPartitionReassignments } from './alter-partition-reassignments.ts';
+import { decideAlterPartition } from './alter-partition.ts';
 import { decideListPartitionReassignments } from './list-partition-reassignments.ts';
 
 function cluster(): CoreHarness {
@@ -51,6 +52,23 @@ describe('AlterPartitionReassignments', () => {
     expect(harness.partition('t')).toMatchObject(before);
     expect(harness.partition('t').replicas.toSorted((a, b) => a - b)).toEqual([1, 2, 3]);
     expect(listed(harness)).toEqual([]);
+  });
+
+  it('takes no move back while the only replica with all records is a new one that is away', () => {
+    const harness = cluster();
+    const { topicId = '' } = harness.createTopic('u', { assignments: [[1]] });
+    reassign(harness, [2, 3], { topic: 'u' });
+    const { leaderEpoch, partitionEpoch } = harness.partition('u');
+    const isr = { newIsr: [1, 2], newIsrWithEpochs: [], leaderRecoveryState: 0 };
+    const topics = [{ topicId, partitions: [{ partitionIndex: 0, leaderEpoch, partitionEpoch, ...isr }] }];
+    const brokerEpoch = harness.state.image.cluster.brokerEpoch(1);
+    harness.decide((context) => decideAlterPartition(context, { brokerId: 1, brokerEpoch, topics }));
+    harness.silence(1);
+    harness.silence(2);
+    expect(harness.partition('u')).toMatchObject({ leader: -1, isr: [], elr: [2] });
+    expect(reassign(harness, null, { topic: 'u' })).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    harness.heartbeat(2);
+    expect(harness.partition('u').leader).toBe(2);
   });
 
   it('is done at once when only the order changes', () => {
