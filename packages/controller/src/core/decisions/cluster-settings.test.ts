@@ -60,6 +60,16 @@ describe('UpdateFeatures', () => {
     expect(harness.state.index.eligible.total).toBe(0);
   });
 
+  it('keeps eligible replicas while nothing else says who may lead a partition', () => {
+    const harness = cluster();
+    harness.createTopic('t', { assignments: [[2]] });
+    harness.silence(2);
+    const refused = update(harness, elr, 0, 2);
+    harness.heartbeat(2);
+    expect(harness.partition('t').leader).toBe(2);
+    expect([refused, update(harness, elr, 0, 2)]).toEqual([ErrorCode.INVALID_UPDATE_VERSION, 0]);
+  });
+
   it.each([
     ['an unknown feature', 'no.such.version', 1, 1, ErrorCode.INVALID_UPDATE_VERSION],
     ['a level that is too high', 'metadata.version', 31, 1, ErrorCode.INVALID_UPDATE_VERSION],

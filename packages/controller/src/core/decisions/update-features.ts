@@ -2,13 +2,15 @@
  * UpdateFeatures (KIP-584): raises or lowers the cluster's levels of features, all of the request's or none.
  *
  * Refuses levels that this build, a registered broker or a registered controller does not support, a downgrade that was
- * not asked for as one, and levels that need another feature's.
+ * not asked for as one, levels that need another feature's, and the end of eligible leader replicas while a partition
+ * has no others.
  */
 import type { FeaturesImage, MetadataRecord, SupportedFeature } from '@tidelog/metadata';
 import { ErrorCode, type RequestOf, type ResponseInputOf, type UpdateFeatures } from '@tidelog/protocol';
 import { refusal, type Decision, type DecisionContext, type Refusal, type Verdict } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
-import { elrFeature } from '../topic-settings.ts';
+import { topicsOf } from '../partition-changes.ts';
+import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
 
 export type UpdateFeaturesRequest = RequestOf<typeof UpdateFeatures>;
@@ -48,6 +50,18 @@ function judgeUpdates(context: DecisionContext, updates: readonly FeatureUpdate[
   for (const { feature, maxVersionLevel } of updates) levels.set(feature, maxVersionLevel);
   if ((levels.get(elrFeature) ?? 0) > 0 && (levels.get(metadataVersion) ?? 0) < elrMetadataVersion) {
     return invalid(`${elrFeature} needs ${metadataVersion} ${elrMetadataVersion} or higher.`);
+  }
+  return isElrEnabled(context.image) && levels.get(elrFeature) === 0 ? judgeWithoutElr(context) : undefined;
+}
+
+/** Without eligible leader replicas only the ISR says who may lead: with an empty one a partition stays offline. */
+function judgeWithoutElr(context: DecisionContext): Verdict {
+  for (const { name, partitions } of topicsOf(context, context.index.leaderless.topics())) {
+    for (const [partitionId, { isr }] of partitions) {
+      if (isr.length > 0) continue;
+      const todo = 'start its brokers, or elect a leader uncleanly';
+      return invalid(`${elrFeature} is needed while ${name}-${partitionId} has no replica in sync: ${todo}.`);
+    }
   }
   return undefined;
 }
