@@ -25,6 +25,16 @@ describe('CreatePartitions', () => {
     expect(harness.partition('t', 4).replicas).toHaveLength(2);
   });
 
+  it.each(['__consumer_offsets', '__transaction_state'])(
+    'adds none to %s, whose keys would be looked for elsewhere',
+    (name) => {
+      const harness = cluster();
+      harness.createTopic(name, { numPartitions: 2 });
+      expect(grow(harness, 3, null, name)).toBe(ErrorCode.INVALID_PARTITIONS);
+      expect(harness.state.image.topics.get(name)?.partitions.size).toBe(2);
+    },
+  );
+
   it('adds partitions as they are assigned', () => {
     const harness = cluster();
     expect(

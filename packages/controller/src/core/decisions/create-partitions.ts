@@ -1,5 +1,6 @@
 /**
- * CreatePartitions: more partitions for topics that exist, placed or as assigned. Fewer is not possible.
+ * CreatePartitions: more partitions for topics that exist, placed or as assigned. Fewer is not possible, and
+ * neither are more for the coordinators' topics.
  */
 import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metadata';
 import { type CreatePartitions, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -13,6 +14,9 @@ export type CreatePartitionsRequest = RequestOf<typeof CreatePartitions>;
 type CreatePartitionsTopic = CreatePartitionsRequest['topics'][number];
 
 type CreatePartitionsResponse = ResponseInputOf<typeof CreatePartitions>;
+
+/** A group or a transactional id is found by its hash and the number of partitions: with another number it is lost. */
+const coordinatorTopics: ReadonlySet<string> = new Set(['__consumer_offsets', '__transaction_state']);
 
 export function decideCreatePartitions(
   context: DecisionContext,
@@ -62,6 +66,10 @@ function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic):
   if (count === existing) return refusal(ErrorCode.INVALID_PARTITIONS, `Topic already has ${count} partition(s).`);
   if (count < existing) {
     const detail = `The topic ${name} currently has ${existing} partition(s); ${count} would not be an increase.`;
+    return refusal(ErrorCode.INVALID_PARTITIONS, detail);
+  }
+  if (coordinatorTopics.has(name)) {
+    const detail = `${name} keeps its ${existing} partition(s): with more, coordinators would not find what it holds.`;
     return refusal(ErrorCode.INVALID_PARTITIONS, detail);
   }
   const added = count - existing;
