@@ -26,6 +26,9 @@ export interface ConfigResource {
 
 export const ConfigOperation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
+/** The longest string of the protocol: no answer to DescribeConfigs could have a longer value. */
+const valueMaxBytes = 0x7fff;
+
 export interface ConfigChange {
   readonly name: string;
   readonly configOperation: number;
@@ -153,7 +156,11 @@ function applyChange(texts: Map<string, string>, change: ConfigChange, table: Co
       const given = elements(value);
       const kept = before.filter((element) => !given.includes(element));
       const after = configOperation === ConfigOperation.SUBTRACT ? kept : [...new Set([...before, ...given])];
-      texts.set(name, after.join(','));
+      const text = after.join(',');
+      if (Buffer.byteLength(text) > valueMaxBytes) {
+        return refusal(ErrorCode.INVALID_CONFIG, `The value of ${name} would be longer than ${valueMaxBytes} bytes.`);
+      }
+      texts.set(name, text);
       return undefined;
     }
     default:

@@ -34,6 +34,12 @@ describe('IncrementalAlterConfigs', () => {
     expect(topicConfigs(harness)).toEqual({ 'cleanup.policy': 'delete' });
   });
 
+  it('lets no list grow longer than a string of the protocol, in which it is described', () => {
+    const harness = cluster();
+    const append = (group: string): number => alter(harness, TOPIC, 't', ['retention.waits.for.groups', APPEND, group]);
+    expect([append('a'.repeat(32_764)), append('\u00e9'), append('b')]).toEqual([0, 0, ErrorCode.INVALID_CONFIG]);
+  });
+
   it('appends to the default of a list that is not set', () => {
     const harness = cluster();
     alter(harness, TOPIC, 't', ['cleanup.policy', DELETE, null]);
