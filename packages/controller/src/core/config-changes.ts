@@ -71,7 +71,7 @@ export function planConfigChanges(
     const refused = applyChange(next, change, table);
     if (refused !== undefined) return refused;
   }
-  const refused = judgeElr(context, resource, current, next) ?? judged(() => validate(resource, next));
+  const refused = judgeElr(context, resource, current, next) ?? judged(() => validate(context, resource, next));
   return refused ?? differences(resource, current, next);
 }
 
@@ -195,7 +195,11 @@ function judgeElr(
   return refusal(ErrorCode.INVALID_CONFIG, detail);
 }
 
-function validate({ resourceType, resourceName }: ConfigResource, texts: ConfigTexts): void {
+function validate(
+  { image, config }: DecisionContext,
+  { resourceType, resourceName }: ConfigResource,
+  texts: ConfigTexts,
+): void {
   switch (resourceType) {
     case ConfigResourceType.TOPIC:
       validateTopicConfig(texts);
@@ -204,7 +208,7 @@ function validate({ resourceType, resourceName }: ConfigResource, texts: ConfigT
       validateDynamicBrokerConfig(texts, { clusterDefault: resourceName === '' });
       return;
     case ConfigResourceType.GROUP:
-      validateGroupConfig(texts);
+      validateGroupConfig(texts, { configs: image.configs, brokerId: -1, staticConfig: config.staticConfigs });
       return;
     default:
       validateClientMetricsConfig(texts);

@@ -5,7 +5,7 @@ import { ConfigOperation } from '../config-changes.ts';
 import { decideAlterConfigs, decideIncrementalAlterConfigs } from './alter-configs.ts';
 
 const { SET, DELETE, APPEND, SUBTRACT } = ConfigOperation;
-const [TOPIC, BROKER] = [2, 4];
+const [TOPIC, BROKER, GROUP] = [2, 4, 32];
 
 type Change = readonly [name: string, operation: number, value: string | null];
 
@@ -38,6 +38,14 @@ describe('IncrementalAlterConfigs', () => {
     const harness = cluster();
     const append = (group: string): number => alter(harness, TOPIC, 't', ['retention.waits.for.groups', APPEND, group]);
     expect([append('a'.repeat(32_764)), append('\u00e9'), append('b')]).toEqual([0, 0, ErrorCode.INVALID_CONFIG]);
+  });
+
+  it('keeps the timings of a group within the bounds of the cluster', () => {
+    const harness = new CoreHarness({ staticConfigs: new Map([['group.consumer.max.session.timeout.ms', '90000']]) });
+    const set = (name: string, value: string): number => alter(harness, GROUP, 'g', [name, SET, value]);
+    expect(set('consumer.heartbeat.interval.ms', '1')).toBe(ErrorCode.INVALID_CONFIG);
+    expect(set('consumer.session.timeout.ms', '90001')).toBe(ErrorCode.INVALID_CONFIG);
+    expect(set('consumer.session.timeout.ms', '90000')).toBe(ErrorCode.NONE);
   });
 
   it('appends to the default of a list that is not set', () => {
