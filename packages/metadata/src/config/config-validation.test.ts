@@ -22,6 +22,13 @@ test('a topic config is parsed, or refused for its first offence', () => {
   expect(() => validateTopicConfig(texts({ 'remote.storage.enable': 'true' }))).toThrow(/Tiered Storage/);
 });
 
+test('blanks in a list cost no more than other letters, for the controller and every broker that reads it', () => {
+  const name = 'retention.waits.for.groups';
+  // Minutes, where the time grows with the square.
+  const group = `a${' '.repeat(500_000)}b`;
+  expect(validateTopicConfig(texts({ [name]: `${group} , c` })).get(name)).toEqual([group, 'c']);
+});
+
 test('broker configs change only as their update mode says', () => {
   const one = { clusterDefault: false };
   const all = { clusterDefault: true };

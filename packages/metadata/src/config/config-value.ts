@@ -74,7 +74,7 @@ function parseType(definition: ConfigDefinition, text: string): ConfigValue {
       throw invalid(definition, text, 'Not a number of type DOUBLE');
     }
     case 'list':
-      return trimmed === '' ? [] : trimmed.split(/\s*,\s*/);
+      return trimmed === '' ? [] : trimmed.split(',').map((item) => item.trim());
     case 'class':
       return trimmed;
     case 'string':
