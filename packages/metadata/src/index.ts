@@ -55,6 +55,7 @@ export {
 } from './config/config-validation.ts';
 export * from './config/effective-config.ts';
 export { amountsToKeep, cleanerConfigOf, producerRulesOf } from './config/log-store-config.ts';
+export { limitsByAddress } from './config/limits-by-address.ts';
 export { logConfigOf, topicConfigValues } from './config/log-config.ts';
 export {
   allowAll,

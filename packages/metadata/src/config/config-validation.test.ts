@@ -45,6 +45,13 @@ test('broker configs change only as their update mode says', () => {
   expect(() => validateDynamicBrokerConfig(texts({ 'log.cleaner.backof.ms': '9' }), one)).toThrow(/did you mean/);
 });
 
+test('limits of single addresses that no broker could read are not taken', () => {
+  const set = (text: string) => () =>
+    validateDynamicBrokerConfig(texts({ 'max.connections.per.ip.overrides': text }), { clusterDefault: true });
+  for (const text of ['localhost:5', '10.0.0.7', '10.0.0.256:5', ':::5:5']) expect(set(text)).toThrow(/no address/);
+  for (const text of ['', '10.0.0.7:50, ::1:5', 'fe80::1%eth0:5']) expect(set(text)).not.toThrow();
+});
+
 test('what protects something and is not enforced cannot be set, but to what it is anyway', () => {
   const name = 'max.decompressed.message.bytes';
   expect(() => validateTopicConfig(texts({ [name]: '1000' }))).toThrow(/whole batches that are limited/);

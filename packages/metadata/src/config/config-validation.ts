@@ -7,6 +7,7 @@ import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import { brokerDefinition, configDefinitions, isListenerKey, type ConfigTable } from './config-tables.ts';
 import { ConfigError, defaultValue, parseConfigValue } from './config-value.ts';
 import { effectiveBrokerValue, type ConfigContext } from './effective-config.ts';
+import { limitsByAddress, overridesKey } from './limits-by-address.ts';
 import { hintFor } from './nearest-key.ts';
 import { unreadKey } from './unread-keys.ts';
 
@@ -61,6 +62,7 @@ export function validateDynamicBrokerConfig(
     if (options.clusterDefault && (definition.update === 'per-broker' || isListenerKey(name))) {
       throw new ConfigError(name, `Cannot update per-broker configs for all brokers: ${name}; name a broker`);
     }
+    if (name === overridesKey) limitsByAddress(text);
     out.set(name, enforcedValue(definition, text));
   }
   return out;

@@ -2,12 +2,9 @@
  * How many connections a node takes (max.connections and its relatives): of all clients together, and of single
  * listeners. Both can be changed while it runs.
  */
-import { isIP } from 'node:net';
-import { ConfigError, effectiveBrokerConfig, emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
+import { effectiveBrokerConfig, emptyMetadataImage, limitsByAddress, type MetadataImage } from '@tidelog/metadata';
 import type { ConnectionLimits } from '@tidelog/net';
 import type { NodeConfig } from './node-config.ts';
-
-const overridesKey = 'max.connections.per.ip.overrides';
 
 /** Without an image what server.properties says. */
 export function connectionLimits(
@@ -19,7 +16,7 @@ export function connectionLimits(
   return {
     maxConnections: Number(text('max.connections')),
     maxConnectionsPerIp: Number(text('max.connections.per.ip')),
-    maxConnectionsPerIpOverrides: limitsByAddress(text(overridesKey)),
+    maxConnectionsPerIpOverrides: limitsByAddress(text('max.connections.per.ip.overrides')),
     maxConnectionCreationRate: Number(text('max.connection.creation.rate')),
   };
 }
@@ -40,22 +37,4 @@ export function ownConnectionLimits(
     maxConnectionsPerIpOverrides: new Map(),
     maxConnectionCreationRate: own('max.connection.creation.rate'),
   };
-}
-
-/** `10.0.0.7:100,::1:5` */
-export function limitsByAddress(text: string): ReadonlyMap<string, number> {
-  const entries = text
-    .split(',')
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== '');
-  return new Map(
-    entries.map((entry) => {
-      const [, address = '', count] = /^(.*):(\d+)$/.exec(entry) ?? [];
-      if (isIP(address) !== 0) return [address, Number(count)];
-      throw new ConfigError(
-        overridesKey,
-        `${overridesKey}: "${entry}" is no address with a number, as 10.0.0.7:100 is`,
-      );
-    }),
-  );
 }

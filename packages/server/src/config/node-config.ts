@@ -2,11 +2,10 @@
  * What `server.properties` comes to for one node: roles, listeners, directories, quorum. Checks what belongs together
  * the way Kafka does and says what to change. Pure: reads no file and no environment.
  */
-import { ConfigError } from '@tidelog/metadata';
+import { limitsByAddress, ConfigError } from '@tidelog/metadata';
 import { Checks } from './checks.ts';
 import { completed } from './completed-settings.ts';
 import { ConfigReader } from './config-reader.ts';
-import { limitsByAddress } from './connection-limits.ts';
 import { parseEndpoints, parseHostPorts, parseVoters, type Endpoint, type Voter } from './endpoints.ts';
 import type { Properties } from './properties.ts';
 import { refuseUnprotected } from './protection.ts';
