@@ -128,3 +128,8 @@ test('the cleaner takes what is set dynamically over the file, and the default w
     ioMaxBytesPerSecond: 1000.5,
   });
 });
+
+test('every negative log.retention.ms keeps records for ever, and not for the default of a week', () => {
+  const context = { configs: configs(), brokerId: 1, staticConfig: new Map([['log.retention.ms', '-2']]) };
+  expect(logConfigOf(effectiveTopicConfig(context, 'orders')).retentionMs).toBe(-1);
+});

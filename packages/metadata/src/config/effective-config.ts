@@ -143,6 +143,8 @@ function effective(definition: ConfigDefinition, synonyms: readonly ConfigSynony
 /** The winner's text in the unit of the key that it is a synonym of. */
 function converted(definition: ConfigDefinition, winner: ConfigSynonymValue): string | null {
   if (winner.value === null || winner.name === definition.name) return winner.value;
+  // The broker's key takes any negative time for "never", the topic's only this one.
+  if (definition.name === 'retention.ms' && Number(winner.value) < 0) return '-1';
   const synonym = definition.synonyms.find(({ name }) => name === winner.name);
   if (synonym === undefined || synonym.factor === 1) return winner.value;
   return scaled(definition, synonym, winner.value);
