@@ -48,6 +48,7 @@ test('loggers and levels that do not exist are refused, and so is the level of a
   const logger: Logger = { ...silentLogger, level: 'info' };
   expect((await alter(logger, 'INFO', { name: 'kafka.server' }))?.errorMessage).toContain('There is no logger kafka');
   expect((await alter(logger, 'LOUD'))?.errorMessage).toContain('LOUD is no level');
+  expect((await alter(logger, 'toString'))?.errorCode).toBe(ErrorCode.INVALID_CONFIG);
   expect((await alter(logger, 'DEBUG', { broker: '2' }))?.errorMessage).toContain('Ask broker 2 itself');
   expect(logger.level).toBe('info');
 });

@@ -89,7 +89,7 @@ function alter(
   if (resource.resourceName !== String(nodeId)) return otherBroker(resource.resourceName, nodeId);
   const wanted: LogLevel[] = [];
   for (const { name, value, configOperation } of resource.configs) {
-    const level = levels[value ?? ''];
+    const level = value !== null && Object.hasOwn(levels, value) ? levels[value] : undefined;
     if (name !== root) return [ErrorCode.INVALID_CONFIG, `There is no logger ${name}: this broker has one, ${root}.`];
     if (configOperation !== set) return [ErrorCode.INVALID_REQUEST, `The level of ${root} can only be set.`];
     if (level === undefined) {
