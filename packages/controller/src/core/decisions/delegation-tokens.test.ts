@@ -45,6 +45,11 @@ test('a token lives as long as the settings allow, or shorter if that was asked 
   expect(create(harness, -1, 'Group')).toBe(ErrorCode.INVALID_PRINCIPAL_TYPE);
 });
 
+test('a lifetime without a limit ends at the last time that a record can say', () => {
+  const harness = new CoreHarness({ ...limits, tokenMaxLifetimeMs: Number.MAX_SAFE_INTEGER });
+  expect(create(harness)).toMatchObject({ maxTimestamp: Number.MAX_SAFE_INTEGER });
+});
+
 test('owner and renewers renew a token, up to its end', () => {
   const harness = new CoreHarness(limits);
   create(harness);

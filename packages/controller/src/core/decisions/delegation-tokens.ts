@@ -27,7 +27,7 @@ export function decideCreateDelegationToken(
   if (renewers.some(({ principalType }) => principalType !== userType))
     return refused(ErrorCode.INVALID_PRINCIPAL_TYPE);
   const lifetimeMs = shorter(config.tokenMaxLifetimeMs, maxLifetimeMs);
-  const maxTimestamp = wallNow + lifetimeMs;
+  const maxTimestamp = Math.min(wallNow + lifetimeMs, Number.MAX_SAFE_INTEGER);
   const token = {
     tokenId: randomUuid(random),
     owner,
