@@ -201,7 +201,7 @@ test('of what happened everybody sees what is about their topics, groups or clus
   const seen = async (...needs: readonly Need[]): Promise<readonly string[]> => {
     const acls = needs.map((need) => ['ALLOW', 'LITERAL', need] as const);
     const { app } = await start('User:alice', acls);
-    const { events } = (await app.inject('/events')).json<EventPage>();
+    const { events } = (await app.inject('/events?kind=topic')).json<EventPage>();
     await app.close();
     return events.map(({ title }) => title);
   };
@@ -209,6 +209,25 @@ test('of what happened everybody sees what is about their topics, groups or clus
   expect(await seen(['DESCRIBE', 'TOPIC'])).toEqual(['a topic']);
   expect(await seen(['DESCRIBE', 'GROUP'], ['DESCRIBE', 'CLUSTER'])).toEqual(['a group', 'the cluster']);
 });
+
+test.each(['TOPIC', 'GROUP', 'CLUSTER'] as const)(
+  'changed settings are told to who may see settings: %s',
+  async (on) => {
+    const subject = { TOPIC: { topic: 'orders' }, GROUP: { group: 'orders' }, CLUSTER: {} }[on];
+    const details = [`${on}.key: 1 \u2192 2`];
+    history.add({ id: on, time: 2, kind: 'config', tone: 'quiet', title: 'Settings', details, ...subject });
+    const seen = async (query: string, ...operations: readonly Operation[]): Promise<unknown> => {
+      const acls = operations.map((operation) => ['ALLOW', 'LITERAL', [operation, on]] as const);
+      const { app } = await start('User:alice', acls);
+      const { events } = (await app.inject(`/events?kind=config${query}`)).json<EventPage>();
+      await app.close();
+      return events.map((event) => event.details);
+    };
+    expect(await seen('', 'DESCRIBE')).toEqual([[]]);
+    expect(await seen('&text=key', 'DESCRIBE')).toEqual([]);
+    expect(await seen('&text=key', 'DESCRIBE', 'DESCRIBE_CONFIGS')).toEqual([details]);
+  },
+);
 
 test('the traffic is that of the topics which the principal may describe', async () => {
   await kafka.admin.createTopics({ ordnance: {}, wages: {} });

@@ -15,8 +15,10 @@ export function readEvents({ history, groupEvents }: Timeline, choice: EventChoi
   const fits = (event: ClusterEvent): boolean => {
     if (event.time < from || event.time > to || (kind !== undefined && event.kind !== kind)) return false;
     const words = `${event.title} ${event.reason ?? ''} ${event.details.join(' ')}`;
-    return words.toLowerCase().includes(wanted) && viewer.seesEvent(event);
+    return words.toLowerCase().includes(wanted);
   };
-  const found = [...history.events, ...groupEvents.read()].filter(fits).toSorted((a, b) => b.time - a.time);
+  // What is hidden is not searched either: a search would tell it letter by letter.
+  const shown = [...history.events, ...groupEvents.read()].flatMap((event) => viewer.shown(event) ?? []);
+  const found = shown.filter(fits).toSorted((a, b) => b.time - a.time);
   return { events: found.slice(0, limit), more: Math.max(0, found.length - limit), since: history.since };
 }

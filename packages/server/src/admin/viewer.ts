@@ -44,10 +44,13 @@ export class Viewer implements Sight {
     return this.may('DESCRIBE', { type, name });
   }
 
-  /** What names no topic or group is about the cluster. */
-  seesEvent({ topic, group }: Pick<ClusterEvent, 'topic' | 'group'>): boolean {
-    if (topic !== undefined) return this.sees('TOPIC', topic);
-    return group === undefined ? this.may('DESCRIBE', clusterResource) : this.sees('GROUP', group);
+  /** The event as far as it may be seen. What names no topic or group is about the cluster. */
+  shown(event: ClusterEvent): ClusterEvent | undefined {
+    const { topic, group, kind } = event;
+    const other: Resource = group === undefined ? clusterResource : { type: 'GROUP', name: group };
+    const resource: Resource = topic === undefined ? other : { type: 'TOPIC', name: topic };
+    if (!this.may('DESCRIBE', resource)) return undefined;
+    return kind !== 'config' || this.may('DESCRIBE_CONFIGS', resource) ? event : { ...event, details: [] };
   }
 
   may(operation: Operation, resource: Resource): boolean {
