@@ -131,3 +131,17 @@ test('a log that is deleted while it is cleaned leaves no file open, which would
   await fixture.world.settle();
   expect(disk.openFiles).toBe(0);
 });
+
+test('a tombstone that is kept for ever keeps its timestamp', async () => {
+  const config = { cleanupPolicy: ['compact'], segmentBytes: 100, deleteRetentionMs: Number.MAX_SAFE_INTEGER } as const;
+  const fixture = await LogFixture.open({ config });
+  const log = fixture.log();
+  const timestamp = fixture.world.clock.wall() - 1;
+  for (const key of ['a', 'b']) {
+    fixture.append(log, Chunks.of(buildBatch({ records: [{ key: Buffer.from(key), value: null, timestamp }] })));
+    fixture.world.turn();
+  }
+  log.updateHighWatermark(2);
+  expect(await clean(fixture)).toBe(true);
+  expect(await fixture.world.run(log.offsetForTimestamp(0, { upTo: 2 }))).toMatchObject({ offset: 0, timestamp });
+});

@@ -25,6 +25,9 @@ export interface CleaningResult {
   readonly bytesAfter: number;
 }
 
+/** Timestamps count from a delete horizon, and are exact only within 2^52 of it. This is in 70,000 years. */
+const horizonMax = 2 ** 51;
+
 interface Part {
   readonly segments: readonly Segment[];
   readonly endOffset: number;
@@ -45,7 +48,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
     wallNow: state.context.aging.now(),
     transactions: new CleanedTransactions(aborted),
     lasts: lastsOfProducers(state.producers.entries()),
-    deleteHorizon: state.context.world.clock.wall() + state.config.deleteRetentionMs,
+    deleteHorizon: Math.min(state.context.world.clock.wall() + state.config.deleteRetentionMs, horizonMax),
   };
   const buffer = Buffer.allocUnsafe(config.ioBufferBytes);
   const bytesBefore = segments.reduce((sum, segment) => sum + segment.writtenBytes, 0);
