@@ -230,3 +230,17 @@ test('a truncation does as little to the index files of a long segment as to tho
   expect(ofShort.filter((operation) => operation.startsWith('truncate'))).toHaveLength(2);
   expect(await operationsOfCut(4000)).toEqual(ofShort);
 });
+
+test('a cut in the batch in which the log starts leaves it empty at its start', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  fixture.put(log, ['a', 'b', 'c', 'd']);
+  log.updateHighWatermark(4);
+  log.incrementLogStartOffset(1, 'DeleteRecords');
+  await fixture.world.run(log.flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  await fixture.world.run(log.truncateTo(3));
+  expect([log.logStartOffset, log.logEndOffset]).toEqual([1, 1]);
+  const again = await fixture.kill();
+  expect([again.offline, again.logStartOffset, again.logEndOffset]).toEqual([undefined, 1, 1]);
+});

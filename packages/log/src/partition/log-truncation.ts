@@ -172,6 +172,8 @@ function truncateEnd(state: LogState, cut: PlannedCut): void {
   const index = state.segmentIndexOf(cut.offset);
   const segment = must(state.segments[index]);
   const { position, end } = endBefore(segment, cut.offset);
+  // The log starts within the batch that goes.
+  if (end < state.offsets.start) return restartLog(state, { ...cut, offset: state.offsets.start });
   forgetDurable(state, cut);
   const kept = state.segments.slice(0, position > 0 ? index + 1 : index);
   removeSegments(state, state.segments.slice(kept.length), 0);
