@@ -122,3 +122,23 @@ test('a producer of old records is forgotten when it is silent, not when its rec
   producers.expire(100 * dayMs, dayMs);
   expect(producers.size).toBe(0);
 });
+
+test('of the verifications that no batch follows only the newest are kept', () => {
+  const producers = new Producers();
+  const start = (id: number): VerificationGuard | undefined =>
+    producers.startVerification({
+      producerId: id,
+      producerEpoch: 0,
+      baseSequence: 0,
+      supportsEpochBump: true,
+      wallNow: 0,
+    });
+  const honest = start(producerId);
+  const invented = start(100);
+  for (let id = 101; id < 20_000; id++) {
+    start(id);
+    if (id % 1000 === 0) start(producerId);
+  }
+  expect(start(100)).not.toBe(invented);
+  expect(errorOf(producers, data(0), honest)).toBe(ErrorCode.NONE);
+});

@@ -9,6 +9,7 @@
  * Accepted batches are remembered before they are written. `revertTo` takes back those whose write has failed, and
  * those that a truncation removes; where it cannot, the producers are lost and have to be read from the log again.
  */
+import { must } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import type { AppendOrigin, ProducerState, VerificationGuard } from './outcomes.ts';
 import { checkDataBatch, checkEpoch, checkMarker, type Refusal, type Verification } from './producer-checks.ts';
@@ -22,6 +23,9 @@ import {
   type ProducerEntry,
   type TransactionMarker,
 } from './producer-entry.ts';
+
+/** No batch follows one that the coordinator refuses, and a client can invent any number of producer ids. */
+const verificationsMax = 10_000;
 
 export interface OpenTransaction {
   readonly producerId: number;
@@ -49,6 +53,7 @@ export interface ProducerChecks {
 
 export class Producers {
   readonly #entries = new Map<number, ProducerEntry>();
+  /** The one that was asked for last is the last. */
   readonly #verifications = new Map<number, Verification>();
   /** As they were at the last `expire`, which would have forgotten them by their timestamps. */
   #silent = new Set<ProducerEntry>();
@@ -222,7 +227,10 @@ export class Producers {
       supportsEpochBump,
       startedAt: same?.startedAt ?? wallNow,
     };
+    this.#verifications.delete(producerId);
     this.#verifications.set(producerId, verification);
+    if (this.#verifications.size > verificationsMax)
+      this.#verifications.delete(must(this.#verifications.keys().next().value));
     return verification.guard;
   }
 
