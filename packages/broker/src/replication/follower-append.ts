@@ -9,6 +9,7 @@ import {
   ErrorCode,
   errorName,
   ListOffsets,
+  readBatchHeader,
   type EncodeOf,
   type Fetch,
   type ResponseOf,
@@ -45,6 +46,10 @@ export function applyFetched(followed: Followed, data: FetchedPartitionData, ask
     return { kind: 'repairing', done: log.truncateTo(offset, { unless: () => followed.removed }) };
   }
   const records = wholeBatches(data.records);
+  if (data.logStartOffset === log.nextOffset && mayHaveParted(log, followed.leaderEpoch, records)) {
+    const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
+    return { kind: 'repairing', done };
+  }
   if (records === undefined) {
     replica.followLeader(data);
     return { kind: 'idle' };
@@ -54,6 +59,17 @@ export function applyFetched(followed: Followed, data: FetchedPartitionData, ask
   if (outcome.kind === 'refused') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };
   replica.followLeader(data);
   return { kind: 'appended', lastOffset: outcome.lastOffset, sizeInBytes: records.byteLength };
+}
+
+/**
+ * Of a log that ends where the leader's starts. The leader has forgotten the epochs below, so it cannot object to
+ * records that it never had: their producers would be remembered here, and their transactions stay open.
+ */
+function mayHaveParted(log: PartitionLog, leaderEpoch: number, records: Chunks | undefined): boolean {
+  if (log.highWatermark < log.nextOffset && log.latestEpoch < leaderEpoch) return true;
+  // Only an empty log takes a batch that begins below its end.
+  const first = records && readBatchHeader(records, 0);
+  return first !== undefined && first.baseOffset < log.nextOffset && log.sizeInBytes > 0;
 }
 
 /** Without the tail that the size limit cut off; undefined when there is no whole batch. */
