@@ -32,3 +32,12 @@ test('ACLs are made, listed and taken out, by the options of kafka-acls too', as
   await expect.poll(() => printed('acls', 'list', '--group', 'billing')).toBe('There are none.');
   await expect(printed('acls', 'delete')).rejects.toThrow('say which');
 });
+
+test.each(['--producer', '--consumer', '--idempotent', '--allow-host=10.0.0.1', '--deny-host=10.0.0.1'])(
+  'to delete with %s and no principal does not take all entries of the topic',
+  async (option) => {
+    const nowhere = ['--bootstrap-server', '127.0.0.1:1', '--timeout', '1'];
+    const deleted = runCommand(addAcls, 'acls', 'delete', '--topic', 'orders', option, ...nowhere);
+    await expect(deleted).rejects.toThrow('say whose');
+  },
+);

@@ -79,10 +79,10 @@ async function create(flags: CommonFlags & GrantFlags): Promise<void> {
 
 async function remove(flags: CommonFlags & GrantFlags): Promise<void> {
   const isOfSomebody = flags.allowPrincipal.length + flags.denyPrincipal.length > 0;
-  if (!isOfSomebody && flags.operation.length > 0) {
-    throw new Error(
-      'say whose: --allow-principal or --deny-principal; without --operation everybody loses all entries',
-    );
+  const { operation, allowHost, denyHost, producer, consumer, idempotent } = flags;
+  const isOfSome = [...operation, ...allowHost, ...denyHost].length > 0 || producer || consumer || idempotent;
+  if (!isOfSomebody && isOfSome === true) {
+    throw new Error('say whose: --allow-principal or --deny-principal; with a resource alone all its entries go');
   }
   const filters: AclFilter[] = isOfSomebody ? aclsOf(flags) : filtersOf(flags);
   if (filters.some((filter) => Object.keys(filter).length === 0)) {
