@@ -53,6 +53,8 @@ test('a producer and a consumer get what they need', () => {
 
 test.each<[string, Partial<GrantFlags>]>([
   ['say who', { topic: ['t'] }],
+  ['--deny-host needs', { allowPrincipal: ['a'], denyHost: ['10.0.0.1'], topic: ['t'] }],
+  ['--allow-host needs', { denyPrincipal: ['a'], allowHost: ['10.0.0.1'], topic: ['t'] }],
   ['say what for', { allowPrincipal: ['a'] }],
   ['--operation is one of', { allowPrincipal: ['a'], topic: ['t'], operation: ['Reed'] }],
   ['say which --group', { allowPrincipal: ['a'], topic: ['t'], consumer: true }],

@@ -56,6 +56,8 @@ export function aclsOf(flags: GrantFlags): Acl[] {
   if (allowPrincipal.length + denyPrincipal.length === 0) {
     throw new Error('say who: --allow-principal User:alice, or --deny-principal User:bob');
   }
+  if (allowHost.length > 0 && allowPrincipal.length === 0) throw new Error('--allow-host needs --allow-principal');
+  if (denyHost.length > 0 && denyPrincipal.length === 0) throw new Error('--deny-host needs --deny-principal');
   const who = [
     ...grantees(allowPrincipal, allowHost).map((one) => ({ ...one, permission: 'ALLOW' as const })),
     ...grantees(denyPrincipal, denyHost).map((one) => ({ ...one, permission: 'DENY' as const })),
