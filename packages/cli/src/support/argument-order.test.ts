@@ -3,10 +3,14 @@ import { optionsBehindVerb } from './argument-order.ts';
 
 test.each([
   ['--bootstrap-server a:1 topics list', 'topics list --bootstrap-server a:1'],
-  ['topics --bootstrap-server=a:1 --json list --internal', 'topics list --internal --bootstrap-server=a:1 --json'],
+  ['topics --bootstrap-server=a:1 --json list --internal', 'topics list --bootstrap-server=a:1 --json --internal'],
   ['topics list --bootstrap-server a:1', 'topics list --bootstrap-server a:1'],
   ['topics create hello --json', 'topics create hello --json'],
-  ['--json produce hello --key k -- -5', 'produce hello --key k --json -- -5'],
+  ['--json produce hello --key k -- -5', 'produce hello --json --key k -- -5'],
+  [
+    '--bootstrap-server a:1 topics delete t --bootstrap-server b:1',
+    'topics delete --bootstrap-server a:1 t --bootstrap-server b:1',
+  ],
   ['--help', '--help'],
   ['topics --help', 'topics --help'],
   ['topics --bootstrap-server', 'topics --bootstrap-server'],

@@ -23,9 +23,6 @@ export function optionsBehindVerb(args: readonly string[]): string[] {
     }
     at++;
   }
-  const rest = args.slice(at);
-  // What comes behind `--` is no option any more.
-  const end = rest.indexOf('--');
-  rest.splice(end < 0 ? rest.length : end, 0, ...moved);
-  return [...kept, ...rest];
+  // In the order in which they were typed: of an option that stands twice the later one counts.
+  return [...kept, ...moved, ...args.slice(at)];
 }
