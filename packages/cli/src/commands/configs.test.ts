@@ -17,3 +17,13 @@ test('a topic is named as in all other commands, and one that is not there is to
   const misspelt = runCommand(addTopics, 'topics', 'describe', 'ordres', ...at);
   await expect(misspelt).rejects.toThrow('there is no topic ordres; "tidelog topics list" names all');
 });
+
+test.each([
+  [['--broker', ''], 'the name is empty'],
+  [['--entity-type', 'brokers', '--entity-name', ''], 'the name is empty'],
+  [['--entity-type', 'brokers', '--entity-name', '1', '--entity-default'], 'say one'],
+])('what names one broker does not change all of them: %j', async (entity, message) => {
+  await using cluster = await createCluster();
+  const change = ['--add-config', 'log.retention.ms=1', '--bootstrap-server', cluster.bootstrap];
+  await expect(runCommand(addConfigs, 'configs', 'alter', ...entity, ...change)).rejects.toThrow(message);
+});

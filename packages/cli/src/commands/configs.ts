@@ -105,6 +105,9 @@ function resourceOf(flags: EntityFlags): Resource {
     'broker-loggers': brokerLogger,
     groups: group,
   }).filter(([, name]) => name !== undefined);
+  const names = [...short.map(([, name]) => name), ...(entityName === undefined ? [] : [entityName])];
+  if (names.includes('')) throw new Error('the name is empty; for all brokers say --entity-default');
+  if (names.length + Number(entityDefault === true) > 1) throw new Error('say one: a name, or --entity-default');
   const long = entityType === undefined ? [] : [[entityType, entityDefault === true ? '' : entityName] as const];
   const [named, ...others] = [...short, ...long];
   if (named === undefined || others.length > 0) throw new Error('say one: a topic, --broker, --group or --entity-type');
