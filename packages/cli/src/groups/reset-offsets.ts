@@ -104,14 +104,18 @@ async function plan(
   const [starts, ends, atTime] = await Promise.all([
     offsetsAt(admin, partitions, earliest),
     offsetsAt(admin, partitions, latest),
-    target.kind === 'time' ? offsetsAt(admin, partitions, target.timestamp) : new Map<string, undefined>(),
+    // Times below 0 mean other things to a broker.
+    target.kind === 'time' ? offsetsAt(admin, partitions, Math.max(0, target.timestamp)) : undefined,
   ]);
   return partitions.map(({ topic, partition }) => {
     const name = nameOf({ topic, partition });
-    const [first, end] = [starts.get(name), ends.get(name)];
-    if (first === undefined || end === undefined) throw new Error(`the leader of ${name} cannot be asked for offsets`);
-    const range = { earliest: first, latest: end, committed: offsets.get(name) };
-    return { group, topic, partition, newOffset: newOffset(target, range, atTime.get(name)) };
+    const told = (found: ReadonlyMap<string, number | undefined>): number => {
+      const offset = found.get(name);
+      if (offset === undefined) throw new Error(`the leader of ${name} cannot be asked for offsets`);
+      return offset;
+    };
+    const range = { earliest: told(starts), latest: told(ends), committed: offsets.get(name) };
+    return { group, topic, partition, newOffset: newOffset(target, range, atTime && told(atTime)) };
   });
 }
 

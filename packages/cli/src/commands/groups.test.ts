@@ -1,0 +1,31 @@
+import { Kafka } from '@tidelog/client';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { runCommand } from '../testing/formatted-nodes.ts';
+import { addGroups } from './groups.ts';
+
+let cluster: TestCluster;
+let kafka: Kafka;
+beforeAll(async () => {
+  cluster = await createCluster();
+  kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ orders: {} });
+  await kafka.producer().send('orders', [{ value: 'a' }, { value: 'b' }, { value: 'c' }]);
+});
+afterAll(async () => {
+  await kafka.close();
+  await cluster.close();
+});
+
+async function run(line: string): Promise<void> {
+  using _ = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  await runCommand(addGroups, 'groups', ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+}
+
+test.each(['--to-datetime 1970-01-01T00:00:00+01:00', '--by-duration P99999D'])(
+  'a time before 1970 is the beginning, and not the end: %s',
+  async (where) => {
+    await run(`reset-offsets early --topic orders ${where} --execute`);
+    expect(await kafka.admin.committedOffsets('early')).toEqual({ orders: { 0: 0 } });
+  },
+);
