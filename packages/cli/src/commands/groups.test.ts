@@ -29,3 +29,8 @@ test.each(['--to-datetime 1970-01-01T00:00:00+01:00', '--by-duration P99999D'])(
     expect(await kafka.admin.committedOffsets('early')).toEqual({ orders: { 0: 0 } });
   },
 );
+
+test('an offset that is not there is not shifted from the end', async () => {
+  const shifted = run('reset-offsets fresh --topic orders --shift-by -1 --execute');
+  await expect(shifted).rejects.toThrow('fresh has no offset of orders-0 to shift');
+});

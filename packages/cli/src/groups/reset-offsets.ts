@@ -114,6 +114,7 @@ async function plan(
       if (offset === undefined) throw new Error(`the leader of ${name} cannot be asked for offsets`);
       return offset;
     };
+    if (target.kind === 'shift' && !offsets.has(name)) throw new Error(`${group} has no offset of ${name} to shift`);
     const range = { earliest: told(starts), latest: told(ends), committed: offsets.get(name) };
     return { group, topic, partition, newOffset: newOffset(target, range, atTime && told(atTime)) };
   });
