@@ -34,3 +34,9 @@ test('an offset that is not there is not shifted from the end', async () => {
   const shifted = run('reset-offsets fresh --topic orders --shift-by -1 --execute');
   await expect(shifted).rejects.toThrow('fresh has no offset of orders-0 to shift');
 });
+
+test('no group is moved without a word when the next one cannot be', async () => {
+  await kafka.admin.resetOffsets('first', { orders: { 0: 2 } });
+  await expect(run('reset-offsets first second --topic orders --shift-by -1 --execute')).rejects.toThrow('second');
+  expect(await kafka.admin.committedOffsets('first')).toEqual({ orders: { 0: 2 } });
+});

@@ -51,9 +51,11 @@ export async function reset(admin: Admin, flags: ResetFlags, names: readonly str
   const target = targetOf(flags, Date.now());
   if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('say which: --topic or --all-topics');
   if (flags.execute === true && flags.dryRun === true) throw new Error('choose one of --execute and --dry-run');
+  // All are planned first: a refusal must not come after other groups were moved.
+  const plans = new Map<string, ResetRow[]>();
+  for (const group of names) plans.set(group, await plan(admin, flags, { group, target }));
   const rows: ResetRow[] = [];
-  for (const group of names) {
-    const planned = await plan(admin, flags, { group, target });
+  for (const [group, planned] of plans) {
     rows.push(...(flags.execute === true ? await commit(admin, group, planned) : planned));
   }
   print(rows, flags);
