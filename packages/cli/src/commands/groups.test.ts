@@ -40,3 +40,8 @@ test('no group is moved without a word when the next one cannot be', async () =>
   await expect(run('reset-offsets first second --topic orders --shift-by -1 --execute')).rejects.toThrow('second');
   expect(await kafka.admin.committedOffsets('first')).toEqual({ orders: { 0: 2 } });
 });
+
+test('to delete offsets of no topic is no success', async () => {
+  await kafka.admin.resetOffsets('kept', { orders: 'earliest' });
+  await expect(run('delete-offsets --group kept')).rejects.toThrow('say of which topic');
+});

@@ -133,6 +133,7 @@ async function remove({ kafka }: Admin, flags: GroupFlags, names: readonly strin
 }
 
 async function removeOffsets(admin: Admin, flags: DeleteOffsetsFlags): Promise<void> {
+  if (flags.topic.length === 0) throw new Error('say of which topic: --topic <name>');
   const partitions = await partitionsOf(admin, flags.topic);
   const wanted = Array.from(
     byTopic(partitions),
