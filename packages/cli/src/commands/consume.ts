@@ -113,10 +113,10 @@ async function tellOfMissing({ cluster }: Kafka, topics: readonly string[], flag
   }
 }
 
-function printerFor({ json, format, key }: ConsumeFlags): (message: Message) => string {
+function printerFor({ json, format, key }: ConsumeFlags): (message: Message) => string | Buffer {
   if (json === true) return (message) => `${jsonLine(message)}\n`;
   const print = formatPrinter(format ?? (key === true ? '%k\\t%s\\n' : '%s\\n'));
-  return process.stdout.isTTY ? (message) => visible(print(message)) : print;
+  return process.stdout.isTTY ? (message) => visible(print(message).toString()) : print;
 }
 
 const unitMs: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };

@@ -9,6 +9,8 @@ const pieceLength = 64 * 1024;
 export class LineOutput {
   readonly #stream: NodeJS.WriteStream;
   #pending = '';
+  /** What stands before `#pending`, where some of it is no text. */
+  #bytes: Buffer[] = [];
 
   constructor(stream: NodeJS.WriteStream = process.stdout) {
     this.#stream = stream;
@@ -23,14 +25,20 @@ export class LineOutput {
   }
 
   /** As it is, without an end of line. */
-  text(text: string): void {
-    this.#pending += text;
+  text(text: string | Buffer): void {
+    if (typeof text === 'string') this.#pending += text;
+    else {
+      this.#bytes.push(Buffer.from(this.#pending), text);
+      this.#pending = '';
+    }
   }
 
   /** Writes what has gathered, when it is enough or with `all`. */
   async flush({ all }: { readonly all: boolean }): Promise<void> {
-    if (this.#pending.length === 0 || (!all && this.#pending.length < pieceLength)) return;
-    const text = this.#pending;
+    const isText = this.#bytes.length === 0;
+    if (isText && this.#pending.length < (all ? 1 : pieceLength)) return;
+    const text = isText ? this.#pending : Buffer.concat([...this.#bytes, Buffer.from(this.#pending)]);
+    this.#bytes = [];
     this.#pending = '';
     if (!this.#stream.write(text)) await once(this.#stream, 'drain');
   }

@@ -1,18 +1,22 @@
 /** How `tidelog consume` prints a record: by a format of kcat's kind, or as one line of JSON. */
+import { isUtf8 } from 'node:buffer';
 import type { Message } from '@tidelog/client';
 
-type Printer = (message: Message) => string;
+/** Text, which is quicker; bytes where they are no UTF-8. */
+type Printed = string | Buffer;
+type Printer = (message: Message) => Printed;
 
 const fields: Readonly<Record<string, Printer>> = {
   t: ({ topic }) => topic,
   p: ({ partition }) => String(partition),
   o: ({ offset }) => String(offset),
-  k: ({ key }) => key?.toString('utf8') ?? '',
-  s: ({ value }) => value?.toString('utf8') ?? '',
+  k: ({ key }) => printed(key ?? ''),
+  s: ({ value }) => printed(value ?? ''),
   K: ({ key }) => String(key?.length ?? -1),
   S: ({ value }) => String(value?.length ?? -1),
   T: ({ timestamp }) => String(timestamp),
-  h: ({ headers }) => headers.map(({ key, value }) => `${key.toString()}=${value?.toString() ?? 'NULL'}`).join(','),
+  h: ({ headers }) =>
+    joined(headers.flatMap(({ key, value }) => [',', key, '=', value ?? 'NULL'].map(printed)).slice(1)),
   '%': () => '%',
 };
 
@@ -30,7 +34,16 @@ export function formatPrinter(format: string): Printer {
     }
     return field;
   });
-  return (message) => parts.map((part) => part(message)).join('');
+  return (message) => joined(parts.map((part) => part(message)));
+}
+
+function printed(part: Printed): Printed {
+  return typeof part !== 'string' && isUtf8(part) ? part.toString('utf8') : part;
+}
+
+function joined(parts: readonly Printed[]): Printed {
+  if (parts.every((part) => typeof part === 'string')) return parts.join('');
+  return Buffer.concat(parts.map((part) => Buffer.from(part)));
 }
 
 /** Bytes that are no UTF-8 come as base64, under another name, so that nothing is lost. */

@@ -1,0 +1,39 @@
+import { Kafka, type PlainRecord } from '@tidelog/client';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { runCommand } from '../testing/formatted-nodes.ts';
+import { addConsume } from './consume.ts';
+
+let cluster: TestCluster;
+let kafka: Kafka;
+beforeAll(async () => {
+  cluster = await createCluster();
+  kafka = new Kafka(cluster.bootstrap);
+});
+afterAll(async () => {
+  await kafka.close();
+  await cluster.close();
+});
+
+async function fill(topic: string, values: readonly PlainRecord['value'][]): Promise<void> {
+  await kafka.admin.createTopics({ [topic]: {} });
+  const records = values.map((value) => ({ value }));
+  await kafka.producer().send(topic, records);
+}
+
+/** What it writes into a pipe whose reader takes so long for each piece. */
+async function consumed(line: string, readMs = 0): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  using _ = vi.spyOn(process.stdout, 'write').mockImplementation((piece) => {
+    pieces.push(Buffer.from(piece));
+    setTimeout(() => process.stdout.emit('drain'), readMs);
+    return false;
+  });
+  await runCommand(addConsume, 'consume', ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+  return Buffer.concat(pieces);
+}
+
+test('bytes that are no text reach a pipe as they are', async () => {
+  await fill('pictures', ['a', Buffer.from([0x89, 0xff]), 'b']);
+  expect((await consumed('pictures --exit')).toString('latin1')).toBe('a\n\x89\xff\nb\n');
+});
