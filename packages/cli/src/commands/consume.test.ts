@@ -37,3 +37,11 @@ test('bytes that are no text reach a pipe as they are', async () => {
   await fill('pictures', ['a', Buffer.from([0x89, 0xff]), 'b']);
   expect((await consumed('pictures --exit')).toString('latin1')).toBe('a\n\x89\xff\nb\n');
 });
+
+test('a reader that is slower than --timeout-ms gets all records', async () => {
+  await fill('many', Array<string>(600).fill('x'));
+  let printed = 0;
+  // On a busy machine the time may be over before the first record.
+  for (let ms = 200; printed === 0; ms *= 2) printed = (await consumed(`many --timeout-ms ${ms}`, ms + 50)).length;
+  expect(printed).toBe(1200);
+});

@@ -86,12 +86,17 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   if (left === 0) return;
   const stop = (): void => void consumer.close();
   process.once('SIGINT', stop).once('SIGTERM', stop);
-  const silence = flags.timeoutMs === undefined ? undefined : setTimeout(stop, Number(flags.timeoutMs));
+  let isPrinting = false;
+  // To wait for a slow reader is no silence of the topic.
+  const onSilence = (): void => (isPrinting ? undefined : stop());
+  const silence = flags.timeoutMs === undefined ? undefined : setTimeout(onSilence, Number(flags.timeoutMs)).unref();
   // Where they are counted they come one by one, so that a group's offset stands right behind the last one.
   for await (const { messages } of consumer.batches({ maxMessages: left === Infinity ? 500 : 1 })) {
-    silence?.refresh();
+    isPrinting = true;
     for (const message of messages) output.text(print(message));
     await output.flush({ all: true });
+    isPrinting = false;
+    silence?.refresh();
     left -= messages.length;
     if (left <= 0) stop();
   }
