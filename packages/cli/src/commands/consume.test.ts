@@ -45,3 +45,9 @@ test('a reader that is slower than --timeout-ms gets all records', async () => {
   for (let ms = 200; printed === 0; ms *= 2) printed = (await consumed(`many --timeout-ms ${ms}`, ms + 50)).length;
   expect(printed).toBe(1200);
 });
+
+test('from an offset that was deleted it prints what is left', async () => {
+  await fill('cut', ['a', 'b', 'c']);
+  await kafka.admin.deleteRecords({ cut: { 0: 1 } });
+  expect(String(await consumed('cut --partition 0 --from 0 --exit'))).toBe('b\nc\n');
+});

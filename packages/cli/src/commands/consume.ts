@@ -1,6 +1,7 @@
 /** `tidelog consume`: prints the records of topics, as Kafka's console consumer and kcat do. */
 import { Kafka, type Message, type StartAt } from '@tidelog/client';
 import { Option, type Command } from 'commander';
+import { earliest, nameOf, offsetsAt } from '../groups/partition-offsets.ts';
 import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
@@ -68,13 +69,19 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   if (offset !== undefined && flags.partition.length === 0) {
     throw new Error(`--from ${offset} is an offset: say of which partition, --partition <n>`);
   }
+  const places = topics.flatMap((topic) => flags.partition.map((one) => ({ topic, partition: Number(one) })));
+  const starts = await offsetsAt(kafka, offset === undefined ? [] : places, earliest);
   const consumer = kafka.consumer({
     topics,
     group: flags.group,
     from: offset === undefined ? startAt(flags.from) : 'latest',
     onAssigned: (assigned) => {
       if (offset === undefined) return;
-      for (const [topic, partitions] of assigned) for (const one of partitions) consumer.seek(topic, one, offset);
+      for (const [topic, partitions] of assigned) {
+        // From an offset that was deleted it would go to the end, past all that is still there.
+        const first = (partition: number): number => starts.get(nameOf({ topic, partition })) ?? 0;
+        for (const one of partitions) consumer.seek(topic, one, Math.max(offset, first(one)));
+      }
     },
     partitions: flags.partition.length === 0 ? undefined : flags.partition.map(Number),
     stopAtEnd: flags.exit,

@@ -17,7 +17,7 @@ export const maxTimestamp = -3;
 
 /** By name the offset of each partition at a time; undefined: nobody can tell. */
 export async function offsetsAt(
-  admin: Admin,
+  admin: Pick<Admin, 'cluster'>,
   partitions: readonly TopicPartition[],
   timestamp: number,
 ): Promise<Map<string, number | undefined>> {
@@ -39,7 +39,7 @@ export async function committedBy(
 }
 
 async function offsetAt(
-  { cluster }: Admin,
+  { cluster }: Pick<Admin, 'cluster'>,
   { topic, partition }: TopicPartition,
   timestamp: number,
 ): Promise<number | undefined> {
