@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kafka, type Message } from '@tidelog/client';
+import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addConsume } from './consume.ts';
@@ -91,4 +92,19 @@ test('Ctrl-C loses nothing that a pipe still has', async () => {
   }
   expect(values).toEqual(['before', 'after']);
   expect(await ended).toEqual([0, null]);
+});
+
+test('--header is taken as it is, and adds to the headers of a record', async () => {
+  await using cluster = await createCluster();
+  const file = join(cluster.directory, 'records.json');
+  writeFileSync(file, '{"value":"v","headers":{"own":"1"}}\n');
+  const added = ['--header', 'tags=["a","b"]', '--header', 'tracestate=a=1,b=2'];
+  const at = ['--bootstrap-server', cluster.bootstrap];
+  await runCommand(addProduce, 'produce', 'copy', '--json-lines', '--file', file, ...added, ...at);
+  await using kafka = new Kafka(cluster.bootstrap);
+  const headers: string[] = [];
+  for await (const message of kafka.consumer({ topics: ['copy'], stopAtEnd: true })) {
+    headers.push(...message.headers.map(({ key, value }) => `${String(key)} ${String(value)}`));
+  }
+  expect(headers).toEqual(['own 1', 'tags ["a","b"]', 'tracestate a=1,b=2']);
 });

@@ -167,13 +167,20 @@ function lineFormat({ keySeparator, property, readerProperty }: ProduceFlags): L
 
 /** What the command line says of every record. */
 function commonParts({ key, header, partition }: ProduceFlags): (record: PlainRecord) => PlainRecord {
-  const pairs = keyValues(header, '--header').map(({ name, value }) => [name, value] as const);
+  // Commas and brackets are the value's own.
+  const pairs = header.map((text) => {
+    const at = text.indexOf('=');
+    if (at <= 0) throw new Error(`--header takes name=value, not "${text}"`);
+    return [text.slice(0, at), text.slice(at + 1)] as const;
+  });
   const parts = {
     ...(key === undefined ? {} : { key }),
-    ...(pairs.length === 0 ? {} : { headers: pairs }),
     ...(partition === undefined ? {} : { partition: Number(partition) }),
   };
-  return (record) => ({ ...record, ...parts });
+  return ({ headers = [], ...record }) => {
+    const own = Array.isArray(headers) ? headers : Object.entries(headers);
+    return { ...record, ...parts, headers: [...own, ...pairs] };
+  };
 }
 
 function producerOptions({ compressionCodec, requestRequiredAcks }: ProduceFlags): ProducerOptions {
