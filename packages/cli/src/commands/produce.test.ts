@@ -108,3 +108,8 @@ test('--header is taken as it is, and adds to the headers of a record', async ()
   }
   expect(headers).toEqual(['own 1', 'tags ["a","b"]', 'tracestate a=1,b=2']);
 });
+
+test.each(['--file=a.txt', '--json-lines', '--key-separator=:'])('%s is not dropped beside a value', async (option) => {
+  const sent = runCommand(addProduce, 'produce', 'hello', option, 'b.txt', '--bootstrap-server', '127.0.0.1:1');
+  await expect(sent).rejects.toThrow('values are written as they are');
+});

@@ -63,6 +63,11 @@ async function produce(first: string | undefined, others: readonly string[], fla
   const topic = flags.topic ?? first;
   if (topic === undefined) throw new Error('Which topic? For example: tidelog produce hello "hello, world"');
   const values = flags.topic === undefined || first === undefined ? others : [first, ...others];
+  const { file, jsonLines, keySeparator, property, readerProperty } = flags;
+  const isOfLines = [...file, ...property, ...readerProperty].length > 0 || keySeparator !== undefined || jsonLines;
+  if (values.length > 0 && isOfLines === true) {
+    throw new Error('values are written as they are, without --file, --json-lines, --key-separator or --property');
+  }
   const records = values.length > 0 ? values.map((value) => ({ value })) : input(flags);
   const timeoutMs = Number(flags.timeout);
   await using kafka = new Kafka({
