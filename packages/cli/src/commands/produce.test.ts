@@ -113,3 +113,14 @@ test.each(['--file=a.txt', '--json-lines', '--key-separator=:'])('%s is not drop
   const sent = runCommand(addProduce, 'produce', 'hello', option, 'b.txt', '--bootstrap-server', '127.0.0.1:1');
   await expect(sent).rejects.toThrow('values are written as they are');
 });
+
+test('nothing is written when one of the files is not there', async () => {
+  await using cluster = await createCluster();
+  const file = join(cluster.directory, 'there.txt');
+  writeFileSync(file, 'one\n');
+  const files = ['--file', file, '--file', `${file}.not`];
+  const sent = runCommand(addProduce, 'produce', 'half', ...files, '--bootstrap-server', cluster.bootstrap);
+  await expect(sent).rejects.toThrow('ENOENT');
+  await using kafka = new Kafka(cluster.bootstrap);
+  expect(await kafka.admin.listOffsets({ half: 'latest' })).toEqual({ half: { 0: 0 } });
+});

@@ -1,5 +1,5 @@
 /** `tidelog produce`: writes records to a topic, as Kafka's console producer and kcat do. */
-import { createReadStream } from 'node:fs';
+import { accessSync, constants, createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
@@ -133,13 +133,15 @@ async function* input(flags: ProduceFlags): AsyncGenerator<PlainRecord, void, un
   const format = lineFormat(flags);
   const fromKeyboard = files.length === 0 && process.stdin.isTTY;
   if (fromKeyboard) console.error('Type a record per line. Ctrl-D ends.');
+  // A name that is misspelt must not show when half of the records are written.
+  for (const path of files) accessSync(path, constants.R_OK);
   if (whole === true) {
     if (files.length === 0) yield { value: await buffer(process.stdin) };
     for (const path of files) yield { value: await readFile(path) };
     return;
   }
-  for (const source of files.length === 0 ? [process.stdin] : files.map((path) => createReadStream(path))) {
-    for await (const line of linesOf(source))
+  for (const path of files.length === 0 ? [undefined] : files) {
+    for await (const line of linesOf(path === undefined ? process.stdin : createReadStream(path)))
       yield jsonLines === true ? recordOfJson(line) : recordOfLine(line, format);
   }
 }
