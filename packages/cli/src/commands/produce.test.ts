@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { Kafka, type Message } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -123,4 +124,17 @@ test('nothing is written when one of the files is not there', async () => {
   await expect(sent).rejects.toThrow('ENOENT');
   await using kafka = new Kafka(cluster.bootstrap);
   expect(await kafka.admin.listOffsets({ half: 'latest' })).toEqual({ half: { 0: 0 } });
+});
+
+test('a record that is refused is told before the input ends', async () => {
+  await using cluster = await createCluster();
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ keyed: { config: { 'cleanup.policy': 'compact' } } });
+  const input = new PassThrough();
+  vi.spyOn(process, 'stdin', 'get').mockReturnValue(Object.assign(input, { isTTY: true }) as never);
+  const sent = runCommand(addProduce, 'produce', 'keyed', '--bootstrap-server', cluster.bootstrap);
+  input.write('no key\n');
+  await expect.poll(() => vi.mocked(console.error).mock.calls.join()).toMatch(/not delivered.*INVALID_RECORD/);
+  input.end();
+  await expect(sent).rejects.toThrow('1 record was not delivered');
 });

@@ -3,6 +3,7 @@ import { accessSync, constants, createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
+import { silentLogger, type Logger } from '@tidelog/core';
 import type { Command } from 'commander';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { counted } from '../support/counted.ts';
@@ -59,6 +60,10 @@ export function addProduce(program: Command): void {
     .action(produce);
 }
 
+/** Input may have no end, so records that were lost are told at once. */
+const tell: Logger['error'] = ({ err }, text) => console.error(err instanceof Error ? `${text}: ${err.message}` : text);
+const logger: Logger = { ...silentLogger, warn: tell, error: tell };
+
 async function produce(first: string | undefined, others: readonly string[], flags: ProduceFlags): Promise<void> {
   const topic = flags.topic ?? first;
   if (topic === undefined) throw new Error('Which topic? For example: tidelog produce hello "hello, world"');
@@ -76,6 +81,7 @@ async function produce(first: string | undefined, others: readonly string[], fla
     tls: flags.tls,
     sasl: flags.sasl,
     timeoutMs,
+    logger,
   });
   // Once, without trying again: whoever types wants to know at once that there is no cluster.
   await kafka.cluster.metadata.refresh([topic], { create: true });
