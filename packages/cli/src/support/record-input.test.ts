@@ -52,3 +52,9 @@ test('a line of JSON is what consume prints, or what people write', () => {
   expect(() => recordOfJson(Buffer.from('{"key":"k"}'))).toThrow('an object with a value');
   expect(() => recordOfJson(Buffer.from('hello'))).toThrow('this line is no JSON: hello');
 });
+
+test('numbers in a key or a value keep their digits', () => {
+  const value = '{"id":1234567890123456789,"price":1.10,"far":1e999}';
+  const record = recordOfJson(Buffer.from(`{"key":9007199254740993,"value":${value},"timestamp":5}`));
+  expect(record).toMatchObject({ key: '9007199254740993', value, timestamp: 5 });
+});

@@ -88,10 +88,26 @@ export function recordOfJson(line: Buffer): PlainRecord {
 
 function parse(line: Buffer): JsonRecord {
   try {
-    return JSON.parse(line.toString('utf8')) as JsonRecord;
+    const text = line.toString('utf8');
+    const record = JSON.parse(text) as JsonRecord | null;
+    if (![record?.key, record?.value].some(isWrittenAgain)) return record as JsonRecord;
+    const { key, value } = JSON.parse(text, numberAsWritten) as JsonRecord;
+    return { ...record, key, value };
   } catch (cause) {
     throw new Error(`this line is no JSON: ${line.toString('utf8', 0, 80)}`, { cause });
   }
+}
+
+function isWrittenAgain(part: unknown): boolean {
+  return part !== undefined && part !== null && typeof part !== 'string';
+}
+
+/** Node has it; TypeScript's library does not know it yet. */
+const json = JSON as JSON & { rawJSON: (text: string) => unknown };
+
+/** A double would round an id of 64 bits. */
+function numberAsWritten(_name: string, value: unknown, context?: { readonly source: string }): unknown {
+  return typeof value === 'number' && context !== undefined ? json.rawJSON(context.source) : value;
 }
 
 function bytesOf(value: unknown, base64: string | undefined): string | Buffer | null {
