@@ -45,6 +45,7 @@ test('a transaction that no coordinator will end is found and ended, and others 
     const { offset } = await transaction.send('orders', { value: 'after', partition: 1 });
     expect(await run('find-hanging', '--max-transaction-timeout', '0')).toBe('No transaction hangs.');
     await expect(run(...abort, String(offset))).rejects.toThrow('tidelog transactions force-terminate alive');
+    await expect(run('force-terminate', 'alvie')).rejects.toThrow('TRANSACTIONAL_ID_NOT_FOUND');
     await run('force-terminate', 'alive');
   });
   await expect(alive).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });

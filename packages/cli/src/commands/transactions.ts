@@ -116,6 +116,8 @@ async function describe({ kafka }: Admin, transactionalId: string, flags: NameFl
 }
 
 async function terminate({ kafka }: Admin, transactionalId: string, flags: CommonFlags): Promise<void> {
+  // An id that is misspelt would be made, and fenced with success.
+  await kafka.admin.describeTransactions([transactionalId]);
   await kafka.admin.fenceProducers([transactionalId]);
   printDone(`What ${transactionalId} had open is aborted; its producer cannot go on.`, flags);
 }
