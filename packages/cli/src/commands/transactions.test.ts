@@ -1,6 +1,7 @@
 import { Kafka, to } from '@tidelog/client';
 import { Chunks } from '@tidelog/core';
 import { buildBatch, Produce } from '@tidelog/protocol';
+import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addTransactions } from './transactions.ts';
@@ -56,4 +57,25 @@ test('a transaction that no coordinator will end is found and ended, and others 
   expect(await run('list', '--transactional-id-pattern', 'a.*e')).toContain('alive');
   expect(await run('list', '--transactional-id-pattern', 'a')).not.toContain('alive');
   await expect(run('list', '--transactional-id-pattern', '(')).rejects.toThrow('INVALID_REGULAR_EXPRESSION');
+});
+
+test('a transaction whose coordinator is away is not aborted in one of its partitions', async () => {
+  const settings = { 'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1 };
+  await using cluster = await createCluster({ brokers: 3, settings });
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.fenceProducers(['alive']);
+  const coordinator = (await kafka.admin.listTransactions())[0]?.coordinatorId ?? 0;
+  const other = (coordinator % 3) + 1;
+  await kafka.admin.createTopics({ orders: { assignment: [[other]] } });
+  const at = ['--bootstrap-server', cluster.bootstrapBrokers[other - 1] ?? ''];
+  await using watcher = new Kafka(at[1] ?? '');
+  await kafka.producer({ transactionalId: 'alive' }).transaction(async (transaction) => {
+    await transaction.send('orders', { value: 'one' });
+    await cluster.stop(coordinator);
+    await expect.poll(async () => (await watcher.admin.describeCluster()).brokers).toHaveLength(2);
+    const abort = ['transactions', 'abort', 'orders', '--partition', '0', '--start-offset', '0'];
+    const said = await runCommand(addTransactions, ...abort, ...at).then(() => printed.at(-1), String);
+    await cluster.restart(coordinator);
+    expect(said).toContain('has no leader');
+  });
 });

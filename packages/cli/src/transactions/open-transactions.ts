@@ -17,6 +17,8 @@ export type KnownTransactions = Readonly<Record<string, TransactionDescription>>
 
 export type PartitionProducer = Place & ActiveProducer;
 
+const stateTopic = '__transaction_state';
+
 /** The producers that partitions remember. */
 export async function producersOf({ kafka }: Admin, wanted: PartitionsWanted): Promise<PartitionProducer[]> {
   const { brokerId } = wanted;
@@ -31,8 +33,17 @@ export async function producersOf({ kafka }: Admin, wanted: PartitionsWanted): P
 /** What the coordinators know of the transactions of these producers, and will end, by transactional id. */
 export async function transactionsOf({ kafka }: Admin, producerIds: readonly number[]): Promise<KnownTransactions> {
   if (producerIds.length === 0) return {};
+  await checkCoordinators(kafka);
   const listed = await kafka.admin.listTransactions({ producerIds: [...new Set(producerIds)] });
   return await kafka.admin.describeTransactions(listed.map(({ transactionalId }) => transactionalId));
+}
+
+/** A coordinator that is away lists nothing, and may yet commit what would seem to hang. */
+async function checkCoordinators({ cluster: { metadata } }: Kafka): Promise<void> {
+  await metadata.refresh([stateTopic]);
+  const away = metadata.topic(stateTopic)?.partitions.find(({ leaderId }) => leaderId < 0);
+  if (away === undefined) return;
+  throw new Error(`whether a transaction hangs cannot be told while ${stateTopic}-${away.partition} has no leader`);
 }
 
 /** Of what is open in partitions, that which no coordinator will end. */
