@@ -40,3 +40,15 @@ test('clients are held to their quotas, and lose nothing by it', async () => {
   expect(await secondsOf(make)).toBeGreaterThan(0.45);
   await Promise.all(clients.map((client) => client.close()));
 });
+
+test('topics that a quota lets pass do not fail because others of the same call have to wait', async () => {
+  await using cluster = await createCluster({ brokers: 1, settings: { 'controller.quota.window.num': 1 } });
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, clientId: 'maker' });
+  const { admin } = kafka;
+  await admin.alterQuotas({ clientId: 'maker' }, { controller_mutation_rate: 20 });
+  await expect.poll(() => admin.describeQuotas()).toHaveLength(1);
+  await admin.createTopics({ one: { partitions: 21 }, two: { partitions: 21 } });
+  await admin.createPartitions({ one: 42, two: 42 });
+  await admin.deleteTopics(['one', 'two']);
+  expect(await admin.listTopics()).toEqual([]);
+});

@@ -1,8 +1,9 @@
 /** Topics: made, enlarged, described, deleted. */
 import { zeroUuid, type Uuid } from '@tidelog/core';
-import { CreatePartitions, CreateTopics, DeleteTopics, Metadata } from '@tidelog/protocol';
+import { CreatePartitions, CreateTopics, DeleteTopics, ErrorCode, Metadata } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { ClusterImage, type Topic } from '../cluster/core/cluster-image.ts';
+import { isPassing } from '../cluster/core/error-codes.ts';
 import { within } from '../cluster/patience.ts';
 import { to } from '../cluster/target.ts';
 import { asItIs, brokerTimeout, forEachItem, type AdminOptions } from './items.ts';
@@ -39,6 +40,9 @@ export interface CreateTopicsOptions extends AdminOptions {
 /** A broker that has not heard of a change by then is in trouble of its own. */
 const seenMs = 5000;
 
+/** A quota lets some topics of a request pass. Only the others are asked for again: these would be refused as done. */
+const retryOn = (code: number): boolean => isPassing(code) && code !== ErrorCode.THROTTLING_QUOTA_EXCEEDED;
+
 export async function createTopics(
   cluster: Cluster,
   topics: Readonly<Record<string, NewTopic>>,
@@ -63,7 +67,7 @@ export async function createTopics(
       names: Object.keys(topics),
       ask: async (names, left) => {
         const request = { topics: names.map(requestOf), timeoutMs: brokerTimeout(left), validateOnly };
-        const answer = await cluster.ask(to.controller, CreateTopics, request, left);
+        const answer = await cluster.ask(to.controller, CreateTopics, request, { ...left, retryOn });
         return answer.topics.map((one) => ({
           ...one,
           result: { topicId: one.topicId, partitions: one.numPartitions, replicationFactor: one.replicationFactor },
@@ -91,7 +95,7 @@ export async function deleteTopics(cluster: Cluster, names: readonly string[], o
             topicNames: version >= 6 ? [] : [...left],
             timeoutMs: brokerTimeout(rest),
           }),
-          rest,
+          { ...rest, retryOn },
         );
         return answer.responses.map((one) => ({ ...one, name: one.name ?? '', result: undefined }));
       },
@@ -114,7 +118,7 @@ export async function createPartitions(
       ask: async (names, left) => {
         const topics = names.map((name) => ({ name, count: counts[name] ?? 0, assignments: null }));
         const request = { topics, timeoutMs: brokerTimeout(left), validateOnly: false };
-        const { results } = await cluster.ask(to.controller, CreatePartitions, request, left);
+        const { results } = await cluster.ask(to.controller, CreatePartitions, request, { ...left, retryOn });
         return results.map((one) => ({ ...one, result: undefined }));
       },
     },
