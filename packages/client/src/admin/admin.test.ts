@@ -85,6 +85,7 @@ test('offsets are found, records deleted, and a group moved', async () => {
   await admin.deleteGroups(['billing']);
   await expect(admin.describeGroup('billing')).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });
 
+  await expect(admin.deleteRecords({ read: { 0: -1 } })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
   expect(await admin.deleteRecords({ read: { 0: 2 } })).toEqual({ read: { 0: 2 } });
   expect(await admin.listOffsets({ read: 'earliest' })).toEqual({ read: { 0: 2, 1: 0 } });
 });

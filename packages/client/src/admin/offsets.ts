@@ -10,7 +10,7 @@ import {
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { check, KafkaError } from '../kafka-error.ts';
 import { eachAlone, resultsOf, type AdminOptions } from './items.ts';
 import { nameOf, nested, type Place } from './partitions.ts';
 
@@ -41,6 +41,11 @@ export async function deleteRecords(
   options: AdminOptions,
 ): Promise<Record<string, PartitionOffsets>> {
   return await eachPartition(placesOf(topics), async ({ topic, partition, offset: before }) => {
+    // To a broker -1 is the end; to a caller it is what a group has that has committed nothing.
+    if (!(before >= 0)) {
+      const text = `Cannot delete records of ${topic}-${partition} before ${before}: say an offset, or Infinity`;
+      throw new KafkaError('INVALID_ARGUMENT', text);
+    }
     const offset = before === Infinity ? end : before;
     const request = {
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset }] }],
