@@ -45,6 +45,7 @@ test('levels that a cluster begins with anyway may be asked for', async () => {
 test.each([
   [['-r', '4.0'], 'a new cluster begins with metadata.version 30, not 25'],
   [['-f', 'kraft.version=1'], 'a new cluster begins with kraft.version 0, not 1'],
+  [['-t', ''], '--cluster-id is empty'],
   [['-f', 'tide.version=1'], 'there is no feature tide.version'],
   [['-S', 'SCRAM-SHA-1=[name=alice,password=secret]'], '--add-scram takes SCRAM-SHA-512'],
 ])('what would not be done is refused, and nothing is formatted: %s', async (flags, message) => {

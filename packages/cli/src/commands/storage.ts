@@ -64,6 +64,7 @@ export function addStorage(program: Command): void {
 }
 
 async function format(flags: FormatFlags): Promise<void> {
+  if (flags.clusterId.trim() === '') throw new Error('--cluster-id is empty; "tidelog storage random-uuid" makes one');
   const world = createNodeWorld();
   const config = readConfig(flags.config);
   const { nodeId, logDirs, metadataLogDir } = config;
