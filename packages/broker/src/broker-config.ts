@@ -18,6 +18,8 @@ export interface BrokerConfig {
   readonly autoCreateTopics: boolean;
   /** request.timeout.ms */
   readonly requestTimeoutMs: Millis;
+  /** socket.request.max.bytes */
+  readonly socketRequestMaxBytes: number;
   /** max.request.partition.size.limit */
   readonly maxRequestPartitions: number;
   /** fetch.max.bytes */

@@ -159,7 +159,7 @@ export class Broker {
   handlers(): BoundHandler[] {
     const { world, logger, metrics, store, clusterId, config, authorizer, quotas } = this.#options;
     const { controller, forwardingController } = this.#options;
-    const timeoutMs = config.requestTimeoutMs;
+    const { requestTimeoutMs: timeoutMs, socketRequestMaxBytes: maxBytes } = config;
     return brokerHandlers({
       world,
       logger,
@@ -177,7 +177,7 @@ export class Broker {
       authorizer,
       quotas,
       topicCreation: this.#topicCreation,
-      forwarding: new ControllerForwarding({ world, logger, controller: forwardingController, timeoutMs }),
+      forwarding: new ControllerForwarding({ world, logger, controller: forwardingController, timeoutMs, maxBytes }),
     });
   }
 

@@ -1,11 +1,11 @@
 /**
  * Hands a client's request on to the active controller inside an Envelope (KIP-590), so that the controller sees who
  * asked and from where, and hands the answer back. Retries while there is no controller, until the client's patience
- * (request.timeout.ms) ends.
+ * (request.timeout.ms) ends. Refuses a request that is too large for the controller once it is in its envelope.
  */
 import { Chunks, type Logger, type Millis, type World } from '@tidelog/core';
 import { partsOf } from '@tidelog/metadata';
-import type { RequestContext } from '@tidelog/net';
+import { RefusedRequestError, type RequestContext } from '@tidelog/net';
 import {
   DefaultPrincipalData,
   Envelope,
@@ -25,9 +25,13 @@ export interface ForwardingDeps {
   readonly controller: ControllerChannel;
   /** request.timeout.ms */
   readonly timeoutMs: Millis;
+  /** socket.request.max.bytes of this broker, which is taken to be the controller's too. */
+  readonly maxBytes: number;
 }
 
 const retryMs = 50;
+/** More than the header of an envelope, the lengths of its fields and an address take. */
+const wrappingBytes = 128;
 
 export class ControllerForwarding {
   readonly #deps: ForwardingDeps;
@@ -42,9 +46,15 @@ export class ControllerForwarding {
     request: RequestOf<A>,
     context: RequestContext,
   ): Promise<ResponseOf<A> | undefined> {
-    const { world, logger, timeoutMs } = this.#deps;
+    const { world, logger, timeoutMs, maxBytes } = this.#deps;
     const deadline = world.clock.monotonic() + timeoutMs;
     const envelope = seal(api, request, context);
+    const bytes = envelope.requestData.length + envelope.requestPrincipal.length + wrappingBytes;
+    // The controller would close the connection at every attempt, and the requests of all clients go over that one.
+    if (bytes > maxBytes) {
+      const detail = `${api.name} has ${bytes} bytes when it is forwarded, over socket.request.max.bytes`;
+      throw new RefusedRequestError('size', `${detail}: ask for less at once`);
+    }
     for (;;) {
       const left = deadline - world.clock.monotonic();
       if (left <= 0 || context.closed) return undefined;

@@ -238,6 +238,7 @@ const config: BrokerConfig = {
   },
   autoCreateTopics: true,
   requestTimeoutMs: 5000,
+  socketRequestMaxBytes: 104_857_600,
   maxRequestPartitions: 2000,
   fetchMaxBytes: 1 << 20,
   fetchSessionSlots: 10,

@@ -186,6 +186,7 @@ export function brokerConfig(config: NodeConfig): BrokerConfig {
     },
     autoCreateTopics: reader.boolean('auto.create.topics.enable'),
     requestTimeoutMs: reader.number('request.timeout.ms'),
+    socketRequestMaxBytes: reader.number('socket.request.max.bytes'),
     maxRequestPartitions: reader.number('max.request.partition.size.limit'),
     fetchMaxBytes: reader.number('fetch.max.bytes'),
     fetchSessionSlots: reader.number('max.incremental.fetch.session.cache.slots'),
