@@ -1,3 +1,4 @@
+import { Kafka } from '@tidelog/client';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
 import { CreateTopics } from '@tidelog/protocol';
@@ -27,3 +28,17 @@ test('a request that outgrows the limit in its envelope does not break the conne
   expect(warnings.filter((text) => text.includes("the frame's length"))).toEqual([]);
   expect(outcomes).toEqual(['closed', 'answered']);
 });
+
+test('a batch of over 100 MiB is replicated where the settings allow it', async () => {
+  const maxBytes = 200 * 1024 * 1024;
+  const { promise: broken, resolve: onBroken } = Promise.withResolvers<string>();
+  await using cluster = await createCluster({
+    brokers: 2,
+    settings: { 'socket.request.max.bytes': maxBytes, 'message.max.bytes': maxBytes },
+    onLog: (line) => void (JSON.stringify(line).includes('above the limit') && onBroken(line.message)),
+  });
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ large: { assignment: [[1, 2]], config: { 'min.insync.replicas': 2 } } });
+  const sent = kafka.producer({ maxRequestBytes: maxBytes }).send('large', { value: Buffer.alloc(101 * 1024 * 1024) });
+  expect(await Promise.race([sent, broken])).toMatchObject({ offset: 0 });
+}, 120_000);

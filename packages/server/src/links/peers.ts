@@ -14,6 +14,9 @@ export interface PeersOptions {
   readonly image: () => MetadataImage;
 }
 
+/** Whatever a frame can hold: a follower has to take every batch that its leader has taken. */
+const maxResponseBytes = 0x7fffffff;
+
 export class Peers implements PeerConnections {
   readonly #options: PeersOptions;
 
@@ -63,7 +66,7 @@ class Peer implements PeerConnection {
       this.#connection?.close();
       this.#address = address;
       const clientId = `broker-${nodeId}-${purpose}`;
-      this.#connection = new Connection({ world, logger, host, port, clientId, security });
+      this.#connection = new Connection({ world, logger, host, port, clientId, security, maxResponseBytes });
     }
     return this.#connection;
   }
