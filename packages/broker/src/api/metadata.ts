@@ -61,7 +61,8 @@ async function answers(deps: MetadataDeps, request: Request, context: RequestCon
     const all = [...image.topics].filter((topic) => mayDescribe(deps, context, topic.name, 'filter'));
     return lazyList(all, (topic) => describe(image, topic, context));
   }
-  const topics = namedOnce(request.topics, ({ name, topicId }) => `${topicId}:${name}`);
+  // Beside an id a name says nothing.
+  const topics = namedOnce(request.topics, ({ name, topicId }) => (topicId === zeroUuid ? `:${name}` : topicId));
   const usesIds = topics.some((topic) => topic.topicId !== zeroUuid);
   const lacksName = topics.some((topic) => topic.name === null && topic.topicId === zeroUuid);
   if (lacksName || (version < 12 && (usesIds || topics.some((topic) => topic.name === null)))) {

@@ -72,7 +72,8 @@ test('a topic, known or unknown, by name or by id', async () => {
     autoCreated: () => undefined,
     pick: () => 0,
   });
-  const topics = [...often({ name: 'events' }), ...often({ name: 'unknown' }), ...often({ name: null, topicId })];
+  const byId = [...often({ name: null, topicId }), ...often(topicId).map((_, i) => ({ name: `alias-${i}`, topicId }))];
+  const topics = [...often({ name: 'events' }), ...often({ name: 'unknown' }), ...byId];
   const response = await ask(bound, Metadata, { topics, allowAutoTopicCreation: true });
   expect(response.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([
     ['events', 2],
