@@ -15,6 +15,7 @@ import { PartitionReader, type FetchReader } from '../fetch/partition-reader.ts'
 import type { SessionCache } from '../fetch/session-cache.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
+import { refuseTooMany } from './named-most.ts';
 
 export interface FetchDeps {
   readonly world: World;
@@ -44,12 +45,20 @@ function handleFetch(
   request: FetchRequest,
   context: RequestContext,
 ): FetchResponse | Promise<FetchResponse> {
+  refuseTooMany(partitionsIn(request), 'partitions to fetch or forget');
   // Also of one that ends the session: a consumer that closes waits for the answer to both.
   const waiting = deps.sessions.get(request.sessionId)?.waiting;
   waiting?.hurry();
   if (waiting === undefined || waiting.isFinished) return serve(deps, request, context);
   // A read of the request before is on the disk; its answer belongs before this one's changes.
   return new Promise<void>((resolve) => waiting.onFinished(resolve)).then(() => handleFetch(deps, request, context));
+}
+
+function partitionsIn({ topics, forgottenTopicsData }: FetchRequest): number {
+  let count = 0;
+  for (const { partitions } of topics) count += partitions.length;
+  for (const { partitions } of forgottenTopicsData) count += partitions.length;
+  return count;
 }
 
 function serve(

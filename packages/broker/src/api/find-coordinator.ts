@@ -10,6 +10,7 @@ import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import { addressOf, leaderFor, type NodeAddress } from '../cluster-view.ts';
 import type { TopicCreation, TopicSpec } from '../topics/topic-creation.ts';
+import { refuseTooMany } from './named-most.ts';
 
 export interface FindCoordinatorDeps {
   readonly world: Pick<World, 'timers'>;
@@ -48,6 +49,7 @@ const loadLookMs: Millis = 5;
 
 export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: FindCoordinatorDeps, request, context) => {
   const keys = context.apiVersion >= 4 ? [...new Set(request.coordinatorKeys)] : [request.key];
+  refuseTooMany(keys.length, 'keys of coordinators');
   const loading = new Map<number, Promise<boolean>>();
   const isServed = (partition: number): Promise<boolean> => {
     const known = loading.get(partition) ?? isServedHere(deps, request.keyType, partition);

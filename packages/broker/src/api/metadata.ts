@@ -17,6 +17,7 @@ import { ErrorCode, lazyList, Metadata, type RequestOf, type ResponseInputOf } f
 import { leaderError, leaderFor, offlineReplicas, reachableBrokers } from '../cluster-view.ts';
 import { isInternalTopic } from '../internal-topics.ts';
 import type { TopicCreation, TopicSpec } from '../topics/topic-creation.ts';
+import { refuseTooMany } from './named-most.ts';
 import { namedOnce } from './named-once.ts';
 
 export interface MetadataDeps {
@@ -114,6 +115,7 @@ async function createMissing(
     // A client would ask for an unknown topic again and again, until it gives up without knowing why.
     else errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
+  refuseTooMany(missing.length, 'topics to create');
   await Promise.all(missing.map(async (spec) => errors.set(spec.name, await deps.topicCreation.ensure(spec))));
   // It is this broker that asks the controller, so that nobody else can put it to the client's account.
   const made = missing.reduce((total, { name }) => total + (deps.image().topics.get(name)?.partitions.size ?? 0), 0);

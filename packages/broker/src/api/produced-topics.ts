@@ -1,6 +1,7 @@
 /** What a produce request brings, with the header of each partition's batch: read here, once, for all that need it. */
 import type { Chunks, Uuid } from '@tidelog/core';
 import { readBatchHeader, type BatchHeader, type Produce, type RequestOf } from '@tidelog/protocol';
+import { refuseTooMany } from './named-most.ts';
 
 export interface ProducedBatch {
   readonly index: number;
@@ -16,6 +17,9 @@ export interface ProducedTopic {
 }
 
 export function producedTopics({ topicData }: RequestOf<typeof Produce>): ProducedTopic[] {
+  let count = 0;
+  for (const { partitionData } of topicData) count += partitionData.length;
+  refuseTooMany(count, 'partitions to produce to');
   return topicData.map(({ name, topicId, partitionData }) => ({
     name,
     topicId,
