@@ -17,10 +17,14 @@ export interface PartitionResponse {
   currentLeader: { leaderId: number; leaderEpoch: number } | undefined;
 }
 
+/** Of bad records in one answer: each has eight bytes in the request, or two, and a sentence here. */
+const recordErrorsMax = 10_000;
+
 export class PendingProduce {
   readonly #deadlines: Deadlines;
   readonly #waiters: PartitionWaiter[] = [];
   #open = 0;
+  #recordErrors = 0;
   #deadline: Deadline | undefined;
   #resolve: (() => void) | undefined;
 
@@ -39,6 +43,13 @@ export class PendingProduce {
       errorMessage: null,
       currentLeader: undefined,
     };
+  }
+
+  /** Those of a batch's bad records that the answer has room for: the first one in any case. */
+  toTell<T>(recordErrors: readonly T[]): readonly T[] {
+    const told = recordErrors.slice(0, Math.max(1, recordErrorsMax - this.#recordErrors));
+    this.#recordErrors += told.length;
+    return told;
   }
 
   waiterOf(response: PartitionResponse): PartitionWaiter {

@@ -1,6 +1,6 @@
-import type { Chunks } from '@tidelog/core';
+import { Chunks } from '@tidelog/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
 import { fetch, listOffset, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -177,4 +177,13 @@ test('what comes behind a batch that waits for its transaction is refused as tha
   cluster.controller.elect(stateId, 0, { leader: 1 });
   expect(await send(1)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
   expect([await send(0), await send(1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
+});
+
+test('an answer names only so many bad records, and the first of each batch', async () => {
+  const late = Array.from({ length: 1000 }, () => ({ key: null, value: null, timestamp: 9_000_000_000_000 }));
+  const records = Chunks.of(buildBatch({ baseOffset: 0, partitionLeaderEpoch: -1, records: late }));
+  const topicData = [{ topicId, partitionData: Array.from({ length: 12 }, () => ({ index: 0, records })) }];
+  const { responses } = await broker.request(Produce, { acks: 1, timeoutMs: 5000, topicData });
+  const named = responses[0]?.partitionResponses.map(({ recordErrors }) => recordErrors.length);
+  expect(named).toEqual([...Array.from({ length: 10 }, () => 1000), 1, 1]);
 });

@@ -212,7 +212,7 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
   if (outcome.kind === 'refused') {
     waiter?.withdraw();
     refuse(response, outcome.error, outcome.detail);
-    response.recordErrors = outcome.recordErrors.map(({ batchIndex, message }) => ({
+    response.recordErrors = pending.toTell(outcome.recordErrors).map(({ batchIndex, message }) => ({
       batchIndex,
       batchIndexErrorMessage: message,
     }));
