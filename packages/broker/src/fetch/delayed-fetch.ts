@@ -108,7 +108,10 @@ export class DelayedFetch {
   }
 
   #isEnough({ results, bytes, isUrgent }: RoundResult, granted: number): boolean {
-    if (isUrgent || bytes >= Math.min(this.#options.minBytes, Math.max(1, granted))) return true;
+    const { reader } = this.#options;
+    const minBytes = Math.min(this.#options.minBytes, Math.max(1, granted));
+    if (isUrgent || bytes >= minBytes) return true;
+    if (bytes > 0 && results.reduce((sum, result) => sum + reader.worthOf(result), 0) >= minBytes) return true;
     return results.some((result) => this.#isTold(result));
   }
 

@@ -250,3 +250,11 @@ test('a name longer than any topic has is not kept once for each partition', asy
   const answer = await broker.request(Fetch, request, { version: 12 });
   expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, sessionId: 0 });
 });
+
+test('a partition that has more than its limit counts as that limit, though whole batches do not fill it', async () => {
+  const limit = batchOf(['0123456789']).byteLength * 2 + 10;
+  const asked = { topicId, offset: 0, maxWaitMs: 3_600_000, minBytes: limit, position: { partitionMaxBytes: limit } };
+  const waiting = fetch(broker, asked);
+  for (let i = 0; i < 3; i++) await produce(broker, { topicId, values: ['0123456789'] });
+  expect(valuesIn((await waiting).records)).toHaveLength(2);
+});

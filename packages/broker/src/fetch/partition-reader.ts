@@ -99,6 +99,13 @@ export class PartitionReader {
     });
   }
 
+  /** What a result counts towards min bytes: its partition's limit where the next batch did not fit in that. */
+  worthOf({ partition, records }: PartitionResult): number {
+    const { replica, position } = partition;
+    const hasMore = records.byteLength > 0 && endOffsetOf(records) < (replica?.endOf(this.#bound) ?? 0);
+    return Math.max(records.byteLength, hasMore ? position.partitionMaxBytes : 0);
+  }
+
   /** The replica, or why there is none. A closed one (deleted, created again, moved) is looked up anew. */
   #locate(partition: FetchPartition): Replica | ErrorCode {
     const known = partition.replica;
