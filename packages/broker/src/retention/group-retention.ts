@@ -45,7 +45,9 @@ const offsetFetchVersion = 9;
 export class GroupRetention {
   readonly #deps: GroupRetentionDeps;
   readonly #connections = new Map<number, PeerConnection>();
-  #settings = new Map<string, WaitSettings | undefined>();
+  readonly #settings = new Map<string, WaitSettings | undefined>();
+  /** What the settings were read from. */
+  #image: MetadataImage | undefined;
   /** By group, and then by topic and partition. */
   #committed = new Map<string, ReadonlyMap<string, number>>();
   #waiting: ReadonlyMap<string, Waiting> = new Map();
@@ -71,7 +73,6 @@ export class GroupRetention {
   }
 
   async run(): Promise<void> {
-    this.#settings = new Map();
     this.#committed = new Map(await Promise.all(Array.from(this.#readers(), (asked) => this.#ask(...asked))));
     const waiting = new Map<string, Waiting>();
     await this.#deps.store.runRetention((log) => this.#waitOf(log, waiting));
@@ -88,9 +89,11 @@ export class GroupRetention {
   }
 
   #settingsOf(topic: string): WaitSettings | undefined {
-    if (!this.#settings.has(topic)) {
-      this.#settings.set(topic, this.#deps.settingsOf(this.#deps.replicas.image, topic));
-    }
+    const { image } = this.#deps.replicas;
+    // A run takes its time, and a shorter retention that was set together with the groups holds at once.
+    if (image !== this.#image) this.#settings.clear();
+    this.#image = image;
+    if (!this.#settings.has(topic)) this.#settings.set(topic, this.#deps.settingsOf(image, topic));
     return this.#settings.get(topic);
   }
 

@@ -1,0 +1,51 @@
+import { noMetrics, silentLogger } from '@tidelog/core';
+import { ErrorCode } from '@tidelog/protocol';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { produce } from '../testing/client.ts';
+import { TestCluster } from '../testing/test-cluster.ts';
+import { GroupRetention } from './group-retention.ts';
+
+const key = 'retention.waits.for.groups';
+const waits = { type: 'config', resourceType: 2, resourceName: 'events', name: key, value: 'billing' } as const;
+let cluster: TestCluster;
+
+beforeEach(async () => {
+  cluster = await TestCluster.start({ brokers: 1, log: { segmentBytes: 100, retentionBytes: 1 } });
+  cluster.controller.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', replicas: [[1]] });
+  await createAndFill('TTTTTTTTTTTTTTTTTTTTTQ');
+});
+
+afterEach(() => cluster.stop());
+
+async function createAndFill(topicId: string): Promise<void> {
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
+  for (let i = 0; i < 4; i++) await produce(cluster.broker(1), { topicId });
+}
+
+/** Where the log begins after a run. The group has read two records, and says so when `answered` resolves. */
+async function startAfterRun(answered: Promise<void>): Promise<number | undefined> {
+  const { store, replicas } = cluster.broker(1);
+  const partitions = [{ partitionIndex: 0, committedOffset: 2, errorCode: ErrorCode.NONE }];
+  const answer = { groups: [{ errorCode: ErrorCode.NONE, topics: [{ name: 'events', partitions }] }] };
+  await new GroupRetention({
+    logger: silentLogger,
+    metrics: noMetrics,
+    store,
+    replicas,
+    peers: { open: () => ({ send: () => answered.then(() => answer as never), close: () => undefined }) },
+    settingsOf: ({ configs }, topic) =>
+      configs.topic(topic).has(key) ? { groups: ['billing'], maxBytes: Infinity } : undefined,
+  }).run();
+  return replicas.get('events', 0)?.logStartOffset;
+}
+
+test('what the group has read is deleted', async () => {
+  cluster.controller.commit(waits);
+  expect(await startAfterRun(Promise.resolve())).toBe(2);
+});
+
+test('a group that is named while a run is under way is waited for by that run', async () => {
+  const start = startAfterRun(Promise.resolve());
+  cluster.controller.commit(waits);
+  expect(await start).toBe(0);
+});
