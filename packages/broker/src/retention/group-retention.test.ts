@@ -49,3 +49,14 @@ test('a group that is named while a run is under way is waited for by that run',
   cluster.controller.commit(waits);
   expect(await start).toBe(0);
 });
+
+test('how far a group has read a deleted topic does not count for the next one of that name', async () => {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  cluster.controller.commit(waits);
+  const start = startAfterRun(promise);
+  cluster.controller.commit({ type: 'removeTopic', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ' });
+  await createAndFill('UUUUUUUUUUUUUUUUUUUUUQ');
+  cluster.controller.commit(waits);
+  resolve();
+  expect(await start).toBe(0);
+});

@@ -48,7 +48,7 @@ export class GroupRetention {
   readonly #settings = new Map<string, WaitSettings | undefined>();
   /** What the settings were read from. */
   #image: MetadataImage | undefined;
-  /** By group, and then by topic and partition. */
+  /** By group, and then by topic id and partition: a name may be another topic's by the time that it is used. */
   #committed = new Map<string, ReadonlyMap<string, number>>();
   #waiting: ReadonlyMap<string, Waiting> = new Map();
   #unreadBytes = 0;
@@ -114,8 +114,9 @@ export class GroupRetention {
   /** Never rejects: a group whose offsets are not known is waited for. */
   async #ask(groupId: string, topics: ReadonlyMap<string, number[]>): Promise<[string, ReadonlyMap<string, number>]> {
     const committed = new Map<string, number>();
+    const { image } = this.#deps.replicas;
     // No group has ever committed anything.
-    if (this.#deps.replicas.image.topics.get(offsetsTopic) === undefined) return [groupId, committed];
+    if (image.topics.get(offsetsTopic) === undefined) return [groupId, committed];
     const asked = Array.from(topics, ([name, partitionIndexes]) => ({ name, partitionIndexes }));
     try {
       const request = { groups: [{ groupId, topics: asked }], requireStable: false };
@@ -124,8 +125,9 @@ export class GroupRetention {
       const [group] = groups;
       if (group === undefined || group.errorCode !== ErrorCode.NONE) throw new Error(errorName(group?.errorCode ?? -1));
       for (const { name, partitions } of group.topics) {
+        const topicId = image.topics.get(name)?.id ?? '';
         for (const { partitionIndex, committedOffset, errorCode } of partitions) {
-          if (errorCode === ErrorCode.NONE) committed.set(keyOf(name, partitionIndex), committedOffset);
+          if (errorCode === ErrorCode.NONE) committed.set(keyOf(topicId, partitionIndex), committedOffset);
         }
       }
     } catch (cause) {
@@ -152,7 +154,7 @@ export class GroupRetention {
     const isLeader = this.#deps.replicas.getById(topicId, partition)?.role === 'leader';
     if (!isLeader) return { readUpTo: 0, maxBytes: Infinity };
     const reader = slowestReader(settings.groups, (groupId) =>
-      this.#committed.get(groupId)?.get(keyOf(topic, partition)),
+      this.#committed.get(groupId)?.get(keyOf(topicId, partition)),
     );
     if (reader === undefined) return undefined;
     const { maxBytes } = settings;
@@ -186,6 +188,6 @@ function addTo(waiting: Map<string, Waiting>, { topic, reader, maxBytes, bytes }
 }
 
 /** No two partitions have the same: a partition is a number. */
-function keyOf(topic: string, partition: number): string {
-  return `${topic}-${partition}`;
+function keyOf(topicId: string, partition: number): string {
+  return `${topicId}-${partition}`;
 }
