@@ -122,3 +122,11 @@ test('a new controller hears of the broker at once', () => {
   const core = running();
   expect(run(core, { kind: 'controllerChanged' }, 500)).toEqual(['sendHeartbeat']);
 });
+
+test('a directory that fails while a heartbeat is under way is told of as soon as that is answered', () => {
+  const core = running();
+  expect(run(core, { kind: 'ticked' }, 2007)).toEqual(['sendHeartbeat']);
+  expect(run(core, { kind: 'directoriesChanged' }, 2008)).toEqual([]);
+  expect(run(core, answered(), 2009)).toEqual(['sendHeartbeat']);
+  expect(run(core, answered(), 2010)).toEqual([]);
+});

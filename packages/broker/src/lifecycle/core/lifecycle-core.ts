@@ -150,7 +150,9 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   ): void {
     this.#inFlight = false;
     const settled = this.#state !== 'leaving' && isCaughtUp && !isFenced;
-    this.#nextSendAt = now + (settled ? this.#timings.heartbeatIntervalMs : this.#timings.retryMs);
+    // What happened while this one was under way may have asked for the next one already.
+    const afterMs = settled ? this.#timings.heartbeatIntervalMs : this.#timings.retryMs;
+    this.#nextSendAt = Math.min(this.#nextSendAt, now + afterMs);
     if (this.#state === 'leaving') {
       this.#leaveUntil = this.#leaveSince + this.#timings.shutdownTimeoutMs;
       if (shouldShutDown) this.#become('stopped', 'the controller let go of this broker', out);
