@@ -124,3 +124,22 @@ async function fill(log: PartitionLog): Promise<number> {
   log.updateHighWatermark(log.logEndOffset);
   return sizeOf(log);
 }
+
+test('records for the id of a topic do not go to the next one of that name, made between two steps', async () => {
+  lone = await LoneBroker.start();
+  const create = async (id: string): Promise<void> => {
+    const partitions = [0, 1].map((partitionId) => newPartition({ topicId: id, partitionId, replicas: [1] }));
+    lone.commit({ type: 'topic', name: 'again', topicId: id }, ...partitions);
+    await until(() => lone.broker.replicas.isSettled, 'the logs to be open');
+  };
+  await create(topicId);
+  const inSteps = async <Result>(steps: Iterator<unknown, Result>): Promise<Result> => {
+    steps.next();
+    lone.commit({ type: 'removeTopic', topicId });
+    await create('UUUUUUUUUUUUUUUUUUUUUQ');
+    for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+  };
+  const topicData = [{ topicId, partitionData: [0, 1].map((index) => ({ index, records: batchOf(['old']) })) }];
+  const { responses } = await lone.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, { inSteps });
+  expect(responses[0]?.partitionResponses[1]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
+});

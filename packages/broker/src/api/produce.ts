@@ -96,6 +96,8 @@ function* appendAll(
     for (const { index, records, header } of topic.batches) {
       const response = pending.add(index);
       if (error !== ErrorCode.NONE) refuse(response, error);
+      // Deleted between two steps: the name may be another topic's by now.
+      else if (nameOf(deps, topic, context.apiVersion) === undefined) refuse(response, ErrorCode.UNKNOWN_TOPIC_ID);
       else append(deps, { turn, response, topic: name ?? '', records, header, decompressed, admission });
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
       partitionResponses.push(response);
