@@ -1,7 +1,7 @@
 import { Kafka } from '@tidelog/client';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
-import { CreateTopics } from '@tidelog/protocol';
+import { CreateTopics, DeleteTopics, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
@@ -13,7 +13,7 @@ test('a request that outgrows the limit in its envelope does not break the conne
     settings: { 'socket.request.max.bytes': maxBytes, 'request.timeout.ms': 2000 },
     onLog: ({ level, message }) => void (level === 'warn' && warnings.push(message)),
   });
-  const [host = '', port] = String(cluster.bootstrap).split(':');
+  const [host = '', port] = cluster.bootstrap.split(':');
   const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c' };
   const connection = new Connection({ ...options, host, port: Number(port) });
   const create = (nameBytes: number): Promise<string> => {
@@ -31,14 +31,24 @@ test('a request that outgrows the limit in its envelope does not break the conne
 
 test('a batch of over 100 MiB is replicated where the settings allow it', async () => {
   const maxBytes = 200 * 1024 * 1024;
-  const { promise: broken, resolve: onBroken } = Promise.withResolvers<string>();
   await using cluster = await createCluster({
     brokers: 2,
     settings: { 'socket.request.max.bytes': maxBytes, 'message.max.bytes': maxBytes },
-    onLog: (line) => void (JSON.stringify(line).includes('above the limit') && onBroken(line.message)),
   });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ large: { assignment: [[1, 2]], config: { 'min.insync.replicas': 2 } } });
   const sent = kafka.producer({ maxRequestBytes: maxBytes }).send('large', { value: Buffer.alloc(101 * 1024 * 1024) });
-  expect(await Promise.race([sent, broken])).toMatchObject({ offset: 0 });
-}, 120_000);
+  expect(await sent).toMatchObject({ offset: 0 });
+});
+
+test("the controller's answer of over 100 MiB to a forwarded request comes back", async () => {
+  const maxBytes = 200 * 1024 * 1024;
+  await using cluster = await createCluster({ brokers: 1, settings: { 'socket.request.max.bytes': maxBytes } });
+  const [host = '', port] = cluster.bootstrap.split(':');
+  const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c', maxResponseBytes: maxBytes };
+  const connection = new Connection({ ...options, host, port: Number(port) });
+  const topicNames = Array.from({ length: 3300 }, (_, i) => String(i).padEnd(32_000, 'x'));
+  const asked = connection.send(DeleteTopics, { topicNames, timeoutMs: 1000 }, { version: 4, timeoutMs: 100_000 });
+  const { responses } = await asked.finally(() => connection.close());
+  expect(responses[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+});

@@ -25,6 +25,7 @@ import { EventHistory } from './events/event-history.ts';
 import { drainedIn } from './drain/drains.ts';
 import { findingsIn, nearlyFull, type Finding } from './findings.ts';
 import { countedNetwork, type Traffic } from './links/counted-network.ts';
+import { maxResponseBytes } from './links/peers.ts';
 import { formatNode, isOnlyController, isOwnQuorum } from './first-voters.ts';
 import { openHttpWhenDue } from './http-endpoint.ts';
 import { ClusterMetrics } from './metrics/cluster-metrics.ts';
@@ -233,7 +234,7 @@ async function assemble(
   const connectionsFor = (purpose: string, { onLost, traffic }: LinkOptions = {}): Connections => {
     const clientId = `node-${config.nodeId}-${purpose}`;
     const network = traffic === undefined ? world.network : countedNetwork(world.network, traffic);
-    const options = { world: { ...world, network }, logger, clientId, security: toControllers };
+    const options = { world: { ...world, network }, logger, clientId, security: toControllers, maxResponseBytes };
     const connections = new Connections({ ...options, ...(onLost !== undefined && { onLost }) });
     onStop(() => connections.close());
     return connections;

@@ -14,8 +14,8 @@ export interface PeersOptions {
   readonly image: () => MetadataImage;
 }
 
-/** Whatever a frame can hold: a follower has to take every batch that its leader has taken. */
-const maxResponseBytes = 0x7fffffff;
+/** Between nodes, whatever a frame can hold: an answer that is refused is asked for again and again. */
+export const maxResponseBytes = 0x7fffffff;
 
 export class Peers implements PeerConnections {
   readonly #options: PeersOptions;
