@@ -164,27 +164,35 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     { batch, open, groupId }: { readonly batch: MessageBatch<M>; readonly open: HandedOut; readonly groupId: string },
   ): Promise<void> {
     const { topic, partition, messages } = batch;
-    const { feed, end: offset } = open;
+    const { feed, end } = open;
     const { topicId } = feed;
+    const commitAt = async (offset: number, transaction: Transaction): Promise<void> => {
+      // Whoever has lost the partition may be a member again, whose word for it would count.
+      if (!this.#intake.feeds.has(feed) || feed.topicId !== topicId) {
+        const text = `${feed.name} went to another member, or was made anew, while it was processed`;
+        throw new KafkaError('STALE_MEMBER_EPOCH', text);
+      }
+      const place = { topic, partition, offset, leaderEpoch: feed.positionEpoch };
+      await transaction.commitOffsets(groupId, [place], this.#intake.place);
+    };
+    if (feed.isSought) {
+      // The group follows a seek first: else its offset from before could be taken for the commit of this batch.
+      await producer.transaction((transaction) => commitAt(open.from, transaction));
+      feed.isSought = open.isStale;
+    }
     let mayCount = false;
     try {
       await producer.transaction(async (transaction) => {
         if (messages.length > 0) await callHandler((input) => handler(input, transaction), batch, groupId);
-        // Whoever has lost the partition may be a member again, whose word for it would count.
-        if (!this.#intake.feeds.has(feed) || feed.topicId !== topicId) {
-          const text = `${feed.name} went to another member, or was made anew, while it was processed`;
-          throw new KafkaError('STALE_MEMBER_EPOCH', text);
-        }
-        const place = { topic, partition, offset, leaderEpoch: feed.positionEpoch };
-        await transaction.commitOffsets(groupId, [place], this.#intake.place);
+        await commitAt(end, transaction);
         mayCount = true;
       });
     } catch (error) {
       // The commit may have succeeded: only the group's offset says whether these messages are still to come.
-      if (mayCount) this.#intake.findAgain(feed);
+      if (mayCount && !feed.isSought) this.#intake.findAgain(feed);
       throw error;
     }
-    this.#intake.committed({ topic, partition, offset });
+    this.#intake.committed({ topic, partition, offset: end });
   }
 
   /**
@@ -197,7 +205,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   /** Reads on from an offset; the partition must be one that this consumer has. */
   seek(topic: string, partition: number, offset: number): void {
-    this.#intake.feeds.mine({ topic, partition, offset }).seek(offset);
+    const feed = this.#intake.feeds.mine({ topic, partition, offset });
+    feed.seek(offset);
+    feed.isSought = true;
     this.#intake.feeds.onHungry();
   }
 

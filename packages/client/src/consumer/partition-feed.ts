@@ -89,6 +89,8 @@ export class PartitionFeed {
   committedMetadata: string | undefined;
   /** The offset that the program last named in a commit; -1 when reading has moved elsewhere since. */
   named = -1;
+  /** The program has moved the reading, and no transaction has taken the group there since. */
+  isSought = false;
   #progress: Progress | undefined;
   readonly #buffered: Buffered[] = [];
   /** In the first of them. */

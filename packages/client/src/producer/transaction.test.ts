@@ -462,3 +462,28 @@ test.each(['signal', 'close'])('transforming ends by %s also while no transactio
   await expect(consumer.transform(producer, end, { signal: stop.signal })).rejects.toMatchObject({ code: 'TIMED_OUT' });
   expect(cluster.muteFor).toBe(8);
 });
+
+test.each([
+  { seeksAt: 'start', fault: 'muteFor' },
+  { seeksAt: 'start', fault: 'deafFor' },
+  { seeksAt: 'handler', fault: 'muteFor' },
+] as const)('a replay is written once: $seeksAt, $fault', async ({ seeksAt, fault }) => {
+  await using kafka = new Kafka(servers.bootstrap);
+  const name = `replay-${seeksAt}-${fault}`;
+  await kafka.admin.createTopics({ [name]: { partitions: 1 }, [`${name}-out`]: {} });
+  await kafka.producer().send(name, [{ value: 'a' }, { value: 'b' }]);
+  await kafka.admin.resetOffsets(name, { [name]: { 0: seeksAt === 'start' ? 2 : 1 } });
+  await using cluster = deafCluster();
+  await using producer = new Producer(cluster, { transactionalId: name });
+  const onAssigned = (): void => (seeksAt === 'start' ? consumer.seek(name, 0, 0) : undefined);
+  const consumer = kafka.consumer({ group: name, topics: [name], stopAtEnd: true, onAssigned });
+  let attempts = 0;
+  await consumer.transform(producer, (batch, transaction) => {
+    for (const { value } of batch) void transaction.send(`${name}-out`, { value });
+    if (attempts++ > 0) return;
+    cluster[fault] = 1;
+    if (seeksAt === 'handler') consumer.seek(name, 0, 0);
+  });
+  expect(attempts).toBe(fault === 'muteFor' ? 2 : 1);
+  await expectIn(kafka, `${name}-out`, ['a', 'b']);
+});
