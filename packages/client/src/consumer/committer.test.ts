@@ -1,7 +1,11 @@
-import { OffsetFetch } from '@tidelog/protocol';
+import { createNodeWorld, silentLogger, type World } from '@tidelog/core';
+import { OffsetCommit, OffsetFetch, type Api, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { parseBrokers } from '../bootstrap.ts';
+import { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
+import { Consumer } from './consumer.ts';
 
 const shared = shareCluster({ brokers: 1 });
 
@@ -50,4 +54,40 @@ test('a topic that is made again while its consumer closes gets no offset of the
   await consumer.run(() => undefined);
   await consumer.close();
   expect(await kafka.admin.committedOffsets('remade')).toEqual({});
+});
+
+/** Holds back the answers to commits. */
+class SlowCluster extends Cluster {
+  readonly answered = Promise.withResolvers<void>();
+  readonly released = Promise.withResolvers<void>();
+
+  constructor(world: World = createNodeWorld()) {
+    super({ world, logger: silentLogger, clientId: 'slow', bootstrap: parseBrokers(shared.servers.bootstrap) });
+  }
+
+  override async ask<A extends Api>(...args: Parameters<typeof Cluster.prototype.ask<A>>): Promise<ResponseOf<A>> {
+    const answer = await super.ask<A>(...args);
+    if (args[1].name !== OffsetCommit.name) return answer;
+    this.answered.resolve();
+    await this.released.promise;
+    return answer;
+  }
+}
+
+test('a commit that has waited while its partition was lost does not take the group back', async () => {
+  const { admin } = shared.kafka;
+  const { group, topics } = await filled('queued');
+  await using cluster = new SlowCluster();
+  let assigned = 0;
+  const options = { group, topics, protocol: 'classic', commit: 'manual', heartbeatIntervalMs: 50 } as const;
+  await using consumer = new Consumer(cluster, { ...options, onAssigned: () => void assigned++ }, () => undefined);
+  for await (const _ of consumer) break;
+  const [first, second] = [1, 0].map((offset) => consumer.commit([{ topic: 'queued', partition: 0, offset }]));
+  await cluster.answered.promise;
+  await admin.removeGroupMembers(group);
+  await expect.poll(() => assigned).toBe(2);
+  cluster.released.resolve();
+  await first;
+  await expect(second).rejects.toMatchObject({ code: 'UNKNOWN_MEMBER_ID' });
+  expect(await admin.committedOffsets(group)).toEqual({ queued: { 0: 1 } });
 });

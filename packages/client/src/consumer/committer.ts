@@ -19,6 +19,8 @@ export interface CommitterOptions {
   readonly groupId: string;
   readonly instanceId: string | null;
   readonly member: () => MemberPlace;
+  /** Whether the partition was this member's all the time since the feed was made. */
+  readonly has: (feed: PartitionFeed) => boolean;
 }
 
 export interface Committed {
@@ -52,7 +54,7 @@ export class Committer {
         if (offset !== feed.committed) return [{ feed, offset }];
         return this.#mayBeForgotten(feed) ? [{ feed, offset, metadata: feed.committedMetadata }] : [];
       });
-      return news.length === 0 ? Promise.resolve(undefined) : this.#commit(news);
+      return news.length === 0 ? Promise.resolve(undefined) : this.#commit(news, this.#options.member());
     };
     const result = this.#running.then(run, run);
     this.#running = result;
@@ -62,7 +64,11 @@ export class Committer {
   /** Commits exactly these offsets, also ones that go back. */
   commitTo(places: readonly Committed[]): Promise<KafkaError | undefined> {
     for (const { feed, offset } of places) feed.named = offset;
-    const run = (): Promise<KafkaError | undefined> => this.#commit(places);
+    const { member, has } = this.#options;
+    const former = member();
+    // A member that has lost a partition while this waited may have joined again, and its word would count.
+    const run = (): Promise<KafkaError | undefined> =>
+      this.#commit(places, places.every(({ feed }) => has(feed)) ? member() : former);
     const result = this.#running.then(run, run);
     this.#running = result;
     return result;
@@ -74,9 +80,8 @@ export class Committer {
     return member().memberId === '' && cluster.world.clock.monotonic() - toldAt >= repeatMs;
   }
 
-  async #commit(wanted: readonly Committed[]): Promise<KafkaError | undefined> {
-    const { cluster, groupId, instanceId, member } = this.#options;
-    const { memberId, epoch } = member();
+  async #commit(wanted: readonly Committed[], { memberId, epoch }: MemberPlace): Promise<KafkaError | undefined> {
+    const { cluster, groupId, instanceId } = this.#options;
     const topicIds = wanted.map(({ feed }) => feed.topicId);
     await cluster.metadata.know(new Set(wanted.map(({ feed }) => feed.topic.name)));
     // An offset of a topic that was deleted and made again says nothing about the new one.

@@ -81,7 +81,8 @@ export class Intake {
       onLost: (feed) => this.#positions.reset(feed),
       onMoved: (feed) => this.#positions.check(feed),
     });
-    this.#committer = groupId === undefined ? undefined : new Committer({ cluster, groupId, instanceId, member });
+    const has = (feed: PartitionFeed): boolean => this.feeds.has(feed);
+    this.#committer = groupId === undefined ? undefined : new Committer({ cluster, groupId, instanceId, member, has });
   }
 
   get groupId(): string | undefined {
