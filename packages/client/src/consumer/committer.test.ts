@@ -91,3 +91,26 @@ test('a commit that has waited while its partition was lost does not take the gr
   await expect(second).rejects.toMatchObject({ code: 'UNKNOWN_MEMBER_ID' });
   expect(await admin.committedOffsets(group)).toEqual({ queued: { 0: 1 } });
 });
+
+test('a periodic commit that ends after its consumer has closed leaves no timer', async () => {
+  const world = createNodeWorld();
+  const commitIntervalMs = 12.5;
+  let armed = 0;
+  const timers: World['timers'] = {
+    endOfTurn: (callback) => world.timers.endOfTurn(callback),
+    after: (ms, callback) => {
+      if (ms === commitIntervalMs) armed++;
+      return world.timers.after(ms, callback);
+    },
+  };
+  await using cluster = new SlowCluster({ ...world, timers });
+  const onRevoked = (): Promise<void> => Promise.reject(new Error('no last commit'));
+  const consumer = new Consumer(cluster, { ...(await filled('timer')), commitIntervalMs, onRevoked }, () => undefined);
+  for await (const _ of consumer) break;
+  await cluster.answered.promise;
+  await consumer.close();
+  const before = armed;
+  cluster.released.resolve();
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(armed).toBe(before);
+});

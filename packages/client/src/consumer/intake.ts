@@ -310,6 +310,7 @@ export class Intake {
   }
 
   #every(intervalMs: Millis, act: () => Promise<unknown>): void {
+    if (this.#state !== 'running') return;
     const timer = this.#cluster.world.timers.after(intervalMs, () => {
       this.#timers = this.#timers.filter((one) => one !== timer);
       if (this.#state !== 'running') return;
