@@ -1,7 +1,9 @@
 import { Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
+import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import type { Cluster } from '../cluster/cluster.ts';
+import { Kafka } from '../kafka.ts';
 import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
@@ -124,4 +126,39 @@ test.each([
   inHand?.finish();
   await checked.promise;
   expect([feed.position, feed.nextCommit]).toEqual([wanted.goesOnAt, wanted.goesOnAt]);
+});
+
+test.each(['known', 'unknown'])('the offsets of a forbidden topic that is %s are not asked for again', async (way) => {
+  const settings = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  };
+  await using servers = await createCluster({ brokers: 1, settings });
+  await using owner = new Kafka(servers.bootstrap);
+  await using kafka = new Kafka(servers.bootstrap);
+  await owner.admin.createTopics({ secret: {} });
+  if (way === 'known') await kafka.cluster.topic('secret');
+  await owner.admin.committedOffsets('spies');
+  await owner.admin.createAcls([
+    { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: 'secret' },
+  ]);
+  await expect.poll(() => owner.admin.listTopics()).not.toContain('secret');
+  const feeds = new Feeds();
+  feeds.add([new PartitionFeed(topic('secret'), 0, 0)]);
+  const tried = Promise.withResolvers<unknown>();
+  const positions = new Positions({
+    cluster: kafka.cluster,
+    feeds,
+    groupId: 'spies',
+    from: 'earliest',
+    isReadCommitted: true,
+    stopAtEnd: false,
+    member: () => ({ memberId: '', epoch: -1 }),
+    onFound: () => tried.resolve('goes on'),
+    onFailure: tried.resolve,
+  });
+  positions.find();
+  const end = await tried.promise;
+  positions.close();
+  expect(end).toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
 });

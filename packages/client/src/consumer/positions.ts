@@ -3,7 +3,14 @@
  * says. It goes on until it knows, or the feed is gone.
  */
 import { zeroUuid, type Uuid } from '@tidelog/core';
-import { ErrorCode, ListOffsets, OffsetFetch, OffsetForLeaderEpoch, type ResponseOf } from '@tidelog/protocol';
+import {
+  ErrorCode,
+  isRetriable,
+  ListOffsets,
+  OffsetFetch,
+  OffsetForLeaderEpoch,
+  type ResponseOf,
+} from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/patience.ts';
 import { to } from '../cluster/target.ts';
@@ -219,6 +226,8 @@ export class Positions {
     await metadata.know(byTopic.keys());
     const topics = Array.from(byTopic, ([name, of]) => {
       const topicId = metadata.image.topics.get(name)?.topicId;
+      // Asked without its id, the coordinator would only say that it knows no such topic.
+      throwIfFinal(`Cannot find topic ${name}`, metadata.image.errorOf(name));
       return { name, topicId, partitionIndexes: of.map(({ partition }) => partition) };
     });
     const answer = await cluster.ask(to.group(groupId), OffsetFetch, (version) =>
@@ -244,6 +253,7 @@ export class Positions {
         const feed = feeds.find((one) => one.topic.name === topic && one.partition === partitionIndex);
         // The topic was deleted and made again.
         if (feed !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.doubt(feed.topic.name);
+        throwIfFinal(`Cannot read the offset of ${topic}-${partitionIndex} in group ${groupId}`, errorCode);
         if (feed === undefined || errorCode !== ErrorCode.NONE) continue;
         found.set(feed, { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: note ?? '' });
       }
@@ -312,6 +322,10 @@ export class Positions {
       throw error;
     }
   }
+}
+
+function throwIfFinal(what: string, errorCode: number = ErrorCode.NONE): void {
+  if (errorCode !== ErrorCode.NONE && !isRetriable(errorCode)) throw refused(what, errorCode);
 }
 
 /** Waits for all of them, whatever becomes of one. Rejects with a failure, if there is one with what no retry mends. */
