@@ -132,7 +132,8 @@ export class GroupRun {
     try {
       // The names of the beginning and the end are the protocol's. Other partitions may have no leader now.
       const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: offset }] }];
-      const request = { replicaId: -1, isolationLevel: 0, topics };
+      const isolationLevel = this.#options.config.readUncommitted === true ? 0 : 1;
+      const request = { replicaId: -1, isolationLevel, topics };
       const answer = await cluster.ask(to.leader(topic, partition), ListOffsets, request);
       const { errorCode = 0, offset: found = 0 } = answer.topics[0]?.partitions[0] ?? {};
       check(`Cannot find the offset ${offset} of ${topic}-${partition}`, errorCode);

@@ -34,3 +34,30 @@ test('a partition is read from its beginning again while another one has no lead
   await expect.poll(() => seen).toEqual(['pizza', 'pizza']);
   await Promise.all([consumer.disconnect(), admin.disconnect()]);
 });
+
+test('the end that a seek leads to is before a transaction that is open', async () => {
+  await using servers = await createCluster({ brokers: 1, settings: { 'group.initial.rebalance.delay.ms': '0' } });
+  const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
+  const topic = 'orders';
+  const producer = kafka.producer({ transactionalId: topic });
+  await producer.connect();
+  await producer.send({ topic, messages: [{ value: 'before', partition: 0 }] });
+  const transaction = await producer.transaction();
+  await transaction.send({ topic, messages: [{ value: 'open', partition: 0 }] });
+  const consumer = kafka.consumer({ groupId: topic });
+  await consumer.subscribe({ topics: [topic], fromBeginning: true });
+  const seen: string[] = [];
+  await consumer.run({ eachMessage: ({ message }) => Promise.resolve(void seen.push(String(message.value))) });
+  await expect.poll(() => seen).toEqual(['before']);
+  const asked = Promise.withResolvers<void>();
+  consumer.on(consumer.events.REQUEST, ({ payload }) => {
+    if (payload.apiName === 'ListOffsets') asked.resolve();
+  });
+  consumer.seek({ topic, partition: 0, offset: '-1' });
+  await asked.promise;
+  await transaction.commit();
+  await producer.send({ topic, messages: [{ value: 'after', partition: 0 }] });
+  await expect.poll(() => seen).toContain('after');
+  await Promise.all([consumer.disconnect(), producer.disconnect()]);
+  expect(seen).toEqual(['before', 'open', 'after']);
+});
