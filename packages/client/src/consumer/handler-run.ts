@@ -58,6 +58,8 @@ export class HandlerRun {
   readonly #handler: AnyHandler;
   readonly #options: RunOptions;
   readonly #lanes = new Map<string, HandedOut[]>();
+  /** Lanes whose messages wait for `resume`. They do not count as waiting: other partitions go on. */
+  readonly #paused = new Set<string>();
   readonly #loop: RunLoop;
   readonly #deadLetters: DeadLetters | undefined;
   /** Aborts when the run ends: nobody waits for another attempt then. */
@@ -90,6 +92,7 @@ export class HandlerRun {
 
   /** Starts the next message whose lane is free; false when there is none. */
   #startNext(): boolean {
+    if (this.#startResumed()) return true;
     const { orderBy = 'partition' } = this.#options;
     const isFree = (feed: HandedOut['feed']): boolean => orderBy !== 'partition' || !this.#lanes.has(feed.name);
     while (this.#waiting < maxWaiting) {
@@ -103,6 +106,17 @@ export class HandlerRun {
       }
       before.push(next);
       this.#waiting++;
+    }
+    return false;
+  }
+
+  #startResumed(): boolean {
+    for (const lane of this.#paused) {
+      const waiting = this.#lanes.get(lane) ?? [];
+      if (isHeld(waiting[0])) continue;
+      this.#paused.delete(lane);
+      this.#waiting += waiting.length;
+      if (this.#startWaiting(lane)) return true;
     }
     return false;
   }
@@ -133,15 +147,25 @@ export class HandlerRun {
   }
 
   /** The next message of a lane, without those that are another member's, or that a seek has led away from. */
-  #startWaiting(lane: string | undefined): void {
-    if (lane === undefined) return;
+  #startWaiting(lane: string | undefined): boolean {
+    if (lane === undefined) return false;
     const waiting = this.#lanes.get(lane) ?? [];
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+    for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
+      if (isHeld(next)) {
+        this.#paused.add(lane);
+        this.#waiting -= waiting.length;
+        return false;
+      }
+      waiting.shift();
       this.#waiting--;
-      if (!next.isStale && !this.#loop.mustEnd) return this.#start(next, lane);
+      if (!next.isStale && !this.#loop.mustEnd) {
+        this.#start(next, lane);
+        return true;
+      }
       next.abandon();
     }
     this.#lanes.delete(lane);
+    return false;
   }
 
   #dropWaiting(): void {
@@ -183,4 +207,8 @@ export class HandlerRun {
       }
     }
   }
+}
+
+function isHeld(next: HandedOut | undefined): boolean {
+  return next !== undefined && next.feed.isPaused && !next.isStale;
 }
