@@ -224,3 +224,16 @@ test('who waits for memory while a topic is looked for does not keep the loop bu
   await producer.ready();
   expect(turns).toBeLessThan(100);
 });
+
+test('two flushes at a time both hear of records that were lost', async () => {
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+  await kafka.admin.createTopics({ keyed: { partitions: 1, config: { 'cleanup.policy': 'compact' } } });
+  const producer = kafka.producer();
+  const write = (value: string): Promise<void> => {
+    producer.enqueue('keyed', { value });
+    return producer.flush();
+  };
+  const ends = await Promise.allSettled([write('a'), write('b')]);
+  expect(ends.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+  await producer.flush();
+});

@@ -44,8 +44,8 @@ export class Producer implements AsyncDisposable {
   /** Records are taken only while the function of a transaction runs: any other could get into the next one. */
   #transaction: 'none' | 'beginning' | 'working' | 'ending' = 'none';
   #room: PromiseWithResolvers<void> | undefined;
-  /** Records from `enqueue` that did not arrive since the last flush. */
-  #lost = { count: 0, first: undefined as Error | undefined };
+  /** Records from `enqueue` that did not arrive, how many a flush has told of, and the first failure of the rest. */
+  readonly #lost = { count: 0, told: 0, first: undefined as Error | undefined };
   #closing: Promise<void> | undefined;
 
   constructor(cluster: Cluster, options: ProducerOptions = {}, onClosed: () => void = () => undefined) {
@@ -154,6 +154,8 @@ export class Producer implements AsyncDisposable {
    * `enqueue` since the last flush did not arrive.
    */
   async flush(): Promise<void> {
+    // Another flush may tell of the same records meanwhile.
+    const { told } = this.#lost;
     this.#accumulator.flushing++;
     try {
       for (const { working } of this.#lanes.values()) if (working !== undefined) await working;
@@ -166,9 +168,10 @@ export class Producer implements AsyncDisposable {
     } finally {
       this.#accumulator.flushing--;
     }
-    const { count, first } = this.#lost;
+    const count = this.#lost.count - told;
     if (count === 0) return;
-    this.#lost = { count: 0, first: undefined };
+    this.#lost.told = this.#lost.count;
+    const { first } = this.#lost;
     const code = first instanceof KafkaError ? first.code : 'TIMED_OUT';
     const text = `${count} ${count === 1 ? 'record was' : 'records were'} not delivered: ${first?.message}`;
     throw new KafkaError(code, text, { cause: first });
@@ -301,7 +304,8 @@ export class Producer implements AsyncDisposable {
   }
 
   #onLost(count: number, error: Error): void {
-    this.#lost = { count: this.#lost.count + count, first: this.#lost.first ?? error };
+    if (this.#lost.count === this.#lost.told) this.#lost.first = error;
+    this.#lost.count += count;
     this.#cluster.logger.error({ err: error, count }, 'records were not delivered');
   }
 
