@@ -237,3 +237,20 @@ test('two flushes at a time both hear of records that were lost', async () => {
   expect(ends.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
   await producer.flush();
 });
+
+test('a flush does not wait for records that come after it', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  const producer = kafka.producer();
+  const schema = Promise.withResolvers<Buffer>();
+  const slow = topic('flushed', { value: { ...string, serialize: () => schema.promise } });
+  const first = producer.send('flushed', { value: 'a' });
+  let isFlushed = false;
+  const flushed = producer.flush().then(() => (isFlushed = true));
+  producer.enqueue(slow, { value: 'b' });
+  await first;
+  await new Promise((resolve) => setImmediate(resolve));
+  const wasFlushed = isFlushed;
+  schema.resolve(Buffer.from('b'));
+  await flushed;
+  expect(wasFlushed).toBe(true);
+});

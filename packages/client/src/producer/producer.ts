@@ -158,7 +158,9 @@ export class Producer implements AsyncDisposable {
     const { told } = this.#lost;
     this.#accumulator.flushing++;
     try {
-      for (const { working } of this.#lanes.values()) if (working !== undefined) await working;
+      for (const passed of Array.from(this.#lanes.values(), (lane) => lane.passed())) {
+        if (passed !== undefined) await passed;
+      }
       if (!this.#accumulator.isEmpty) {
         const { promise, resolve } = Promise.withResolvers<void>();
         this.#accumulator.whenSettled(resolve);

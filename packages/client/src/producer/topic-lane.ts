@@ -51,6 +51,8 @@ interface Waiting {
   readonly record: Accepted;
   readonly receipt: PlacedReceipt | undefined;
   readonly size: number;
+  /** Only where a flush waits for this record. */
+  passed?: PromiseWithResolvers<void>;
 }
 
 export class TopicLane {
@@ -63,6 +65,7 @@ export class TopicLane {
   #topic: Topic | undefined;
   #available: readonly number[] = [];
   #waiting: Waiting[] = [];
+  #last: Waiting | undefined;
   #working: Promise<void> | undefined;
   readonly #now = (): Millis => this.#world.clock.monotonic();
 
@@ -77,6 +80,11 @@ export class TopicLane {
   /** Resolves when nothing waits on the way into a batch; undefined when nothing does. */
   get working(): Promise<void> | undefined {
     return this.#working;
+  }
+
+  /** Resolves when all that waits now is in a batch or has failed; undefined when nothing waits. */
+  passed(): Promise<void> | undefined {
+    return this.#last === undefined ? undefined : (this.#last.passed ??= Promise.withResolvers()).promise;
   }
 
   /** Looks again at what is known of the topic. */
@@ -101,7 +109,8 @@ export class TopicLane {
     for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;
-    this.#waiting.push({ record, receipt, size });
+    this.#last = { record, receipt, size };
+    this.#waiting.push(this.#last);
     this.#working ??= this.#work();
   }
 
@@ -126,7 +135,8 @@ export class TopicLane {
     this.#working = undefined;
   }
 
-  async #forward({ record, receipt, size }: Waiting): Promise<void> {
+  async #forward(waiting: Waiting): Promise<void> {
+    const { record, receipt } = waiting;
     const { cluster, accumulator, room } = this.#options;
     if (this.#topic === undefined) {
       await cluster.topic(this.#name, { create: true });
@@ -136,15 +146,21 @@ export class TopicLane {
     const value = record.value instanceof Promise ? await record.value : record.value;
     if (accumulator.isCrowded) await room();
     this.#append({ ...record, key, value }, record.partition, receipt);
-    accumulator.waitingBytes -= size;
+    this.#pass(waiting);
+  }
+
+  #pass(waiting: Waiting): void {
+    this.#options.accumulator.waitingBytes -= waiting.size;
+    if (this.#last === waiting) this.#last = undefined;
+    waiting.passed?.resolve();
   }
 
   #fail(waiting: readonly Waiting[], error: Error): void {
-    const { accumulator, onLost, onChange } = this.#options;
-    for (const { receipt, size } of waiting) {
-      accumulator.waitingBytes -= size;
-      if (receipt === undefined) onLost(error);
-      else receipt.onFailed(error);
+    const { onLost, onChange } = this.#options;
+    for (const one of waiting) {
+      this.#pass(one);
+      if (one.receipt === undefined) onLost(error);
+      else one.receipt.onFailed(error);
     }
     onChange();
   }
