@@ -254,3 +254,18 @@ test('a flush does not wait for records that come after it', async () => {
   await flushed;
   expect(wasFlushed).toBe(true);
 });
+
+test('what a serde does not make bytes of is refused alone', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await createTopic(kafka, 'untyped', 1);
+  const producer = kafka.producer();
+  const later = topic('untyped', { value: { ...string, serialize: () => Promise.resolve({} as Buffer) } });
+  const ends = await Promise.allSettled([
+    producer.send('untyped', { value: 'a' }),
+    producer.send(topic('untyped'), { value: { amount: 2 } as never }),
+    producer.send(later, { value: 'x' }),
+    producer.send('untyped', { value: 'b' }),
+  ]);
+  const refusal = { reason: { name: 'TypeError' } };
+  expect(ends).toMatchObject([{ value: { offset: 0 } }, refusal, refusal, { value: { offset: 1 } }]);
+});

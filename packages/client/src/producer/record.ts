@@ -48,14 +48,12 @@ export interface Delivery {
 export type Bytes = Uint8Array | string | null;
 
 /** Text stays text: it is written as UTF-8 where it goes. */
-export function serialize(
-  topic: AnyTopic,
-  part: SerdeContext['part'],
-  value: unknown,
-): Bytes | Promise<Uint8Array | null> {
+export function serialize(topic: AnyTopic, part: SerdeContext['part'], value: unknown): Bytes | Promise<Bytes> {
   if (typeof topic === 'string') return plainBytes(part, value);
   if (topic[part] === string && typeof value === 'string') return value;
-  return topic[part].serialize(value ?? null, { topic: topic.name, part });
+  const bytes = topic[part].serialize(value ?? null, { topic: topic.name, part });
+  // A part without a serde of its own passes on whatever a program without types gives it.
+  return bytes instanceof Promise ? bytes.then((later) => plainBytes(part, later)) : plainBytes(part, bytes);
 }
 
 /** What is none of these would take the other records of its batch along. */

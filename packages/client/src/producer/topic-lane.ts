@@ -14,7 +14,7 @@ import { PartitionQueue } from './core/partition-queue.ts';
 import { StickyPartition } from './core/sticky-partition.ts';
 import type { Partitioner } from './options.ts';
 
-type Later = Promise<Uint8Array | null>;
+type Later = Promise<Bytes>;
 
 /** An object in a list takes about so much memory besides its key and value. */
 const recordOverhead = 100;
