@@ -269,3 +269,14 @@ test('what a serde does not make bytes of is refused alone', async () => {
   const refusal = { reason: { name: 'TypeError' } };
   expect(ends).toMatchObject([{ value: { offset: 0 } }, refusal, refusal, { value: { offset: 1 } }]);
 });
+
+test('a partition that another client has added takes records', async () => {
+  await using single = await createCluster({ brokers: 1 });
+  await using kafka = new Kafka(single.bootstrap);
+  await using other = new Kafka(single.bootstrap);
+  await other.admin.createTopics({ grown: { partitions: 1 } });
+  const producer = kafka.producer();
+  await producer.send('grown', { value: 'a' });
+  await other.admin.createPartitions({ grown: 2 });
+  expect(await producer.send('grown', { value: 'b', partition: 1 })).toMatchObject({ partition: 1, offset: 0 });
+});

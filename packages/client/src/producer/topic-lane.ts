@@ -100,7 +100,8 @@ export class TopicLane {
   /** Throws what is wrong with the record itself, where that is known at once. */
   accept(record: Accepted, receipt: PlacedReceipt | undefined): void {
     const { key, value } = record;
-    const isReady = this.#working === undefined && this.#topic !== undefined && !this.#options.accumulator.isFull;
+    const isKnown = this.#topic !== undefined && !this.#isBeyond(record);
+    const isReady = this.#working === undefined && isKnown && !this.#options.accumulator.isFull;
     if (isReady && !(key instanceof Promise) && !(value instanceof Promise)) {
       this.#append({ ...record, key, value }, record.partition, receipt);
       return;
@@ -114,10 +115,19 @@ export class TopicLane {
     this.#working ??= this.#work();
   }
 
+  /** The record names a partition that the topic did not have when it was last asked for. */
+  #isBeyond({ partition }: Accepted): boolean {
+    return partition !== undefined && partition >= (this.#topic?.partitions.length ?? Infinity);
+  }
+
   async #work(): Promise<void> {
     while (this.#waiting.length > 0) {
       const round = this.#waiting;
       this.#waiting = [];
+      // Without an answer what is known decides.
+      if (round.some(({ record }) => this.#isBeyond(record))) {
+        await this.#options.cluster.metadata.refresh([this.#name]).catch(() => undefined);
+      }
       for (const [index, next] of round.entries()) {
         try {
           await this.#forward(next);

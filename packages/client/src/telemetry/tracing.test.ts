@@ -63,7 +63,7 @@ test('failures are told, and end for the application as they do without a trace'
   const producer = kafka.producer();
   await producer.send('failing', { value: 'good' });
   produced.length = 0;
-  await expect(producer.send('failing', { value: 'x', partition: 7 })).rejects.toThrow('has the partitions 0 to');
+  await expect(producer.send('failing', { value: 'x', partition: -1 })).rejects.toThrow('has the partitions 0 to');
   expect(produced.map(({ step }) => step)).toEqual(['start', 'error', 'end']);
   // The cluster refuses the topic later, when nobody holds a receipt for the record.
   produced.length = 0;
