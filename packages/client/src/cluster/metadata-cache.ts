@@ -1,7 +1,7 @@
 /**
  * Keeps the image of the cluster fresh: asks when somebody needs it, and every few minutes for the topics that are in
  * use. One request is under way at a time; whoever asks meanwhile shares the next one, so a thousand partitions that
- * lose their leader together make two requests.
+ * lose their leader together make two requests. Topics that may be created share a request only with each other.
  */
 import { zeroUuid, type Millis, type Timer, type World } from '@tidelog/core';
 import { ErrorCode, type Metadata, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
@@ -23,7 +23,7 @@ export interface RefreshOptions {
 interface Round {
   readonly names: Set<string>;
   isComplete: boolean;
-  mayCreate: boolean;
+  readonly mayCreate: boolean;
   readonly done: Promise<void>;
 }
 
@@ -35,7 +35,8 @@ export class MetadataCache {
   readonly #used = new Set<string>();
   /** Topics whose leaders may be others by now; `undefined` stands for the brokers and the controller. */
   readonly #doubted = new Set<string | undefined>();
-  #next: Round | undefined;
+  /** By whether it may create topics. */
+  readonly #next = new Map<boolean, Round>();
   #running: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
   #closed = false;
@@ -61,12 +62,11 @@ export class MetadataCache {
 
   /** Asks a broker about these topics. Rejects with a KafkaError; resolves also when there is no such topic. */
   refresh(names: Iterable<string> = this.#used, { create = false }: RefreshOptions = {}): Promise<void> {
-    const round = this.#nextRound();
+    const round = this.#nextRound({ mayCreate: create });
     for (const name of names) {
       round.names.add(name);
       this.#used.add(name);
     }
-    if (create) round.mayCreate = true;
     return round.done;
   }
 
@@ -78,7 +78,7 @@ export class MetadataCache {
 
   /** Asks a broker about all topics there are. */
   refreshAll(): Promise<void> {
-    const round = this.#nextRound();
+    const round = this.#nextRound({ mayCreate: false });
     round.isComplete = true;
     return round.done;
   }
@@ -95,16 +95,17 @@ export class MetadataCache {
     this.#listeners.clear();
   }
 
-  #nextRound(): Round {
-    if (this.#next !== undefined) return this.#next;
+  #nextRound({ mayCreate }: Pick<Round, 'mayCreate'>): Round {
+    const planned = this.#next.get(mayCreate);
+    if (planned !== undefined) return planned;
     const before = this.#running;
     const start = (): Promise<void> => {
-      this.#next = undefined;
+      this.#next.delete(mayCreate);
       return this.#run(round);
     };
     const done = before.then(start, start);
-    const round: Round = { names: new Set(), isComplete: false, mayCreate: false, done };
-    this.#next = round;
+    const round: Round = { names: new Set(), isComplete: false, mayCreate, done };
+    this.#next.set(mayCreate, round);
     this.#running = done;
     return round;
   }

@@ -280,3 +280,10 @@ test('a partition that another client has added takes records', async () => {
   await other.admin.createPartitions({ grown: 2 });
   expect(await producer.send('grown', { value: 'b', partition: 1 })).toMatchObject({ partition: 1, offset: 0 });
 });
+
+test('a producer makes its own topic, and not one that is only asked about at that moment', async () => {
+  await using single = await createCluster({ brokers: 1 });
+  await using kafka = new Kafka(single.bootstrap);
+  await Promise.all([kafka.cluster.metadata.refresh(['awaited']), kafka.producer().send('own', { value: 'a' })]);
+  expect(await kafka.admin.listTopics()).toEqual(['own']);
+});
