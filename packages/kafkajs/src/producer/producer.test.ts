@@ -122,3 +122,28 @@ test('instrumentation that wraps both ways to send sees each message once', asyn
   expect(calls).toEqual(['send', 'sendBatch']);
   await producer.disconnect();
 });
+
+test('sends stay in order while their topic is looked up', async () => {
+  const admin = kafka.admin();
+  await admin.createTopics({ topics: [{ topic: 'ordered', numPartitions: 1 }] });
+  await admin.disconnect();
+  const sent: Promise<string | undefined>[] = [];
+  const send = (value: string): void => {
+    sent.push(producer.send({ topic: 'ordered', messages: [{ value }] }).then(([one]) => one?.baseOffset));
+  };
+  const producer = kafka.producer({
+    createPartitioner: () => (args) => {
+      // The first answer is here.
+      if (args.message.value === 'first') send('third');
+      return 0;
+    },
+  });
+  await producer.connect();
+  send('first');
+  // The first question is on its way.
+  await new Promise((resolve) => process.nextTick(resolve));
+  send('second');
+  await sent[0];
+  expect(await Promise.all(sent)).toEqual(['0', '1', '2']);
+  await producer.disconnect();
+});

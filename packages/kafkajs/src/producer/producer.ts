@@ -52,6 +52,8 @@ export class Producer {
   readonly #partition: ReturnType<ICustomPartitioner>;
   readonly #metadata = new WeakMap<Topic, PartitionMetadata[]>();
   readonly #producers = new Map<string, ClientProducer>();
+  /** Sends wait for the same answer, and so stay in order. */
+  readonly #lookups = new Map<string, Promise<Topic>>();
   #kafka: Kafka | undefined;
   #isDisconnecting = false;
 
@@ -182,7 +184,16 @@ export class Producer {
 
   async #partitionsOf({ cluster }: Kafka, name: string): Promise<PartitionMetadata[]> {
     const create = this.#config.allowAutoTopicCreation ?? true;
-    const topic = cluster.metadata.topic(name) ?? (await cluster.topic(name, { create }));
+    let topic = this.#lookups.has(name) ? undefined : cluster.metadata.topic(name);
+    if (topic === undefined) {
+      const lookup = this.#lookups.get(name) ?? cluster.topic(name, { create });
+      this.#lookups.set(name, lookup);
+      try {
+        topic = await lookup;
+      } finally {
+        this.#lookups.delete(name);
+      }
+    }
     let partitions = this.#metadata.get(topic);
     if (partitions === undefined) {
       partitions = partitionMetadata(topic);
