@@ -147,3 +147,13 @@ test('sends stay in order while their topic is looked up', async () => {
   expect(await Promise.all(sent)).toEqual(['0', '1', '2']);
   await producer.disconnect();
 });
+
+test('the first send to a topic arrives before the producer is disconnected', async () => {
+  const producer = kafka.producer();
+  await producer.connect();
+  const [sent] = await Promise.all([
+    producer.send({ topic: 'last', messages: [{ value: 'a' }] }),
+    producer.disconnect(),
+  ]);
+  expect(sent).toMatchObject([{ baseOffset: '0' }]);
+});

@@ -89,6 +89,8 @@ export class Producer {
     this.#isDisconnecting = true;
     this.#producers.clear();
     try {
+      // The client hears of a send only when its topic is known.
+      if (this.#lookups.size > 0) await Promise.allSettled(this.#lookups.values());
       await explaining(() => this.#link.disconnect());
     } finally {
       this.#kafka = undefined;
