@@ -9,7 +9,7 @@ import type { ConnectionLimits } from './connection-gate.ts';
 export interface NetworkLimits extends ConnectionLimits {
   /** socket.request.max.bytes */
   readonly socketRequestMaxBytes: number;
-  /** connections.max.idle.ms */
+  /** connections.max.idle.ms; Infinity for Kafka's -1. */
   readonly connectionsMaxIdleMs: Millis;
   /** queued.max.request.bytes: bytes of requests received and not yet answered; Infinity for Kafka's -1. */
   readonly queuedMaxRequestBytes: number;

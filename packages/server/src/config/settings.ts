@@ -28,12 +28,13 @@ import type { NodeConfig } from './node-config.ts';
 export function networkLimits(config: NodeConfig): NetworkLimits {
   const { reader } = config;
   const queued = reader.number('queued.max.request.bytes');
+  const idleMs = reader.number('connections.max.idle.ms');
   return {
     ...defaultNetworkLimits,
     ...connectionLimits(config),
     socketRequestMaxBytes: reader.number('socket.request.max.bytes'),
-    connectionsMaxIdleMs: reader.number('connections.max.idle.ms'),
-    queuedMaxRequestBytes: queued < 0 ? Infinity : queued,
+    connectionsMaxIdleMs: idleMs < 0 ? Infinity : idleMs,
+    queuedMaxRequestBytes: queued <= 0 ? Infinity : queued,
   };
 }
 

@@ -1,0 +1,16 @@
+import { Kafka } from '@tidelog/client';
+import { createCluster } from '@tidelog/testing';
+import { expect, test } from 'vitest';
+import { nodeConfigOf } from './node-config.ts';
+import { networkLimits } from './settings.ts';
+
+const limitsBy = (key: string, value: number) => networkLimits(nodeConfigOf(new Map([[key, String(value)]])));
+
+test('connections.max.idle.ms=-1 closes no connection, and queued.max.request.bytes=0 is no limit', async () => {
+  expect(limitsBy('connections.max.idle.ms', -1).connectionsMaxIdleMs).toBe(Infinity);
+  expect(limitsBy('queued.max.request.bytes', 0).queuedMaxRequestBytes).toBe(Infinity);
+  const settings = { 'connections.max.idle.ms': -1, 'queued.max.request.bytes': 0 };
+  await using cluster = await createCluster({ settings });
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ events: { partitions: 1, replicationFactor: 1 } });
+});
