@@ -14,3 +14,8 @@ test('connections.max.idle.ms=-1 closes no connection, and queued.max.request.by
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ events: { partitions: 1, replicationFactor: 1 } });
 });
+
+test('a request of socket.request.max.bytes fits into what unfinished frames may hold', () => {
+  expect(limitsBy('socket.request.max.bytes', 2 ** 30).partialFramesMaxBytes).toBeGreaterThan(2 ** 30 + 4);
+  expect(limitsBy('socket.request.max.bytes', 1000).partialFramesMaxBytes).toBe(256 * 2 ** 20);
+});

@@ -28,11 +28,14 @@ import type { NodeConfig } from './node-config.ts';
 export function networkLimits(config: NodeConfig): NetworkLimits {
   const { reader } = config;
   const queued = reader.number('queued.max.request.bytes');
+  const requestMaxBytes = reader.number('socket.request.max.bytes');
   const idleMs = reader.number('connections.max.idle.ms');
   return {
     ...defaultNetworkLimits,
     ...connectionLimits(config),
-    socketRequestMaxBytes: reader.number('socket.request.max.bytes'),
+    socketRequestMaxBytes: requestMaxBytes,
+    // The largest request has to fit, beside those of others.
+    partialFramesMaxBytes: Math.max(defaultNetworkLimits.partialFramesMaxBytes, 2 * requestMaxBytes),
     connectionsMaxIdleMs: idleMs < 0 ? Infinity : idleMs,
     queuedMaxRequestBytes: queued <= 0 ? Infinity : queued,
   };
