@@ -38,3 +38,11 @@ test('a JAAS file that Java would be told of is taken', () => {
   const environment = { KAFKA_OPTS: '-Dx=y -Djava.security.auth.login.config=/etc/kafka/jaas.conf' };
   expect(collectProperties({ environment }).get('sasl.jaas.file')).toBe('/etc/kafka/jaas.conf');
 });
+
+test('blanks and line ends around a value are no part of it, as in Kafka', () => {
+  const properties = collectProperties({
+    file: 'broker.rack=east \nmetadata.log.dir=/data\t\nadmin.token=${env:TOKEN}\n',
+    environment: { TOKEN: 'secret\n' },
+  });
+  expect([...properties.values()]).toEqual(['east', '/data', 'secret']);
+});

@@ -47,7 +47,9 @@ interface Setting {
 
 export function collectProperties(sources: PropertySources): Map<string, string> {
   const texts = new Map(Array.from(settingsOf(sources), ({ key, value }) => [key, value]));
-  return withProvidedValues(texts, sources.environment ?? {});
+  const provided = withProvidedValues(texts, sources.environment ?? {});
+  // A blank at the end of a line is not seen, and a file with a secret mostly ends in a line break.
+  return new Map(Array.from(provided, ([key, value]) => [key, value.trim()]));
 }
 
 /** Where a key was set, in the words of whoever set it; for one that is not set, the file in which to set it. */
