@@ -145,3 +145,15 @@ test('a listener has one of four security protocols', () => {
     expect(objections({ ...combined, [map]: `PLAINTEXT:${protocol},CONTROLLER:PLAINTEXT` })).toEqual([map]);
   }
 });
+
+test('brokers that are told to use TLS do not fall back to a listener without it', () => {
+  const key = 'security.inter.broker.protocol';
+  expect(objections({ ...combined, [key]: 'SSL' })).toEqual([key]);
+  const settings = {
+    ...combined,
+    listeners: 'OPEN://one:9092,CLOSED://one:9094,CONTROLLER://one:9093',
+    'listener.security.protocol.map': 'OPEN:PLAINTEXT,CLOSED:SSL,CONTROLLER:PLAINTEXT',
+    [key]: 'SSL',
+  };
+  expect(nodeConfigOf(texts(settings)).interBrokerListenerName).toBe('CLOSED');
+});

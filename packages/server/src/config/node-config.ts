@@ -60,7 +60,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const listeners = checks.run(() => splitListeners(all(), roles(), controllerListenerNames()));
   const securityProtocols = checks.run(() => securityProtocolsOf(reader, all(), controllerListenerNames()));
   const advertised = checks.run(() => advertisedOf(reader, all(), controllerListenerNames()));
-  const interBrokerListenerName = checks.run(() => interBrokerListener(reader, listeners().broker));
+  const interBrokerListenerName = checks.run(() => interBrokerListener(reader, listeners().broker, securityProtocols));
   const sasl = checks.run(() =>
     saslSettingsOf(reader, {
       protocols: securityProtocols(),
@@ -177,14 +177,23 @@ function advertisedOf(
   });
 }
 
-/** The one that is named, or has the name of the protocol that brokers are to use; else the first. */
-function interBrokerListener(reader: ConfigReader, brokerListeners: readonly Endpoint[]): string {
+/** The one that is named, or has the name of the protocol that brokers are to use, or speaks it; else the first. */
+function interBrokerListener(
+  reader: ConfigReader,
+  brokerListeners: readonly Endpoint[],
+  protocols: () => SecurityProtocols,
+): string {
   const has = (name: string): boolean => brokerListeners.some(({ listenerName }) => listenerName === name);
   const key = 'inter.broker.listener.name';
   const named = reader.optionalString(key)?.toUpperCase();
   if (named === undefined) {
-    const protocol = reader.string('security.inter.broker.protocol').toUpperCase();
-    return has(protocol) ? protocol : (brokerListeners[0]?.listenerName ?? '');
+    const protocolKey = 'security.inter.broker.protocol';
+    const protocol = reader.string(protocolKey).toUpperCase();
+    if (has(protocol)) return protocol;
+    if (protocol === 'PLAINTEXT' || brokerListeners.length === 0) return brokerListeners[0]?.listenerName ?? '';
+    const speaking = brokerListeners.find(({ listenerName }) => protocols().get(listenerName) === protocol);
+    if (speaking !== undefined) return speaking.listenerName;
+    throw new ConfigError(protocolKey, `${protocolKey} is ${protocol}, which none of listeners speaks`);
   }
   if (brokerListeners.length > 0 && !has(named))
     throw new ConfigError(key, `${key} is ${named}, which listeners lacks`);
