@@ -57,7 +57,7 @@ export function splitList(list: string): string[] {
     .filter((item) => item !== '');
 }
 
-function parsePort(text: string, key: string): number {
+export function parsePort(text: string, key: string): number {
   const port = Number(text);
   if (port < 0 || port > 65_535) throw new ConfigError(key, `${key}: ${text} is not a port (0 to 65535)`);
   return port;

@@ -157,3 +157,14 @@ test('brokers that are told to use TLS do not fall back to a listener without it
   };
   expect(nodeConfigOf(texts(settings)).interBrokerListenerName).toBe('CLOSED');
 });
+
+test.each([
+  ['log.dirs', { 'log.dirs': '' }],
+  ['log.dir', { 'log.dir': '' }],
+  ['http.listeners', { 'http.listeners': 'http://localhost:8080,https://:8443' }],
+  ['admin.listeners', { 'admin.listeners': 'http://localhost:80900' }],
+  ['controller.quorum.voters', { 'controller.quorum.voters': '1@one:9093,2@two:9093,2@three:9093' }],
+  ['node.id', { 'process.roles': 'broker', listeners: 'PLAINTEXT://one:9092' }],
+])('what a node could not keep to stops the start: %s', (key, settings) => {
+  expect(objections({ ...combined, ...settings })).toEqual([key]);
+});

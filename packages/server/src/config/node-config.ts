@@ -6,7 +6,7 @@ import { limitsByAddress, ConfigError } from '@tidelog/metadata';
 import { Checks } from './checks.ts';
 import { completed } from './completed-settings.ts';
 import { ConfigReader } from './config-reader.ts';
-import { parseEndpoints, parseHostPorts, parseVoters, type Endpoint, type Voter } from './endpoints.ts';
+import { parseEndpoints, parseHostPorts, parsePort, parseVoters, type Endpoint, type Voter } from './endpoints.ts';
 import type { Properties } from './properties.ts';
 import { refuseUnprotected } from './protection.ts';
 import { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from '../security/authorizer-settings.ts';
@@ -70,6 +70,8 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     }),
   );
   const quorum = checks.run(() => quorumOf(reader));
+  checks.run(() => refuseVotingBroker(nodeId(), roles(), quorum()));
+  const logDirs = checks.run(() => logDirsOf(reader));
   const httpListener = checks.run(() => httpListenerOf(reader, 'http.listeners'));
   const adminListener = checks.run(() => httpListenerOf(reader, 'admin.listeners'));
   const authorizer = checks.run(() => authorizerSettingsOf(reader));
@@ -80,7 +82,6 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const nodeListeners = [controllerListenerNames()[0] ?? '', interBrokerListenerName()].filter((name) => {
     return securityProtocols().get(name) === 'PLAINTEXT';
   });
-  const logDirs = reader.isSet('log.dirs') ? reader.list('log.dirs') : reader.list('log.dir');
   return {
     reader,
     nodeId: nodeId(),
@@ -93,8 +94,8 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     controllerListenerNames: controllerListenerNames(),
     securityProtocols: securityProtocols(),
     sasl: sasl(),
-    logDirs,
-    metadataLogDir: reader.optionalString('metadata.log.dir') ?? logDirs[0] ?? '',
+    logDirs: logDirs(),
+    metadataLogDir: reader.optionalString('metadata.log.dir') ?? logDirs()[0] ?? '',
     quorum: quorum(),
     httpListener: httpListener(),
     adminListener: adminListener(),
@@ -202,6 +203,10 @@ function interBrokerListener(
 
 function quorumOf(reader: ConfigReader): NodeConfig['quorum'] {
   const voters = parseVoters(reader.list('controller.quorum.voters').join(','), 'controller.quorum.voters');
+  const twice = voters.find(({ nodeId }, i) => voters.findIndex((voter) => voter.nodeId === nodeId) !== i);
+  if (twice !== undefined) {
+    throw new ConfigError('controller.quorum.voters', `controller.quorum.voters has node ${twice.nodeId} twice`);
+  }
   if (voters.length > 0) return { kind: 'static', voters };
   const key = 'controller.quorum.bootstrap.servers';
   const servers = parseHostPorts(reader.list(key).join(','), key);
@@ -209,11 +214,28 @@ function quorumOf(reader: ConfigReader): NodeConfig['quorum'] {
   throw new ConfigError('controller.quorum.voters', `set controller.quorum.voters, or ${key} for a dynamic quorum`);
 }
 
+/** The quorum tells static voters by their ids alone. */
+function refuseVotingBroker(nodeId: number, { isController }: Roles, quorum: NodeConfig['quorum']): void {
+  if (isController || quorum.kind !== 'static' || quorum.voters.every((voter) => voter.nodeId !== nodeId)) return;
+  throw new ConfigError(
+    'node.id',
+    `node.id ${nodeId} is that of a controller in controller.quorum.voters: take another`,
+  );
+}
+
+function logDirsOf(reader: ConfigReader): readonly string[] {
+  const key = reader.isSet('log.dirs') ? 'log.dirs' : 'log.dir';
+  const logDirs = reader.list(key);
+  if (logDirs.length === 0) throw new ConfigError(key, `${key} must name at least one directory`);
+  return logDirs;
+}
+
 function httpListenerOf(reader: ConfigReader, key: string): HttpEndpoint | undefined {
-  const first = reader.list(key)[0];
+  const [first, second] = reader.list(key);
   if (first === undefined) return undefined;
+  if (second !== undefined) throw new ConfigError(key, `${key} takes one address: nothing would listen at ${second}`);
   const match = /^http(s?):\/\/(\[[^\]]*\]|[^:]*):(\d+)$/.exec(first.trim());
   if (match === null) throw new ConfigError(key, `${key}: "${first}" is not http://host:port or https://host:port`);
-  const [, secure, host = '', port] = match;
-  return { host: host.replace(/^\[|\]$/g, ''), port: Number(port), isSecure: secure === 's' };
+  const [, secure, host = '', port = ''] = match;
+  return { host: host.replace(/^\[|\]$/g, ''), port: parsePort(port, key), isSecure: secure === 's' };
 }
