@@ -168,3 +168,11 @@ test.each([
 ])('what a node could not keep to stops the start: %s', (key, settings) => {
   expect(objections({ ...combined, ...settings })).toEqual([key]);
 });
+
+test('a key for a listener that there is not is a warning: it protects nothing', () => {
+  // The first is what KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH comes to.
+  const lost = ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.SSL.ssl.client.auth'];
+  const keys = [...lost, 'listener.name.ssl.ssl.client.auth', 'listener.name.http.ssl.client.auth'];
+  const settings = { ...combined, ...Object.fromEntries(keys.map((key) => [key, 'required'])) };
+  expect(nodeConfigOf(texts(settings)).warnings).toEqual([expect.stringMatching(`: ${lost.join(', ')}$`)]);
+});

@@ -100,8 +100,21 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     httpListener: httpListener(),
     adminListener: adminListener(),
     authorizer: authorizer(),
-    warnings: [...authorizerWarnings(authorizer(), { reader, nodeListeners }), ...reader.warnings],
+    warnings: [
+      ...authorizerWarnings(authorizer(), { reader, nodeListeners }),
+      ...listenerWarnings(texts, securityProtocols()),
+      ...reader.warnings,
+    ],
   };
+}
+
+function listenerWarnings(texts: Properties, protocols: SecurityProtocols): string[] {
+  const names = ['http', 'admin', ...Array.from(protocols.keys(), (name) => name.toLowerCase())];
+  const lost = [...texts.keys()].filter((key) => {
+    return key.startsWith('listener.name.') && !names.some((name) => key.startsWith(`listener.name.${name}.`));
+  });
+  const why = 'no listener has that name (in lower case; in a variable its _ is written __)';
+  return lost.length === 0 ? [] : [`set, but without effect, as ${why}: ${lost.join(', ')}`];
 }
 
 type Roles = Pick<NodeConfig, 'isBroker' | 'isController'>;
