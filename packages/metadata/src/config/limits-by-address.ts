@@ -12,7 +12,7 @@ export function limitsByAddress(text: string): ReadonlyMap<string, number> {
   return new Map(
     entries.map((entry) => {
       const [, address = '', count] = /^(.*):(\d+)$/.exec(entry) ?? [];
-      if (isAddress(address)) return [address, Number(count)];
+      if (isAddress(address)) return [asSocketsTell(address), Number(count)];
       throw new ConfigError(
         overridesKey,
         `${overridesKey}: "${entry}" is no address with a number, as 10.0.0.7:100 is`,
@@ -25,4 +25,15 @@ function isAddress(text: string): boolean {
   if (/^[\da-f.]*:[\da-f.:]+(%.+)?$/i.test(text)) return URL.canParse(`http://[${text.split('%')[0]}]`);
   const parts = text.split('.');
   return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255);
+}
+
+/** IPv6 in its shortest form, which is not Java's; IPv4 as such, also where it is mapped into IPv6. */
+function asSocketsTell(address: string): string {
+  if (!address.includes(':')) return address;
+  const [bare, ...zone] = address.split('%');
+  const shortest = new URL(`http://[${bare}]`).hostname.slice(1, -1);
+  const mapped = /^::ffff:(\w+):(\w+)$/.exec(shortest);
+  if (mapped === null) return [shortest, ...zone].join('%');
+  const groups = mapped.slice(1).map((group) => Number.parseInt(group, 16));
+  return groups.flatMap((group) => [group >> 8, group & 0xff]).join('.');
 }

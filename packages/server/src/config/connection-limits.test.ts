@@ -70,3 +70,10 @@ test('the limits of a broker can be changed while it runs', async () => {
   await expect.poll(isClosed).toBe(false);
   for (const socket of sockets) socket.destroy();
 });
+
+test('an override counts however its IPv6 address is written', () => {
+  const overrides = '0:0:0:0:0:0:0:1:5,2001:DB8::0A:6,::ffff:10.0.0.7:7,FE80:0::1%eth0:8';
+  const config = nodeConfigOf(new Map(Object.entries({ ...settings, 'max.connections.per.ip.overrides': overrides })));
+  const addresses = [...connectionLimits(config).maxConnectionsPerIpOverrides.keys()];
+  expect(addresses).toEqual(['::1', '2001:db8::a', '10.0.0.7', 'fe80::1%eth0']);
+});
