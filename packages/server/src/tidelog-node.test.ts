@@ -1,4 +1,6 @@
 import { createNodeWorld, MemoryDisk, SeededRandom, silentLogger, type World } from '@tidelog/core';
+import { Connection } from '@tidelog/net';
+import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { MetricsRegistry } from './metrics/metrics-registry.ts';
 import { readIdentity } from './storage.ts';
@@ -66,4 +68,19 @@ test('a node among others makes up no cluster of its own, in which none of them 
   const quorum = { 'controller.quorum.voters': '1@127.0.0.1:9093,2@127.0.0.1:9095' };
   await expect(start(on, quorum)).rejects.toThrow('give the same to all nodes as storage.cluster.id');
   expect(readIdentity(on.disk, '/data')).toBeUndefined();
+});
+
+test("a controller's listener keeps to a limit on connections that is set for it alone", async () => {
+  const [port = 0] = await freePorts(1);
+  const settings = { listeners: `CONTROLLER://127.0.0.1:${port}`, 'listener.name.controller.max.connections': '0' };
+  const on = world();
+  const node = await start(on, settings);
+  const connection = new Connection({ world: on, logger: silentLogger, host: '127.0.0.1', port, clientId: 'test' });
+  const outcome = await connection.versions().then(
+    () => 'served',
+    () => 'refused',
+  );
+  connection.close();
+  await node.stop();
+  expect(outcome).toBe('refused');
 });

@@ -1,6 +1,7 @@
 /** The controller role: decides while its node leads the quorum, and serves the controller listener. */
 import { Controller, quorumHandlers } from '@tidelog/controller';
-import { Dispatcher, KafkaListener } from '@tidelog/net';
+import { ConnectionGate, Dispatcher, KafkaListener } from '@tidelog/net';
+import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
 import { controllerConfig, networkLimits } from '../config/settings.ts';
 import { advertisedFeatures } from '../features.ts';
 import { readFirstUsers } from '../security/first-users.ts';
@@ -43,6 +44,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
       port,
       name: listenerName,
       limits: networkLimits(config),
+      gate: new ConnectionGate(ownConnectionLimits(config, listenerName), new ConnectionGate(connectionLimits(config))),
       budgets: parts.budgets,
       isPrivileged: true,
       ...parts.security.inbound(listenerName),
