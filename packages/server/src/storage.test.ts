@@ -26,3 +26,12 @@ test('what must be formatted already is not formatted in passing', () => {
   const disk = new MemoryDisk();
   expect(() => openStorage({ disk, random, logDirs: ['/a'], nodeId: 3 })).toThrow('is not formatted');
 });
+
+test('a start that is refused for one directory formats no other', () => {
+  const disk = new MemoryDisk();
+  formatStorage({ disk, random, logDirs: ['/old'], nodeId: 3 });
+  const options = { disk, random, logDirs: ['/new', '/old'], nodeId: 3 };
+  expect(() => formatStorage({ ...options, nodeId: 4 })).toThrow('/old belongs to node 3');
+  expect(() => formatStorage({ ...options, clusterId: 'theirs' })).toThrow('/old belongs to cluster');
+  expect(formatStorage(options).identities).toHaveLength(2);
+});

@@ -56,6 +56,8 @@ export function formatStorage(options: StorageOptions): OpenedStorage {
   const found = readAll(options);
   const known = found.flatMap(({ identity }) => identity ?? []);
   const clusterId = options.clusterId ?? known[0]?.clusterId ?? randomUuid(random);
+  // Before anything is written: a new directory must not keep what the settings had wrong.
+  for (const identity of known) checkIdentity(identity, { clusterId, nodeId });
   return collect(found, { clusterId, nodeId }, ({ path, identity }) => {
     if (identity !== undefined) return identity;
     const directoryId = options.directoryIds?.get(path) ?? randomUuid(random);
