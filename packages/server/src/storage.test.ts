@@ -35,3 +35,13 @@ test('a start that is refused for one directory formats no other', () => {
   expect(() => formatStorage({ ...options, clusterId: 'theirs' })).toThrow('/old belongs to cluster');
   expect(formatStorage(options).identities).toHaveLength(2);
 });
+
+test('a copy of a directory is refused beside its original: replicas are assigned by their ids', () => {
+  const disk = new MemoryDisk();
+  formatStorage({ disk, random, logDirs: ['/a'], nodeId: 3 });
+  disk.makeDirectory('/copy');
+  disk.replaceFile('/copy/meta.properties', disk.readFile('/a/meta.properties'));
+  const options = { disk, random, logDirs: ['/a', '/copy'], nodeId: 3 };
+  expect(() => formatStorage(options)).toThrow('/a and /copy have the same directory.id');
+  expect(() => openStorage(options)).toThrow('/a and /copy have the same directory.id');
+});

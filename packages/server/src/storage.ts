@@ -114,6 +114,10 @@ function collect(
       if (directory.error !== undefined) throw directory.error;
       const identity = identify(directory);
       checkIdentity(identity, expected);
+      const twin = identities.find(({ directoryId }) => directoryId === identity.directoryId);
+      if (twin !== undefined) {
+        throw new StorageError(`${twin.path} and ${path} have the same directory.id: name only one of them`);
+      }
       identities.push(identity);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
