@@ -19,3 +19,10 @@ test.each([
 test.each(['default', 'RULE:^CN=(.*?),OU=$/$1', 'DEFAULT RULE:a/b/', 'RULE:(/a/'])('%s is no rule', (rules) => {
   expect(() => principalMapping(rules)).toThrow(/^ssl\.principal\.mapping\.rules: /);
 });
+
+test('what means something else in Java is refused, since the next rule would name the user instead', () => {
+  for (const pattern of [String.raw`^CN=(\p{L}+),.*$`, String.raw`\ACN=(.*?),.*\z`, String.raw`CN=(\QAlice\E),.*`]) {
+    expect(() => principalMapping(`RULE:${pattern}/$1/,DEFAULT`)).toThrow('only Java');
+  }
+  expect(principalMapping(String.raw`RULE:^CN=(\w+)\\p$/$1/`)(String.raw`CN=a\p`)).toBe('a');
+});

@@ -34,6 +34,9 @@ export function principalMapping(rules: string): PrincipalMapping {
 }
 
 function mappingOf(pattern: string, replacement: string, letters: string): PrincipalMapping {
+  // JavaScript would take these for the letters themselves.
+  const foreign = pattern.match(/\\./g)?.find((escape) => /[AEGHNPQRVXZaehpz]/.test(escape));
+  if (foreign !== undefined) throw new ConfigError(key, `${key}: "${pattern}" has ${foreign}, which only Java knows`);
   const whole = expressionOf(`^(?:${pattern})$`, pattern);
   const all = expressionOf(pattern, pattern, 'g');
   return (name) => {
