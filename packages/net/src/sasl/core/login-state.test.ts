@@ -59,3 +59,9 @@ test('a session has the limit of the mechanism that the client chose', () => {
   state.onHandshake('PLAIN', 0);
   expect(state.onSucceeded(alice, 0)).toBe(5000);
 });
+
+test('a session of less than a second can be renewed before it ends', () => {
+  expect(loggedIn(0, { ...alice, validMs: 900 }).onHandshake('PLAIN', 765)).toBe(ErrorCode.NONE);
+  expect(loggedIn(500).onHandshake('PLAIN', 425)).toBe(ErrorCode.NONE);
+  expect(loggedIn(500).onHandshake('PLAIN', 10)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
+});

@@ -25,7 +25,7 @@ export interface Login {
 const loginApis: ReadonlySet<number> = new Set([SaslHandshake.key, SaslAuthenticate.key]);
 /** Versions asked for twice, a handshake, a few messages: nobody needs more. */
 const requestsBeforeLogin = 20;
-/** Who logs in again so soon has misread how long the session lasts. */
+/** Who logs in again so soon has misread how long the session lasts, unless half of it is over. */
 const loginAgainMinMs: Millis = 1000;
 
 export class LoginState {
@@ -81,7 +81,8 @@ export class LoginState {
   onHandshake(mechanism: string, now: Millis): ErrorCode {
     const isFirst = this.#principal === undefined;
     if (this.#isExchanging) return this.#end(ErrorCode.ILLEGAL_SASL_STATE);
-    if (!isFirst && now - this.#loggedInAt < loginAgainMinMs) return ErrorCode.ILLEGAL_SASL_STATE;
+    const againMs = Math.min(loginAgainMinMs, (this.#endsAt - this.#loggedInAt) / 2);
+    if (!isFirst && now - this.#loggedInAt < againMs) return ErrorCode.ILLEGAL_SASL_STATE;
     if (!this.#rules.mechanisms.includes(mechanism)) return this.#end(ErrorCode.UNSUPPORTED_SASL_MECHANISM);
     if (!isFirst && mechanism !== this.#mechanism) return this.#end(ErrorCode.ILLEGAL_SASL_STATE);
     this.#mechanism = mechanism;
