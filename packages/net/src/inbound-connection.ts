@@ -345,6 +345,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     deadlines.cancel(this.#mutedUntil);
     requestBytes.forget(this.#roomForRequests);
     this.#partialFrames.forget(this);
+    this.#frames.clear();
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {
       tell(call.abandon(), this.peer, this.shared.log);
