@@ -22,6 +22,7 @@ const engine = new KeptEngine({
   codec,
   open: () => zlib.createZstdDecompress({ params }),
   finish: zlib.constants.ZSTD_e_end,
+  refusesRest: true,
 });
 
 export function zstdCompress(bytes: Buffer, level: number = defaultLevel): Buffer {

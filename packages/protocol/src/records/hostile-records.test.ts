@@ -215,3 +215,9 @@ test('mutated batches are judged alike in any pieces, and read or refused, never
   }
   expect(refused).toBeGreaterThan(500);
 });
+
+test('bytes behind a zstd frame are refused: consumers would stop at them for good', () => {
+  const batch = buildBatch({ records: [record('a')], codec: 'zstd' });
+  expect(answer(forged(batch, (copy) => Buffer.concat([copy, Buffer.from('no frame')])))).toBe('CORRUPT_MESSAGE');
+  expect(answer(batch)).toBe('NONE');
+});

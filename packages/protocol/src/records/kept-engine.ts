@@ -32,6 +32,8 @@ export interface KeptEngineOptions {
   readonly open: () => Zlib;
   /** The flush flag that says that no more input comes. */
   readonly finish: number;
+  /** The engine stops in silence at bytes that are not of its format, and other readers of that format fail there. */
+  readonly refusesRest?: boolean;
 }
 
 export class KeptEngine {
@@ -51,7 +53,7 @@ export class KeptEngine {
     this.#stream ??= this.#open();
     if (this.#stream === undefined) return undefined;
     const { _handle: engine, _writeState: left } = this.#stream;
-    const { codec, finish } = this.#options;
+    const { codec, finish, refusesRest = false } = this.#options;
     // A byte more than allowed shows that there is more.
     const most = maxOutputLength + 1;
     let out = memoryOf(Math.min(claimed + 1, most));
@@ -70,6 +72,7 @@ export class KeptEngine {
     // Now, because an engine may hold as much memory as a frame has asked for.
     engine.reset();
     if (length === most) throw tooLarge(codec, maxOutputLength);
+    if (refusesRest && taken < bytes.length) throw corrupt(codec, 'bytes follow the frame');
     return out.subarray(0, length);
   }
 
