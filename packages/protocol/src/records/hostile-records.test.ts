@@ -10,6 +10,7 @@ import { cutAt, forged, inPieces, randomBatch } from './testing/random-batches.t
 import { validateClientFrame, validateClientHeader } from './validate-header.ts';
 import { validateRecords, type RecordErrors } from './validate-records.ts';
 import { writeVarint } from './varint.ts';
+import { xxhash32 } from './xxhash32.ts';
 
 const record = (text: string) => ({ key: Buffer.from(text), value: Buffer.from('value'), timestamp: 10_000 });
 const good = buildBatch({ records: [record('a'), record('b'), record('c')] });
@@ -219,5 +220,17 @@ test('mutated batches are judged alike in any pieces, and read or refused, never
 test('bytes behind a zstd frame are refused: consumers would stop at them for good', () => {
   const batch = buildBatch({ records: [record('a')], codec: 'zstd' });
   expect(answer(forged(batch, (copy) => Buffer.concat([copy, Buffer.from('no frame')])))).toBe('CORRUPT_MESSAGE');
+  expect(answer(batch)).toBe('NONE');
+});
+
+test("LZ4 blocks that lean on each other are refused: Java's consumer does not read them", () => {
+  const batch = buildBatch({ records: [record('a')], codec: 'lz4' });
+  const linked = forged(batch, (copy) => {
+    const frame = copy.subarray(batchHeaderLength);
+    frame[4] = must(frame[4]) & ~0x20;
+    frame[6] = (xxhash32(frame, 4, 6) >>> 8) & 0xff;
+  });
+  expect([...recordsOf(Chunks.of(linked))]).toHaveLength(1);
+  expect(answer(linked)).toBe('INVALID_RECORD');
   expect(answer(batch)).toBe('NONE');
 });

@@ -7,6 +7,7 @@
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
  */
+import type { Chunks } from '@tidelog/core';
 import { corrupt, tooLarge } from './compression-errors.ts';
 import { xxhash32 } from './xxhash32.ts';
 
@@ -57,6 +58,11 @@ export function readLz4Frame(bytes: Buffer, maxOutputLength: number): Buffer {
   }
   if (contentChecksum !== undefined && xxhash32(out) !== contentChecksum) throw corrupt(codec, 'content checksum');
   return out;
+}
+
+/** Whether the blocks of the frame at `at`, which has been read before, lean on each other. */
+export function hasLinkedBlocks(bytes: Chunks, at: number): boolean {
+  return (bytes.contiguous(at + 4, 1).readUInt8(0) & flags.independent) === 0;
 }
 
 function readFrame(bytes: Buffer): Frame {

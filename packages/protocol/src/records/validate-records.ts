@@ -8,6 +8,7 @@ import { Chunks } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { decompressBriefly } from './compression.ts';
+import { hasLinkedBlocks } from './lz4-frame.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { newRecordWalk, walkRecords, type RecordWalk } from './record-walk.ts';
 import { recordsPayload } from './records-of.ts';
@@ -76,6 +77,9 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
     return isOthersFault ? refused(ErrorCode.KAFKA_STORAGE_ERROR, tooMuchAtOnce) : refused(error.code, error.detail);
   }
   decompressed.bytes += payload.length;
+  if (header.codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength)) {
+    return refused(ErrorCode.INVALID_RECORD, "lz4: blocks that lean on each other, which Java's consumer cannot read");
+  }
   return validatePayload(Chunks.of(payload), 0, header, options);
 }
 
