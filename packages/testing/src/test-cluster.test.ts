@@ -142,3 +142,23 @@ test('a node that does not exist is refused with the ones that do', async () => 
   await using cluster = await createCluster({ brokers: 1 });
   expect(() => cluster.kill(4)).toThrow('the cluster has the nodes 1 to 1, not 4');
 });
+
+test('a stop comes to an end for a node that stands still, is stopping already, or is killed meanwhile', async () => {
+  await using cluster = await createCluster();
+  cluster.pause(1);
+  await cluster.restart(1);
+  await Promise.all([cluster.stop(1), cluster.stop(1), cluster.restart(1)]);
+  const stopped = cluster.stop(1);
+  cluster.kill(1);
+  await stopped;
+  expect(cluster.isRunning(1)).toBe(false);
+});
+
+test('a cluster that was closed starts no node again', async () => {
+  const cluster = await createCluster();
+  const refused = expect(cluster.restart(1)).rejects.toThrow('the cluster is closed');
+  await cluster.close();
+  await refused;
+  await expect(cluster.restart(1)).rejects.toThrow('the cluster is closed');
+  expect(existsSync(cluster.directory)).toBe(false);
+});

@@ -108,6 +108,7 @@ export class TestCluster implements AsyncDisposable {
   readonly directory: string;
   readonly #nodes: readonly TestNode[];
   readonly #links: Links;
+  #isClosed = false;
 
   /** @internal */
   constructor({ brokers, clusterId, directory, nodes, links }: TestClusterParts) {
@@ -147,7 +148,7 @@ export class TestCluster implements AsyncDisposable {
     this.#node(id).kill();
   }
 
-  /** As SIGTERM: the node leaves in good order. */
+  /** As SIGTERM: the node leaves in good order, also one that was paused. */
   async stop(id: number): Promise<void> {
     await this.#node(id).stop();
   }
@@ -155,7 +156,8 @@ export class TestCluster implements AsyncDisposable {
   /** Starts a node that was killed or stopped; resolves when it serves again. */
   async restart(id: number): Promise<void> {
     const node = this.#node(id);
-    if (node.running !== undefined) await node.stop();
+    if (node.running !== undefined || node.isStopping) await node.stop();
+    if (this.#isClosed) throw new Error(`node ${id} does not start again: the cluster is closed`);
     await node.start();
   }
 
@@ -180,6 +182,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** Ends all nodes at once and removes what they wrote. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     this.#links.heal();
     for (const node of this.#nodes) node.kill();
     // Operations that were under way in the thread pool may still make files.

@@ -25,6 +25,7 @@ export class TestNode {
   readonly #options: TestNodeOptions;
   #gate: Gate | undefined;
   #node: TidelogNode | undefined;
+  #stopping: TidelogNode | undefined;
   #failure: Error | undefined;
 
   constructor(options: TestNodeOptions) {
@@ -35,6 +36,10 @@ export class TestNode {
   /** The production node while it serves. */
   get running(): TidelogNode | undefined {
     return this.#node;
+  }
+
+  get isStopping(): boolean {
+    return this.#stopping !== undefined;
   }
 
   /** Resolves when it serves. */
@@ -66,13 +71,20 @@ export class TestNode {
     }
   }
 
-  /** As SIGTERM does: leaderships move away, the logs are flushed and marked clean. */
+  /** As SIGTERM does: leaderships move away, the logs are flushed and marked clean. One that stands still goes on. */
   async stop(): Promise<void> {
     const gate = this.#gate;
-    const node = this.#node;
+    if (gate === undefined) return;
+    this.#stopping ??= this.#node;
     this.#node = undefined;
-    await node?.stop();
-    if (this.#gate === gate) this.kill();
+    gate.resume();
+    // Nothing that a dead node waits for comes any more.
+    const killed = new Promise<void>((resolve) => gate.onKill(resolve));
+    try {
+      await Promise.race([this.#stopping?.stop(), killed]);
+    } finally {
+      if (this.#gate === gate) this.kill();
+    }
   }
 
   /** As SIGKILL does: nothing is flushed, nobody is told; peers see their connections break. */
@@ -80,6 +92,7 @@ export class TestNode {
     const gate = this.#gate;
     this.#gate = undefined;
     this.#node = undefined;
+    this.#stopping = undefined;
     gate?.kill();
   }
 
