@@ -162,3 +162,9 @@ test('a cluster that was closed starts no node again', async () => {
   await expect(cluster.restart(1)).rejects.toThrow('the cluster is closed');
   expect(existsSync(cluster.directory)).toBe(false);
 });
+
+test('a cut from a node that does not exist is refused, and so is a cluster without nodes', async () => {
+  await using cluster = await createCluster();
+  expect(() => cluster.partition([0], [1])).toThrow('the cluster has the nodes 1 to 1, not 0');
+  await expect(createCluster({ brokers: 0 })).rejects.toThrow('brokers is a whole number from 1 on, not 0');
+});

@@ -43,6 +43,7 @@ function removeDirectories(): void {
 /** Starts a cluster and resolves when all its brokers serve. */
 export async function createCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   const { brokers: count = 1, settings = {}, onLog = () => undefined } = options;
+  if (!Number.isInteger(count) || count < 1) throw new Error(`brokers is a whole number from 1 on, not ${count}`);
   const ports = await freePorts(count * 2);
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-testing-'));
   if (directories.size === 0) process.on('exit', removeDirectories);
@@ -172,6 +173,8 @@ export class TestCluster implements AsyncDisposable {
 
   /** Cuts the nodes of one side off from those of the other, in both directions. Clients still reach all of them. */
   partition(some: readonly number[], others: readonly number[]): void {
+    // A cut that cuts nothing would let a test pass that has tried nothing.
+    for (const id of [...some, ...others]) this.#node(id);
     this.#links.cut(some, others);
   }
 
