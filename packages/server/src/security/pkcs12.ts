@@ -25,7 +25,7 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<KeySt
   const certificates: string[] = [];
   // What is not RSA is left as it stands.
   for (const { type, key, cert, asn1 } of bags) {
-    if (cert) certificates.push(pem('CERTIFICATE', forge.pki.certificateToAsn1(cert)));
+    if (cert) certificates.push(pem('CERTIFICATE', withSignedAlgorithm(forge.pki.certificateToAsn1(cert))));
     else if (type === forge.pki.oids['certBag']) certificates.push(pem('CERTIFICATE', asn1));
     else if (key) keys.push(pem('PRIVATE KEY', forge.pki.wrapRsaPrivateKey(forge.pki.privateKeyToAsn1(key))));
     else keys.push(pem('PRIVATE KEY', asn1));
@@ -36,4 +36,15 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<KeySt
   const own = certificates.find((certificate) => new X509Certificate(certificate).checkPrivateKey(secret));
   if (own === undefined) throw new Error('it has a key, but not the certificate of that key');
   return { key, certificates: [own, ...certificates.filter((certificate) => certificate !== own)] };
+}
+
+/**
+ * A certificate names the algorithm of its signature twice, in what is signed and behind it, and both have to be the
+ * same bytes. The library writes the second one anew, and the parameters of RSA-PSS not always as they were.
+ */
+function withSignedAlgorithm(certificate: asn1.Asn1): asn1.Asn1 {
+  const [signed, , signature] = certificate.value as [asn1.Asn1, asn1.Asn1, asn1.Asn1];
+  // Only the version and the serial number stand before it, and neither is a sequence.
+  const algorithm = (signed.value as asn1.Asn1[]).find(({ type }) => type === certificate.type);
+  return algorithm === undefined ? certificate : { ...certificate, value: [signed, algorithm, signature] };
 }
