@@ -176,3 +176,11 @@ test('a key for a listener that there is not is a warning: it protects nothing',
   const settings = { ...combined, ...Object.fromEntries(keys.map((key) => [key, 'required'])) };
   expect(nodeConfigOf(texts(settings)).warnings).toEqual([expect.stringMatching(`: ${lost.join(', ')}$`)]);
 });
+
+test('beside listeners with TLS a controller is not open to the network unless the map says so', () => {
+  const map = 'listener.security.protocol.map';
+  const settings = { ...combined, listeners: 'SSL://one:9092,CONTROLLER://:9093' };
+  expect(objections(settings)).toEqual([map]);
+  expect(objections({ ...settings, [map]: 'SSL:SSL,CONTROLLER:PLAINTEXT' })).toEqual([]);
+  expect(objections({ listeners: 'SSL://one:9092' })).toEqual([]);
+});

@@ -1,4 +1,5 @@
 /** What each listener demands of a connection: `listener.security.protocol.map`, by the listener's name. */
+import { isLoopback } from '@tidelog/core';
 import { ConfigError } from '@tidelog/metadata';
 import type { ConfigReader } from '../config/config-reader.ts';
 import { splitList, type Endpoint } from '../config/endpoints.ts';
@@ -35,9 +36,14 @@ export function securityProtocolsOf(
     map.set(name.toUpperCase(), protocol);
   }
   const names = new Set([...listeners.map(({ listenerName }) => listenerName), ...controllerNames]);
+  const isSecured = listeners.some(({ listenerName }) => (map.get(listenerName) ?? 'PLAINTEXT') !== 'PLAINTEXT');
+  const wouldBeAGap = (name: string): boolean =>
+    isSecured && listeners.some(({ listenerName, host }) => listenerName === name && !isLoopback(host));
   for (const name of names) {
-    // As in Kafka, a controller listener that the map does not name is plaintext while the map is left at its default.
-    if (!map.has(name) && !reader.isSet(key) && controllerNames.includes(name)) map.set(name, 'PLAINTEXT');
+    // As in Kafka, a controller listener that the map does not name is plaintext while the map is left at its default,
+    // but not beside listeners that are secured: whoever reaches a controller can change everything.
+    const isPlaintext = !reader.isSet(key) && controllerNames.includes(name) && !wouldBeAGap(name);
+    if (!map.has(name) && isPlaintext) map.set(name, 'PLAINTEXT');
     if (!map.has(name)) throw new ConfigError(key, `${key} has no protocol for the listener ${name}`);
   }
   return map;
