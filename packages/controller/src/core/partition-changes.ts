@@ -28,6 +28,8 @@ export interface BrokerOverride {
   readonly cordoning?: number;
   /** Of `leaving`: it came back without having stopped cleanly. */
   readonly unclean?: boolean;
+  /** Stays, but its replica may have begun anew: it is not eligible any more. */
+  readonly emptied?: number | undefined;
 }
 
 export interface PartitionChangePlan extends BrokerOverride {
@@ -42,7 +44,8 @@ export interface PartitionChangePlan extends BrokerOverride {
 }
 
 export function planChange(context: DecisionContext, plan: PartitionChangePlan): PartitionChangeRecord | undefined {
-  const { topic, partitionId, partition, leaving } = plan;
+  const { topic, partitionId, partition } = plan;
+  const lossy = plan.unclean === true ? plan.leaving : plan.emptied;
   return planPartitionChange({
     topicId: topic.id,
     partitionId,
@@ -53,7 +56,7 @@ export function planChange(context: DecisionContext, plan: PartitionChangePlan):
     hasRoom: (id) => hasRoom(context, plan, id),
     minInSyncReplicas: plan.minInSyncReplicas ?? minInSyncReplicas(context, topic.name),
     elrEnabled: isElrEnabled(context.image),
-    ...(plan.unclean === true && leaving !== undefined ? { uncleanShutdown: new Set([leaving]) } : {}),
+    ...(lossy === undefined ? {} : { uncleanShutdown: new Set([lossy]) }),
     defaultDirectory: (id) => defaultDirectory(context, id),
   });
 }

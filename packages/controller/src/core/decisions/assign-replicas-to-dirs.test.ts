@@ -30,6 +30,14 @@ function lastLeaderWithEmptyDisk(replicas: number[]): CoreHarness {
   return harness;
 }
 
+/** Broker 1 has stopped cleanly, eligible, and starts without the directory of its replica. */
+function restartWithOtherDirectory(harness: CoreHarness): void {
+  const logDirs = [randomUuid(random)];
+  harness.bringUp([1], { logDirs, previousBrokerEpoch: harness.state.image.cluster.brokerEpoch(1) });
+  expect(harness.partition('t').elr).toContain(1);
+  assign(harness, 1, logDirs[0] ?? '');
+}
+
 function assign(harness: CoreHarness, brokerId: number, id: Uuid): void {
   const topicId = harness.state.image.topics.get('t')?.id ?? '';
   const directories = [{ id, topics: [{ topicId, partitions: [{ partitionIndex: 0 }] }] }];
@@ -82,6 +90,33 @@ describe('AssignReplicasToDirs', () => {
     const harness = twoInSync();
     assign(harness, 1, failed);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
+  });
+
+  it('does not elect an eligible replica that was made anew because its directory is gone', () => {
+    const harness = twoInSync();
+    harness.silence(1);
+    harness.silence(2);
+    restartWithOtherDirectory(harness);
+    expect(harness.partition('t')).toMatchObject({ leader: -1, elr: [2] });
+    harness.heartbeat(2);
+    expect(harness.partition('t')).toMatchObject({ leader: 2, isr: [2] });
+  });
+
+  it('does not let such a replica take over from a leader that dies before it has caught up', () => {
+    const harness = twoInSync();
+    harness.silence(1);
+    restartWithOtherDirectory(harness);
+    harness.silence(2);
+    expect(harness.partition('t')).toMatchObject({ leader: -1, elr: [2] });
+  });
+
+  it('elects such a replica where it is the only one', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1]);
+    harness.createTopic('t', { assignments: [[1]] });
+    harness.silence(1);
+    restartWithOtherDirectory(harness);
+    expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1] });
   });
 
   it('does not elect the last leader when its disk was replaced and another replica has more', () => {

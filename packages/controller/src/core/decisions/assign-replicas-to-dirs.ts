@@ -1,7 +1,8 @@
 /**
  * AssignReplicasToDirs (KIP-858): a broker says in which directories it put its replicas. A replica in a directory that
  * has failed meanwhile leaves the ISR and the leadership; one whose disk is full or damaged too, unless it is the last
- * in sync and no eligible one can take over: it still serves what it has.
+ * in sync and no eligible one can take over: it still serves what it has. One that was in a directory which the broker
+ * does not have any more was made anew: it is not eligible, however cleanly its broker has stopped.
  */
 import type { Uuid } from '@tidelog/core';
 import {
@@ -66,13 +67,14 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   const directories = new Map([[brokerId, directory]]);
   const registered = context.image.cluster.broker(brokerId)?.logDirs ?? [];
   const isOnline = isOnlineDirectory(directory, registered);
+  const emptied = wasInGoneDirectory(context, partition, brokerId) ? brokerId : undefined;
   const planned = planChange(context, {
     topic,
     partitionId,
     partition,
     target: { directories, ...(isOnline ? lossOf(context, partition, brokerId) : { isr: others }) },
     // What is in a directory that is offline may come back with it, and what is lost does not.
-    ...(isOnline ? {} : { leaving: brokerId, unclean: isReservedDirectory(directory) }),
+    ...(isOnline ? { emptied } : { leaving: brokerId, unclean: isReservedDirectory(directory) }),
   });
   const hasSuccessor = others.length > 0 || partition.elr.includes(planned?.leader ?? noLeader);
   if (directory === DirectoryId.UNFIT && !hasSuccessor) return ErrorCode.NONE;
@@ -80,18 +82,23 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   return ErrorCode.NONE;
 }
 
+function wasInGoneDirectory({ image }: DecisionContext, partition: PartitionImage, brokerId: number): boolean {
+  const former = partition.directories[partition.replicas.indexOf(brokerId)];
+  const registered = image.cluster.broker(brokerId)?.logDirs ?? [];
+  return former !== undefined && !isReservedDirectory(former) && !registered.includes(former);
+}
+
 /**
  * The disk under the replica was replaced by an empty one. Where it led last, and another replica still has its disk,
  * that one misses less: who leads is for an operator to say, and an unclean election takes the other first.
  */
-function lossOf({ image }: DecisionContext, partition: PartitionImage, brokerId: number): PartitionTarget {
+function lossOf(context: DecisionContext, partition: PartitionImage, brokerId: number): PartitionTarget {
   const hasItsDisk = (id: number): boolean => {
-    const broker = image.cluster.broker(id);
+    const broker = context.image.cluster.broker(id);
     return broker !== undefined && hasDirectory(partition, broker);
   };
-  const former = partition.directories[partition.replicas.indexOf(brokerId)];
   if (partition.leader !== noLeader || !partition.lastKnownElr.includes(brokerId)) return {};
-  if (former === undefined || isReservedDirectory(former) || hasItsDisk(brokerId)) return {};
+  if (!wasInGoneDirectory(context, partition, brokerId)) return {};
   const others = without(partition.replicas, [brokerId]).filter(hasItsDisk);
   return others.length === 0 ? {} : { lastKnownElr: [...others, brokerId] };
 }
