@@ -69,8 +69,7 @@ function decide(
     if (!validateOnly) records.push(...planned);
     return { resourceType, resourceName, errorCode: ErrorCode.NONE, errorMessage: null };
   });
-  records.push(...consequences(context, records));
-  return { records, response: { responses } };
+  return { records: [...records, ...consequences(context, records)], response: { responses } };
 }
 
 /** A smaller min.insync.replicas may make an ISR large enough: then nobody outside it is eligible any more. */

@@ -57,13 +57,13 @@ export function decideBrokerHeartbeat(
   if (next === 'SHUTDOWN_NOW') context.sessions.remove(brokerId);
   else if (next === 'UNFENCED') records.push(...roomierLeaders(context, broker, request));
   // A directory fails seldom, and never together with a change of state that matters more.
-  if (records.length === 0) records.push(...planDirectoriesOffline(context, broker, request.offlineLogDirs));
+  const decided = records.length > 0 ? records : planDirectoriesOffline(context, broker, request.offlineLogDirs);
   const response = answer(ErrorCode.NONE, {
     isCaughtUp: isCaughtUp(context, request, broker),
     isFenced: next === 'FENCED' || next === 'SHUTDOWN_NOW',
     shouldShutDown: next === 'SHUTDOWN_NOW',
   });
-  return { records, response, divisible: true, ...(next === current ? {} : { became: next }) };
+  return { records: decided, response, divisible: true, ...(next === current ? {} : { became: next }) };
 }
 
 function answer(

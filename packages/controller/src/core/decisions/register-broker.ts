@@ -28,13 +28,10 @@ export function decideRegisterBroker(
     const response = { errorCode: verdict.errorCode, brokerEpoch: -1 };
     return { records: [], response, detail: verdict.errorMessage };
   }
-  const records: MetadataRecord[] = [];
   const isSame = existing?.incarnationId === incarnationId;
-  if (!isSame) {
-    // Of a broker that was unregistered nobody knows what its disks held meanwhile.
-    const unclean = existing === undefined || request.previousBrokerEpoch !== existing.epoch;
-    records.push(...planBrokerLeaving(context, { brokerId, unclean }));
-  }
+  // Of a broker that was unregistered nobody knows what its disks held meanwhile.
+  const unclean = existing === undefined || request.previousBrokerEpoch !== existing.epoch;
+  const records: MetadataRecord[] = isSame ? [] : planBrokerLeaving(context, { brokerId, unclean });
   const brokerEpoch = isSame ? existing.epoch : context.nextOffset + records.length;
   records.push(registration(request, brokerEpoch, isSame ? existing : undefined));
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: -1, connectionId }, context.now);

@@ -1,0 +1,75 @@
+/** Decisions with more records than a call takes arguments. */
+import { must, randomUuid } from '@tidelog/core';
+import { ConfigResourceType } from '@tidelog/metadata';
+import { beforeAll, expect, test } from 'vitest';
+import { CoreHarness } from '../testing/core-harness.ts';
+import { decideAlterConfigs } from './decisions/alter-configs.ts';
+import { decideBrokerHeartbeat } from './decisions/broker-heartbeat.ts';
+import { decideRegisterBroker } from './decisions/register-broker.ts';
+
+const count = 20_000;
+const harness = new CoreHarness({ staticConfigs: new Map([['min.insync.replicas', '2']]) });
+const broker = () => must(harness.state.image.cluster.broker(1));
+
+/** With a stack that takes half as many arguments as there are partitions. That of a process takes about 125,000. */
+function onSmallStack<T>(decide: () => T): T {
+  const under = <R>(filling: number, call: () => R): R =>
+    Reflect.apply(call, undefined, Array.from({ length: filling }));
+  let most = 0;
+  for (let step = 2 ** 20; step >= 1024; step /= 2) {
+    try {
+      most += under(most + step, () => step);
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+    }
+  }
+  return under(most - count / 2, decide);
+}
+
+// Broker 1 leads all partitions alone, and broker 2 is eligible for them. No test applies what it decides.
+beforeAll(() => {
+  harness.bringUp([1, 2]);
+  harness.createTopic('t', { assignments: [[1, 2]] });
+  harness.silence(2);
+  const { elr, ...partition } = harness.partition('t');
+  const topicId = must(harness.state.image.topics.get('t')).id;
+  const record = { type: 'partition', topicId, eligibleLeaderReplicas: elr, ...partition } as const;
+  const records = Array.from({ length: count }, (_, partitionId) => ({ ...record, partitionId }));
+  harness.state.appended(harness.state.prepare(records), { offset: harness.nextOffset - 1, epoch: 1 });
+});
+
+test('a broker that is eligible for very many partitions registers after a crash', () => {
+  const request = {
+    brokerId: 2,
+    clusterId: 'cluster',
+    incarnationId: randomUuid(harness.random),
+    listeners: [],
+    features: [...harness.config.supportedFeatures],
+    rack: null,
+    isMigratingZkBroker: false,
+    logDirs: [randomUuid(harness.random)],
+    previousBrokerEpoch: -1,
+  };
+  expect(onSmallStack(() => decideRegisterBroker(harness.context, request, 2)).records.length).toBe(count + 1);
+});
+
+test('a directory with very many replicas goes offline', () => {
+  const request = {
+    brokerId: 1,
+    brokerEpoch: broker().epoch,
+    currentMetadataOffset: harness.nextOffset - 1,
+    wantFence: false,
+    wantShutDown: false,
+    offlineLogDirs: [...broker().logDirs],
+    cordonedLogDirs: null,
+  };
+  expect(onSmallStack(() => decideBrokerHeartbeat(harness.context, request, 1)).records.length).toBe(count + 1);
+});
+
+test('min.insync.replicas is lowered for very many partitions with eligible replicas', () => {
+  const configs = [{ name: 'min.insync.replicas', value: '1' }];
+  const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
+  expect(
+    onSmallStack(() => decideAlterConfigs(harness.context, { resources, validateOnly: false })).records.length,
+  ).toBe(count + 1);
+});
