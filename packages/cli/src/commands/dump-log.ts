@@ -110,7 +110,7 @@ function dumpIndex(dump: Dump, path: string): Summary {
   const found = path.endsWith('.timeindex') ? dumpTimeIndex(disk, path, options) : dumpOffsetIndex(disk, path, options);
   const quiet = flags.indexSanityCheck === true || flags.verifyIndexOnly === true;
   if (!quiet) for (const entry of found.entries) print(dump, entry);
-  problems.push(...found.problems);
+  for (const problem of found.problems) problems.push(problem);
   return { entries: found.entries.length };
 }
 

@@ -1,0 +1,26 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Command } from 'commander';
+import { expect, onTestFinished, test } from 'vitest';
+import { addDumpLog } from './dump-log.ts';
+
+test('all that is wrong with a large index is told', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelog-dump-'));
+  const { error } = console;
+  onTestFinished(() => {
+    console.error = error;
+    process.exitCode = undefined;
+    rmSync(directory, { recursive: true });
+  });
+  let told = 0;
+  console.error = () => void told++;
+  // All the same, and more than a call takes arguments.
+  const entries = 600_000;
+  const path = join(directory, `${'0'.repeat(20)}.index`);
+  writeFileSync(path, Buffer.alloc(entries * 8, 1));
+  const program = new Command();
+  addDumpLog(program);
+  await program.parseAsync(['dump-log', '--index-sanity-check', path], { from: 'user' });
+  expect([told, process.exitCode]).toEqual([entries - 1, 1]);
+});
