@@ -175,9 +175,15 @@ test('a snapshot that is due is written of the last complete image, not of an op
   const { loader } = loaderWith({
     writeSnapshot: (image) => written.push([image.offset, ...image.topics.byName.keys()].join(' ')),
   });
-  loader.onSnapshotDue();
   loader.onCommitted(batch(0, topic(0)));
   loader.onCommitted(batch(1, begin, topic(1)));
   loader.onSnapshotDue();
   expect(written).toEqual(['0 t0']);
+});
+
+test('a snapshot that is due before anything is read is answered, or raft would never ask again', () => {
+  const offsets: number[] = [];
+  const { loader } = loaderWith({ writeSnapshot: (image) => offsets.push(image.offset) });
+  loader.onSnapshotDue();
+  expect(offsets).toEqual([-1]);
 });

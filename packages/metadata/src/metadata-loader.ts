@@ -174,8 +174,9 @@ export class MetadataLoader {
     if (this.#halted === undefined && !this.#publishing && this.#loaded.offset >= 0) this.#startPublishing();
   }
 
+  /** Also of the empty image: raft writes nothing then, but it asks again only when it has been answered. */
   onSnapshotDue(): void {
-    if (this.#halted === undefined && this.#image.offset >= 0) this.#options.writeSnapshot?.(this.#image);
+    if (this.#halted === undefined) this.#options.writeSnapshot?.(this.#image);
   }
 
   #onRecord(value: Buffer, at: { readonly offset: number; readonly epoch: number }): void {
