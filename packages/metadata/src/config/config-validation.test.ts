@@ -82,3 +82,12 @@ test('client metrics are pushed at most ten times a second and at least once an 
   expect(() => validateClientMetricsConfig(texts({ 'interval.ms': '99' }))).toThrow(/between 100 and 3600000/);
   expect(validateClientMetricsConfig(texts({ 'interval.ms': '100' })).get('interval.ms')).toBe(100);
 });
+
+test.each([
+  ['log.cleaner.io.max.bytes.per.second', '0'],
+  ['log.cleaner.io.buffer.load.factor', '0'],
+  ['log.cleaner.io.buffer.load.factor', '-1'],
+  ['log.cleaner.io.buffer.load.factor', '90'],
+])('%s=%s is refused: the cleaner could not work with it', (name, text) => {
+  expect(() => validateDynamicBrokerConfig(texts({ [name]: text }), { clusterDefault: true })).toThrow(/Value must/);
+});

@@ -154,15 +154,22 @@ export const logConfigs = {
     doc: 'How long tombstones outlive compaction.',
   }),
   'log.cleaner.enable': boolean(true, { doc: 'Whether compacted topics are compacted.' }),
-  'log.cleaner.io.buffer.load.factor': double(0.9, { update: 'cluster-wide', doc: 'How full the key map may get.' }),
+  'log.cleaner.io.buffer.load.factor': double(0.9, {
+    min: 0.01,
+    max: 1,
+    update: 'cluster-wide',
+    doc: 'How full the key map may get.',
+  }),
   'log.cleaner.io.buffer.size': int(524_288, {
     min: 0,
     update: 'cluster-wide',
     doc: 'Buffer for reading and writing while compacting.',
   }),
   'log.cleaner.io.max.bytes.per.second': double(doubleMax, {
+    min: 1,
+    or: [-1],
     update: 'cluster-wide',
-    doc: 'The most that compaction reads and writes per second.',
+    doc: 'The most that compaction reads and writes per second; -1 is no limit.',
   }),
   'log.cleaner.max.compaction.lag.ms': long(longMax, {
     min: 1,
