@@ -120,6 +120,17 @@ test('a rate that is set while it runs holds from then on', async () => {
   expect(await cleaned).toBe(true);
 });
 
+test('a rate that is raised ends the wait for the low one before it', async () => {
+  const { fixture } = await filled();
+  fixture.store.cleaner.reconfigure({ ioMaxBytesPerSecond: 1 });
+  const state = { done: false };
+  void fixture.store.cleaner.cleanFilthiest().then(() => (state.done = true));
+  await fixture.world.settle();
+  fixture.store.cleaner.reconfigure({ ioMaxBytesPerSecond: Number.MAX_VALUE });
+  for (let seconds = 0; seconds < 30 && !state.done; seconds++) await fixture.world.advance(1000);
+  expect(state.done).toBe(true);
+});
+
 test('a log that is deleted while it is cleaned leaves no file open, which would keep its room', async () => {
   const { fixture } = await filled();
   const { disk } = fixture.world;

@@ -61,7 +61,7 @@ export class LogCleaner {
   /** What is under way keeps its settings, but for the rate. */
   reconfigure(config: Partial<Omit<CleanerConfig, 'enabled'>>): void {
     this.#config = { ...this.#config, ...config };
-    this.#pacer.bytesPerSecond = this.#config.ioMaxBytesPerSecond;
+    this.#pacer.setRate(this.#config.ioMaxBytesPerSecond);
   }
 
   /** Begins to look over the logs again and again; once. Does nothing where log.cleaner.enable is false. */

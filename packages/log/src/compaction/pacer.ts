@@ -12,16 +12,26 @@ const aheadMsMax = 20;
 export class Pacer {
   readonly #world: World;
   /** Infinity for no limit. */
-  bytesPerSecond: number;
+  #bytesPerSecond: number;
   #sliceEnd = 0;
   /** When all bytes so far are paid for. */
   #paidAt = 0;
   #rest: { readonly timer: Timer; readonly resolve: () => void } | undefined;
+  /** The rest is one for bytes beyond the rate. */
+  #isPaying = false;
   #stopped = false;
 
   constructor(world: World, bytesPerSecond: number) {
     this.#world = world;
-    this.bytesPerSecond = bytesPerSecond;
+    this.#bytesPerSecond = bytesPerSecond;
+  }
+
+  /** What is owed by the rate before is forgotten: by a very low one that may be days. */
+  setRate(bytesPerSecond: number): void {
+    if (bytesPerSecond === this.#bytesPerSecond) return;
+    this.#bytesPerSecond = bytesPerSecond;
+    this.#paidAt = 0;
+    if (this.#isPaying) this.#endRest();
   }
 
   get stopped(): boolean {
@@ -47,11 +57,13 @@ export class Pacer {
   /** Takes note of bytes that were read or written, and waits while that was too many. */
   async onBytes(bytes: number): Promise<void> {
     this.onTurn();
-    if (this.bytesPerSecond === Infinity || this.#stopped) return;
+    if (this.#bytesPerSecond === Infinity || this.#stopped) return;
     const now = this.#world.clock.monotonic();
-    this.#paidAt = Math.max(this.#paidAt, now) + (bytes * 1000) / this.bytesPerSecond;
+    this.#paidAt = Math.max(this.#paidAt, now) + (bytes * 1000) / this.#bytesPerSecond;
     if (this.#paidAt - now <= aheadMsMax) return;
+    this.#isPaying = true;
     await this.sleep(this.#paidAt - now);
+    this.#isPaying = false;
     this.onTurn();
   }
 
@@ -65,6 +77,10 @@ export class Pacer {
 
   stop(): void {
     this.#stopped = true;
+    this.#endRest();
+  }
+
+  #endRest(): void {
     this.#rest?.timer.cancel();
     this.#rest?.resolve();
   }
