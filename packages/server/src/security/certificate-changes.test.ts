@@ -1,5 +1,6 @@
-import { Kafka } from '@tidelog/client';
+import { Kafka, to } from '@tidelog/client';
 import { testAuthority, testNode, testRenewedNode } from '@tidelog/core';
+import { AlterConfigs, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
@@ -22,6 +23,11 @@ test('a running broker takes another certificate, and refuses one that it cannot
     kafka.admin.alterConfig({ broker: 1 }, { [`${key}.key`]: testRenewedNode.key, [`${key}.certificate.chain`]: cert });
   await expect(set(testNode)).rejects.toThrow('does not belong to the private key');
   await set(testRenewedNode);
+  // The legacy request replaces all that is set: the renewed certificate would go with the first key again.
+  const configs = [{ name: `${key}.certificate.chain`, value: testRenewedNode.cert }];
+  const resources = [{ resourceType: 4, resourceName: '1', configs }];
+  const { responses } = await kafka.cluster.ask(to.any, AlterConfigs, { resources, validateOnly: false });
+  expect(responses).toMatchObject([{ errorCode: ErrorCode.INVALID_CONFIG }]);
   const { serialNumber } = new X509Certificate(testRenewedNode.cert);
   await expect.poll(() => serialOf(cluster.bootstrap), { timeout: 60_000 }).toBe(serialNumber);
   expect(JSON.stringify(await kafka.admin.describeConfig({ broker: 1 }))).not.toContain('PRIVATE KEY');
