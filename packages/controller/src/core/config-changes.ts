@@ -119,6 +119,8 @@ function judgeBrokerName(cluster: DecisionContext['image']['cluster'], name: str
     return refusal(ErrorCode.INVALID_REQUEST, 'Unable to parse broker name as a base 10 number.');
   }
   const id = Number(name);
+  // A broker looks for its configs under one name.
+  if (name !== String(id)) return refusal(ErrorCode.INVALID_REQUEST, `Name the broker ${id}, not ${name}.`);
   if (cluster.broker(id) !== undefined || cluster.controllers.has(id)) return undefined;
   return refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${id} found.`);
 }
@@ -204,9 +206,12 @@ function validate(
     case ConfigResourceType.TOPIC:
       validateTopicConfig(texts);
       return;
-    case ConfigResourceType.BROKER:
-      validateDynamicBrokerConfig(texts, { clusterDefault: resourceName === '' });
+    case ConfigResourceType.BROKER: {
+      const clusterDefault = resourceName === '';
+      const below = new Map([...config.staticConfigs, ...(clusterDefault ? [] : image.configs.clusterDefault())]);
+      validateDynamicBrokerConfig(texts, { clusterDefault, below });
       return;
+    }
     case ConfigResourceType.GROUP:
       validateGroupConfig(texts, { configs: image.configs, brokerId: -1, staticConfig: config.staticConfigs });
       return;

@@ -36,10 +36,13 @@ export function validateTopicConfig(texts: ReadonlyMap<string, string>): ConfigV
 /** What a listener takes while it is there. Who may log in, and how, is read when the broker starts. */
 const changeableOfListener = /^listener\.name\.[^.]+\.(ssl\..+|max\.connections|max\.connection\.creation\.rate)$/;
 
-/** What is, or is to be, set for one broker, or with `clusterDefault` for all, while they run. */
+/**
+ * What is, or is to be, set for one broker, or with `clusterDefault` for all, while they run. `below` is what holds
+ * where that says nothing.
+ */
 export function validateDynamicBrokerConfig(
   texts: ReadonlyMap<string, string>,
-  options: { readonly clusterDefault: boolean },
+  options: { readonly clusterDefault: boolean; readonly below?: ReadonlyMap<string, string> },
 ): ConfigValues {
   const out = new Map<string, ConfigValue>();
   for (const [name, text] of texts) {
@@ -65,7 +68,16 @@ export function validateDynamicBrokerConfig(
     if (name === overridesKey) limitsByAddress(text);
     out.set(name, enforcedValue(definition, text));
   }
+  if (texts.has(perAddressKey) || texts.has(overridesKey)) refuseLockOut(new Map([...(options.below ?? []), ...texts]));
   return out;
+}
+
+const perAddressKey = 'max.connections.per.ip';
+
+/** No client could connect any more, not even to take it back. */
+function refuseLockOut(texts: ReadonlyMap<string, string>): void {
+  if (Number(texts.get(perAddressKey)) !== 0 || limitsByAddress(texts.get(overridesKey) ?? '').size > 0) return;
+  throw new ConfigError(perAddressKey, `${perAddressKey} can be 0 only together with ${overridesKey}`);
 }
 
 /** What is, or is to be, set for a group. With a context also against the bounds that the broker's keys set. */

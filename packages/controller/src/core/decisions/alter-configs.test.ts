@@ -70,10 +70,22 @@ describe('IncrementalAlterConfigs', () => {
     expect(harness.state.image.configs.clusterDefault().get('message.max.bytes')).toBe('2000000');
   });
 
+  it('does not lock every address out', () => {
+    const harness = cluster();
+    const [limit, overrides] = ['max.connections.per.ip', 'max.connections.per.ip.overrides'];
+    expect(alter(harness, BROKER, '', [limit, SET, '0'])).toBe(ErrorCode.INVALID_CONFIG);
+    expect(alter(harness, BROKER, '', [overrides, SET, '10.0.0.7:5'])).toBe(0);
+    expect(alter(harness, BROKER, '1', [limit, SET, '0'])).toBe(0);
+    expect(alter(harness, BROKER, '', [limit, SET, '0'])).toBe(0);
+    expect(alter(harness, BROKER, '', [overrides, DELETE, null])).toBe(ErrorCode.INVALID_CONFIG);
+    expect(alter(harness, BROKER, '2', [overrides, SET, ''])).toBe(ErrorCode.INVALID_CONFIG);
+  });
+
   const refusals: [string, number, string, Change[], ErrorCode][] = [
     ['an unknown topic', TOPIC, 'u', [['retention.ms', SET, '1']], ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['an unknown broker', BROKER, '9', [['log.cleaner.threads', SET, '2']], ErrorCode.BROKER_ID_NOT_REGISTERED],
     ['a broker that is no number', BROKER, 'x', [['log.cleaner.threads', SET, '2']], ErrorCode.INVALID_REQUEST],
+    ['a name that no broker reads', BROKER, '01', [['log.cleaner.threads', SET, '2']], ErrorCode.INVALID_REQUEST],
     ['broker loggers', 8, '1', [['root', SET, 'INFO']], ErrorCode.INVALID_REQUEST],
     ['an unknown resource type', 77, 'x', [['root', SET, 'INFO']], ErrorCode.INVALID_REQUEST],
     ['an unknown key', TOPIC, 't', [['no.such.key', SET, '1']], ErrorCode.INVALID_CONFIG],
