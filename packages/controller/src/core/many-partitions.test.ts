@@ -13,8 +13,7 @@ const broker = () => must(harness.state.image.cluster.broker(1));
 
 /** With a stack that takes half as many arguments as there are partitions. That of a process takes about 125,000. */
 function onSmallStack<T>(decide: () => T): T {
-  const under = <R>(filling: number, call: () => R): R =>
-    Reflect.apply(call, undefined, Array.from({ length: filling }));
+  const under = <R>(filling: number, call: () => R): R => Reflect.apply(call, undefined, new Array<undefined>(filling));
   let most = 0;
   for (let step = 2 ** 20; step >= 1024; step /= 2) {
     try {
