@@ -8,7 +8,7 @@ import { cpuSeconds } from '../support/process-facts.ts';
 import { products, Turns } from '../support/products.ts';
 import { quantileOf } from '../support/statistics.ts';
 import { untilQuiet } from '../support/until-quiet.ts';
-import { orderOf, started } from './transactions.ts';
+import { orderOf, started, warmUp } from './transactions.ts';
 
 /** Both take turns so often that what else the machine does meets both. */
 const turnsPerRound = 5;
@@ -24,9 +24,9 @@ export const commits: Part = {
     for (const product of products(context, 'commits')) {
       running.push(await started(brokers.use(await BrokerProcess.prepare(product))));
     }
+    for (const broker of running) await program.ask(orderOf(broker, { isTransactional: true, ...warmUp }));
     const rounds = new Turns<readonly number[]>();
-    // The first round warms them up.
-    for (let round = -1; round < context.rounds; round++) {
+    for (let round = 0; round < context.rounds; round++) {
       const commitMs = running.map(() => [] as number[]);
       for (let turn = 0; turn < turnsPerRound; turn++) {
         for (const [i, broker] of running.entries()) {
@@ -35,7 +35,7 @@ export const commits: Part = {
           commitMs[i]?.push(...result.commitMs);
         }
       }
-      if (round >= 0) for (const [i, broker] of running.entries()) rounds.add(broker.name, commitMs[i] ?? []);
+      for (const [i, broker] of running.entries()) rounds.add(broker.name, commitMs[i] ?? []);
       context.note(`round ${round + 1} of ${context.rounds}`);
     }
     return [0.5, 0.99].map((quantile) => {

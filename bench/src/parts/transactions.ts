@@ -24,7 +24,7 @@ const turns = [
   { name: '1 KiB', groups: 20, recordsPerGroup: 1000, recordBytes: 1024 },
 ] as const;
 /** V8 compiles what runs often, and much runs once for each transaction: that takes it some ten thousand of them. */
-const warmUp = { groups: 15_000, recordsPerGroup: 10, recordBytes: 100 };
+export const warmUp = { groups: 15_000, recordsPerGroup: 10, recordBytes: 100 };
 
 type Turn = (typeof turns)[number];
 
