@@ -180,6 +180,10 @@ async function offsetAt(
     return one?.offset ?? -1;
   };
   if (at === 'earliest') return await ask(-2);
-  const found = at === 'latest' ? -1 : await ask(at.getTime());
-  return found >= 0 ? found : await ask(end);
+  // The end first: asked for after a search that found nothing, it may lie behind a record of that time.
+  const endOffset = await ask(end);
+  if (at === 'latest') return endOffset;
+  // Times below 0 mean other things to a broker.
+  const found = await ask(Math.max(0, at.getTime()));
+  return found >= 0 ? found : endOffset;
 }
