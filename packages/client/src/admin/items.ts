@@ -60,27 +60,27 @@ export async function forEachItem<T>(
   options: AdminOptions,
 ): Promise<Record<string, T>> {
   const patience = cluster.patience(options);
-  const results: Record<string, T> = {};
-  const failures: Record<string, KafkaError> = {};
+  const results = new Map<string, T>();
+  const failures = new Map<string, KafkaError>();
   let left = names;
   while (left.length > 0) {
     const answers = await ask(left, { timeoutMs: patience.leftMs, signal: options.signal });
     const again: string[] = [];
     for (const name of left) {
       const answer = answers.find((one) => one.name === name);
-      if (answer === undefined) failures[name] = new KafkaError('PROTOCOL_ERROR', `${what} ${name}: no answer for it`);
-      else if (answer.errorCode === 0) results[name] = answer.result;
-      else failures[name] = refused(`${what} ${name}`, answer.errorCode, answer.errorMessage);
+      if (answer === undefined)
+        failures.set(name, new KafkaError('PROTOCOL_ERROR', `${what} ${name}: no answer for it`));
+      else if (answer.errorCode === 0) results.set(name, answer.result);
+      else failures.set(name, refused(`${what} ${name}`, answer.errorCode, answer.errorMessage));
       if (answer !== undefined && isPassing(answer.errorCode)) again.push(name);
     }
     if (again.length === 0) break;
-    patience.failed(failures[again[0] ?? '']);
+    patience.failed(failures.get(again[0] ?? ''));
     if (!(await patience.backOff())) break;
-    for (const name of again) delete failures[name];
+    for (const name of again) failures.delete(name);
     left = again;
   }
-  if (Object.keys(failures).length > 0) throw new ItemsFailedError(failures, results);
-  return results;
+  return outcomeOf(results, failures);
 }
 
 /** Asks for each thing by itself, all at once: all results by name, or ItemsFailedError. */
@@ -89,19 +89,24 @@ export async function eachAlone<Item, T>(
   nameOf: (item: Item) => string,
   ask: (item: Item) => Promise<T>,
 ): Promise<Record<string, T>> {
-  const results: Record<string, T> = {};
-  const failures: Record<string, KafkaError> = {};
+  const results = new Map<string, T>();
+  const failures = new Map<string, KafkaError>();
   const asked = Array.from(items, async (item) => {
     try {
-      results[nameOf(item)] = await ask(item);
+      results.set(nameOf(item), await ask(item));
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      failures[nameOf(item)] = error;
+      failures.set(nameOf(item), error);
     }
   });
   await Promise.all(asked);
-  if (Object.keys(failures).length > 0) throw new ItemsFailedError(failures, results);
-  return results;
+  return outcomeOf(results, failures);
+}
+
+/** They are collected in maps: `__proto__` is a valid name, and no key that can be assigned to an object. */
+function outcomeOf<T>(results: ReadonlyMap<string, T>, failures: ReadonlyMap<string, KafkaError>): Record<string, T> {
+  if (failures.size > 0) throw new ItemsFailedError(Object.fromEntries(failures), Object.fromEntries(results));
+  return Object.fromEntries(results);
 }
 
 /** For answers that are final: all results by name, or ItemsFailedError. */

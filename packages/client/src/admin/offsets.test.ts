@@ -17,3 +17,12 @@ test('a record that is written while its time is looked for is not skipped', asy
   expect(await admin.listOffsets({ racing: new Date(2000) })).toEqual({ racing: { 0: 1 } });
   expect(await admin.listOffsets({ racing: new Date(-1) })).toEqual({ racing: { 0: 0 } });
 });
+
+test('a topic or group named __proto__ has results and failures like any other', async () => {
+  const { admin } = shared.kafka;
+  const name = '__proto__';
+  await expect(admin.deleteGroups([name])).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });
+  expect(Object.keys(await admin.createTopics({ [name]: { partitions: 1 } }))).toEqual([name]);
+  await admin.resetOffsets('odd', { [name]: 'earliest' });
+  expect(Object.entries(await admin.committedOffsets('odd'))).toEqual([[name, { 0: 0 }]]);
+});

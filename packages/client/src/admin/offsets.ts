@@ -74,15 +74,15 @@ export async function committedOffsets(
   check(`Cannot read the offsets of group ${groupId}`, group.errorCode);
   // From version 10 on topics are named by their id.
   await cluster.metadata.refreshAll();
-  const topics: Record<string, PartitionOffsets> = {};
+  const topics = new Map<string, PartitionOffsets>();
   for (const topic of group.topics as readonly NamedTopic[]) {
     const name = topic.name === '' ? cluster.metadata.image.nameOf(topic.topicId ?? '') : topic.name;
     const committed = topic.partitions.filter((one) => one.errorCode === ErrorCode.NONE && one.committedOffset >= 0);
     // Offsets of a topic that was deleted mean nothing.
     if (name === undefined || committed.length === 0) continue;
-    topics[name] = Object.fromEntries(committed.map((one) => [one.partitionIndex, one.committedOffset]));
+    topics.set(name, Object.fromEntries(committed.map((one) => [one.partitionIndex, one.committedOffset])));
   }
-  return topics;
+  return Object.fromEntries(topics);
 }
 
 /** Moves the offsets of a group that has no members. Returns where they are now. */
