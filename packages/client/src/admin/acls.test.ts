@@ -1,5 +1,6 @@
+import { ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Kafka, type NewAcl } from '../index.ts';
 
 const settings = {
@@ -40,4 +41,15 @@ test('a cluster without an authorizer says so', async () => {
   await expect(kafka.admin.describeAcls()).rejects.toMatchObject({ code: 'SECURITY_DISABLED' });
   const acl: NewAcl = { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: '*' };
   await expect(kafka.admin.createAcls([acl])).rejects.toMatchObject({ code: 'SECURITY_DISABLED' });
+});
+
+test('an entry that matches and cannot be deleted is a failure', async () => {
+  await using kafka = new Kafka('127.0.0.1:1');
+  const entry = { resourceType: 2, resourceName: 'orders', patternType: 3, host: '*', operation: 3, permissionType: 3 };
+  const matchingAcls = [{ ...entry, principal: 'User:bob', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }];
+  // Only a broker with an authorizer that keeps its entries elsewhere answers so.
+  vi.spyOn(kafka.cluster, 'ask').mockResolvedValue({ filterResults: [{ errorCode: 0, matchingAcls }] });
+  await expect(kafka.admin.deleteAcls({ principal: 'User:bob' })).rejects.toThrow(
+    'Cannot delete the ACL ALLOW User:bob READ from * on LITERAL TOPIC orders: UNKNOWN_SERVER_ERROR',
+  );
 });

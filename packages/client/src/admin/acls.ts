@@ -13,7 +13,7 @@ import {
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
 import { check } from '../kafka-error.ts';
-import { forEachItem, type AdminOptions } from './items.ts';
+import { forEachItem, resultsOf, type AdminOptions } from './items.ts';
 
 /** `{ principal: 'User:alice', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' }` */
 export interface NewAcl {
@@ -60,7 +60,11 @@ export async function deleteAcls(cluster: Cluster, filter: AclFilter, options: A
   const { filterResults } = await cluster.ask(to.any, DeleteAcls, { filters: [wireFilter(filter)] }, options);
   const [result] = filterResults;
   check('Cannot delete ACLs', result?.errorCode ?? 0, result?.errorMessage);
-  return (result?.matchingAcls ?? []).map(aclOf);
+  const answers = (result?.matchingAcls ?? []).map((entry) => {
+    const acl = aclOf(entry);
+    return { name: describeAcl(acl), errorCode: entry.errorCode, errorMessage: entry.errorMessage, result: acl };
+  });
+  return Object.values(resultsOf('Cannot delete the ACL', answers));
 }
 
 function describeAcl(acl: NewAcl): string {
