@@ -38,3 +38,22 @@ test('the moves of a file begin, each that cannot has its reason, and verify say
   expect(await run('verify', [[2], [2]])).toContain('orders-1: replicas are 1');
   expect(await run('cancel', [[2]])).toContain('orders-0: NO_REASSIGNMENT_IN_PROGRESS');
 });
+
+test('generate refuses an unknown topic, and counts only the replicas that a move leads to', async () => {
+  await using servers = await createCluster({ brokers: 3 });
+  const away = servers.controllerId === 3 ? 2 : 3;
+  const at = `${servers.bootstrapBrokers[0]}`;
+  await servers.stop(away);
+  await using kafka = new Kafka(at);
+  await kafka.admin.createTopics({ orders: { assignment: [[1]] } });
+  await kafka.admin.alterPartitionReassignments({ orders: { 0: [away] } });
+  const replicas = async () => (await kafka.admin.describeTopics(['orders']))['orders']?.partitions[0]?.replicas;
+  await expect.poll(replicas, { timeout: 30_000 }).toHaveLength(2);
+  const flags = ['--broker-list', `1,${5 - away}`, '--json', '--bootstrap-server', at];
+  printed = [];
+  await runCommand(addReassign, 'reassign', 'generate', '--topic', 'orders', ...flags);
+  expect(JSON.parse(printed.join('')).proposed).toEqual([{ topic: 'orders', partition: 0, replicas: [1] }]);
+  await expect(runCommand(addReassign, 'reassign', 'generate', '--topic', 'orders,odrers', ...flags)).rejects.toThrow(
+    'there is no topic odrers',
+  );
+});

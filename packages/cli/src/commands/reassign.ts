@@ -73,6 +73,8 @@ async function generate(admin: Admin, flags: GenerateFlags): Promise<void> {
     return { id: broker.brokerId, rack: flags.disableRackAware === true ? null : broker.rack };
   });
   const current = await assignmentOf(admin, topics);
+  const unknown = topics.find((name) => !current.some((entry) => entry.topic === name));
+  if (unknown !== undefined) throw new Error(`there is no topic ${unknown}, or you may not describe it`);
   const proposed = balancedAssignment(current, chosen);
   if (flags.json === true) return printJson({ current, proposed });
   console.log(`Current partition replica assignment\n${JSON.stringify({ version: 1, partitions: current })}\n`);
@@ -152,11 +154,15 @@ async function currentAssignment(admin: Admin, entries: readonly PartitionEntry[
   return all.filter(({ topic, partition }) => wanted.has(`${topic}-${partition}`));
 }
 
+/** A partition that is being moved has its old and its new replicas for a while: only the new ones count. */
 async function assignmentOf(admin: Admin, topics: readonly string[]): Promise<PartitionEntry[]> {
+  const moves = await ongoingMoves(admin);
   const found: PartitionEntry[] = [];
   for (const topic of topics) {
     for await (const { partitions } of describedTopics(admin, [topic])) {
-      for (const { partitionIndex: partition, replicaNodes: replicas } of partitions) {
+      for (const { partitionIndex: partition, replicaNodes } of partitions) {
+        const move = moves.get(`${topic}-${partition}`);
+        const replicas = move?.replicas.filter((id) => !move.removingReplicas.includes(id)) ?? replicaNodes;
         found.push({ topic, partition, replicas });
       }
     }
