@@ -62,8 +62,7 @@ export class BrokerDrain {
   }
 
   async run(): Promise<DrainOutcome> {
-    const { throttle, signal, patienceMs, onStuck } = this.#options;
-    if (throttle !== undefined) await limitRate(this.#admin.patient, throttle);
+    const { signal, patienceMs, onStuck } = this.#options;
     for (;;) {
       const startedAt = performance.now();
       const look = await lookAt(this.#admin.kafka);
@@ -98,10 +97,13 @@ export class BrokerDrain {
   }
 
   async #begin({ moves, underWay }: DrainPlan, look: Look): Promise<void> {
-    this.#hasBegun = true;
+    const { throttle } = this.#options;
     const next = moves.slice(0, Math.max(0, movesAtOnce - underWay.length));
+    // With each batch: another drain that has ended in between may have taken the rate away.
+    if (throttle !== undefined && (!this.#hasBegun || next.length > 0)) await limitRate(this.#admin.patient, throttle);
+    this.#hasBegun = true;
     if (next.length === 0) return;
-    if (this.#options.throttle !== undefined) {
+    if (throttle !== undefined) {
       const before = new Map(look.partitions.map((partition) => [nameOf(partition), partition]));
       await limitMoves(this.#admin.patient, next, before);
     }
@@ -134,6 +136,7 @@ export class BrokerDrain {
     const { drained } = this.#options;
     const waiting = partitions.filter((one) => this.#progress.hasSeen(one) && one.leaderId !== one.replicas[0]);
     if (waiting.length > 0) await this.#elect(waiting);
-    await endLimits(this.#admin.patient, [...new Set(partitions.map(({ topic }) => topic))], drained);
+    const moving = partitions.filter(({ adding }) => adding.length > 0);
+    await endLimits(this.#admin.patient, [...new Set(partitions.map(({ topic }) => topic))], drained, moving);
   }
 }

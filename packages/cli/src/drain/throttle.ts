@@ -8,7 +8,7 @@ import { DescribeConfigs } from '@tidelog/protocol';
 import type { PartitionState } from '@tidelog/server';
 import type { Assignment } from '../reassign/core/balanced-assignment.ts';
 import type { Asking } from '../support/admin.ts';
-import { alterConfigs, Operation, ResourceType } from '../support/alter-configs.ts';
+import { alterConfigs, Operation, ResourceType, type ConfigChange } from '../support/alter-configs.ts';
 import { byTopic } from '../support/partitions-file.ts';
 
 const sides = ['leader', 'follower'] as const;
@@ -40,22 +40,43 @@ export async function limitMoves(
   await alterConfigs(admin, resources);
 }
 
-/** Takes away what was set for moves off these brokers. */
-export async function endLimits(admin: Asking, topics: readonly string[], drained: ReadonlySet<number>): Promise<void> {
+/**
+ * Takes away what was set for moves off these brokers. Partitions that are still `moving` belong to another drain, and
+ * the rate stays for as long as it limits any replica.
+ */
+export async function endLimits(
+  admin: Asking,
+  topics: readonly string[],
+  drained: ReadonlySet<number>,
+  moving: readonly Omit<Assignment, 'replicas'>[],
+): Promise<void> {
   const resources = topics.map((resourceName) => {
     return { resourceType: ResourceType.TOPIC, resourceName, configurationKeys: [...replicasKeys] };
   });
   const { results } = await admin.send(DescribeConfigs, { resources, includeDocumentation: false });
-  const limited = results.filter(({ configs }) =>
-    configs.some(({ value }) => value?.split(',').some((replica) => drained.has(Number(replica.split(':')[1])))),
-  );
-  if (limited.length === 0) return;
-  const removal = (keys: readonly string[]) =>
-    keys.map((name) => ({ name, configOperation: Operation.DELETE, value: null }));
-  await alterConfigs(admin, [
-    ...limited.map(({ resourceName }) => {
-      return { resourceType: ResourceType.TOPIC, resourceName, configs: removal(replicasKeys) };
-    }),
-    { resourceType: ResourceType.BROKER, resourceName: '', configs: removal(rateKeys) },
-  ]);
+  const changes: ConfigChange[] = [];
+  let isRateInUse = false;
+  for (const { resourceName, configs } of results) {
+    const lists = configs.map(({ name, value }) => ({ name, replicas: value?.split(',').filter(Boolean) ?? [] }));
+    const all = lists.flatMap(({ replicas }) => replicas);
+    const done = new Set(all.filter((replica) => drained.has(brokerOf(replica))).map(partitionOf));
+    for (const { topic, partition } of moving) if (topic === resourceName) done.delete(partition);
+    const isDone = (replica: string): boolean => done.has(partitionOf(replica));
+    isRateInUse ||= !all.every(isDone);
+    if (done.size === 0) continue;
+    const shortened = lists.map(({ name, replicas }) => {
+      if (replicas.every(isDone)) return removal(name);
+      return { name, configOperation: Operation.SUBTRACT, value: replicas.filter(isDone).join(',') };
+    });
+    changes.push({ resourceType: ResourceType.TOPIC, resourceName, configs: shortened });
+  }
+  if (changes.length === 0) return;
+  const rates = { resourceType: ResourceType.BROKER, resourceName: '', configs: rateKeys.map(removal) };
+  await alterConfigs(admin, isRateInUse ? changes : [...changes, rates]);
 }
+
+const removal = (name: string) => ({ name, configOperation: Operation.DELETE, value: null });
+
+/** Of an entry of the lists, `partition:broker`. */
+const partitionOf = (replica: string): number => Number(replica.split(':')[0]);
+const brokerOf = (replica: string): number => Number(replica.split(':')[1]);

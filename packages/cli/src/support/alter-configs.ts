@@ -3,7 +3,7 @@ import { IncrementalAlterConfigs, type RequestInputOf } from '@tidelog/protocol'
 import { check, type Asking } from './admin.ts';
 
 export const ResourceType = { TOPIC: 2, BROKER: 4 } as const;
-export const Operation = { SET: 0, DELETE: 1, APPEND: 2 } as const;
+export const Operation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
 export type ConfigChange = RequestInputOf<typeof IncrementalAlterConfigs>['resources'][number];
 
