@@ -80,3 +80,27 @@ test('where there is no other broker for a replica nothing is touched, and the r
     'there is no broker "7"; there are 1, 2',
   );
 });
+
+/** One broker, and everybody may do everything to the cluster but this. */
+async function startDenying(nodes: FormattedNodes, operation: 'ALTER' | 'ALTER_CONFIGS'): Promise<void> {
+  nodes.configure(1, {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  });
+  await startAll(nodes, 1);
+  await using kafka = new Kafka(nodes.brokerAddress(1));
+  const acl = { principal: 'User:*', resourceType: 'CLUSTER', resourceName: 'kafka-cluster' } as const;
+  await kafka.admin.createAcls([
+    { ...acl, operation: 'ALL' },
+    { ...acl, operation, permission: 'DENY' },
+  ]);
+  await expect.poll(() => kafka.admin.describeAcls()).toHaveLength(2);
+}
+
+test('a broker that could not be cordoned is not said to get no new partitions', async () => {
+  await using nodes = await FormattedNodes.create(1);
+  await startDenying(nodes, 'ALTER_CONFIGS');
+  vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  const said = await run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
+  expect(said).toContain('Broker 1 holds no partitions, but may get new ones');
+});

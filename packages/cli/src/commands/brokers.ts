@@ -47,11 +47,15 @@ async function drain(admin: Admin, texts: readonly string[], flags: DrainFlags):
   if (homeless !== undefined) throw new Error(`nothing was moved: ${homelessReason(homeless)}`);
   if (flags.dryRun === true) return showPlan(plan, look, flags);
   // So that nothing comes in while the rest goes out. Not every cluster knows how.
-  await cordonBrokers(admin, drained, true).catch((error: unknown) => {
-    console.error(`New partitions may still come to what is drained: ${String(error)}`);
-  });
+  const isCordoned = await cordonBrokers(admin, drained, true).then(
+    () => true,
+    (error: unknown) => {
+      console.error(`New partitions may still come to what is drained: ${String(error)}`);
+      return false;
+    },
+  );
   const outcome = await run(admin, drained, flags);
-  const next = outcome.left === 0 ? await nextSteps(admin, drained) : [];
+  const next = outcome.left === 0 ? await nextSteps(admin, drained, { isCordoned }) : [];
   if (flags.json === true) printJson({ brokers: [...drained], ...outcome, next });
   else for (const line of outcome.left === 0 ? next : remains(outcome)) console.log(line);
   if (outcome.left > 0) process.exitCode = 1;
@@ -119,14 +123,20 @@ function showPlan({ handOvers, moves, underWay }: DrainPlan, look: Look, flags: 
 }
 
 /** What is left to a person. */
-async function nextSteps(admin: Admin, drained: ReadonlySet<number>): Promise<string[]> {
+async function nextSteps(
+  admin: Admin,
+  drained: ReadonlySet<number>,
+  { isCordoned }: { readonly isCordoned: boolean },
+): Promise<string[]> {
   const { voters, areFixed } = await quorumOf(admin);
   return Array.from(drained).flatMap((id) => {
     const directoryId = voters.get(id);
     const remove = `tidelog quorum remove-controller --controller-id ${id} --controller-directory-id ${directoryId}`;
     const isFixed = areFixed && directoryId !== undefined;
     return [
-      `Broker ${id} holds no partitions, and gets no new ones.`,
+      isCordoned
+        ? `Broker ${id} holds no partitions, and gets no new ones.`
+        : `Broker ${id} holds no partitions, but may get new ones until it stops: ${cordonedKey} could not be set.`,
       ...(isFixed ? ['It is a controller by controller.quorum.voters: without it the quorum has a member less.'] : []),
       'Stop it, then:',
       ...(directoryId === undefined || areFixed ? [] : [`  ${remove}`]),
