@@ -104,3 +104,10 @@ test('a broker that could not be cordoned is not said to get no new partitions',
   const said = await run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
   expect(said).toContain('Broker 1 holds no partitions, but may get new ones');
 });
+
+test('an unregistration that fails says that it has lifted the cordon', async () => {
+  await using nodes = await FormattedNodes.create(1);
+  await startDenying(nodes, 'ALTER');
+  const done = run(addCluster, 'cluster', 'unregister', '--id', '1', '--bootstrap-server', nodes.brokerAddress(1));
+  await expect(done).rejects.toThrow(/CLUSTER_AUTHORIZATION_FAILED.*no longer cordoned.*tidelog brokers drain 1/s);
+});

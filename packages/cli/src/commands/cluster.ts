@@ -1,4 +1,5 @@
 /** `tidelog cluster`: what the cluster is made of. */
+import { KafkaError } from '@tidelog/client';
 import { DescribeCluster, type ResponseOf } from '@tidelog/protocol';
 import type { Command } from 'commander';
 import { check, type Admin } from '../support/admin.ts';
@@ -50,7 +51,13 @@ export async function showBrokers(admin: Admin, flags: CommonFlags): Promise<voi
 async function unregister(admin: Admin, flags: CommonFlags & { id: string }): Promise<void> {
   const brokerId = Number(flags.id);
   // Of a broker that was drained. Another one with this id is to get replicas.
+  // It comes first because only a registered broker can be configured.
   await cordonBrokers(admin, [brokerId], false);
-  await admin.kafka.admin.unregisterBroker(brokerId);
+  await admin.kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
+    if (!(error instanceof KafkaError)) throw error;
+    const lifted = `If broker ${brokerId} was drained, it is no longer cordoned and may get replicas when it runs.`;
+    const todo = `Unregister it again, or: tidelog brokers drain ${brokerId}`;
+    throw new Error(`${error.message}\n  ${lifted}\n  ${todo}`, { cause: error });
+  });
   printDone(`Broker ${brokerId} is no longer registered.`, flags);
 }
