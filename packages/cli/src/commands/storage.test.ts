@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createNodeWorld } from '@tidelog/core';
@@ -51,4 +51,11 @@ test.each([
 ])('what would not be done is refused, and nothing is formatted: %s', async (flags, message) => {
   await expect(format(...flags)).rejects.toThrow(message);
   expect(readIdentity(createNodeWorld().disk, join(directory, 'data'))).toBeUndefined();
+});
+
+test('the users of a format that failed are not those of the next', async () => {
+  const user = ['--add-scram', 'SCRAM-SHA-256=[name=alice,password=secret]'];
+  await expect(format('--standalone', ...user)).rejects.toThrow('controller.quorum.voters names the voters');
+  await format();
+  expect(readdirSync(join(directory, 'data'))).toEqual(['meta.properties']);
 });

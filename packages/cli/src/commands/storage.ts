@@ -1,5 +1,5 @@
 /** `tidelog storage`: what Kafka's kafka-storage does: ids, formatting, what is formatted. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { createNodeWorld, randomUuid } from '@tidelog/core';
 import {
   collectProperties,
@@ -72,12 +72,18 @@ async function format(flags: FormatFlags): Promise<void> {
   const users = await Promise.all(flags.addScram.map((text) => parseFirstUser(text, () => world.random.bytes(20))));
   checkFirstLevels(wantedLevels(flags), { 'kraft.version': config.quorum.kind === 'static' ? 0 : 1 });
   const directories = [...new Set([...logDirs, metadataLogDir])];
-  const formatted = directories.filter((path) => readIdentity(world.disk, path) !== undefined);
+  const isFormatted = (path: string): boolean => readIdentity(world.disk, path) !== undefined;
+  const formatted = directories.filter(isFormatted);
   if (formatted.length > 0 && flags.ignoreFormatted !== true) {
     throw new Error(`${formatted.join(', ')} is formatted already: use --ignore-formatted to leave it as it is`);
   }
   if (formatted.length === 0) writeFirstUsers(world.disk, metadataLogDir, users);
-  const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, firstVoters });
+  const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, firstVoters }).finally(
+    () => {
+      // The users come first, so that no node has an identity without them. Alone they would go to the next attempt.
+      if (users.length > 0 && !directories.some(isFormatted)) rmSync(`${metadataLogDir}/first-users.json`);
+    },
+  );
   for (const { path, error } of failed) throw new Error(`cannot format ${path}: ${error.code}`);
   for (const { path, directoryId } of identities) {
     console.log(`${path}: cluster ${flags.clusterId}, node ${nodeId}, directory ${directoryId}`);
