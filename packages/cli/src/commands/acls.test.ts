@@ -30,6 +30,10 @@ test('ACLs are made, listed and taken out, by the options of kafka-acls too', as
   await expect.poll(() => printed('acls', 'list', '--principal', 'alice')).not.toMatch(/TOPIC +orders.+READ/);
   await printed(...withoutKafkaNames(['kafka-acls', '--remove', '--group', 'billing', '--force']));
   await expect.poll(() => printed('acls', 'list', '--group', 'billing')).toBe('There are none.');
+  const ofBob = ['acls', 'delete', '--deny-principal', 'bob', '--topic', 'orders', '--resource-pattern-type'];
+  expect(await printed(...ofBob, 'any')).toContain('None matched');
+  expect(await printed(...ofBob, 'match')).toMatch(/TOPIC +ord +PREFIXED +User:bob +DENY +ALL/);
+  expect(await printed(...ofAlice, '--operation', 'Describe', '--resource-pattern-type', 'any')).toContain('DESCRIBE');
   await expect(printed('acls', 'delete')).rejects.toThrow('say which');
 });
 

@@ -1,7 +1,14 @@
 /** `tidelog acls`: what Kafka's kafka-acls does: shows, adds and removes access control lists. */
 import type { Acl, AclFilter } from '@tidelog/client';
 import type { Command } from 'commander';
-import { aclsOf, filtersOf, principalOf, type GrantFlags, type ResourceFlags } from '../support/acl-options.ts';
+import {
+  aclsOf,
+  filtersOf,
+  grantFiltersOf,
+  principalOf,
+  type GrantFlags,
+  type ResourceFlags,
+} from '../support/acl-options.ts';
 import { collect, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 
@@ -84,7 +91,7 @@ async function remove(flags: CommonFlags & GrantFlags): Promise<void> {
   if (!isOfSomebody && isOfSome === true) {
     throw new Error('say whose: --allow-principal or --deny-principal; with a resource alone all its entries go');
   }
-  const filters: AclFilter[] = isOfSomebody ? aclsOf(flags) : filtersOf(flags);
+  const filters: AclFilter[] = isOfSomebody ? grantFiltersOf(flags) : filtersOf(flags);
   if (filters.some((filter) => Object.keys(filter).length === 0)) {
     throw new Error('say which: --topic, --group, --cluster or --transactional-id');
   }

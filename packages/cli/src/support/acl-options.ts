@@ -52,6 +52,19 @@ export function aclsOf(flags: GrantFlags): Acl[] {
   if (patternType !== 'LITERAL' && patternType !== 'PREFIXED') {
     throw new Error(`--resource-pattern-type is literal or prefixed here: ${patternType} is for looking and deleting`);
   }
+  return grantsOf(flags).map((grant) => {
+    return { ...grant, patternType: grant.resourceType === 'CLUSTER' ? 'LITERAL' : patternType };
+  });
+}
+
+/** What finds those entries, under the wider pattern types too. */
+export function grantFiltersOf(flags: GrantFlags): AclFilter[] {
+  const patternType = patternTypeOf(flags);
+  if (patternType === 'ANY') return grantsOf(flags);
+  return patternType === 'MATCH' ? grantsOf(flags).map((grant) => ({ ...grant, patternType })) : aclsOf(flags);
+}
+
+function grantsOf(flags: GrantFlags): Omit<Acl, 'patternType'>[] {
   const { allowPrincipal, denyPrincipal, allowHost, denyHost } = flags;
   if (allowPrincipal.length + denyPrincipal.length === 0) {
     throw new Error('say who: --allow-principal User:alice, or --deny-principal User:bob');
@@ -62,10 +75,9 @@ export function aclsOf(flags: GrantFlags): Acl[] {
     ...grantees(allowPrincipal, allowHost).map((one) => ({ ...one, permission: 'ALLOW' as const })),
     ...grantees(denyPrincipal, denyHost).map((one) => ({ ...one, permission: 'DENY' as const })),
   ];
-  return permissionsOf(flags).flatMap(([resource, operation]) => {
-    const isCluster = resource.resourceType === 'CLUSTER';
-    return who.map((one) => ({ ...one, ...resource, operation, patternType: isCluster ? 'LITERAL' : patternType }));
-  });
+  return permissionsOf(flags).flatMap(([resource, operation]) =>
+    who.map((one) => ({ ...one, ...resource, operation })),
+  );
 }
 
 /** What finds entries; without a resource those of all. */
