@@ -10,10 +10,23 @@ export interface TopicPartition {
 export const earliest = -2;
 export const latest = -1;
 
+/** A time as brokers take it: whole, and not below 0, where numbers mean other things. */
+export const timestampOf = (time: number): number => Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, Math.ceil(time)));
+
 export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /** By `nameOf`; partitions that nobody leads now are not in it. The metadata has to know their topics. */
 export async function offsetsAt(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  timestamp: number,
+): Promise<Map<string, number>> {
+  const answers = await answersAt(cluster, partitions, timestamp);
+  return new Map(Array.from(answers).filter(([, offset]) => offset >= 0));
+}
+
+/** The same, with -1 where the leader has answered that no record is so late. */
+export async function answersAt(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   timestamp: number,
@@ -34,7 +47,7 @@ export async function offsetsAt(
     const answer = await cluster.send(to.broker(leaderId), ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
     for (const { name, partitions: answered } of answer.topics) {
       for (const { partitionIndex: partition, errorCode, offset } of answered) {
-        if (errorCode === ErrorCode.NONE && offset >= 0) found.set(nameOf({ topic: name, partition }), offset);
+        if (errorCode === ErrorCode.NONE) found.set(nameOf({ topic: name, partition }), offset);
       }
     }
   });

@@ -3,7 +3,7 @@ import { KafkaError, type Kafka, type PartitionOffsets } from '@tidelog/client';
 import type { MovedOffset, OffsetReset } from '@tidelog/console';
 import { offsetAfter } from './core/reset-offset.ts';
 import { committedBy } from './groups.ts';
-import { earliest, latest, nameOf, offsetsAt, type TopicPartition } from './offsets.ts';
+import { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf, type TopicPartition } from './offsets.ts';
 import { topicNow } from './topics.ts';
 import type { Viewer } from './viewer.ts';
 
@@ -27,20 +27,20 @@ export async function resetOffsets(
   }
   const partitions = (await Promise.all(topics.map((name) => partitionsOf(kafka, name)))).flat();
   const before = new Map(committed.map((one) => [nameOf(one), one.offset]));
-  const [starts, ends, atTime] = await Promise.all([
+  const [starts, ends] = await Promise.all([
     offsetsAt(cluster, partitions, earliest),
     offsetsAt(cluster, partitions, latest),
-    offsetsAt(cluster, partitions, reset.to === 'time' ? (reset.time ?? 0) : latest),
   ]);
+  const atTime = to === 'time' ? await answersAt(cluster, partitions, timestampOf(reset.time ?? 0)) : ends;
   const moved = partitions.map((one): MovedOffset => {
     const name = nameOf(one);
-    const [start, end] = [starts.get(name), ends.get(name)];
-    if (start === undefined || end === undefined) {
+    const [start, end, found] = [starts.get(name), ends.get(name), atTime.get(name)];
+    if (start === undefined || end === undefined || found === undefined) {
       const text = `Nobody leads ${name} now, so nobody knows where it ends: try again when it has a leader`;
       throw new KafkaError('LEADER_NOT_AVAILABLE', text, { retriable: true });
     }
     const was = before.get(name);
-    const after = offsetAfter(reset, { start, end, atTime: atTime.get(name), committed: was });
+    const after = offsetAfter(reset, { start, end, atTime: found < 0 ? undefined : found, committed: was });
     return { ...one, before: was ?? null, after, end };
   });
   if (!reset.dryRun && moved.length > 0) await kafka.admin.resetOffsets(groupId, byTopic(moved));
