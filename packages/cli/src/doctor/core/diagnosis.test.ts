@@ -83,3 +83,10 @@ test('partitions without a leader are errors, those that catch up are worth a lo
     ['warning', '3 of 9 partitions have fewer replicas in sync than they should.'],
   ]);
 });
+
+test('fewer replicas than min.insync.replicas cost safety, and keep no client from writing', () => {
+  const settings = new Map([...well.settings, ['default.replication.factor', '1']]);
+  expect(diagnose({ ...well, settings })).toMatchObject([
+    { severity: 'warning', problem: expect.stringContaining('min.insync.replicas is 2, and they have 1 replica') },
+  ]);
+});

@@ -175,8 +175,9 @@ function factorFindings({ brokers, partitions, settings }: Examination): Finding
   if (inSync > replicas) {
     const why = `min.insync.replicas is ${inSync}, and they have ${counted(replicas, 'replica')}`;
     findings.push({
-      severity: 'error',
-      problem: `New topics take no record with acks=all: ${why}.`,
+      // A partition needs no more replicas in sync than it has.
+      severity: 'warning',
+      problem: `New topics acknowledge records with fewer copies than are asked for: ${why}.`,
       remedy: 'Raise default.replication.factor, or lower min.insync.replicas.',
     });
   }
