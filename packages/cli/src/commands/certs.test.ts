@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { collectProperties, tlsOfProperties } from '@tidelog/server';
 import { Command } from 'commander';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { runCommand } from '../testing/formatted-nodes.ts';
 import { addCerts } from './certs.ts';
 
 // Making keys takes as long as it takes.
@@ -41,3 +42,9 @@ test(
   },
   patienceMs,
 );
+
+test.each(['authority', 'Node', 'server'])('--user %s would overwrite the files of another', async (user) => {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  await expect(runCommand(addCerts, 'certs', 'dev', directory, '--user', user)).rejects.toThrow('take another name');
+});

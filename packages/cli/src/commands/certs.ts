@@ -33,6 +33,9 @@ const organization = 'tidelog dev';
 
 async function makeCertificates(to: string, { host, user, days }: DevFlags): Promise<void> {
   if (!/^[\w.-]+$/.test(user)) throw new Error('--user is also the name of a file: letters, digits, "_", "." and "-"');
+  if (/^(authority|node|server)$/i.test(user)) {
+    throw new Error(`--user ${user} would overwrite a file of the authority or the node: take another name`);
+  }
   const directory = resolve(to);
   const { createAuthority, issueCertificate } = await import('@tidelog/server');
   const common = { organization, days: Number(days) };
