@@ -10,7 +10,13 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { BrokerProcess } from '../dev/broker-process.ts';
 import { layoutOf, type Layout } from '../dev/core/layout.ts';
 import type { PortPlan } from '../dev/core/port-plan.ts';
-import { brokerDirectory, findCluster, makeDirectories, type FoundCluster } from '../dev/data-directory.ts';
+import {
+  brokerDirectory,
+  findCluster,
+  makeDirectories,
+  mostBrokers,
+  type FoundCluster,
+} from '../dev/data-directory.ts';
 import { findPorts, passedOverLines } from '../dev/port-probe.ts';
 import { stopOnSignals } from '../dev/stop-signals.ts';
 import { collect } from '../support/common-options.ts';
@@ -33,7 +39,7 @@ export function addDev(program: Command): void {
   program
     .command('dev')
     .description('run a cluster on this machine (this is what "npm start" does)')
-    .option('--brokers <n>', 'how many brokers (default: as many as the data is of, else 3)', numberUpTo(9))
+    .option('--brokers <n>', 'how many brokers (default: as many as the data is of, else 3)', numberUpTo(mostBrokers))
     .option('--port <n>', 'the first port (default: 9092, or the next that is free)', numberUpTo(highestPort))
     .option('--data <directory>', 'where the data is kept', 'data')
     .option('--ephemeral', 'keep the data in a temporary directory that goes away at the end')

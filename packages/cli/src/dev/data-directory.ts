@@ -18,14 +18,24 @@ export interface FoundCluster {
   readonly runningPort: number | undefined;
 }
 
+export const mostBrokers = 9;
+
 export const brokerDirectory = (data: string, nodeId: number): string => join(data, `broker-${nodeId}`);
 
 /** What the directory holds; undefined while no broker has formatted its part. */
 export function findCluster(data: string): FoundCluster | undefined {
+  for (let nodeId = 1; nodeId <= mostBrokers; nodeId++) {
+    const found = clusterOf(data, brokerDirectory(data, nodeId));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** As one broker's directory knows it. */
+function clusterOf(data: string, directory: string): FoundCluster | undefined {
   const { disk } = createNodeWorld();
-  const first = brokerDirectory(data, 1);
-  const identity = readIdentity(disk, first);
-  const settings = join(first, 'server.properties');
+  const identity = readIdentity(disk, directory);
+  const settings = join(directory, 'server.properties');
   if (identity === undefined || !existsSync(settings)) return undefined;
   const voters = collectProperties({ file: readFileSync(settings, 'utf8') }).get('controller.quorum.voters') ?? '';
   const nodes = parseVoters(voters, settings).map(({ nodeId }) => ({ nodeId, port: kafkaPortOf(data, nodeId) }));
