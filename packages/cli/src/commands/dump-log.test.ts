@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { runCommand } from '../testing/formatted-nodes.ts';
 import { addDumpLog } from './dump-log.ts';
 
 test('all that is wrong with a large index is told', async () => {
@@ -23,4 +24,14 @@ test('all that is wrong with a large index is told', async () => {
   addDumpLog(program);
   await program.parseAsync(['dump-log', '--index-sanity-check', path], { from: 'user' });
   expect([told, process.exitCode]).toEqual([entries - 1, 1]);
+});
+
+test('a directory without the files of a log does not pass for a sound one', async () => {
+  await expect(runCommand(addDumpLog, 'dump-log', import.meta.dirname)).rejects.toThrow('none of the files of a log');
+});
+
+test('--max-bytes that is no number does not make a log seem empty', async () => {
+  using _ = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const dumped = runCommand(addDumpLog, 'dump-log', '--max-bytes', '1MB', import.meta.dirname);
+  await expect(dumped).rejects.toThrow('whole number');
 });

@@ -17,6 +17,7 @@ import {
 import { decodeRecord, MetadataRecordError } from '@tidelog/metadata';
 import { ProtocolError } from '@tidelog/protocol';
 import type { Command } from 'commander';
+import { wholeNumber } from '../support/common-options.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { Progress } from '../support/progress.ts';
 import { batchLine, recordLine, recordValue, type Decoder } from '../support/record-text.ts';
@@ -55,7 +56,7 @@ export function addDumpLog(program: Command): void {
     .option('--skip-record-metadata', 'print of each record its key and value only')
     .option('--index-sanity-check', 'check the indexes themselves, without printing them or reading the log')
     .option('--verify-index-only', 'check the indexes against the log without printing them')
-    .option('--max-bytes <n>', 'read so much of each log file', String(Number.MAX_SAFE_INTEGER))
+    .option('--max-bytes <n>', 'read so much of each log file', wholeNumber, String(Number.MAX_SAFE_INTEGER))
     .option('--json', 'print one JSON object per line: batches, records and entries, then a summary of each file')
     .addHelpText('after', '\nExample:\n  tidelog dump-log --deep-iteration data/orders-0/00000000000000000000.log')
     .action(run);
@@ -65,7 +66,10 @@ async function run(names: readonly string[], flags: Flags): Promise<void> {
   const paths = [...names, ...(flags.files?.split(',') ?? [])];
   if (paths.length === 0) throw new Error('Which files? For example: tidelog dump-log data/broker-1/hello-0');
   const dump: Dump = { disk: createNodeWorld().disk, flags, output: new LineOutput(), problems: [] };
-  for (const path of filesOf(dump.disk, paths)) {
+  const files = filesOf(dump.disk, paths);
+  if (files.length === 0)
+    throw new Error(`${paths.join(', ')} holds none of the files of a log: name the directory of a partition`);
+  for (const path of files) {
     const before = dump.problems.length;
     if (flags.json !== true) dump.output.line(`Dumping ${path}`);
     const summary = await dumpFile(dump, path);
