@@ -65,13 +65,16 @@ async function look(cluster: Cluster, times: UnreadTimes): Promise<Snapshot> {
   });
   const offsets = await offsetsAt(cluster, partitions, latest);
   const ends = new Map<string, number>();
+  const unanswered = new Map<string, number>();
   for (const { topic, partition } of partitions) {
-    ends.set(topic, (ends.get(topic) ?? 0) + (offsets.get(`${topic}-${partition}`) ?? 0));
+    const end = offsets.get(`${topic}-${partition}`);
+    if (end === undefined) unanswered.set(topic, (unanswered.get(topic) ?? 0) + 1);
+    else ends.set(topic, (ends.get(topic) ?? 0) + end);
   }
   return {
     at: performance.now(),
     topics: topics.map(({ name, partitions: count, bytes }) => {
-      return { name, partitions: count, end: ends.get(name) ?? 0, bytes };
+      return { name, partitions: count, unanswered: unanswered.get(name) ?? 0, end: ends.get(name) ?? 0, bytes };
     }),
     groups: groups.map(({ groupId, state, lag }) => ({ groupId, state, lag })),
   };

@@ -3,7 +3,7 @@ import { frameOf, type Snapshot } from './frame.ts';
 
 const snapshot = (at: number, ends: Record<string, number>, lags: Record<string, number>): Snapshot => ({
   at,
-  topics: Object.entries(ends).map(([name, end]) => ({ name, partitions: 1, end, bytes: end * 10 })),
+  topics: Object.entries(ends).map(([name, end]) => ({ name, partitions: 1, unanswered: 0, end, bytes: end * 10 })),
   groups: Object.entries(lags).map(([groupId, lag]) => ({ groupId, state: 'Stable', lag })),
 });
 
@@ -27,4 +27,10 @@ test('the busiest topics come first, then the groups that are furthest behind, w
 test('a topic that was deleted and made again has not been written to backwards', () => {
   const { topics } = frameOf(snapshot(0, { again: 500 }, {}), snapshot(1000, { again: 2 }, {}));
   expect(topics[0]?.recordsPerSecond).toBe(0);
+});
+
+test('the records of a partition that answers again were not written just now', () => {
+  const topics = [{ name: 'orders', partitions: 1, unanswered: 1, end: 0, bytes: 0 }];
+  const frame = frameOf({ at: 0, topics, groups: [] }, snapshot(1000, { orders: 500 }, {}));
+  expect(frame.topics).toMatchObject([{ recordsPerSecond: 0, bytesPerSecond: 0 }]);
 });

@@ -11,7 +11,9 @@ export interface Snapshot {
 export interface TopicState {
   readonly name: string;
   readonly partitions: number;
-  /** Where its partitions end, added up. */
+  /** Partitions whose leader has not said where they end. */
+  readonly unanswered: number;
+  /** Where the others end, added up. */
   readonly end: number;
   /** Of one replica of each partition. */
   readonly bytes: number;
@@ -48,7 +50,9 @@ export function frameOf(before: Snapshot, now: Snapshot): Frame {
   return {
     topics: now.topics
       .map((topic) => {
-        const then = topicsThen.get(topic.name) ?? topic;
+        const seen = topicsThen.get(topic.name);
+        // A partition that answers again brings all its records into the sum.
+        const then = seen === undefined || seen.unanswered > topic.unanswered ? topic : seen;
         const recordsPerSecond = grown(topic.end, then.end);
         return { ...topic, recordsPerSecond, bytesPerSecond: grown(topic.bytes, then.bytes) };
       })
