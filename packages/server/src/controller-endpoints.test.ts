@@ -25,6 +25,6 @@ test.each([
 });
 
 test('a node that is no controller has none', () => {
-  const broker = { 'process.roles': 'broker', listeners: 'PLAINTEXT://:9092', ...voters };
+  const broker = { 'process.roles': 'broker', 'node.id': '3', listeners: 'PLAINTEXT://:9092', ...voters };
   expect(endpointsWith(broker)).toEqual([]);
 });
