@@ -1,6 +1,6 @@
 /** `tidelog dev`, which is `npm start`, as a person meets it: ports that are taken, data that is there, sudden ends. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -79,4 +79,17 @@ test('SIGTERM ends it without another word, and without an error', async () => {
   running.child.kill('SIGTERM');
   expect(await running.ended).toBe(0);
   expect(running.output()).toBe(said);
+});
+
+test('a broker that ends before it serves is told of while the others run', async () => {
+  const broken = join(directory, 'broken');
+  mkdirSync(join(broken, 'broker-2'), { recursive: true });
+  writeFileSync(join(broken, 'broker-2/meta.properties'), 'version=1\nnode.id=7\ncluster.id=another\ndirectory.id=AAAAAAAAAAAAAAAAAAAB0A\n');
+  const running = dev('--data', broken, '--brokers', '3', '--port', String(port));
+  try {
+    await expect.poll(running.output, patiently).toContain('Broker 2 has ended with code 1; its log is in');
+  } finally {
+    running.child.kill('SIGTERM');
+    await running.ended;
+  }
 });

@@ -79,27 +79,28 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
     });
   });
   const isStopping = stopOnSignals(brokers, status);
-  const all = Promise.all(brokers.map(({ ended }) => ended));
-  await Promise.race([showProgress(brokers, status), all]);
-  if (!isStopping() && brokers.every(({ isRunning }) => isRunning)) console.log(welcome(plan, data));
   for (const broker of brokers) {
     void tellOfEnd(broker, (line) => {
       if (!isStopping()) status.printAbove(`${line}; its log is in ${shown(brokerDirectory(data, broker.nodeId))}`);
     });
   }
+  const all = Promise.all(brokers.map(({ ended }) => ended));
+  await showProgress(brokers, status);
+  if (!isStopping() && brokers.every(({ isRunning }) => isRunning)) console.log(welcome(plan, data));
   const codes = await all;
   status.clear();
   process.exitCode = codes.every((code) => code === 0) ? 0 : 1;
 }
 
-/** Resolves when every broker serves. */
+/** Resolves when every broker serves or has ended. */
 async function showProgress(brokers: readonly BrokerProcess[], status: StatusLine): Promise<void> {
   let ready = 0;
   const show = (): void => status.show(`Starting: ${ready} of ${counted(brokers.length, 'broker')} ready`);
   show();
   await Promise.all(
     brokers.map(async (broker) => {
-      await broker.ready;
+      await Promise.race([broker.ready, broker.ended]);
+      if (!broker.isRunning) return;
       ready++;
       show();
     }),
