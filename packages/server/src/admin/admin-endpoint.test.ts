@@ -223,6 +223,10 @@ test('a reset that does not say where to moves nothing, and a topic that is name
     const answer = await post('/groups/unsure/offsets', { topics: ['twice'], to, dryRun: true });
     expect(answer).toMatchObject({ status: 400, body: { detail: expect.stringContaining(`"${to}"`) } });
   }
+  for (const unsaid of [{ offset: null }, { dryRun: null }]) {
+    const reset = { topics: ['twice'], to: 'offset', offset: 0, dryRun: true, ...unsaid };
+    expect(await post('/groups/unsure/offsets', reset)).toMatchObject({ status: 400 });
+  }
   const twice = await post('/groups/unsure/offsets', { topics: ['twice', 'twice'], to: 'latest', dryRun: true });
   expect(twice).toMatchObject({ status: 200, body: [{ topic: 'twice', partition: 0 }] });
 });

@@ -1,6 +1,7 @@
 /** Consumer groups and their offsets. */
+import { KafkaError } from '@tidelog/client';
 import { GroupHistory, GroupSummary, GroupView, MovedOffset, OffsetReset } from '@tidelog/console';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import { readGroup, readGroups } from './groups.ts';
 import { resetOffsets } from './reset-offsets.ts';
@@ -37,15 +38,25 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   );
   app.post<OfGroup & { Body: OffsetReset }>(
     '/groups/:group/offsets',
-    describe({
-      summary: 'Moves the offsets of a group, or tells where they would go',
-      needs: 'READ GROUP',
-      body: OffsetReset,
-      gives: Type.Array(MovedOffset),
-    }),
+    {
+      ...describe({
+        summary: 'Moves the offsets of a group, or tells where they would go',
+        needs: 'READ GROUP',
+        body: OffsetReset,
+        gives: Type.Array(MovedOffset),
+      }),
+      preValidation: refuseNull,
+    },
     (request) => {
       const { params, body: reset } = request;
       return resetOffsets(kafka, { groupId: params.group, reset }, viewerOf(request));
     },
   );
+}
+
+/** Validation would take null for 0 or false: for the first offset, or for the real thing instead of a dry run. */
+async function refuseNull({ body }: FastifyRequest): Promise<void> {
+  const [name] = Object.entries(body ?? {}).find(([, value]) => value === null) ?? [];
+  if (name !== undefined)
+    throw new KafkaError('INVALID_REQUEST', `"${name}" is null: give it a value, or leave it out`);
 }
