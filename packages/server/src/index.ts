@@ -11,7 +11,7 @@ export { DrainProgress, homelessReason, silenceMs, type DrainStand } from './dra
 export { lookAt, type Look } from './drain/look.ts';
 export { parseEndpoints, parseVoters, type Endpoint, type Voter } from './config/endpoints.ts';
 export { supportedFeatures } from './features.ts';
-export { parseFirstUser, writeFirstUsers } from './security/first-users.ts';
+export { parseFirstUser, removeFirstUsers, writeFirstUsers } from './security/first-users.ts';
 export { formatNode, type FirstVoters } from './first-voters.ts';
 export { lineOfJson, logText, type LogLine } from './log-text.ts';
 export { createLogger, logLevelOf, nodeIdOf, type LoggingOptions, type ServerLogger } from './logging.ts';

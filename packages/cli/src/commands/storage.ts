@@ -1,5 +1,5 @@
 /** `tidelog storage`: what Kafka's kafka-storage does: ids, formatting, what is formatted. */
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createNodeWorld, randomUuid } from '@tidelog/core';
 import {
   collectProperties,
@@ -10,6 +10,7 @@ import {
   readIdentity,
   SettingsError,
   supportedFeatures,
+  removeFirstUsers,
   writeFirstUsers,
   type FirstVoters,
   type NodeConfig,
@@ -81,7 +82,7 @@ async function format(flags: FormatFlags): Promise<void> {
   const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, firstVoters }).finally(
     () => {
       // The users come first, so that no node has an identity without them. Alone they would go to the next attempt.
-      if (users.length > 0 && !directories.some(isFormatted)) rmSync(`${metadataLogDir}/first-users.json`);
+      if (users.length > 0 && !directories.some(isFormatted)) removeFirstUsers(world.disk, metadataLogDir);
     },
   );
   for (const { path, error } of failed) throw new Error(`cannot format ${path}: ${error.code}`);

@@ -39,6 +39,10 @@ export function writeFirstUsers(disk: Disk, metadataLogDir: string, users: reado
   disk.replaceFile(`${metadataLogDir}/${file}`, Buffer.from(JSON.stringify(texts)));
 }
 
+export function removeFirstUsers(disk: Disk, metadataLogDir: string): void {
+  disk.remove(`${metadataLogDir}/${file}`);
+}
+
 /** None where nobody was named. */
 export function readFirstUsers(disk: Disk, metadataLogDir: string): UserScramCredentialRecord[] {
   const path = `${metadataLogDir}/${file}`;
