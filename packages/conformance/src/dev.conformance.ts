@@ -84,7 +84,10 @@ test('SIGTERM ends it without another word, and without an error', async () => {
 test('a broker that ends before it serves is told of while the others run', async () => {
   const broken = join(directory, 'broken');
   mkdirSync(join(broken, 'broker-2'), { recursive: true });
-  writeFileSync(join(broken, 'broker-2/meta.properties'), 'version=1\nnode.id=7\ncluster.id=another\ndirectory.id=AAAAAAAAAAAAAAAAAAAB0A\n');
+  writeFileSync(
+    join(broken, 'broker-2/meta.properties'),
+    'version=1\nnode.id=7\ncluster.id=another\ndirectory.id=AAAAAAAAAAAAAAAAAAAB0A\n',
+  );
   const running = dev('--data', broken, '--brokers', '3', '--port', String(port));
   try {
     await expect.poll(running.output, patiently).toContain('Broker 2 has ended with code 1; its log is in');

@@ -91,10 +91,12 @@ export class ClusterWatch {
     if (leaderEpoch < known) {
       this.#fail('epoch forgotten', `node ${node.id} was in epoch ${known} of the quorum and is in ${leaderEpoch}`);
     }
-    this.#quorumEpochs.set(replica, leaderEpoch);
+    // A turn on a busy processor may take seconds, and what it has heard is written only in the next one.
+    const isBusy = (node.owner?.busyUntil ?? 0) > this.#cluster.scheduler.now;
+    if (!isBusy) this.#quorumEpochs.set(replica, leaderEpoch);
     // While there is no room for an epoch, a node that is in it has not written it, and acts on nothing that it says.
     if (node.hasFullVolume) this.#settledEpochs.delete(replica);
-    else if (node.state === 'up' && !node.isPaused) this.#settle(replica, leaderEpoch);
+    else if (node.state === 'up' && !node.isPaused && !isBusy) this.#settle(replica, leaderEpoch);
     if (role !== 'leader') return;
     const leader = this.#quorumLeaders.get(leaderEpoch);
     if (leader !== undefined && leader !== node.id) {
