@@ -18,7 +18,7 @@ import type { Slices, StepsTo } from './slices.ts';
 
 /** What is the same for all requests of a connection. */
 export interface Peer {
-  /** Unique for the life of the process. */
+  /** Unique for the life of the process; a later connection has a higher one. */
   readonly connectionId: number;
   readonly listenerName: string;
   readonly remoteAddress: string;

@@ -1,4 +1,4 @@
-export type RefusalReason = 'login' | 'header' | 'api' | 'version' | 'size' | 'unanswerable';
+export type RefusalReason = 'login' | 'header' | 'api' | 'version' | 'size' | 'unanswerable' | 'outdated';
 
 /** A request that cannot be served or answered: the connection closes, with a warning. Handlers may throw it too. */
 export class RefusedRequestError extends Error {

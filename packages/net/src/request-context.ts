@@ -10,7 +10,7 @@ export interface RequestContext {
   readonly apiVersion: number;
   readonly correlationId: number;
   readonly clientId: string | null;
-  /** Unique for the life of the process. */
+  /** Unique for the life of the process; a later connection has a higher one. */
   readonly connectionId: number;
   /** The listener's name, as in `listeners` (`PLAINTEXT`, `CONTROLLER`). */
   readonly listenerName: string;

@@ -3,6 +3,7 @@ import type { Metrics, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import type { Authorizer, ClientQuotas } from '@tidelog/metadata';
 import { bind, type BoundHandler } from '@tidelog/net';
+import { FollowerConnections } from '../fetch/follower-connections.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import type { TransactionGate } from '../coordinator/transaction/transaction-gate.ts';
@@ -42,7 +43,7 @@ export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
   const { topicMetrics } = replicas;
   return [
     bind(produce, { replicas, authorizer, quotas, metrics: topicMetrics, gate }),
-    bind(fetch, { ...deps, sessions, metrics: topicMetrics }),
+    bind(fetch, { ...deps, sessions, followers: new FollowerConnections(), metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(offsetForLeaderEpoch, deps),
     bind(deleteRecords, deps),

@@ -10,6 +10,7 @@ import { DelayedFetch } from '../fetch/delayed-fetch.ts';
 import { buildFetchResponse, type FetchResponse } from '../fetch/fetch-response.ts';
 import type { RoundResult } from '../fetch/fetch-round.ts';
 import type { FetchName, RequestedPartition } from '../fetch/fetch-session.ts';
+import type { FollowerConnections } from '../fetch/follower-connections.ts';
 import { openFetch, type FetchDemand, type OpenedFetch } from '../fetch/open-fetch.ts';
 import { PartitionReader, type FetchReader } from '../fetch/partition-reader.ts';
 import type { SessionCache } from '../fetch/session-cache.ts';
@@ -21,6 +22,7 @@ export interface FetchDeps {
   readonly world: World;
   readonly replicas: Replicas;
   readonly sessions: SessionCache;
+  readonly followers: FollowerConnections;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
@@ -70,7 +72,7 @@ function serve(
   const isFollower = reader.replicaId >= 0;
   // Whoever only says that it is one gets nothing, and that at its own expense.
   const isImpostor = isFollower && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
-  if (isFollower && !isImpostor) context.exemptFromQuotas();
+  if (isFollower && !isImpostor) admitFollower(deps, reader, context);
   const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : bytesAtOnce(deps, context));
   const demand = demandOf(request, { version: context.apiVersion, reader, deps, isImpostor });
   const opened = openFetch(deps.sessions, demand, deps.world.clock.monotonic(), () => delayed.wake());
@@ -109,6 +111,13 @@ function serve(
   // Called at once when the connection has closed already.
   context.onClose(() => delayed.hurry());
   return answer;
+}
+
+function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchReader, context: RequestContext): void {
+  context.exemptFromQuotas();
+  // Ids that are made up are not remembered.
+  if (replicas.image.cluster.broker(replicaId) === undefined) return;
+  followers.admit({ replicaId, connectionId: context.connectionId });
 }
 
 /** A consumer with a quota reads little by little, rather than much and then nothing for long. */

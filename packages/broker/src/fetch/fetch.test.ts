@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { ErrorCode, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
@@ -230,6 +230,23 @@ test('a consumer does not go on with a session of a follower, whose bytes count 
   const request = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] };
   const { sessionId } = await broker.request(Fetch, { ...request, replicaState: { replicaId: 9, replicaEpoch: -1 } });
   expect((await ask({ sessionId, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+});
+
+test('a request that was held up in a connection which its follower has given up does not set it back', async () => {
+  const pair = await TestCluster.start({ brokers: 2 });
+  onTestFinished(() => pair.stop());
+  await pair.stopBroker(2);
+  pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  const leader = pair.broker(1);
+  await produce(leader, { topicId, values: ['a'], acks: 1 });
+  const follow = ({ fetchOffset, connectionId }: Record<'fetchOffset' | 'connectionId', number>): Promise<unknown> => {
+    const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1000 }] }];
+    const replicaState = { replicaId: 2, replicaEpoch: -1 };
+    return leader.request(Fetch, { replicaState, maxWaitMs: 0, minBytes: 1, topics }, { connectionId });
+  };
+  await follow({ fetchOffset: 1, connectionId: 8 });
+  await expect(follow({ fetchOffset: 0, connectionId: 7 })).rejects.toThrow('over a newer connection');
+  expect(leader.replicas.get('events', 0)?.core.leader?.followers.get(2)?.logEndOffset).toBe(1);
 });
 
 test('requests of a session that come while one reads the disk are served one after the other', async () => {

@@ -152,13 +152,13 @@ export class TestBroker {
   async request<A extends Api>(
     api: A,
     request: RequestInputOf<A>,
-    { version = api.latestStable, clientId = 'test', closed, isEarly = false }: RequestOptions = {},
+    { version = api.latestStable, clientId = 'test', closed, connectionId = 1, isEarly = false }: RequestOptions = {},
   ): Promise<ResponseOf<A>> {
     if (!isEarly && !this.replicas.isSettled) await this.#settled();
     const handler = this.#handlers.get(api.key);
     if (handler === undefined) throw new Error(`${api.name} is not served`);
     const decoded = api.request.decode(copyOf(api.request.encode(request, version)), version);
-    const context = this.#context(version, clientId, closed);
+    const context = { ...this.#context(version, clientId, closed), connectionId };
     const response = await handler.handle(decoded as never, context);
     if (typeof response === 'symbol') return undefined as ResponseOf<A>;
     return api.response.decode(copyOf(api.response.encode(response, version)), version) as ResponseOf<A>;
@@ -210,6 +210,7 @@ function onAbort(signal: AbortSignal | undefined, callback: () => void): void {
 
 export interface RequestOptions extends Pick<SendOptions, 'version'> {
   readonly clientId?: string | null;
+  readonly connectionId?: number;
   /** Aborts when the client hangs up. */
   readonly closed?: AbortSignal;
   /** Comes while the broker may still be busy with what the metadata says. */
