@@ -99,3 +99,18 @@ test('a segment that was sealed at the recovery point keeps its largest timestam
     await world.run(fixture.store.checkpoint());
   }
 });
+
+test('a producer is known after a crash although the log starts behind its batch', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
+  const log = fixture.log();
+  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 7 };
+  fixture.put(log, ['once'], producer);
+  for (let i = 0; i < 5; i++) fixture.put(log, ['other']);
+  log.updateHighWatermark(6);
+  log.incrementLogStartOffset(5, 'DeleteRecords');
+  await fixture.world.run(log.flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  const again = await fixture.kill();
+  expect(again.logStartOffset).toBe(5);
+  expect(fixture.put(again, ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
+});

@@ -1,5 +1,5 @@
 /** The snapshots of producers on disk, and the state rebuilt from the newest good one plus the batches behind it. */
-import type { Chunks } from '@tidelog/core';
+import { must, type Chunks } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { decodeSnapshot, SnapshotEncoder } from '../core/producer-snapshot.ts';
 import { readMarker } from '../core/admission.ts';
@@ -38,10 +38,14 @@ export async function saveSnapshot(state: LogState, offset: number, producers: I
   });
 }
 
-/** The newest good snapshot at or below the offset; answers where the batches to replay begin. */
+/**
+ * The newest good snapshot at or below the offset; answers where the batches to replay begin. What lies in the files
+ * below the log start counts: who wrote those records may not have heard of it yet, and would write them again.
+ */
 function loadSnapshot(state: LogState, offset: number, into: Producers): number {
+  const { baseOffset: first } = must(state.segments[0]);
   for (const snapshot of snapshotOffsets(state)) {
-    if (snapshot.offset > offset || snapshot.offset < state.offsets.start) continue;
+    if (snapshot.offset > offset || snapshot.offset < first) continue;
     const entries = decodeSnapshot(state.context.world.disk.readFile(snapshot.path));
     if (entries === undefined) {
       state.context.logger.warn({ path: snapshot.path }, 'a damaged snapshot of producers is left out');
@@ -51,7 +55,7 @@ function loadSnapshot(state: LogState, offset: number, into: Producers): number 
     into.load(entries, snapshot.offset);
     return snapshot.offset;
   }
-  return state.offsets.start;
+  return first;
 }
 
 /** Takes note of a batch that is in the log already. */
