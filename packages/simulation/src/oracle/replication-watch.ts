@@ -168,12 +168,9 @@ export class ReplicationWatch {
     const { topic, partition, ends } = known;
     const { nodes, settings, scheduler } = this.#cluster;
     let leader = -1;
-    let isNews = false;
-    const onEnd = (id: number, end: number): void => {
-      if (ends.get(id) === end) return;
-      ends.set(id, end);
-      isNews = true;
-    };
+    const seen = new Map<number, number>();
+    // A leader that does not know of its successor knows less than that one's followers (seed 23004883).
+    const onEnd = (id: number, end: number): void => void seen.set(id, Math.max(end, seen.get(id) ?? 0));
     for (const { id, node } of nodes) {
       const replica = node?.broker?.broker.replicas.get(topic, partition);
       if (replica === undefined) continue;
@@ -190,7 +187,9 @@ export class ReplicationWatch {
       onEnd(leader, Math.max(ends.get(leader) ?? 0, replica.logEndOffset));
     }
     if (leader < 0 && nodes.some(({ state }) => state === 'starting')) known.hiddenAt = scheduler.now;
-    if (!isNews) return;
+    const news = [...seen].filter(([id, end]) => ends.get(id) !== end);
+    if (news.length === 0) return;
+    for (const [id, end] of news) ends.set(id, end);
     const end = [...ends.values()].toSorted((a, b) => b - a)[minInsyncReplicasOf(topic, settings) - 1] ?? 0;
     known.replicatedEnd = Math.max(known.replicatedEnd, end);
   }
