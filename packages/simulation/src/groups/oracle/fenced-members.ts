@@ -70,6 +70,11 @@ export class FencedMembers {
     else this.#instances.delete(instanceId);
   }
 
+  /** Whether somebody was given the partition at a later epoch than this one. */
+  isGivenAfter(partition: number, epoch: number): boolean {
+    return this.#given.get(partition)?.some((given) => given.epoch > epoch) === true;
+  }
+
   /** Why nothing that the member sends from now on may be accepted; undefined when it may. */
   reasonFor({ memberId, epoch, isClassic }: GroupMember, partition?: number): string | undefined {
     if (this.#gone.has(memberId)) return 'it has left, or its place was taken';

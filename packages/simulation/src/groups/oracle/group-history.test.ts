@@ -78,3 +78,14 @@ test('a cooperative member may commit what it gives up, although a mixed group h
 test('what a mixed group gave before a member joined is no evidence: its epochs may have begun anew since', () => {
   expect(commitsInMixedGroup({ joinedAt: 30 })).not.toThrow();
 });
+
+test('the last commit of a cooperative member may take back what the next owner in a mixed group has committed', () => {
+  const history = new GroupHistory('g', { now: () => 0, trace: () => undefined, isMixed: true });
+  const other = { ...newMember('other'), isClassic: false, epoch: since + 1 };
+  history.onGiven(other, [0], { sentAt: 0, wasCurrent: true });
+  history.onCommit(other, { partition: 0, offset: 9, since: other.epoch })(ErrorCode.NONE);
+  expect(() => history.onOffsetFetch(0, other.epoch)(5)).toThrow('5 is read after 9');
+  history.onCommit({ ...newMember('former'), epoch: other.epoch }, { partition: 0, offset: 5, since })(ErrorCode.NONE);
+  expect(() => history.onOffsetFetch(0, other.epoch)(4)).toThrow('4 is read after 9');
+  expect(() => history.onOffsetFetch(0, other.epoch)(5)).not.toThrow();
+});

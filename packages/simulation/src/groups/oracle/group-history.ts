@@ -133,7 +133,9 @@ export class GroupHistory {
       if (error !== ErrorCode.NONE) return;
       this.#trace(`${sender.name} commits ${offset} of partition ${partition}`);
       if (fencedBy !== undefined) this.#fenced.fail(sender, `committed ${offset} of partition ${partition}`, fencedBy);
-      this.#offsets.onAcknowledged(attempt);
+      // The last commit of a cooperative member may overwrite one of the next owner, as in Kafka (seed 23004325).
+      const isLate = this.#isMixed && sender.isClassic && this.#fenced.isGivenAfter(partition, attempt.since);
+      if (!isLate) this.#offsets.onAcknowledged(attempt);
     };
   }
 
