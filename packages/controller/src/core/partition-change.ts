@@ -77,8 +77,9 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
   completeReassignment(work, options);
   settleEligible(work, options);
   elect(work, options);
-  // Without ELR the last member stays in the ISR although it is gone: only it may lead again.
-  if (work.isr.length === 0 && !options.elrEnabled) work.isr = partition.isr;
+  // Without ELR the last member stays in the ISR although it is gone: only it may lead again. Unless it has lost
+  // its disk: then the target says who may lead with a loss.
+  if (work.isr.length === 0 && !options.elrEnabled && target.lastKnownElr === undefined) work.isr = partition.isr;
   return recordOf(work, options);
 }
 
@@ -189,7 +190,7 @@ function noteLastKnownLeader(change: Change, work: Work, options: PartitionChang
   const { lastKnownElr } = partition;
   if (elrEnabled && work.isr.length === 0 && partition.leader !== noLeader) {
     if (lastKnownElr.length !== 1 || lastKnownElr[0] !== partition.leader) change.lastKnownElr = [partition.leader];
-  } else if (lastKnownElr.length > 0 && (work.leader !== noLeader || !elrEnabled)) {
+  } else if (lastKnownElr.length > 0 && work.leader !== noLeader) {
     change.lastKnownElr = [];
   } else if (target.lastKnownElr !== undefined && work.leader === noLeader) {
     change.lastKnownElr = target.lastKnownElr;

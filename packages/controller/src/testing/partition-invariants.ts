@@ -48,7 +48,7 @@ function checkPartition(image: MetadataImage, topic: TopicImage, id: number, par
     check(isr.length > 0 || leader === noLeader, 'a leader without an ISR');
     check(leader === noLeader || lastKnownElr.length === 0, 'a last known leader beside a leader');
   } else {
-    check(isr.length > 0, 'an empty ISR without ELR');
+    check(isr.length > 0 || lastKnownElr.length > 1, 'an empty ISR without ELR, though no disk was lost');
     check(elr.length === 0, 'eligible ones without ELR');
   }
 }

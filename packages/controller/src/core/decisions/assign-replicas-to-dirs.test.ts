@@ -30,6 +30,20 @@ function lastLeaderWithEmptyDisk(replicas: number[]): CoreHarness {
   return harness;
 }
 
+/** The same without eligible leader replicas: broker 2 stays in the ISR while it is away. */
+function lastInSyncWithEmptyDisk(replicas: number[]): CoreHarness {
+  const harness = new CoreHarness({ bootstrapFeatures: new Map([['eligible.leader.replicas.version', 0]]) });
+  harness.bringUp([1, 2]);
+  harness.createTopic('t', { assignments: [replicas] });
+  harness.silence(1);
+  const logDirs = [randomUuid(random)];
+  harness.silence(2);
+  harness.bringUp([2], { logDirs });
+  expect(harness.partition('t')).toMatchObject({ leader: -1, isr: [2] });
+  assign(harness, 2, logDirs[0] ?? '');
+  return harness;
+}
+
 /** Broker 1 has stopped cleanly, eligible, and starts without the directory of its replica. */
 function restartWithOtherDirectory(harness: CoreHarness): void {
   const logDirs = [randomUuid(random)];
@@ -129,6 +143,18 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], lastKnownElr: [] });
   });
 
+  it('does not elect it without eligible leader replicas either, also after another restart', () => {
+    const harness = lastInSyncWithEmptyDisk([2, 1]);
+    const logDirs = [...(harness.state.image.cluster.broker(2)?.logDirs ?? [])];
+    harness.silence(2);
+    harness.bringUp([2], { logDirs });
+    harness.bringUp([1]);
+    expect(harness.partition('t')).toMatchObject({ leader: -1, isr: [], lastKnownElr: [1, 2] });
+    const request = { electionType: 1, topicPartitions: null, timeoutMs: 0 };
+    harness.decide((context) => decideElectLeaders(context, request));
+    expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], lastKnownElr: [] });
+  });
+
   it('still elects the last leader when it was a follower whose disk was replaced', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
@@ -144,5 +170,6 @@ describe('AssignReplicasToDirs', () => {
 
   it('elects the only replica though its disk was replaced: there is nothing better', () => {
     expect(lastLeaderWithEmptyDisk([2]).partition('t')).toMatchObject({ leader: 2, isr: [2] });
+    expect(lastInSyncWithEmptyDisk([2]).partition('t')).toMatchObject({ leader: 2, isr: [2] });
   });
 });

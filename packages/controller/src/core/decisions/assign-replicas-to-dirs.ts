@@ -16,9 +16,10 @@ import { type AssignReplicasToDirs, ErrorCode, type RequestOf, type ResponseInpu
 import { judgeBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { isReservedDirectory } from '../directories.ts';
-import { without } from '../lists.ts';
+import { sameList, without } from '../lists.ts';
 import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
+import { isElrEnabled } from '../topic-settings.ts';
 
 export function decideAssignReplicasToDirs(
   context: DecisionContext,
@@ -97,8 +98,10 @@ function lossOf(context: DecisionContext, partition: PartitionImage, brokerId: n
     const broker = context.image.cluster.broker(id);
     return broker !== undefined && hasDirectory(partition, broker);
   };
-  if (partition.leader !== noLeader || !partition.lastKnownElr.includes(brokerId)) return {};
+  // Without eligible leader replicas the one that led last has stayed in the ISR.
+  const isLastInSync = !isElrEnabled(context.image) && sameList(partition.isr, [brokerId]);
+  if (partition.leader !== noLeader || !(isLastInSync || partition.lastKnownElr.includes(brokerId))) return {};
   if (!wasInGoneDirectory(context, partition, brokerId)) return {};
   const others = without(partition.replicas, [brokerId]).filter(hasItsDisk);
-  return others.length === 0 ? {} : { lastKnownElr: [...others, brokerId] };
+  return others.length === 0 ? {} : { isr: without(partition.isr, [brokerId]), lastKnownElr: [...others, brokerId] };
 }
