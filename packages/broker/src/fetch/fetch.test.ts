@@ -4,6 +4,7 @@ import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import type { TestBroker } from '../testing/test-broker.ts';
+import { sessionEvictionMs } from './session-cache.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 let cluster: TestCluster;
@@ -26,6 +27,7 @@ interface SessionFetch {
   readonly partitions?: readonly (Partial<Asked> & { readonly partition: number; readonly fetchOffset: number })[];
   readonly forgotten?: readonly number[];
   readonly maxBytes?: number;
+  readonly replicaState?: { readonly replicaId: number; readonly replicaEpoch: number };
 }
 
 function ask(options: SessionFetch): Promise<ResponseOf<typeof Fetch>> {
@@ -169,6 +171,22 @@ test('so does the one that ends the session: a consumer that closes waits for th
   const waiting = ask({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
   await ask({ sessionId, sessionEpoch: -1 });
   expect(partitionsOf(await waiting)).toEqual([]);
+});
+
+test('idle consumers, whose fetches always wait, do not keep a follower from getting a session', async () => {
+  const begin = { sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] };
+  const ids: number[] = [];
+  for (let id = (await ask(begin)).sessionId; id !== 0; id = (await ask(begin)).sessionId) ids.push(id);
+  const { clock } = broker.world;
+  const monotonic = clock.monotonic.bind(clock);
+  clock.monotonic = () => monotonic() + sessionEvictionMs + 1;
+  onTestFinished(() => void (clock.monotonic = monotonic));
+  const waiting = ids.map((sessionId) => ask({ sessionId, sessionEpoch: 1, maxWaitMs: 3_600_000 }));
+  expect((await ask(begin)).sessionId).toBe(0);
+  expect((await ask({ ...begin, replicaState: { replicaId: 2, replicaEpoch: 200 } })).sessionId).not.toBe(0);
+  const { errorCode, sessionId } = await Promise.race(waiting);
+  expect(errorCode).toBe(ErrorCode.NONE);
+  expect((await ask({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
 test('sessions refuse unknown ids and wrong epochs, and end when they are empty', async () => {

@@ -77,13 +77,16 @@ export class SessionCache {
     const newcomer = { isFollower, size };
     let victim: FetchSession | undefined;
     for (const session of this.#sessions.values()) {
-      if (session.waiting !== undefined) continue;
+      // An idle consumer nearly always has a fetch that waits: that must not keep a follower out.
+      if (session.waiting !== undefined && (session.isFollower || !isFollower)) continue;
       const isStale = now - session.lastUsedMs > sessionEvictionMs;
       const isOutranked = now - session.createdMs > sessionEvictionMs && isWorthLess(session, newcomer);
       if (!isStale && !isOutranked) continue;
       if (victim === undefined || isWorthLess(session, victim)) victim = session;
     }
-    if (victim === undefined) return false;
+    victim?.waiting?.hurry();
+    // One that still reads the disk keeps its session. The follower asks again with its next fetch.
+    if (victim === undefined || victim.waiting !== undefined) return false;
     this.remove(victim);
     this.#evictions++;
     return true;
