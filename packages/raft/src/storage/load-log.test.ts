@@ -48,6 +48,28 @@ test.each([
   );
 });
 
+test('a start does not ask for every epoch that a vote has skipped', async () => {
+  const world = memoryWorld();
+  const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
+  const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
+  const far = 2_000_000_000;
+  for (const [offset, epoch] of [1, 1, 3, far].entries()) append(log, offset, epoch);
+  while (log.logEndOffset < 4) await new Promise((resolve) => setTimeout(resolve, 1));
+  const endOffsetForEpoch = log.endOffsetForEpoch.bind(log);
+  let asked = 0;
+  log.endOffsetForEpoch = (epoch) => {
+    expect(++asked).toBeLessThan(100);
+    return endOffsetForEpoch(epoch);
+  };
+  const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
+  const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none });
+  expect(initial.epochs).toEqual([
+    { epoch: 1, startOffset: 0 },
+    { epoch: 3, startOffset: 2 },
+    { epoch: far, startOffset: 3 },
+  ]);
+});
+
 function append(log: PartitionLog, offset: number, epoch: number): void {
   const payload = { kind: 'values', values: [Buffer.from('a')] } as const;
   const batch = encodeBatch({ baseOffset: offset, lastOffset: offset, epoch, controls: [], payload }, 0);

@@ -2,7 +2,7 @@
  * What a start finds: the log's epochs, the snapshots, and the voters and kraft.version that their control records set.
  * A log that does not reach its newest snapshot (a crash came between the two) begins anew behind it.
  */
-import type { PartitionLog } from '@tidelog/log';
+import type { EpochEndOffset, PartitionLog } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
 import type { EpochEntry, OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { InitialLog } from '../core/log-view.ts';
@@ -81,16 +81,20 @@ function knowsItsStart(log: PartitionLog): boolean {
   return log.earliestEpoch >= 0 && log.endOffsetForEpoch(log.earliestEpoch - 1).endOffset <= log.logStartOffset;
 }
 
-/** The log answers where each epoch ends; where it begins follows from the one before. */
+/** The log answers where each epoch ends; where it begins follows from the one before. Votes may skip any number. */
 function epochsOf(log: PartitionLog): EpochEntry[] {
   const entries: EpochEntry[] = [];
   if (log.earliestEpoch < 0 || log.logEndOffset === log.logStartOffset) return entries;
+  const ends: EpochEndOffset[] = [];
+  for (let atMost = log.latestEpoch; atMost >= log.earliestEpoch;) {
+    const end = log.endOffsetForEpoch(atMost);
+    ends.push(end);
+    atMost = end.epoch - 1;
+  }
   let startOffset = log.logStartOffset;
-  for (let epoch = log.earliestEpoch; epoch <= log.latestEpoch; epoch++) {
-    const end = log.endOffsetForEpoch(epoch);
-    if (end.epoch !== epoch) continue;
+  for (const { epoch, endOffset } of ends.toReversed()) {
     if (startOffset < log.logEndOffset) entries.push({ epoch, startOffset });
-    startOffset = end.endOffset;
+    startOffset = endOffset;
   }
   return entries;
 }
