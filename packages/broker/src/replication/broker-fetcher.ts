@@ -169,9 +169,12 @@ export class BrokerFetcher {
   }
 
   #apply(followed: FollowedPartition<Replica>, data: FetchedPartitionData): void {
-    const { quotas, topicMetrics } = this.#deps;
+    const { world, quotas, topicMetrics } = this.#deps;
     const { replica } = followed;
-    const result = applyFetched(followed, data, (up) => this.#connection.send(up.api, up.request));
+    const result = applyFetched(followed, data, {
+      ask: (up) => this.#connection.send(up.api, up.request),
+      wallNow: world.clock.wall(),
+    });
     const applied = (as: Applied): void => this.tell({ type: 'applied', followed, result: as });
     if (result.kind === 'appended') {
       quotas.record('follower', replica, result.sizeInBytes);

@@ -2,7 +2,7 @@
  * One partition of a fetch response, applied to the follower's log: append, or repair first. Only whole batches of the
  * leader epoch that was asked for (or older ones) get in (KAFKA-18723).
  */
-import type { Chunks } from '@tidelog/core';
+import type { Chunks, Millis } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import {
   batchesOf,
@@ -35,7 +35,11 @@ export type AskLeader = (question: {
   readonly request: EncodeOf<(typeof ListOffsets)['request']>;
 }) => Promise<ResponseOf<typeof ListOffsets>>;
 
-export function applyFetched(followed: Followed, data: FetchedPartitionData, ask: AskLeader): FetchedResult {
+export function applyFetched(
+  followed: Followed,
+  data: FetchedPartitionData,
+  { ask, wallNow }: { readonly ask: AskLeader; readonly wallNow: Millis },
+): FetchedResult {
   const { replica } = followed;
   const { log } = replica;
   if (log === undefined || replica.leaderEpoch !== followed.leaderEpoch) return { kind: 'idle' };
@@ -55,7 +59,7 @@ export function applyFetched(followed: Followed, data: FetchedPartitionData, ask
     return { kind: 'idle' };
   }
   if (!replica.hasRoom) return { kind: 'noRoom' };
-  const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow: 0 });
+  const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });
   if (outcome.kind === 'refused') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };
   replica.followLeader(data);
   return { kind: 'appended', lastOffset: outcome.lastOffset, sizeInBytes: records.byteLength };

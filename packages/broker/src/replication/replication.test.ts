@@ -36,6 +36,16 @@ test('acks=all is answered when every in-sync replica has the records', async ()
   expect(await contentOf(3)).toEqual(['0:a', '1:b']);
 });
 
+test('followers roll by segment.ms as the leader does where records have no timestamps', async () => {
+  await start({ log: { segmentMs: 1 } });
+  const records = [{ key: null, value: Buffer.from('a'), timestamp: -1 }];
+  await produce(cluster.broker(1), { topicId, records: batchOf([], { records }) });
+  const due = Date.now() + 2;
+  await until(() => Date.now() > due, 'the segments are old enough');
+  await produce(cluster.broker(1), { topicId, records: batchOf([], { records }) });
+  expect([1, 2, 3].map((id) => cluster.broker(id).replicas.get('events', 0)?.log?.segmentCount)).toEqual([2, 2, 2]);
+});
+
 test('the first acks=all of a new topic does not wait for a fetch that sleeps', async () => {
   await start({ replication: { replicaFetchWaitMaxMs: 600_000 } });
   await produce(cluster.broker(1), { topicId });
