@@ -3,9 +3,9 @@
  * for a partition the leader asks. For older clients, which have added the partition themselves, it has that
  * verified; for newer ones it adds the partition. Otherwise a late batch would begin a transaction that nobody ends.
  */
-import type { Millis, World } from '@tidelog/core';
+import type { Millis, Uuid, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import { AddPartitionsToTxn, ErrorCode } from '@tidelog/protocol';
+import { AddPartitionsToTxn, ErrorCode, Metadata } from '@tidelog/protocol';
 import type { PeerConnection, PeerConnections } from '../../channels.ts';
 import { coordinatorOf, transactionTopic } from '../../topics/coordinator-topics.ts';
 import type { ProducerIdentity } from './core/transaction-inputs.ts';
@@ -32,6 +32,13 @@ export interface Admission extends ProducerIdentity {
   readonly verifyOnly: boolean;
 }
 
+/** Another broker, as a coordinator. */
+interface Peer {
+  readonly connection: PeerConnection;
+  /** Topics whose creation it has read in the metadata. */
+  readonly heardOf: Set<Uuid>;
+}
+
 const passing: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.CONCURRENT_TRANSACTIONS,
   ErrorCode.NOT_COORDINATOR,
@@ -41,7 +48,7 @@ const passing: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 export class TransactionGate {
   readonly #deps: TransactionGateDeps;
-  readonly #connections = new Map<number, PeerConnection>();
+  readonly #peers = new Map<number, Peer>();
 
   constructor(deps: TransactionGateDeps) {
     this.#deps = deps;
@@ -61,7 +68,7 @@ export class TransactionGate {
   }
 
   close(): void {
-    for (const connection of this.#connections.values()) connection.close();
+    for (const { connection } of this.#peers.values()) connection.close();
   }
 
   #ask(admission: Admission): Promise<ErrorCode> | ErrorCode {
@@ -72,14 +79,16 @@ export class TransactionGate {
   }
 
   async #askPeer(nodeId: number, { topics, ...producer }: Admission): Promise<ErrorCode> {
-    const connection = this.#connectionTo(nodeId);
+    const peer = this.#peerOf(nodeId);
     const transaction = {
       ...producer,
       topics: topics.map(({ name, partitions }) => ({ name, partitions: [...partitions] })),
     };
     try {
+      const unsure = this.#unsureOf(peer, topics);
+      if (unsure.length > 0 && !(await this.#hasHeardOf(peer, unsure))) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
       const request = { transactions: [transaction] };
-      const response = await connection.send(AddPartitionsToTxn, request, { timeoutMs: this.#deps.timeoutMs });
+      const response = await peer.connection.send(AddPartitionsToTxn, request, { timeoutMs: this.#deps.timeoutMs });
       if (response.errorCode !== ErrorCode.NONE) return response.errorCode as ErrorCode;
       const results = response.resultsByTransaction[0]?.topicResults ?? [];
       const codes = results.flatMap(({ resultsByPartition }) =>
@@ -92,13 +101,34 @@ export class TransactionGate {
     }
   }
 
-  #connectionTo(nodeId: number): PeerConnection {
-    let connection = this.#connections.get(nodeId);
-    if (connection === undefined) {
-      connection = this.#deps.peers.open(nodeId, 'transactions');
-      this.#connections.set(nodeId, connection);
+  #unsureOf({ heardOf }: Peer, topics: Admission['topics']): Uuid[] {
+    const known = this.#deps.image().topics;
+    return topics.flatMap(({ name }) => known.get(name)?.id ?? []).filter((id) => !heardOf.has(id));
+  }
+
+  /**
+   * Transactions name topics without their ids. A coordinator that still knows a deleted topic of the same name would
+   * admit the partition, read of the deletion, and write no marker. So it is asked for the id first.
+   */
+  async #hasHeardOf({ connection, heardOf }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
+    const { image, timeoutMs } = this.#deps;
+    const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
+    const { topics } = await connection.send(Metadata, request, { timeoutMs });
+    // A topic that this broker may not describe is refused with another code, and only when it is known.
+    if (topics.some(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_ID)) return false;
+    // The ids of deleted topics must not pile up.
+    if (heardOf.size > image().topics.size) heardOf.clear();
+    for (const topicId of topicIds) heardOf.add(topicId);
+    return true;
+  }
+
+  #peerOf(nodeId: number): Peer {
+    let peer = this.#peers.get(nodeId);
+    if (peer === undefined) {
+      peer = { connection: this.#deps.peers.open(nodeId, 'transactions'), heardOf: new Set() };
+      this.#peers.set(nodeId, peer);
     }
-    return connection;
+    return peer;
   }
 }
 
