@@ -129,3 +129,11 @@ test('a member whose epoch is behind commits a partition that was its own alread
   expect(await commit(former, { name: 'kept', offset: 5, apiVersion: 6 })).toBe('NONE');
   await expectInTheEnd('kept', 5);
 });
+
+test('a topic that was created again gets no offsets of the deleted one (KIP-1319)', async () => {
+  const [name, topicId] = ['kept', 'NNNNNNNNNNNNNNNNNNNNNQ'] as const;
+  lone.commit({ type: 'removeTopic', topicId: topicIds[name] });
+  lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  const noMember = { memberId: '', generationIdOrMemberEpoch: -1 };
+  expect(await commit(noMember, { name, offset: 5, apiVersion: 6 })).toBe('UNKNOWN_TOPIC_ID');
+});

@@ -31,7 +31,7 @@ function errorOf(producers: Producers, header: BatchHeader, verificationGuard: V
 
 test.each([
   {
-    name: 'the next transaction, which has an epoch of its own, stays verified (KAFKA-18575)',
+    name: 'the next transaction, which has an epoch of its own, stays verified (KAFKA-18575, KAFKA-18654)',
     epoch: 1,
     bumps: true,
     error: ErrorCode.NONE,
@@ -102,6 +102,16 @@ test('a late marker does not end the next transaction (KAFKA-19446), a repeated 
   expect(errorOfMarker(1)).toBe(ErrorCode.NONE);
   producers.onBatch(data(1), 2);
   expect(errorOfMarker(1)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
+});
+
+test('a coordinator that was replaced ends no transaction', () => {
+  const producers = new Producers();
+  const checks = { origin: 'coordinator', verificationRequired: false, verificationGuard: undefined } as const;
+  end(producers, 0, 0);
+  producers.onBatch(data(0), 1);
+  const former = { ...marker, coordinatorEpoch: 0 };
+  const refusal = producers.check(markerOf(0), { ...checks, marker: former, transactionVersion: 0 });
+  expect(refusal?.error).toBe(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
 });
 
 test('a late batch begins no transaction where its producer was forgotten (KAFKA-18202)', () => {

@@ -340,3 +340,14 @@ test('a transaction index that cannot be decoded is damage until a recovery make
   fixture.put(fixture.log(), ['more']);
   expect(aborted(await fixture.kill())).toMatchObject([{ producerId: 4 }, { producerId: 5 }]);
 });
+
+test('a reader is told of an aborted transaction that begins and ends in other segments', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 }, store: { transactionVerification: false } });
+  const log = fixture.log();
+  for (const baseSequence of [0, 1, 2]) {
+    fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence });
+  }
+  abort(fixture, log, 4);
+  expect(fixture.world.disk.list('/data/t-0').filter((name) => name.endsWith('.log'))).toHaveLength(4);
+  expect(log.abortedTransactions({ from: 1, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
+});

@@ -31,11 +31,15 @@ class Peer implements PeerConnections {
 }
 
 const world = createNodeWorld();
+const topicId = 'TTTTTTTTTTTTTTTTTTTTTA';
 
 /** For partition 0 of `t`, which broker 1 leads. */
-function writerOf(peers: PeerConnections, here: MarkerWriterDeps['here']): MarkerWriter {
-  const controller = new TestController();
-  controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTA', replicas: [[1]] });
+function writerOf(
+  peers: PeerConnections,
+  here: MarkerWriterDeps['here'],
+  controller = new TestController(),
+): MarkerWriter {
+  controller.createTopic({ name: 't', topicId, replicas: [[1, 2]] });
   const image = (): TestController['image'] => controller.image;
   return new MarkerWriter({ world, logger: silentLogger, peers, image, timeoutMs: 1000, here });
 }
@@ -97,4 +101,16 @@ test("a partition that is led here gets its marker without the network, behind t
   });
   expect(seen).toEqual(['answer', 'marker 7@1']);
   expect(peer.asked).toBe(0);
+});
+
+test('a marker follows a leader that has moved', async () => {
+  const controller = new TestController();
+  const peer = new Peer(2);
+  const write = (): Promise<ErrorCode>[] => {
+    controller.elect(topicId, 0, { leader: 2 });
+    return [Promise.resolve<ErrorCode>(ErrorCode.NOT_LEADER_OR_FOLLOWER)];
+  };
+  const writer = writerOf(peer, { nodeId: 1, markers: { write } }, controller);
+  await new Promise<void>((onWritten) => writer.write(jobOf({ isCancelled: () => false, onWritten })));
+  expect(peer.asked).toBe(1);
 });

@@ -199,6 +199,18 @@ test('the next transaction begins with what came while the last one was being en
   expect(bench.late.at(-1)).toBe('CONCURRENT_TRANSACTIONS');
 });
 
+test('a timeout that is not allowed, a wrong id and a wrong epoch are refused, and change nothing', () => {
+  const bench = begun();
+  bench.add(0);
+  for (const timeoutMs of [0, config.maxTimeoutMs + 1]) {
+    expect(bench.init({ timeoutMs })).toBe('INVALID_TRANSACTION_TIMEOUT | Ongoing 7@0');
+  }
+  expect(bench.add(0, { producerId: 8 })).toBe('INVALID_PRODUCER_ID_MAPPING | Ongoing 7@0');
+  expect(bench.end(0, { producerId: 8 })).toBe('INVALID_PRODUCER_ID_MAPPING | Ongoing 7@0');
+  expect(bench.add(1)).toBe('PRODUCER_FENCED | Ongoing 7@0');
+  expect(bench.end(1)).toBe('PRODUCER_FENCED | Ongoing 7@0');
+});
+
 test('an older client keeps its epoch', () => {
   const bench = begun();
   bench.add(0);
