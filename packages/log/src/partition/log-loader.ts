@@ -168,8 +168,20 @@ function loadEpochs(state: LogState): boolean {
   const path = `${state.path}/${epochFileName}`;
   const entries = decodeEpochs(state.context.world.disk.readFile(path).toString());
   if (entries === undefined) state.context.logger.warn({ path }, 'a damaged leader epoch checkpoint is left out');
-  for (const { epoch, startOffset } of entries ?? []) state.epochs.assign(epoch, startOffset);
-  return entries !== undefined;
+  if (entries === undefined || hasRecordsBelow(state, entries[0]?.startOffset ?? 0)) return false;
+  for (const { epoch, startOffset } of entries) state.epochs.assign(epoch, startOffset);
+  return true;
+}
+
+/**
+ * A crash can undo a move of the log start that the file of epochs has made already. Without the epochs of what is back
+ * a leader would not see that a follower has other records there.
+ */
+function hasRecordsBelow({ offsets, segments }: LogState, offset: number): boolean {
+  const first = offset > offsets.start ? segments.find(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
+  if (first === undefined) return false;
+  const scan = new BatchScan(first.file('read').read(0, 4096));
+  return scan.look() && scan.baseOffset < offset;
 }
 
 /** Epochs outside of the log are forgotten. */

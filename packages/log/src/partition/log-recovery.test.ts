@@ -114,3 +114,16 @@ test('a producer is known after a crash although the log starts behind its batch
   expect(again.logStartOffset).toBe(5);
   expect(fixture.put(again, ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
+
+test('records that a crash brings back from below the log start have their epochs again', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+  const log = fixture.log();
+  for (const epoch of [0, 1, 2, 3]) take(fixture, log, replicated(epoch * 10, 10, epoch));
+  log.updateHighWatermark(40);
+  await fixture.world.run(log.flush());
+  await fixture.world.run(fixture.store.checkpoint());
+  log.incrementLogStartOffset(15, 'leader');
+  const again = await fixture.kill();
+  expect(again.logStartOffset).toBe(0);
+  expect(again.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 10 });
+});

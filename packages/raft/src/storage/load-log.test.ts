@@ -15,7 +15,7 @@ const logDirs = [{ path: '/a', directoryId: zeroUuid }];
 test.each([
   ['that is its end', [1, 1, 2, 2]],
   ['within it', [1, 1, 2, 2, 2, 3]],
-])('a start of the log %s, which a killed process had not noted, is found by its epochs', async (_, epochs) => {
+])('a start of the log %s, which a killed process had not noted, goes back with its epochs', async (_, epochs) => {
   const world = memoryWorld();
   const open = (): Promise<LogStore> =>
     LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
@@ -37,15 +37,8 @@ test.each([
   if (again === undefined) throw new Error('no log');
   expect(again.logStartOffset).toBe(0);
   const { initial } = await loadLog({ log: again, snapshots, configuredVoters: VoterSet.none });
-  expect(initial).toMatchObject({ startOffset: 4, endOffset: epochs.length, baseEpoch: 2 });
-  expect(initial.epochs.map(({ epoch, startOffset }) => [epoch, startOffset])).toEqual(
-    epochs.length === 4
-      ? []
-      : [
-          [2, 4],
-          [3, 5],
-        ],
-  );
+  expect(initial).toMatchObject({ startOffset: 0, endOffset: epochs.length, snapshots: [id] });
+  expect(initial.epochs).toEqual([...new Set(epochs)].map((epoch) => ({ epoch, startOffset: epochs.indexOf(epoch) })));
 });
 
 test('a start does not ask for every epoch that a vote has skipped', async () => {
