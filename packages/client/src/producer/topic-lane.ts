@@ -110,7 +110,7 @@ export class TopicLane {
     for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;
-    this.#last = { record, receipt, size };
+    this.#last = { record: copyOf(record), receipt, size };
     this.#waiting.push(this.#last);
     this.#working ??= this.#work();
   }
@@ -202,6 +202,13 @@ export class TopicLane {
     const text = `Topic ${this.#name} has the partitions 0 to ${length - 1}, not ${number}`;
     throw new KafkaError('INVALID_ARGUMENT', text);
   }
+}
+
+/** A batch copies what it takes. A record that waits is copied too: its caller may use the buffers again. */
+function copyOf(record: Accepted): Accepted {
+  const own = <Part>(part: Part): Part | Buffer => (part instanceof Uint8Array ? Buffer.from(part) : part);
+  const headers = record.headers.map(([name, value]) => [own(name), own(value)] as const);
+  return { ...record, key: own(record.key), value: own(record.value), headers };
 }
 
 /** What is not here yet counts as nothing. */
