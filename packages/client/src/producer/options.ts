@@ -36,7 +36,11 @@ export interface ProducerOptions {
   readonly maxInFlight?: number | undefined;
   /** How much waits in memory before `send` waits and `enqueue` refuses (buffer.memory); default 32 MiB. */
   readonly maxBufferedBytes?: number | undefined;
-  /** After so long a record is given up, all attempts included (delivery.timeout.ms); default 2 minutes. */
+  /**
+   * So long after its batch was begun a record is given up, all attempts included (delivery.timeout.ms); a request that
+   * is under way then is waited for. Default 2 minutes. Before it is in a batch a record may wait for its topic, up to
+   * the client's `timeoutMs`, and for memory, until this time has passed since `send`: Java has max.block.ms for both.
+   */
   readonly deliveryTimeoutMs?: Millis | undefined;
   /**
    * Where records go that name no partition. Default: by Java's hash of the key; without a key to one after the other.

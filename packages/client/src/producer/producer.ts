@@ -179,7 +179,7 @@ export class Producer implements AsyncDisposable {
     throw new KafkaError(code, text, { cause: first });
   }
 
-  /** Flushes, which may take up to `deliveryTimeoutMs`, and takes no more records. */
+  /** Flushes, which takes as long as a record may (see `deliveryTimeoutMs`), and takes no more records. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;

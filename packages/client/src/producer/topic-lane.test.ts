@@ -1,4 +1,7 @@
+import { silentLogger } from '@tidelog/core';
+import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
+import { Kafka } from '../index.ts';
 import { readPartition } from '../testing/read-all.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
@@ -18,4 +21,20 @@ test('a record that waits for its topic or for memory has the bytes that it was 
   const records = await readPartition(kafka.cluster, 'reused', 0);
   const texts = records.map(({ key, value, headers: [one] }) => [key, value, one?.key, one?.value].join(''));
   expect(texts).toEqual(['aaaa', 'bbbb', 'cccc', 'dddd', 'eeee']);
+});
+
+test('records that wait for memory are given up together, and not one buffer after the other', async () => {
+  await using servers = await createCluster();
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+  await kafka.admin.createTopics({ crowded: { partitions: 1 } });
+  await kafka.cluster.topic('crowded');
+  servers.kill(1);
+  const producer = kafka.producer({ maxBufferedBytes: 1, deliveryTimeoutMs: 100 });
+  const sent = Array.from({ length: 10 }, () => producer.send('crowded', { value: 'x' }).catch((one: unknown) => one));
+  const ends = await Promise.all(sent);
+  // One has the memory, and one more may get it at the moment when the time of all is over.
+  const refused = ends.filter((end) => /within 100 ms.*maxBufferedBytes/.test(String(end)));
+  expect(refused.length).toBeGreaterThanOrEqual(8);
+  expect(ends).toMatchObject(sent.map(() => ({ code: 'TIMED_OUT' })));
+  await producer.ready();
 });

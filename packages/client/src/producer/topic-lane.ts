@@ -6,6 +6,7 @@
 import { must, type Millis, type World } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';
+import { within } from '../cluster/patience.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Accumulator } from './core/accumulator.ts';
 import type { Bytes, Receipt, RecordParts } from './core/batch.ts';
@@ -39,6 +40,7 @@ export interface TopicLaneOptions {
   readonly partitioner: Partitioner | undefined;
   readonly batchBytes: number;
   readonly maxRecordBytes: number;
+  readonly deliveryTimeoutMs: Millis;
   /** Resolves when there is memory again. */
   readonly room: () => Promise<void>;
   /** Something is in a batch that was not there before, or waits no more. */
@@ -51,6 +53,7 @@ interface Waiting {
   readonly record: Accepted;
   readonly receipt: PlacedReceipt | undefined;
   readonly size: number;
+  readonly acceptedAt: Millis;
   /** Only where a flush waits for this record. */
   passed?: PromiseWithResolvers<void>;
 }
@@ -110,7 +113,7 @@ export class TopicLane {
     for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;
-    this.#last = { record: copyOf(record), receipt, size };
+    this.#last = { record: copyOf(record), receipt, size, acceptedAt: this.#now() };
     this.#waiting.push(this.#last);
     this.#working ??= this.#work();
   }
@@ -147,16 +150,26 @@ export class TopicLane {
 
   async #forward(waiting: Waiting): Promise<void> {
     const { record, receipt } = waiting;
-    const { cluster, accumulator, room } = this.#options;
+    const { cluster, accumulator } = this.#options;
     if (this.#topic === undefined) {
       await cluster.topic(this.#name, { create: true });
       this.refresh();
     }
     const key = record.key instanceof Promise ? await record.key : record.key;
     const value = record.value instanceof Promise ? await record.value : record.value;
-    if (accumulator.isCrowded) await room();
+    if (accumulator.isCrowded) await this.#untilRoomFor(waiting);
     this.#append({ ...record, key, value }, record.partition, receipt);
     this.#pass(waiting);
+  }
+
+  /** The time counts from when the record was accepted: else each bufferful before it would add its own. */
+  async #untilRoomFor({ acceptedAt }: Waiting): Promise<void> {
+    const { room, deliveryTimeoutMs } = this.#options;
+    const leftMs = acceptedAt + deliveryTimeoutMs - this.#now();
+    const hasRoom = leftMs > 0 && (await within(this.#world, leftMs, room()).catch(() => false)) !== false;
+    if (hasRoom) return;
+    const text = `A record for ${this.#name} got no memory within ${deliveryTimeoutMs} ms and was not written`;
+    throw new KafkaError('TIMED_OUT', `${text}: those before it, which fill maxBufferedBytes, leave too slowly`);
   }
 
   #pass(waiting: Waiting): void {
