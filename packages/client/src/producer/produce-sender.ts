@@ -153,12 +153,11 @@ export class ProduceSender {
   }
 
   async #pack(batch: Batch): Promise<void> {
-    const { codec } = this.#options.accumulator;
-    const { records } = batch;
+    const { codec, records } = batch;
     const isSmall = records.length <= compressedOnTheLoop;
     // What cannot be compressed goes as it is.
     const compressed = isSmall ? compress(codec, records) : await compressAsync(codec, records).catch(() => undefined);
-    batch.pack(codec, compressed);
+    batch.pack(compressed);
     this.wake();
   }
 

@@ -138,7 +138,7 @@ export class Producer implements AsyncDisposable {
     return !this.#accumulator.isFull;
   }
 
-  /** Changes the option `compression`, for batches that leave from now on. */
+  /** Changes the option `compression`, for records that are sent from now on. */
   compressWith(codec: Codec): void {
     this.#accumulator.codec = codec;
   }

@@ -4,6 +4,7 @@
  * wait behind, so that their order is kept.
  */
 import { must, type Millis, type World } from '@tidelog/core';
+import type { Codec } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';
 import { within } from '../cluster/patience.ts';
@@ -54,6 +55,8 @@ interface Waiting {
   readonly receipt: PlacedReceipt | undefined;
   readonly size: number;
   readonly acceptedAt: Millis;
+  /** The producer's when the record was accepted. */
+  readonly codec: Codec;
   /** Only where a flush waits for this record. */
   passed?: PromiseWithResolvers<void>;
 }
@@ -113,7 +116,13 @@ export class TopicLane {
     for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;
-    this.#last = { record: copyOf(record), receipt, size, acceptedAt: this.#now() };
+    this.#last = {
+      record: copyOf(record),
+      receipt,
+      size,
+      acceptedAt: this.#now(),
+      codec: this.#options.accumulator.codec,
+    };
     this.#waiting.push(this.#last);
     this.#working ??= this.#work();
   }
@@ -158,7 +167,7 @@ export class TopicLane {
     const key = record.key instanceof Promise ? await record.key : record.key;
     const value = record.value instanceof Promise ? await record.value : record.value;
     if (accumulator.isCrowded) await this.#untilRoomFor(waiting);
-    this.#append({ ...record, key, value }, record.partition, receipt);
+    this.#append({ ...record, key, value }, record.partition, receipt, waiting.codec);
     this.#pass(waiting);
   }
 
@@ -188,7 +197,7 @@ export class TopicLane {
     onChange();
   }
 
-  #append(record: RecordParts, partition: number | undefined, receipt: PlacedReceipt | undefined): void {
+  #append(record: RecordParts, partition: number | undefined, receipt: PlacedReceipt | undefined, codec?: Codec): void {
     const { accumulator, onChange, maxRecordBytes } = this.#options;
     const size = sizeOf(record.key) + sizeOf(record.value);
     if (size > maxRecordBytes) {
@@ -198,7 +207,7 @@ export class TopicLane {
     const number = this.#place(record, partition, size);
     const queue = (this.#queues[number] ??= new PartitionQueue(this.#name, number));
     receipt?.onPlaced(number, record.timestamp);
-    accumulator.append(queue, record, this.#now, receipt);
+    accumulator.append(queue, record, this.#now, receipt, codec);
     onChange();
   }
 

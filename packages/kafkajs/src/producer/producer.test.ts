@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -156,4 +157,23 @@ test('the first send to a topic arrives before the producer is disconnected', as
     producer.disconnect(),
   ]);
   expect(sent).toMatchObject([{ baseOffset: '0' }]);
+});
+
+test('sends with different compressions stay in order, and each has its own', async () => {
+  const producer = kafka.producer({ idempotent: true, transactionalId: 'mixed' });
+  await producer.connect();
+  const { None, GZIP } = CompressionTypes;
+  const sendAll = async (sender: Pick<typeof producer, 'send'>, topic: string): Promise<void> => {
+    const sent = [GZIP, None, GZIP, None].map((compression, i) => {
+      return sender.send({ topic, compression, messages: [{ value: `${i}`.repeat(20_000) }] });
+    });
+    expect.soft((await Promise.all(sent)).map(([one]) => one?.baseOffset)).toEqual(['0', '1', '2', '3']);
+    const log = readFileSync(`${servers.directory}/node-1/${topic}-0/${'0'.repeat(20)}.log`);
+    expect.soft(['0', '1', '2', '3'].filter((digit) => log.includes(digit.repeat(20_000)))).toEqual(['1', '3']);
+  };
+  await sendAll(producer, 'mixed');
+  const transaction = await producer.transaction();
+  await sendAll(transaction, 'mixed-in-transaction');
+  await transaction.commit();
+  await producer.disconnect();
 });

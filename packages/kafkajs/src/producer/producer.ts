@@ -1,6 +1,6 @@
 /**
- * kafkajs's producer. Below it are producers of the client, one for each combination of `acks` and `compression` that
- * the program sends with, and one for its transactions.
+ * kafkajs's producer. Below it are producers of the client, one for each `acks` that the program sends with, and one
+ * for its transactions.
  */
 import type { Delivery, Kafka, Producer as ClientProducer, Topic } from '@tidelog/client';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
@@ -116,8 +116,9 @@ export class Producer {
     });
     return await openTransaction(producer, async (transaction, { topicMessages = [], compression = 0 }) => {
       checkTopicMessages(topicMessages);
-      producer.compressWith(codecOf(compression));
+      const codec = codecOf(compression);
       return await this.#sendAll(topicMessages, (topic, records) => {
+        producer.compressWith(codec);
         return Promise.all(records.map((record) => transaction.send(topic, record)));
       });
     });
@@ -125,14 +126,18 @@ export class Producer {
 
   /** Both ways to send lead here, and not from one to the other: whoever wraps them, for traces, would see two. */
   async #send(batch: ProducerBatch): Promise<RecordMetadata[]> {
-    const { acks = -1 } = batch;
+    const { acks = -1, compression = 0 } = batch;
     if (this.isIdempotent() && acks !== -1) {
       const text = "Not requiring ack for all messages invalidates the idempotent producer's EoS guarantees";
       throw new KafkaJSNonRetriableError(text);
     }
     checkTopicMessages(batch.topicMessages ?? []);
-    const producer = this.#producerFor(this.#connected(), batch);
-    const sent = await this.#sendAll(batch.topicMessages, (topic, records) => producer.send(topic, records));
+    const producer = this.#producerFor(this.#connected(), acks);
+    const codec = codecOf(compression);
+    const sent = await this.#sendAll(batch.topicMessages, (topic, records) => {
+      producer.compressWith(codec);
+      return producer.send(topic, records);
+    });
     return acks === 0 ? [] : sent;
   }
 
@@ -152,13 +157,9 @@ export class Producer {
     return this.#kafka;
   }
 
-  #producerFor(kafka: Kafka, { acks = -1, compression = 0 }: ProducerBatch): ClientProducer {
-    return this.#producer(`${acks} ${compression}`, () => {
-      return kafka.producer({
-        ...this.#options,
-        acks: acks === -1 ? 'all' : (acks as 0 | 1),
-        compression: codecOf(compression),
-      });
+  #producerFor(kafka: Kafka, acks: number): ClientProducer {
+    return this.#producer(`${acks}`, () => {
+      return kafka.producer({ ...this.#options, acks: acks === -1 ? 'all' : (acks as 0 | 1) });
     });
   }
 

@@ -60,7 +60,7 @@ export class Accumulator {
   /** Queues with something in them, the one that was served last at the end. */
   readonly #active = new Set<PartitionQueue>();
   readonly #inFlight = new Map<number, number>();
-  /** Of the batches that leave from now on. */
+  /** Of the records that are accepted from now on. */
   codec: Codec;
   #bufferedBytes = 0;
   /** How many wait for everything to leave. */
@@ -102,16 +102,16 @@ export class Accumulator {
   }
 
   /** The time is asked for when a batch begins, and not for each record. */
-  append(queue: PartitionQueue, record: RecordParts, now: () => Millis, receipt?: Receipt): void {
+  append(queue: PartitionQueue, record: RecordParts, now: () => Millis, receipt?: Receipt, codec = this.codec): void {
     const { batchBytes } = this.#settings;
     let batch = queue.open;
     const before = batch?.byteLength ?? 0;
-    if (batch?.append(record, batchBytes, receipt) === true) {
+    if (batch?.codec === codec && batch.append(record, batchBytes, receipt)) {
       this.#bufferedBytes += batch.byteLength - before;
       return;
     }
     const expectedBytes = Math.max(before, queue.expectedBytes, 61 + maxSizeOf(record));
-    batch = new Batch(now(), Math.min(batchBytes, expectedBytes));
+    batch = new Batch(now(), codec, Math.min(batchBytes, expectedBytes));
     batch.append(record, batchBytes, receipt);
     queue.add(batch);
     this.#active.add(queue);
@@ -192,8 +192,8 @@ export class Accumulator {
     if (head.isPacked) return true;
     if (head.isPacking) return false;
     head.close();
-    if (this.codec === 'none') {
-      head.pack('none');
+    if (head.codec === 'none') {
+      head.pack();
       return true;
     }
     head.packing();

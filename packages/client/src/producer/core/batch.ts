@@ -58,7 +58,6 @@ export class Batch {
   #count = 0;
   #baseTimestamp = 0;
   #maxTimestamp = -1;
-  #codec: Codec = 'none';
   /** Header and compressed records. */
   #packed: Buffer | undefined;
   #state: 'open' | 'closed' | 'packing' | 'packed' = 'open';
@@ -66,6 +65,8 @@ export class Batch {
   readonly #receipts: { readonly index: number; readonly receipt: Receipt }[] = [];
   /** On the monotonic clock. */
   readonly createdAt: Millis;
+  /** What it is compressed with, where that makes it smaller. */
+  readonly codec: Codec;
   /** Its place among the batches of the partition; the parts of one that was split share it. */
   ordinal = 0;
   /** Given when it is first sent; -1 without a producer id. */
@@ -75,8 +76,9 @@ export class Batch {
   /** The error of the last attempt that failed. */
   failure: Error | undefined;
 
-  constructor(createdAt: Millis, expectedBytes = firstCapacity) {
+  constructor(createdAt: Millis, codec: Codec = 'none', expectedBytes = firstCapacity) {
     this.createdAt = createdAt;
+    this.codec = codec;
     this.#bytes = Buffer.allocUnsafe(Math.max(firstCapacity, expectedBytes));
   }
 
@@ -173,10 +175,9 @@ export class Batch {
   }
 
   /** Without compressed records the batch stays as it is. */
-  pack(codec: Codec, compressed?: Buffer): void {
+  pack(compressed?: Buffer): void {
     this.#state = 'packed';
     if (compressed === undefined || compressed.length >= this.#end - batchHeaderLength) return;
-    this.#codec = codec;
     this.#packed = Buffer.allocUnsafeSlow(batchHeaderLength + compressed.length);
     this.#packed.set(compressed, batchHeaderLength);
   }
@@ -184,10 +185,11 @@ export class Batch {
   /** The batch as a broker takes it, under the identity and sequence it has now. */
   toBytes(isTransactional: boolean): Buffer {
     const bytes = this.#packed ?? this.#bytes.subarray(0, this.#end);
+    const codec = this.#packed === undefined ? 'none' : this.codec;
     writeBatchHeader(bytes, {
       baseOffset: 0,
       partitionLeaderEpoch: -1,
-      attributes: codecId(this.#codec) | (isTransactional ? attributeBits.transactional : 0),
+      attributes: codecId(codec) | (isTransactional ? attributeBits.transactional : 0),
       lastOffsetDelta: this.#count - 1,
       baseTimestamp: this.#baseTimestamp,
       maxTimestamp: this.#maxTimestamp,

@@ -7,7 +7,7 @@ import { Batch } from './batch.ts';
 
 export function splitBatch(batch: Batch): Batch[] {
   const half = Math.ceil(batch.count / 2);
-  const parts = [new Batch(batch.createdAt), new Batch(batch.createdAt)] as const;
+  const parts = [new Batch(batch.createdAt, batch.codec), new Batch(batch.createdAt, batch.codec)] as const;
   const receipts = new Map(batch.receipts.map(({ index, receipt }) => [index, receipt]));
   let index = 0;
   for (const { key, value, headers, timestamp } of recordsOf(Chunks.of(batch.toBytes(false)))) {
