@@ -1,6 +1,8 @@
-import { ErrorCode } from '@tidelog/protocol';
+import { createNodeWorld, noMetrics, silentLogger } from '@tidelog/core';
+import { bind, Dispatcher, handler, KafkaListener } from '@tidelog/net';
+import { DeleteAcls, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Kafka, type NewAcl } from '../index.ts';
 
 const settings = {
@@ -44,11 +46,19 @@ test('a cluster without an authorizer says so', async () => {
 });
 
 test('an entry that matches and cannot be deleted is a failure', async () => {
-  await using kafka = new Kafka('127.0.0.1:1');
   const entry = { resourceType: 2, resourceName: 'orders', patternType: 3, host: '*', operation: 3, permissionType: 3 };
-  const matchingAcls = [{ ...entry, principal: 'User:bob', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }];
-  // Only a broker with an authorizer that keeps its entries elsewhere answers so.
-  vi.spyOn(kafka.cluster, 'ask').mockResolvedValue({ filterResults: [{ errorCode: 0, matchingAcls }] });
+  const failure = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
+  const matchingAcls = [{ ...entry, principal: 'User:bob', ...failure }];
+  // Only a broker with an authorizer that keeps its entries elsewhere answers so: this listener stands for one.
+  const refuse = handler(DeleteAcls, [1, 3], () => ({
+    filterResults: [{ errorCode: 0, errorMessage: null, matchingAcls }],
+  }));
+  const common = { world: createNodeWorld(), logger: silentLogger, metrics: noMetrics };
+  const dispatcher = new Dispatcher({ ...common, listenerKind: 'broker', handlers: [bind(refuse, undefined)] });
+  const listener = new KafkaListener({ ...common, dispatcher, name: 'PLAINTEXT', host: '127.0.0.1', port: 0 });
+  await listener.start();
+  await using _ = { [Symbol.asyncDispose]: () => listener.stop({ graceMs: 0 }) };
+  await using kafka = new Kafka(`127.0.0.1:${listener.port}`);
   await expect(kafka.admin.deleteAcls({ principal: 'User:bob' })).rejects.toThrow(
     'Cannot delete the ACL ALLOW User:bob READ from * on LITERAL TOPIC orders: UNKNOWN_SERVER_ERROR',
   );

@@ -1,21 +1,34 @@
-import { expect, test, vi } from 'vitest';
+import { connect, type Socket } from 'node:net';
+import { ListOffsets } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { Kafka } from '../index.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster();
 
 test('a record that is written while its time is looked for is not skipped', async () => {
-  const { admin, cluster } = shared.kafka;
-  await admin.createTopics({ racing: { partitions: 1 } });
+  await shared.kafka.admin.createTopics({ racing: { partitions: 1 } });
   const producer = shared.kafka.producer();
   await producer.send('racing', { value: 'early', timestamp: 1000 });
-  const ask = cluster.ask.bind(cluster);
-  using _ = vi.spyOn(cluster, 'ask').mockImplementationOnce(async (...question) => {
-    const answer = await ask(...question);
+  const sockets: Socket[] = [];
+  let written: Promise<void> | undefined;
+  const holdUpAndWrite = async (): Promise<void> => {
+    for (const socket of sockets) socket.cork();
     await producer.send('racing', { value: 'between two questions', timestamp: 3000 });
-    return answer;
+    for (const socket of sockets) socket.uncork();
+  };
+  await using slow = new Kafka({
+    brokers: shared.servers.bootstrap,
+    openStream: ({ host, port }, onOpen) => {
+      const socket = connect({ host, port }, onOpen);
+      sockets.push(socket);
+      return socket;
+    },
+    watcher: { onEnded: ({ api }) => void (api === ListOffsets && (written ??= holdUpAndWrite())) },
   });
-  expect(await admin.listOffsets({ racing: new Date(2000) })).toEqual({ racing: { 0: 1 } });
-  expect(await admin.listOffsets({ racing: new Date(-1) })).toEqual({ racing: { 0: 0 } });
+  expect(await slow.admin.listOffsets({ racing: new Date(2000) })).toEqual({ racing: { 0: 1 } });
+  await written;
+  expect(await slow.admin.listOffsets({ racing: new Date(-1) })).toEqual({ racing: { 0: 0 } });
 });
 
 test('a topic or group named __proto__ has results and failures like any other', async () => {

@@ -1,7 +1,8 @@
 import { Kafka } from '@tidelog/client';
 import { allowAll } from '@tidelog/metadata';
 import { createCluster } from '@tidelog/testing';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { damageFirstSegment } from '../testing/damage.ts';
 import { resetOffsets } from './reset-offsets.ts';
 import { Viewer } from './viewer.ts';
 
@@ -19,10 +20,7 @@ test('a reset to a time goes to the end only when the leader says that no record
   };
   expect.soft(await Promise.all([1000.5, -1, -1000, 4000, 1e30].map(offsetFor))).toEqual([1, 0, 0, 3, 3]);
 
-  const send = kafka.cluster.send.bind(kafka.cluster);
-  vi.spyOn(kafka.cluster, 'send').mockImplementation((target, api, request, options) => {
-    const isSearch = JSON.stringify(request)?.includes('"timestamp":2000');
-    return isSearch ? Promise.reject(new Error('the connection broke')) : send(target, api, request, options);
-  });
+  damageFirstSegment(servers, 'orders-0');
+  expect(await offsetFor(4000)).toBe(3);
   await expect(offsetFor(2000)).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE' });
 });
