@@ -2,9 +2,9 @@
  * Records for people to look at: a bounded number from a place on or the newest, all or those that fit, and a live view
  * that goes on. They are read as any consumer reads them, without a group.
  */
-import type { Consumer, Kafka, Message } from '@tidelog/client';
+import { KafkaError, type Consumer, type Kafka, type Message } from '@tidelog/client';
 import type { LiveChoice, RecordChoice, RecordPage, RecordView } from '@tidelog/console';
-import { earliest, latest, nameOf, offsetsAt } from './offsets.ts';
+import { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf } from './offsets.ts';
 import { recordView } from './record-view.ts';
 import { topicNow } from './topics.ts';
 
@@ -130,15 +130,21 @@ async function rangesOf(kafka: Kafka, wanted: RecordsWanted, isSearch: boolean):
   const [starts, ends, atTime] = await Promise.all([
     offsetsAt(cluster, named, earliest),
     offsetsAt(cluster, named, latest),
-    time === undefined ? undefined : offsetsAt(cluster, named, time),
+    time === undefined ? undefined : answersAt(cluster, named, timestampOf(time)),
   ]);
   const share = (most: number): number => Math.ceil(most / Math.max(1, all.length));
   const count = isSearch ? share(mostSearched) : Math.min(limit, share(mostRecords));
-  return named.flatMap((one) => {
+  return named.map((one) => {
     const [start, end] = [starts.get(nameOf(one)), ends.get(nameOf(one))];
-    if (start === undefined || end === undefined) return [];
+    // Without a leader: the other partitions are shown.
+    if (start === undefined || end === undefined) return { ...one, from: 0, end: 0, count: 0, isWhole: false };
+    const found = offset ?? (atTime === undefined ? start : atTime.get(nameOf(one)));
+    if (found === undefined) {
+      const text = `The leader of ${nameOf(one)} could not search it by time: try again, or begin at an offset`;
+      throw new KafkaError('LEADER_NOT_AVAILABLE', text, { retriable: true });
+    }
     // No record is that young: the end.
-    const first = offset ?? (atTime === undefined ? start : (atTime.get(nameOf(one)) ?? end));
+    const first = found < 0 ? end : found;
     const from = Math.min(end, Math.max(start, startsAtEnd(wanted) ? end - count : first));
     const isWhole = startsAtEnd(wanted) ? from === start : end - from <= count;
     return { partition: one.partition, from, end, count, isWhole };

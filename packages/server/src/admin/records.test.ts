@@ -1,0 +1,32 @@
+import { Kafka } from '@tidelog/client';
+import { createCluster } from '@tidelog/testing';
+import { expect, test } from 'vitest';
+import { damageFirstSegment } from '../testing/damage.ts';
+import { readRecords } from './records.ts';
+
+test('a page from a time on is empty only when the leader says that no record is so late', async () => {
+  await using servers = await createCluster();
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.producer().send(
+    'orders',
+    [1000, 2000, 3000].map((timestamp) => ({ value: 'a', timestamp })),
+  );
+  const countFrom = async (time: number): Promise<number> => {
+    return (await readRecords(kafka, { topic: 'orders', time, limit: 50 })).records.length;
+  };
+  expect.soft(await Promise.all([1000.5, -1, -1000, 4000, 1e30].map(countFrom))).toEqual([2, 3, 3, 0, 0]);
+
+  damageFirstSegment(servers, 'orders-0');
+  expect(await countFrom(4000)).toBe(0);
+  await expect(countFrom(2000)).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE', retriable: true });
+});
+
+test('a page does not say that it has all while a partition has no leader', async () => {
+  await using servers = await createCluster({ brokers: 3 });
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ orders: { partitions: 3, replicationFactor: 1 } });
+  const isAll = async (): Promise<boolean> => (await readRecords(kafka, { topic: 'orders', limit: 50 })).isAll;
+  await expect.poll(isAll).toBe(true);
+  await servers.stop(3);
+  expect(await isAll()).toBe(false);
+});
