@@ -140,9 +140,10 @@ export class PartitionHistory {
   #place(value: string, offset: number): void {
     const known = this.#offsetOf.get(value);
     if (known === undefined) this.#offsetOf.set(value, offset);
-    else if (known !== offset && this.#sent.get(value)?.idempotent === true) {
-      this.#fail('duplicate', `${value} is at ${known} and at ${offset}`);
-    }
+    if (known === undefined || known === offset || this.#sent.get(value)?.idempotent !== true) return;
+    // A replica that began anew behind what was deleted cannot know it for a repetition, as in Kafka (seed 23005589).
+    if (Math.min(known, offset) < this.deletedEnd) return;
+    this.#fail('duplicate', `${value} is at ${known} and at ${offset}`);
   }
 
   #fail(invariant: string, message: string): never {
