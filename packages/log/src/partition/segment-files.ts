@@ -11,8 +11,8 @@ export function removeSegments(state: LogState, segments: readonly Segment[], de
   const doomed: string[] = [];
   for (const segment of segments) {
     segment.close();
-    // The log file goes last: while it is there, the others belong to something.
-    for (const path of segment.paths().toReversed()) {
+    // The log file goes first: a restart removes indexes without one, but would serve one without its aborts.
+    for (const path of segment.paths()) {
       if (renameIfThere(state, path, `${path}${suffixes.deleted}`)) doomed.push(`${path}${suffixes.deleted}`);
     }
   }

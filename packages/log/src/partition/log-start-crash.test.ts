@@ -1,0 +1,50 @@
+/** The start of a log moves, and the process or the power fails before all files say so. */
+import { Chunks } from '@tidelog/core';
+import { buildEndTxnMarker } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
+import type { PartitionLog } from './partition-log.ts';
+
+const transactional = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+
+function take(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
+  expect(fixture.append(log, records, { origin: 'replication', leaderEpoch: 9 }).kind).toBe('accepted');
+  fixture.world.turn();
+}
+
+async function makeDurable({ world, store }: LogFixture, log: PartitionLog): Promise<void> {
+  await world.run(log.flush());
+  await world.run(store.checkpoint());
+}
+
+/** No file operation after so many has an effect. Answers whether one was refused. */
+function dieAfter({ world }: LogFixture, operations: number): () => boolean {
+  let count = 0;
+  world.disk.fault = () => (count++ >= operations ? 'EIO' : undefined);
+  return () => {
+    world.disk.fault = undefined;
+    return count > operations;
+  };
+}
+
+test('a segment that outlives its deletion still knows what was aborted in it', async () => {
+  for (let n = 0, died = true; died; n++) {
+    const fixture = await LogFixture.open({ config: { segmentBytes: 200, retentionMs: -1 } });
+    const log = fixture.log();
+    take(fixture, log, batch(['aborted'], { ...transactional, partitionLeaderEpoch: 0 }));
+    const marker = { ...transactional, baseOffset: 1, coordinatorEpoch: 0, committed: false, timestamp: 1 };
+    take(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
+    take(fixture, log, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
+    log.updateHighWatermark(3);
+    await makeDurable(fixture, log);
+    log.reconfigure({ ...fixture.config, retentionBytes: 1 });
+    const end = dieAfter(fixture, n);
+    await fixture.world.run(log.runRetention({ wallNow: 0 }));
+    died = end();
+    const again = await fixture.kill();
+    if (again.logStartOffset === 2) continue;
+    expect(again.abortedTransactions({ from: 0, to: 3 }), `operation ${n}`).toEqual([
+      { producerId: 7, firstOffset: 0 },
+    ]);
+  }
+});
