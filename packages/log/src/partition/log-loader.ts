@@ -168,7 +168,7 @@ function loadEpochs(state: LogState): boolean {
   const path = `${state.path}/${epochFileName}`;
   const entries = decodeEpochs(state.context.world.disk.readFile(path).toString());
   if (entries === undefined) state.context.logger.warn({ path }, 'a damaged leader epoch checkpoint is left out');
-  if (entries === undefined || hasRecordsBelow(state, entries[0]?.startOffset ?? 0)) return false;
+  if (entries === undefined || hasRecordsBelow(state, entries[0]?.startOffset ?? state.offsets.end)) return false;
   for (const { epoch, startOffset } of entries) state.epochs.assign(epoch, startOffset);
   return true;
 }

@@ -48,3 +48,19 @@ test('a segment that outlives its deletion still knows what was aborted in it', 
     ]);
   }
 });
+
+test('records that a crash brings back have their epochs although the file names none', async () => {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
+  const log = fixture.log();
+  for (const n of [0, 1, 2]) take(fixture, log, batch(['a'], { baseOffset: n, partitionLeaderEpoch: n }));
+  log.updateHighWatermark(3);
+  await makeDurable(fixture, log);
+  // It leads, deletes all records, and follows a leader that knows nothing of that epoch.
+  log.assignEpoch(3, 3);
+  log.incrementLogStartOffset(3, 'DeleteRecords');
+  await fixture.world.run(log.truncateTo(3));
+  await fixture.world.run(log.flush());
+  const again = await fixture.kill();
+  expect(again.logStartOffset).toBe(0);
+  expect(again.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 });
+});
