@@ -64,3 +64,16 @@ test('records that a crash brings back have their epochs although the file names
   expect(again.logStartOffset).toBe(0);
   expect(again.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 });
 });
+
+test('a log that begins anew keeps no transaction of the old one, wherever the process dies', async () => {
+  for (let n = 0, died = true; died; n++) {
+    const fixture = await LogFixture.open();
+    take(fixture, fixture.log(), batch(['never committed'], { ...transactional, partitionLeaderEpoch: 0 }));
+    const log = await fixture.restart();
+    const end = dieAfter(fixture, n);
+    await fixture.world.run(log.truncateFullyAndStartAt(1));
+    died = end();
+    const again = await fixture.kill();
+    if (again.logStartOffset === 1) expect(again.activeProducers(), `operation ${n}`).toEqual([]);
+  }
+});

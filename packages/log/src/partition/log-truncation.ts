@@ -203,6 +203,8 @@ function restartLog(state: LogState, cut: PlannedCut): void {
   const { segments } = state;
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
+  // One at the offset would pass for the new log's.
+  removeSnapshots(state, (snapshot) => snapshot >= offset);
   if (isBeyond) fresh.create();
   removeSegments(state, segments, 0);
   if (!isBeyond) fresh.create();
