@@ -116,7 +116,7 @@ export class LogAppender {
     }
     const gap = options.origin === 'raft' && first.firstOffset !== next;
     if (gap) return this.#refuseGap(first.firstOffset);
-    if (first.firstOffset < this.#state.active.baseOffset) this.#beginAt(first.firstOffset);
+    if (first.firstOffset < this.#state.active.baseOffset) this.#beginAt(first, records);
     let maxTimestamp = -1;
     for (const batch of run.batches) if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
     const { wallNow } = options;
@@ -150,11 +150,16 @@ export class LogAppender {
   }
 
   /** Of an empty log. What is below the start of the log stays deleted. */
-  #beginAt(offset: number): void {
+  #beginAt({ firstOffset, sizeInBytes }: AdmittedBatch, records: Chunks): void {
     const state = this.#state;
     const { segments } = state;
-    state.segments = [state.newSegment(offset)];
+    const fresh = state.newSegment(firstOffset);
+    state.segments = [fresh];
     removeSegments(state, segments, 0);
+    // The checkpoints may vouch for an offset within the batch: a file without all of it would be taken for damaged.
+    if (state.offsets.recoveryPoint > firstOffset) {
+      state.context.world.disk.replaceFile(fresh.path, records.slice(0, sizeInBytes).toBuffer());
+    }
   }
 
   #refuseGap(firstOffset: number): Refused {

@@ -77,3 +77,20 @@ test('a log that begins anew keeps no transaction of the old one, wherever the p
     if (again.logStartOffset === 1) expect(again.activeProducers(), `operation ${n}`).toEqual([]);
   }
 });
+
+test('a log that begins anew within a batch is not taken for damaged after a crash', async () => {
+  for (let n = 0, died = true; died; n++) {
+    const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
+    const log = fixture.log();
+    take(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
+    await makeDurable(fixture, log);
+    await fixture.world.run(log.truncateFullyAndStartAt(2));
+    const end = dieAfter(fixture, n);
+    const records = batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 });
+    fixture.append(log, records, { origin: 'replication', leaderEpoch: 1 });
+    fixture.world.turn();
+    died = end();
+    expect((await fixture.kill()).offline?.message, `operation ${n}`).toBeUndefined();
+    expect((await fixture.crash(0.5)).offline?.message, `operation ${n}`).toBeUndefined();
+  }
+});
