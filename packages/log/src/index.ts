@@ -50,6 +50,7 @@ export type { LogFacts } from './partition/log-facts.ts';
 export { LogOfflineError } from './shared/log-offline-error.ts';
 export { LogRecovery } from './partition/log-recovery.ts';
 export { LogState } from './partition/log-state.ts';
+export { LogSyncer } from './partition/log-syncer.ts';
 export { Checkpoints } from './store/checkpoints.ts';
 export { LogStore } from './store/log-store.ts';
 export { PartitionLog } from './partition/partition-log.ts';

@@ -1,7 +1,7 @@
 /** Bugs that Tidelog had where leaders change and logs are cut or recovered, each with the fault that shows it. */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/core';
-import { Checkpoints, LogOfflineError, LogRecovery, LogState, Producers } from '@tidelog/log';
+import { Checkpoints, LogOfflineError, LogRecovery, LogState, LogSyncer, Producers } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { ClusterSettings } from './cluster/settings.ts';
 import type { SimCluster } from './cluster/sim-cluster.ts';
@@ -129,11 +129,15 @@ const cutWithoutCheckpoint: Mutation = {
   faults: [syncErrorAtCut],
   settings: staged(),
   apply: () =>
-    wrap(Checkpoints.prototype, 'save', (original) => {
-      return function save(this: Checkpoints, directory): Promise<void> {
-        return original.call(this, directory).catch(() => undefined);
-      };
-    }),
+    together(
+      wrap(Checkpoints.prototype, 'save', (original) => {
+        return function save(this: Checkpoints, directory): Promise<void> {
+          return original.call(this, directory).catch(() => undefined);
+        };
+      }),
+      // The sync of the snapshot behind a cut would fail too, and stop the log in time.
+      wrap(LogSyncer.prototype, 'saveProducers', () => () => undefined),
+    ),
 };
 
 type PartitionCore = Replica['core'];

@@ -94,3 +94,18 @@ test('a log that begins anew within a batch is not taken for damaged after a cra
     expect((await fixture.crash(0.5)).offline?.message, `operation ${n}`).toBeUndefined();
   }
 });
+
+test.each([1, 2])('producers outlive the deletion of all before a cut, high watermark %i', async (highWatermark) => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
+  fixture.put(log, ['once'], producer);
+  fixture.put(log, ['cut off'], { ...producer, baseSequence: 1 });
+  log.updateHighWatermark(highWatermark);
+  await fixture.world.run(log.truncateTo(1));
+  fixture.put(log, ['other']);
+  await makeDurable(fixture, log);
+  log.incrementLogStartOffset(1, 'DeleteRecords');
+  expect(await fixture.world.run(log.runRetention({ wallNow: 0 }))).toBe(1);
+  expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
+});

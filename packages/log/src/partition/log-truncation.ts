@@ -63,6 +63,7 @@ export class LogTruncation {
     if (offset <= state.offsets.start) return this.#cut(() => restartLog(state, cut));
     this.#cut(() => truncateEnd(state, cut));
     if (state.producers.isLost) await this.#readProducers();
+    else this.#saveProducers();
   }
 
   /** Forgets all records; the log goes on at the offset. */
@@ -131,9 +132,16 @@ export class LogTruncation {
       if (truncations !== state.truncations || state.gone) return;
       producers.onHighWatermark(state.offsets.highWatermark);
       state.producers = producers;
+      this.#saveProducers();
     } catch (error) {
       if (truncations === state.truncations && !state.gone) this.#onFailed(error);
     }
+  }
+
+  /** As at a roll: once the segments before the new one are deleted, nothing else says who wrote to them. */
+  #saveProducers(): void {
+    const { producers, offsets, offline } = this.#state;
+    if (producers.size > 0 && offline === undefined) this.#syncer.saveProducers(offsets.end, [...producers.entries()]);
   }
 
   #cut(operation: () => void): void {
