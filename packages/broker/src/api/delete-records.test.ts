@@ -41,3 +41,29 @@ test.each([
   await until(() => log?.highWatermark === 3, 'the former leader');
   expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
 });
+
+test.each([
+  { what: 'were never committed', isr: [1, 2] },
+  { what: 'an unclean election has lost', isr: [1] },
+])('a former leader forgets records that $what below the start of an empty log', async ({ isr }) => {
+  const cluster = await TestCluster.start({ brokers: 2 });
+  onTestFinished(() => cluster.stop());
+  cluster.cut(2, 1);
+  cluster.cut(1, 2);
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  cluster.controller.elect(topicId, 0, { leader: 1, isr });
+  for (let baseSequence = 0; baseSequence < 3; baseSequence++) {
+    const records = batchOf(['lost'], { producerId: 7, producerEpoch: 0, baseSequence });
+    await produce(cluster.broker(1), { topicId, records, acks: 1 });
+  }
+  cluster.controller.elect(topicId, 0, { leader: 2, isr: [2] });
+  cluster.controller.fence(1, true);
+  await produce(cluster.broker(2), { topicId, values: ['a', 'b'] });
+  const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
+  cluster.heal(1, 2);
+  const log = cluster.broker(1).replicas.get('events', 0)?.log;
+  // From then on it may be in sync, and be elected.
+  await until(() => log?.logEndOffset === 2, 'the former leader');
+  expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
+});

@@ -47,7 +47,11 @@ export function applyFetched(
   if (data.errorCode !== ErrorCode.NONE) return { kind: 'failed', detail: errorName(data.errorCode) };
   if (data.divergingEpoch.epoch >= 0) {
     const offset = planTruncation(data.divergingEpoch, log);
-    return { kind: 'repairing', done: log.truncateTo(offset, { unless: () => followed.removed }) };
+    const options = { unless: () => followed.removed };
+    // The logs may have parted below the leader's start. A high watermark above it is from before an unclean election.
+    const isUnproven = offset === data.logStartOffset && offset !== log.highWatermark;
+    const done = isUnproven ? log.truncateFullyAndStartAt(offset, options) : log.truncateTo(offset, options);
+    return { kind: 'repairing', done };
   }
   const records = wholeBatches(data.records);
   if (data.logStartOffset === log.nextOffset && mayHaveParted(log, followed.leaderEpoch, records)) {
