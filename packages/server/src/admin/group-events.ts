@@ -7,7 +7,7 @@ import type { Consumer, Kafka } from '@tidelog/client';
 import type { ClusterEvent } from '@tidelog/console';
 import type { Timer } from '@tidelog/core';
 import { Rebalances } from '../events/core/rebalances.ts';
-import { latest, nameOf, offsetsAt } from './offsets.ts';
+import { answersAt, latest, nameOf, offsetsAt } from './offsets.ts';
 import { followRecords } from './records.ts';
 import { topicNow } from './topics.ts';
 
@@ -56,13 +56,15 @@ export class GroupEvents {
     const { partitions } = await topicNow(cluster, topic);
     const all = partitions.map(({ partition }) => ({ topic, partition }));
     const [since, ends] = await Promise.all([
-      offsetsAt(cluster, all, Date.now() - lookBackMs),
+      answersAt(cluster, all, Date.now() - lookBackMs),
       offsetsAt(cluster, all, latest),
     ]);
     const starts = new Map(
       all.map((one) => {
         const end = ends.get(nameOf(one)) ?? 0;
-        const first = Math.max(since.get(nameOf(one)) ?? end, end - mostLookedBack);
+        // A search that has failed does not say that nothing is so young: then only the number of records limits.
+        const found = since.get(nameOf(one)) ?? 0;
+        const first = found < 0 ? end : Math.max(found, end - mostLookedBack);
         return [one.partition, this.#next.get(one.partition) ?? first];
       }),
     );

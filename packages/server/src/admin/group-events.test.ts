@@ -1,0 +1,32 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Kafka } from '@tidelog/client';
+import { ListOffsets } from '@tidelog/protocol';
+import { createCluster } from '@tidelog/testing';
+import { expect, onTestFinished, test } from 'vitest';
+import { damageFirstSegment } from '../testing/damage.ts';
+import { GroupEvents } from './group-events.ts';
+
+test('a search by time that fails once does not hide the rebalances of the last hour', async () => {
+  await using servers = await createCluster({ settings: { 'offsets.topic.num.partitions': 1 } });
+  await using writer = new Kafka(servers.bootstrap);
+  await writer.producer().send('orders', { value: 'a' });
+  for await (const message of writer.consumer({ group: 'billing', topics: ['orders'], stopAtEnd: true })) void message;
+
+  const segment = join(servers.directory, 'node-1', '__consumer_offsets-0', `${'0'.repeat(20)}.log`);
+  const sound = readFileSync(segment);
+  damageFirstSegment(servers, '__consumer_offsets-0');
+  let answers = 0;
+  await using kafka = new Kafka({
+    brokers: servers.bootstrap,
+    watcher: {
+      onEnded: ({ api }) => {
+        // The disk reads well again when the search and the question for the end are answered.
+        if (api.name === ListOffsets.name && ++answers === 2) writeFileSync(segment, sound, { flag: 'r+' });
+      },
+    },
+  });
+  const events = new GroupEvents(kafka);
+  onTestFinished(() => events.close());
+  await expect.poll(() => events.read().map(({ group }) => group), { timeout: 10_000 }).toContain('billing');
+});
