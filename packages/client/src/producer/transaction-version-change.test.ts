@@ -1,0 +1,86 @@
+/** transaction.version changes under producers that go on as they began. */
+import { EndTxn, Produce } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import type { Exchange } from '../cluster/exchange.ts';
+import { Kafka } from '../kafka.ts';
+import { shareCluster } from '../testing/shared-cluster.ts';
+
+const feature = 'transaction.version';
+const shared = shareCluster({ brokers: 1 });
+
+async function changeTo(level: number): Promise<void> {
+  const { admin } = shared.kafka;
+  const levelNow = async (): Promise<number> => (await admin.describeFeatures())[feature]?.level ?? 0;
+  await admin.updateFeatures({ [feature]: level }, level < (await levelNow()) ? { downgrade: 'safe' } : {});
+  await expect.poll(levelNow).toBe(level);
+}
+
+async function committedIn(topic: string): Promise<string[]> {
+  const seen: string[] = [];
+  for await (const { value } of shared.kafka.consumer({ topics: [topic], stopAtEnd: true })) seen.push(String(value));
+  return seen.sort();
+}
+
+/** When the markers are written: the coordinator has ended it, and no partition has it open. */
+async function expectEnded(name: string, state: string): Promise<void> {
+  const { admin } = shared.kafka;
+  await expect.poll(async () => (await admin.describeTransactions([name]))[name]?.state).toBe(state);
+  const producers = Object.values((await admin.describeProducers({ [name]: [0, 1] }))[name] ?? {}).flat();
+  expect(producers.map(({ openSinceOffset }) => openSinceOffset)).toEqual([null, null]);
+}
+
+const changes = [
+  { from: 0, to: 2 },
+  { from: 1, to: 2 },
+  { from: 2, to: 1 },
+  { from: 2, to: 0 },
+];
+
+test.each(changes)('from $from to $to: an open transaction commits, and its producer goes on', async ({ from, to }) => {
+  const name = `commits-${from}-${to}`;
+  await changeTo(from);
+  await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
+  const spoken = new Map<string, number | undefined>();
+  const onEnded = ({ api, version }: Exchange): void => void spoken.set(api.name, version);
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, watcher: { onEnded } });
+  const producer = kafka.producer({ transactionalId: name });
+  await producer.transaction(async (transaction) => {
+    await transaction.send(name, { partition: 0, value: 'a' });
+    await changeTo(to);
+    await transaction.send(name, { partition: 0, value: 'b' });
+    await transaction.send(name, { partition: 1, value: 'c' });
+    await transaction.commitOffsets(name, [{ topic: name, partition: 0, offset: 1 }]);
+  });
+  await producer.transaction((transaction) => transaction.send(name, { partition: 0, value: 'd' }));
+  const speaksOlder = [spoken.get(Produce.name) === 11, spoken.get(EndTxn.name) === 4];
+  expect(speaksOlder).toEqual([from < 2, from < 2]);
+
+  const onPurpose = producer.transaction(async (transaction) => {
+    await transaction.send(name, { partition: 1, value: 'never seen' });
+    throw new Error('changed my mind');
+  });
+  await expect(onPurpose).rejects.toThrow('changed my mind');
+  // After an abort an older producer asks for an epoch, and for the level.
+  await producer.transaction((transaction) => transaction.send(name, { partition: 1, value: 'e' }));
+  expect(spoken.get(EndTxn.name)).toBe(5);
+  await expectEnded(name, 'CompleteCommit');
+  expect(await committedIn(name)).toEqual(['a', 'b', 'c', 'd', 'e']);
+});
+
+test.each(changes)('from $from to $to: a successor aborts what is open, and fences', async ({ from, to }) => {
+  const name = `fences-${from}-${to}`;
+  await changeTo(from);
+  await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
+  await using kafka = new Kafka(shared.servers.bootstrap);
+  let refusal: unknown;
+  const open = kafka.producer({ transactionalId: name }).transaction(async (transaction) => {
+    await Promise.all([0, 1].map((partition) => transaction.send(name, { partition, value: 'never seen' })));
+    await changeTo(to);
+    await kafka.producer({ transactionalId: name }).transaction((next) => next.send(name, { value: 'young' }));
+    refusal = await transaction.send(name, { partition: 0, value: 'late' }).catch((error: unknown) => error);
+  });
+  await expect(open).rejects.toMatchObject({ code: 'PRODUCER_FENCED', fatal: true });
+  expect(refusal).toMatchObject({ code: 'INVALID_PRODUCER_EPOCH' });
+  await expectEnded(name, 'CompleteCommit');
+  expect(await committedIn(name)).toEqual(['young']);
+});
