@@ -228,4 +228,6 @@ function restartAt(state: LogState, offset: number): void {
   removeSegments(state, segments, 0);
   fresh.create();
   state.epochs.clear();
+  // The marker of a transaction that seems open may be among what was lost, and nobody sends it again.
+  state.producers.clear();
 }

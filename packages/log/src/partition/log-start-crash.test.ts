@@ -109,3 +109,20 @@ test.each([1, 2])('producers outlive the deletion of all before a cut, high wate
   expect(await fixture.world.run(log.runRetention({ wallNow: 0 }))).toBe(1);
   expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
+
+test('a log that ends below its start after a power failure keeps no transaction open', async () => {
+  const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
+  const log = fixture.log();
+  take(fixture, log, batch(['committed'], { ...transactional, partitionLeaderEpoch: 0 }));
+  await makeDurable(fixture, log);
+  const marker = { ...transactional, baseOffset: 1, coordinatorEpoch: 0, committed: true, timestamp: 1 };
+  take(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
+  log.updateHighWatermark(2);
+  log.incrementLogStartOffset(2, 'DeleteRecords');
+  await fixture.world.run(fixture.store.checkpoint());
+  const again = await fixture.crash();
+  expect(again.logStartOffset).toBe(2);
+  take(fixture, again, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
+  again.updateHighWatermark(3);
+  expect(again.lastStableOffset).toBe(3);
+});
