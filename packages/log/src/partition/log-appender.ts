@@ -152,14 +152,14 @@ export class LogAppender {
   /** Of an empty log. What is below the start of the log stays deleted. */
   #beginAt({ firstOffset, sizeInBytes }: AdmittedBatch, records: Chunks): void {
     const state = this.#state;
-    const { segments } = state;
     const fresh = state.newSegment(firstOffset);
-    state.segments = [fresh];
-    removeSegments(state, segments, 0);
+    removeSegments(state, state.segments, 0);
     // The checkpoints may vouch for an offset within the batch: a file without all of it would be taken for damaged.
     if (state.offsets.recoveryPoint > firstOffset) {
       state.context.world.disk.replaceFile(fresh.path, records.slice(0, sizeInBytes).toBuffer());
     }
+    // Last: after a failure the next append does all of this again.
+    state.segments = [fresh];
   }
 
   #refuseGap(firstOffset: number): Refused {

@@ -126,3 +126,24 @@ test('a log that ends below its start after a power failure keeps no transaction
   again.updateHighWatermark(3);
   expect(again.lastStableOffset).toBe(3);
 });
+
+test.each(['name', 'write'])('a log begins within a batch after a failed %s', async (failing) => {
+  for (let n = 0, died = true; died; n++) {
+    const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
+    const log = fixture.log();
+    take(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
+    await makeDurable(fixture, log);
+    await fixture.world.run(log.truncateFullyAndStartAt(2));
+    const records = batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 });
+    const options = { origin: 'replication', leaderEpoch: 1 } as const;
+    fixture.world.disk.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
+    expect(fixture.append(log, records, options).kind).toBe('refused');
+    const end = dieAfter(fixture, n);
+    fixture.append(log, records, options);
+    fixture.world.turn();
+    died = end();
+    const again = await fixture.kill();
+    expect(again.offline?.message, `operation ${n}`).toBeUndefined();
+    if (!died) expect(again.logEndOffset).toBe(3);
+  }
+});
