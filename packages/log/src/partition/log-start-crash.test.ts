@@ -147,3 +147,23 @@ test.each(['name', 'write'])('a log begins within a batch after a failed %s', as
     if (!died) expect(again.logEndOffset).toBe(3);
   }
 });
+
+test('an abort that is cut off does not come back from an index that found no room', async () => {
+  const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
+  const log = fixture.log();
+  const transaction = (baseOffset: number, producerId: number, committed: boolean): void => {
+    const input = { ...transactional, producerId, baseOffset, partitionLeaderEpoch: 0 };
+    take(fixture, log, batch(['a'], input));
+    const marker = { ...input, baseOffset: baseOffset + 1, coordinatorEpoch: 0, committed, timestamp: 1 };
+    take(fixture, log, Chunks.of(buildEndTxnMarker(marker)));
+  };
+  transaction(0, 6, true);
+  fixture.world.disk.fault = (operation, path) =>
+    operation === 'write' && path.endsWith('.txnindex') ? 'ENOSPC' : undefined;
+  transaction(2, 7, false);
+  transaction(4, 8, false);
+  fixture.world.disk.fault = undefined;
+  await fixture.world.run(log.truncateTo(2));
+  transaction(2, 7, true);
+  expect((await fixture.restart()).abortedTransactions({ from: 0, to: 4 })).toEqual([]);
+});

@@ -47,9 +47,10 @@ export class TransactionIndexFile {
     }
     const content = this.#added.map((entry) => encodeAborted(entry));
     this.#handles.once(this.#path(), 'write', (file) => {
+      // A write that fails may leave entries, which a truncation has to cut off.
+      this.#exists = true;
       file.write(content, written.length * txnEntryBytes);
     });
-    this.#exists = true;
     this.#unsynced = true;
     this.#written = [...written, ...this.#added];
     this.#added = [];
