@@ -1,4 +1,4 @@
-import { existsSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, renameSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { createNodeWorld, randomUuid, silentLogger } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
@@ -174,3 +174,15 @@ test.each([
     await expect.poll(() => [there(name), there(oldName)]).toEqual([true, false]);
   },
 );
+
+test('a replica keeps its records when a stray of its name was found first, in another directory', async () => {
+  const log = place(await open(), { directories: [first, DirectoryId.UNASSIGNED] });
+  log?.append(batchOf(['one', 'two']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
+  await store?.close({ brokerEpoch: 1 });
+  cpSync(`${root}/a`, `${root}/b`, { recursive: true });
+  const logs = await open();
+  // Either directory may be open first: its log is the stray.
+  const other = store?.get('events', 0)?.directoryId === first ? second : first;
+  logs.setStraysAside(emptyMetadataImage);
+  expect(place(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);
+});

@@ -167,9 +167,10 @@ export class LogStore {
     const name = partitionDirectoryName({ topic, partition });
     const copies = this.#copies.filter(({ state }) => state.name === name);
     const open = this.#logs.get(name);
-    if (copies.length === 0 || open === undefined) return [];
-    const all = [open, ...copies];
-    const chosen = all.find(({ log }) => log.directoryId === directoryId) ?? open;
+    // The one that was open may have been set aside as a stray.
+    const all = open === undefined ? copies : [open, ...copies];
+    const chosen = all.find(({ log }) => log.directoryId === directoryId) ?? all[0];
+    if (copies.length === 0 || chosen === undefined) return [];
     this.#copies = this.#copies.filter((one) => !copies.includes(one));
     const out = all.flatMap((one) => (one === chosen ? [] : (this.#takeOut(one, strayDirectoryName) ?? [])));
     this.#logs.set(name, chosen);
