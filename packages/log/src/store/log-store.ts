@@ -241,7 +241,8 @@ export class LogStore {
         }
       }
       this.cleaner.points.onLoaded(health, facts.cleanPoints);
-      for (const name of namesIn(facts)) if (!this.#logs.has(name)) health.leftovers.add(name);
+      for (const name of namesIn(facts)) health.leftovers.add(name);
+      for (const { name } of loaded) health.leftovers.delete(name);
       const tookMs = Math.round(this.#world.clock.monotonic() - start);
       this.#logger.info({ directory: health.path, logs: loaded.length, clean, tookMs }, 'log directory opened');
       return facts.cleanBrokerEpoch;

@@ -1,0 +1,33 @@
+/** Checkpoints go by name: a new log must not get the offsets of an old one. */
+import { expect, test } from 'vitest';
+import type { PartitionLog } from '../partition/partition-log.ts';
+import { LogFixture, topicId } from '../testing/log-fixture.ts';
+
+function fillAndEmpty(fixture: LogFixture, log: PartitionLog): void {
+  fixture.put(log, ['a', 'b', 'c']);
+  log.updateHighWatermark(3);
+  log.incrementLogStartOffset(3, 'they were deleted');
+}
+
+async function offsetsAfterKill(fixture: LogFixture, log: PartitionLog): Promise<number[]> {
+  fixture.put(log, ['d']);
+  const { logStartOffset, highWatermark, logEndOffset } = await fixture.kill();
+  return [logStartOffset, highWatermark, logEndOffset];
+}
+
+test('a log that comes back to a directory does not get the offsets that it had there before a restart', async () => {
+  const fixture = await LogFixture.open({ directories: ['/a', '/b'] });
+  const { world, config } = fixture;
+  const [a = '', b = ''] = fixture.store.directories().map(({ directoryId }) => directoryId);
+  const create = (directory: string, partition = 0): PartitionLog =>
+    fixture.store.create({ topic: 't', topicId, partition, config, directory });
+  // With more to load this directory is the last to be open.
+  for (let partition = 1; partition < 10; partition++) create(b, partition);
+  fillAndEmpty(fixture, create(b));
+  await world.run(fixture.store.checkpoint());
+  await world.run(fixture.store.delete('t', 0));
+  create(a);
+  await fixture.kill();
+  await world.run(fixture.store.delete('t', 0));
+  expect(await offsetsAfterKill(fixture, create(b))).toEqual([0, 0, 1]);
+});
