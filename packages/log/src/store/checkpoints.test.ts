@@ -31,3 +31,22 @@ test('a log that comes back to a directory does not get the offsets that it had 
   await world.run(fixture.store.delete('t', 0));
   expect(await offsetsAfterKill(fixture, create(b))).toEqual([0, 0, 1]);
 });
+
+test('a log that is made and deleted while checkpoints are written leaves no offsets to the next', async () => {
+  const fixture = await LogFixture.open();
+  const { world, store } = fixture;
+  fixture.log();
+  await world.run(store.delete('t', 0));
+  const saved = store.checkpoint();
+  await Promise.resolve();
+  fillAndEmpty(fixture, fixture.log());
+  const rename = world.disk.rename.bind(world.disk);
+  let deleted: Promise<void> | undefined;
+  world.disk.rename = (from, to) => {
+    rename(from, to);
+    if (from.endsWith('.next')) deleted ??= store.delete('t', 0);
+  };
+  await world.run(saved.then(() => deleted));
+  expect(store.get('t', 0)).toBeUndefined();
+  expect(await offsetsAfterKill(fixture, fixture.log())).toEqual([0, 0, 1]);
+});

@@ -75,9 +75,9 @@ export class Checkpoints {
   }
 
   async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
-    const gone = [...health.leftovers];
+    let gone = [...health.leftovers];
     // Where a write on the loop has come before it nobody knows here whether that one has succeeded.
-    while (!(await files.write(this.#checkpointsOf(health))));
+    while (!(await files.write(this.#checkpointsOf(health)))) gone = [...health.leftovers];
     this.#options.points.write(health);
     for (const name of gone) health.leftovers.delete(name);
   }
