@@ -63,6 +63,19 @@ test('a start does not ask for every epoch that a vote has skipped', async () =>
   ]);
 });
 
+test('a log that ends where a fetched snapshot does, in a later epoch, begins anew behind it', async () => {
+  const world = memoryWorld();
+  const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
+  const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
+  for (const [offset, epoch] of [1, 1, 3, 3].entries()) append(log, offset, epoch);
+  while (log.logEndOffset < 4) await new Promise((resolve) => setTimeout(resolve, 1));
+  const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
+  const id = { offset: 4, epoch: 2 };
+  await snapshots.create({ id, lastContainedLogTimestamp: 0, kraftVersion: 0, voters: VoterSet.none, records: [] });
+  const { initial } = await loadLog({ log, snapshots, configuredVoters: VoterSet.none });
+  expect(initial).toMatchObject({ startOffset: 4, endOffset: 4, baseEpoch: 2, epochs: [] });
+});
+
 function append(log: PartitionLog, offset: number, epoch: number): void {
   const payload = { kind: 'values', values: [Buffer.from('a')] } as const;
   const batch = encodeBatch({ baseOffset: offset, lastOffset: offset, epoch, controls: [], payload }, 0);

@@ -70,6 +70,8 @@ export async function loadLog({ log, snapshots, configuredVoters }: LoadOptions)
 
 function isBehind(log: PartitionLog, snapshot: OffsetAndEpoch): boolean {
   if (snapshot.offset === 0) return false;
+  // Records of a later epoch up to where the snapshot ends are not what it holds: they were never committed.
+  if (log.logEndOffset === snapshot.offset && log.latestEpoch > snapshot.epoch) return true;
   return log.logEndOffset < snapshot.offset || (log.latestEpoch >= 0 && log.latestEpoch < snapshot.epoch);
 }
 
