@@ -33,7 +33,6 @@ async function filled(fileDeleteDelayMs: number): Promise<{ fixture: LogFixture;
   for (let i = 0; i < 25; i++) model.step(log);
   while (model.endOne(log));
   await fixture.world.run(log.flush());
-  // The recovery point that a restart finds is older than what was compacted.
   return { fixture, model };
 }
 

@@ -40,6 +40,9 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   const aborted = abortedIn(state, plan.firstUncleanableOffset);
   run.pacer.onTurn();
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
+  // A restart from older checkpoints would miss what goes now: the marker of a transaction that a snapshot has as open,
+  // or a tombstone below the log start, whose key is not in the map.
+  await state.directory.saveCheckpoints?.();
   const cleanPoint = map.latestOffset + 1;
   const segments = all.filter(({ baseOffset }) => baseOffset < cleanPoint);
   const parts = partsOf(state, segments, all[segments.length]?.baseOffset ?? plan.firstUncleanableOffset);
