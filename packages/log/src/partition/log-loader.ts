@@ -107,12 +107,14 @@ function finishLeftovers(state: LogState, names: readonly string[]): string[] {
   const kept: string[] = [];
   const swaps: string[] = [];
   for (const name of names) {
-    if (name.endsWith(suffixes.deleted) || name.endsWith(suffixes.cleaned))
-      removeIfThere(state, `${state.path}/${name}`);
+    if (name.endsWith(suffixes.cleaned)) continue;
+    if (name.endsWith(suffixes.deleted)) removeIfThere(state, `${state.path}/${name}`);
     else if (!name.endsWith(suffixes.swap)) kept.push(name);
     else if ((parseFileName(name)?.offset ?? Infinity) >= lowestCleaned) removeIfThere(state, `${state.path}/${name}`);
     else swaps.push(name);
   }
+  // These last: without them the next start would take what is left of their .swap files for good.
+  for (const name of cleaned) removeIfThere(state, `${state.path}/${name}`);
   if (swaps.length === 0) return kept;
   const replaced = completeSwaps(state, swaps, kept);
   return [...kept.filter((name) => !replaced.has(name)), ...swaps.map((name) => name.slice(0, -suffixes.swap.length))]
