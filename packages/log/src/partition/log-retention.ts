@@ -1,6 +1,7 @@
 /** Removes the oldest segments that the plan names, and moves the log's start behind them. */
 import { must } from '@tidelog/core';
 import { planRetention, type RetentionWait } from '../core/retention.ts';
+import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
 import { saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
@@ -43,12 +44,23 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   state.offsets.startMoved(Math.max(first, state.offsets.start));
   // Written later: on a full disk there is room only when the segments are gone.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
-  removeSegments(state, doomed, config.fileDeleteDelayMs);
+  removeOldest(state, doomed);
   removeSnapshots(state, (offset) => offset < first);
   wait?.onWithheld?.(plan);
   const fields = { log: state.name, segments: plan.count, reason: plan.reason, logStartOffset: first };
   context.logger.info(fields, 'old segments are deleted');
   return plan.count;
+}
+
+/** What cannot be removed now stays for the next run: forgotten, it would be back at a restart, before a hole. */
+function removeOldest(state: LogState, doomed: readonly Segment[]): void {
+  try {
+    removeSegments(state, doomed, state.config.fileDeleteDelayMs);
+  } catch (error) {
+    const left = doomed.filter(({ path }) => state.context.world.disk.stat(path) !== undefined);
+    state.segments = [...left, ...state.segments];
+    throw error;
+  }
 }
 
 /** The log begins there from now on; what lies before is removed by the next retention run. */
