@@ -208,7 +208,18 @@ export class LogSyncer {
       this.#newFiles = true;
     } catch (error) {
       this.#onNotSaved(error);
+      if (truncations === this.#state.truncations) this.#saveLater(offset, producers);
     }
+  }
+
+  /** Retention does not wait, since it makes the room; after it nothing else says who wrote to what it deleted. */
+  #saveLater(offset: number, producers: readonly ProducerEntry[]): void {
+    const state = this.#state;
+    const segment = state.segments.find(({ baseOffset }) => baseOffset === offset);
+    if (segment === undefined || state.gone || state.offline !== undefined) return;
+    state.context.world.timers.after(retryMs, () => {
+      if (isPartOf(state, segment) && state.offline === undefined) this.saveProducers(offset, producers);
+    });
   }
 
   #onNotSaved(error: unknown): void {
