@@ -70,14 +70,15 @@ export class DirectoryAssignments {
       this.#deps.logger.debug({ reason: failure, replicas: batch.length }, 'directory assignments were not taken yet');
     }
     if (this.#waiting.size === 0) return;
-    const isPressing = batch.length === assignmentsMax || [...this.#waiting.values()].some(isBadNews);
+    const hasBadNews = [...this.#waiting.values()].some(({ directoryId }) => isBadNews(directoryId));
+    const isPressing = batch.length === assignmentsMax || hasBadNews;
     this.#schedule(failure === undefined && isPressing ? 0 : retryBackoffMs);
   }
 }
 
 /** Until the controller hears it the replica may join the ISR, and so end a move that deletes the sound ones. */
-function isBadNews({ directoryId }: DirectoryAssignment): boolean {
-  return directoryId === DirectoryId.UNFIT || directoryId === DirectoryId.LOST;
+export function isBadNews(directoryId: Uuid | undefined): boolean {
+  return directoryId === DirectoryId.UNFIT || directoryId === DirectoryId.FULL || directoryId === DirectoryId.LOST;
 }
 
 function groupByDirectory(assignments: readonly DirectoryAssignment[]): {

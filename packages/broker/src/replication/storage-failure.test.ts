@@ -82,6 +82,19 @@ test('a follower without room leaves the ISR at once and holds up nobody; with r
   await until(() => isr().length === 3, 'the follower');
 });
 
+test('a follower without room says that it has lost nothing, and offers to lead when nobody is in sync', async () => {
+  await start(2, { minInsyncReplicas: 2 });
+  const { controller } = cluster;
+  const directory = (): string | undefined => controller.image.topics.partition(topicId, 0)?.directories[1];
+  await produce(cluster.broker(1), { topicId });
+  cluster.broker(2).world.disk.writeFault = 'ENOSPC';
+  await produce(cluster.broker(1), { topicId, acks: 1 });
+  await until(() => directory() === DirectoryId.FULL, 'the replica to be full');
+  const leaderless = { leader: -1, isr: [], eligibleLeaderReplicas: [2] };
+  controller.commit({ type: 'partitionChange', topicId, partitionId: 0, ...leaderless });
+  await until(() => isr().includes(2), 'the replica to lead');
+});
+
 test('a partition counts as under-replicated for as long as a follower has no room', async () => {
   await start(3, { minInsyncReplicas: 2 });
   const leader = cluster.broker(1);

@@ -8,7 +8,7 @@
  */
 import type { Clock, Millis } from '@tidelog/core';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
-import type { DirectoryAssignments } from './directory-assignments.ts';
+import { isBadNews, type DirectoryAssignments } from './directory-assignments.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaIdentity } from './replica-facts.ts';
 
@@ -47,7 +47,8 @@ export class UnfitReplicas {
     if (now - (this.#toldAt.get(key) ?? -Infinity) < retellMs) return;
     this.#toldAt.set(key, now);
     const { topicId, partition } = replica;
-    this.#assignments.report({ topicId, partition, directoryId: DirectoryId.UNFIT });
+    const directoryId = soundLogOf(replica) === undefined ? DirectoryId.UNFIT : DirectoryId.FULL;
+    this.#assignments.report({ topicId, partition, directoryId });
   }
 
   /**
@@ -66,13 +67,15 @@ export class UnfitReplicas {
 
   /**
    * That a replica was unfit may reach the controller behind the news that it is fit again, over a connection that had
-   * been given up: then the metadata says so for ever, unless it is told once more.
+   * been given up: then the metadata says so for ever, unless it is told once more. And a full one that is eligible
+   * has nobody to catch up with when there is no leader: it has all that is committed, so it had better lead.
    */
-  onPlaced(replica: Replica, { replicas, directories }: PartitionImage): void {
-    const { topicId, partition, log, localId } = replica;
-    const assigned = directories[replicas.indexOf(localId)];
-    if ((assigned !== DirectoryId.UNFIT && assigned !== DirectoryId.LOST) || this.#toldAt.has(keyOf(replica))) return;
-    if (log === undefined || (log.offline ?? log.damage) !== undefined) return;
+  onPlaced(replica: Replica, { replicas, directories, isr, elr }: PartitionImage): void {
+    const { topicId, partition, localId } = replica;
+    const log = soundLogOf(replica);
+    if (log === undefined || !isBadNews(directories[replicas.indexOf(localId)])) return;
+    if (isr.length === 0 && elr.includes(localId)) this.#toldAt.delete(keyOf(replica));
+    if (this.#toldAt.has(keyOf(replica))) return;
     this.#assignments.report({ topicId, partition, directoryId: log.directoryId });
   }
 
@@ -102,6 +105,10 @@ export class UnfitReplicas {
     this.#toldAt.delete(keyOf(replica));
     this.#anew.delete(keyOf(replica));
   }
+}
+
+function soundLogOf({ log }: Replica): Replica['log'] {
+  return (log?.offline ?? log?.damage) === undefined ? log : undefined;
 }
 
 function keyOf({ topicId, partition }: ReplicaIdentity): string {

@@ -93,20 +93,21 @@ export class TestController {
     for (const { id, topics } of request.directories) {
       for (const { topicId, partitions } of topics) {
         for (const { partitionIndex } of partitions) {
-          this.#onDiskTold(topicId, partitionIndex, { brokerId: request.brokerId, isUnfit: id === DirectoryId.UNFIT });
+          this.#onDiskTold(topicId, partitionIndex, { brokerId: request.brokerId, id });
         }
       }
     }
     return { errorCode: ErrorCode.NONE, directories: [] };
   }
 
-  #onDiskTold(topicId: string, partitionId: number, told: { brokerId: number; isUnfit: boolean }): void {
+  #onDiskTold(topicId: string, partitionId: number, told: { brokerId: number; id: string }): void {
     const current = this.image.topics.partition(topicId, partitionId);
     const at = current?.replicas.indexOf(told.brokerId) ?? -1;
     if (current === undefined || at < 0) return;
-    const directory = told.isUnfit ? DirectoryId.UNFIT : DirectoryId.UNASSIGNED;
+    const isUnfit = told.id === DirectoryId.UNFIT || told.id === DirectoryId.FULL;
+    const directory = isUnfit ? told.id : DirectoryId.UNASSIGNED;
     const directories = current.replicas.map((_, i) => current.directories[i] ?? DirectoryId.UNASSIGNED);
-    const others = current.isr.filter((member) => !told.isUnfit || member !== told.brokerId);
+    const others = current.isr.filter((member) => !isUnfit || member !== told.brokerId);
     const isr = others.length > 0 ? others : current.elr.slice(0, 1);
     const [next] = isr;
     if (next === undefined || directories[at] === directory) return;

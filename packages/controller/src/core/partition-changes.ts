@@ -87,6 +87,8 @@ export function defaultDirectory({ image }: Pick<DecisionContext, 'image'>, brok
 export interface BrokerLeaving {
   readonly brokerId: number;
   readonly unclean?: boolean;
+  /** It came back without one of its directories. That may be the one that was full: the metadata does not say. */
+  readonly lacksDirectory?: boolean;
   /** Plan so many changes and leave the rest to the next time. */
   readonly most?: number;
 }
@@ -94,12 +96,13 @@ export interface BrokerLeaving {
 /** The broker leaves: out of every ISR, and its leaderships go to others. */
 export function planBrokerLeaving(
   context: DecisionContext,
-  { brokerId, unclean = false, most = Infinity }: BrokerLeaving,
+  { brokerId, unclean: isUnclean = false, lacksDirectory = false, most = Infinity }: BrokerLeaving,
 ): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
     for (const [partitionId, partition] of topic.partitions) {
-      const { isr, elr, leader } = partition;
+      const { isr, elr, leader, replicas, directories } = partition;
+      const unclean = isUnclean || (lacksDirectory && directories[replicas.indexOf(brokerId)] === DirectoryId.FULL);
       if (!isr.includes(brokerId) && leader !== brokerId && !(unclean && elr.includes(brokerId))) continue;
       const target = { isr: without(isr, [brokerId]) };
       const change = planChange(context, { topic, partitionId, partition, target, leaving: brokerId, unclean });

@@ -15,8 +15,10 @@ export const DirectoryId = {
   LOST: 'AAAAAAAAAAAAAAAAAAAAAQ',
   /** From before directories were assigned. */
   MIGRATING: 'AAAAAAAAAAAAAAAAAAAAAg',
-  /** Full or damaged: better than none. Not Kafka's: there an error of a disk takes its whole directory offline. */
+  /** Damaged, or not made: better than none. Not Kafka's: there an error of a disk takes its directory offline. */
   UNFIT: 'AAAAAAAAAAAAAAAAAAAAYw',
+  /** Takes nothing more, and has lost nothing: it stays eligible. Not Kafka's either. */
+  FULL: 'AAAAAAAAAAAAAAAAAAAAYg',
 } as const;
 
 /** Whether a replica in this directory can be served by a broker that registered these. */

@@ -100,6 +100,38 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [1], elr: [], leader: 1 });
   });
 
+  it('waits for a replica on a full disk rather than elect the leader that may have lost records', () => {
+    const harness = twoInSync();
+    assign(harness, 1, DirectoryId.FULL);
+    expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
+    assign(harness, 2, DirectoryId.FULL);
+    expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
+    harness.silence(2);
+    harness.bringUp([2]);
+    expect(harness.partition('t')).toMatchObject({ isr: [], elr: [1], leader: -1 });
+    assign(harness, 1, harness.state.image.cluster.broker(1)?.logDirs[0] ?? '');
+    expect(harness.partition('t')).toMatchObject({ isr: [1], leader: 1 });
+  });
+
+  it('takes the eligibility of a replica on a full disk that turns out to be damaged', () => {
+    const harness = twoInSync();
+    assign(harness, 1, DirectoryId.FULL);
+    assign(harness, 1, DirectoryId.UNFIT);
+    expect(harness.partition('t').elr).toEqual([]);
+  });
+
+  it.each([
+    { disk: 'made larger', elr: [1] },
+    { disk: 'replaced', elr: [] },
+  ])('knows who is eligible after a clean stop in which a full disk was $disk', ({ disk, elr }) => {
+    const harness = twoInSync();
+    assign(harness, 1, DirectoryId.FULL);
+    harness.silence(1);
+    const { logDirs = [], epoch = -1 } = harness.state.image.cluster.broker(1) ?? {};
+    harness.bringUp([1], { logDirs: disk === 'replaced' ? [failed] : [...logDirs], previousBrokerEpoch: epoch });
+    expect(harness.partition('t').elr).toEqual(elr);
+  });
+
   it('keeps a replica in a directory that is offline eligible: its data may come back', () => {
     const harness = twoInSync();
     assign(harness, 1, failed);

@@ -1,8 +1,8 @@
 /**
  * AssignReplicasToDirs (KIP-858): a broker says in which directories it put its replicas. A replica in a directory that
  * has failed meanwhile leaves the ISR and the leadership; one whose disk is full or damaged too, unless it is the last
- * in sync and no eligible one can take over: it still serves what it has. One that was in a directory which the broker
- * does not have any more was made anew: it is not eligible, however cleanly its broker has stopped.
+ * in sync and no eligible one can take over: it still serves what it has. A full one stays eligible. One that was in a
+ * directory which the broker does not have any more was made anew: it is not, however cleanly its broker has stopped.
  */
 import type { Uuid } from '@tidelog/core';
 import {
@@ -69,16 +69,18 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   const registered = context.image.cluster.broker(brokerId)?.logDirs ?? [];
   const isOnline = isOnlineDirectory(directory, registered);
   const emptied = wasInGoneDirectory(context, partition, brokerId) ? brokerId : undefined;
+  // What is in a directory that is offline may come back with it, what is on a full disk is there; the rest is lost.
+  const isLost = directory === DirectoryId.FULL ? emptied !== undefined : isReservedDirectory(directory);
   const planned = planChange(context, {
     topic,
     partitionId,
     partition,
     target: { directories, ...(isOnline ? lossOf(context, partition, brokerId) : { isr: others }) },
-    // What is in a directory that is offline may come back with it, and what is lost does not.
-    ...(isOnline ? { emptied } : { leaving: brokerId, unclean: isReservedDirectory(directory) }),
+    ...(isOnline ? { emptied } : { leaving: brokerId, unclean: isLost }),
   });
   const hasSuccessor = others.length > 0 || partition.elr.includes(planned?.leader ?? noLeader);
-  if (directory === DirectoryId.UNFIT && !hasSuccessor) return ErrorCode.NONE;
+  const mayStay = directory === DirectoryId.UNFIT || directory === DirectoryId.FULL;
+  if (mayStay && !hasSuccessor) return ErrorCode.NONE;
   if (planned !== undefined) records.push(planned);
   return ErrorCode.NONE;
 }

@@ -31,7 +31,8 @@ export function decideRegisterBroker(
   const isSame = existing?.incarnationId === incarnationId;
   // Of a broker that was unregistered nobody knows what its disks held meanwhile.
   const unclean = existing === undefined || request.previousBrokerEpoch !== existing.epoch;
-  const records: MetadataRecord[] = isSame ? [] : planBrokerLeaving(context, { brokerId, unclean });
+  const lacksDirectory = existing?.logDirs.some((id) => !request.logDirs.includes(id)) === true;
+  const records: MetadataRecord[] = isSame ? [] : planBrokerLeaving(context, { brokerId, unclean, lacksDirectory });
   const brokerEpoch = isSame ? existing.epoch : context.nextOffset + records.length;
   records.push(registration(request, brokerEpoch, isSame ? existing : undefined));
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: -1, connectionId }, context.now);
