@@ -2,7 +2,7 @@
  * What a failed log directory means (KIP-858): it leaves the broker's registration, and the replicas in it leave the
  * ISR and the leadership, while the broker goes on with its other directories.
  */
-import type { BrokerImage, MetadataRecord } from '@tidelog/metadata';
+import { DirectoryId, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
 import type { Uuid } from '@tidelog/core';
 import type { DecisionContext } from './decision.ts';
 import { without } from './lists.ts';
@@ -21,10 +21,12 @@ export function planDirectoriesOffline(
   for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
     for (const [partitionId, partition] of topic.partitions) {
       const directory = partition.directories[partition.replicas.indexOf(brokerId)];
-      if (directory === undefined || !offline.has(directory)) continue;
-      if (!partition.isr.includes(brokerId) && partition.leader !== brokerId) continue;
+      // A full one may be in it. Made anew in another, nobody would know that it is empty.
+      const unclean = directory === DirectoryId.FULL && partition.elr.includes(brokerId);
+      const isCounted = partition.isr.includes(brokerId) || partition.leader === brokerId;
+      if (!unclean && !(isCounted && directory !== undefined && offline.has(directory))) continue;
       const target = { isr: without(partition.isr, [brokerId]) };
-      const change = planChange(context, { topic, partitionId, partition, target, leaving: brokerId });
+      const change = planChange(context, { topic, partitionId, partition, target, leaving: brokerId, unclean });
       if (change !== undefined) records.push(change);
     }
   }

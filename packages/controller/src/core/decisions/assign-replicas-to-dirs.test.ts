@@ -120,6 +120,22 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t').elr).toEqual([]);
   });
 
+  it('waits no longer for a full replica that turns out to be damaged', () => {
+    const harness = twoInSync();
+    assign(harness, 1, DirectoryId.FULL);
+    harness.silence(2);
+    harness.bringUp([2]);
+    assign(harness, 1, DirectoryId.UNFIT);
+    expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
+  });
+
+  it('takes the eligibility of a full replica when a directory of its broker fails: it may be that one', () => {
+    const harness = twoInSync();
+    assign(harness, 1, DirectoryId.FULL);
+    harness.heartbeat(1, { offlineLogDirs: [...(harness.state.image.cluster.broker(1)?.logDirs ?? [])] });
+    expect(harness.partition('t').elr).toEqual([]);
+  });
+
   it.each([
     { disk: 'made larger', elr: [1] },
     { disk: 'replaced', elr: [] },

@@ -80,7 +80,9 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   });
   const hasSuccessor = others.length > 0 || partition.elr.includes(planned?.leader ?? noLeader);
   const mayStay = directory === DirectoryId.UNFIT || directory === DirectoryId.FULL;
-  if (mayStay && !hasSuccessor) return ErrorCode.NONE;
+  // One that is known as full cannot lead, and would be waited for although it is damaged by now.
+  const isKnownFull = partition.directories[partition.replicas.indexOf(brokerId)] === DirectoryId.FULL;
+  if (mayStay && !hasSuccessor && !isKnownFull) return ErrorCode.NONE;
   if (planned !== undefined) records.push(planned);
   return ErrorCode.NONE;
 }
