@@ -84,6 +84,8 @@ class History extends RandomGroupHistory<TestConsumer> {
   /** It does not hear the answer, whether the append comes to something or not. */
   protected override speakInVain({ name }: TestConsumer): void {
     if (this.group.beat(name) === 'waits') this.#unheard.add(name);
+    // It needed no append, and may have been told of what is its own.
+    else this.#seek(name);
   }
 
   protected override leave({ name, subscription }: TestConsumer): void {
