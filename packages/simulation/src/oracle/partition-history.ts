@@ -2,6 +2,7 @@
  * What clients know of one partition: what they sent, what was acknowledged and where, what consumers saw. It speaks up
  * at once when two of these cannot be true together: a record with two offsets, twice in the log, or lost.
  */
+import { must } from '@tidelog/core';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
 
@@ -41,9 +42,12 @@ export class PartitionHistory {
     return this.#cluster.deletedRecords.endOf(this.name);
   }
 
-  /** Whether a client saw the record, at an offset that is deleted by now. */
-  isDeleted(value: string): boolean {
-    return (this.#offsetOf.get(value) ?? Infinity) < this.deletedEnd;
+  /**
+   * Whether a record of an idempotent producer is at a deleted offset. Of one that no client has seen (seed 24002490):
+   * whether there is a deleted offset behind its predecessors at which nobody saw another.
+   */
+  mayBeDeleted(value: string): boolean {
+    return (this.#offsetOf.get(value) ?? this.#firstPlaceFor(value)) < this.deletedEnd;
   }
 
   onSent(value: string, sent: Sent): void {
@@ -131,6 +135,18 @@ export class PartitionHistory {
       }
       last.set(sent.producer, { index: sent.index, offset });
     }
+  }
+
+  #firstPlaceFor(value: string): number {
+    const { producer, index } = must(this.#sent.get(value));
+    let offset = index;
+    for (const [other, at] of this.#offsetOf) {
+      const sent = this.#sent.get(other);
+      if (sent?.producer === producer && sent.index < index) offset = Math.max(offset, at + index - sent.index);
+    }
+    const taken = new Set(this.#offsetOf.values());
+    while (taken.has(offset)) offset++;
+    return offset;
   }
 
   #isReplicated(offset: number): boolean {

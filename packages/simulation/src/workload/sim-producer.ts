@@ -194,10 +194,10 @@ export class SimProducer {
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && batch !== this.#queue[0]) return false;
     const { name, topic, partition, client, history } = this.#options;
     // A replica that was made after a batch was deleted cannot know it for a repetition, as in Kafka.
-    const isDeleted = batch.values.some((value) => history.isDeleted(value));
-    if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && isDeleted) return true;
+    const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
+    if (isOutOfOrder && batch.values.some((value) => history.mayBeDeleted(value))) return true;
     throw new Violation(
-      errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER ? 'acknowledged record lost' : 'unexpected refusal',
+      isOutOfOrder ? 'acknowledged record lost' : 'unexpected refusal',
       `${topic}-${partition}: ${name}'s batch at sequence ${batch.baseSequence}, whose predecessors are all ` +
         `acknowledged, is refused by node ${client.leaderOf(topic, partition)?.nodeId} with ` +
         `${errorName(errorCode)} (${errorMessage ?? 'no detail'})`,

@@ -1,0 +1,38 @@
+/** Which records may be deleted ones, so that a broker need not know them. What else it finds, the mutations show. */
+import { SeededRandom } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { pickSettings } from '../cluster/settings.ts';
+import { SimCluster } from '../cluster/sim-cluster.ts';
+import { wrap } from '../mutating.ts';
+import { PartitionHistory } from './partition-history.ts';
+
+interface Past {
+  /** Record `a.1` is number 1 of producer `a`. */
+  readonly acknowledged: Readonly<Record<string, number>>;
+  readonly deletedEnd: number;
+}
+
+function historyOf({ acknowledged, deletedEnd }: Past): PartitionHistory {
+  const random = new SeededRandom(1);
+  const cluster = new SimCluster({ random, settings: pickSettings(random), onLine: () => undefined });
+  wrap(cluster.replication, 'isReplicated', () => () => true);
+  cluster.deletedRecords.onAsked('load-0', deletedEnd);
+  const history = new PartitionHistory(cluster, 'load', 0);
+  for (const producer of ['a', 'b']) {
+    for (const index of [0, 1, 2]) history.onSent(`${producer}.${index}`, { producer, index, idempotent: true });
+  }
+  for (const [value, offset] of Object.entries(acknowledged)) history.onAcknowledged(value, offset);
+  return history;
+}
+
+test.each<Past & { why: string; mayBe: boolean }>([
+  { why: 'it was seen below the start', acknowledged: { 'a.2': 7 }, deletedEnd: 8, mayBe: true },
+  { why: 'it was seen at the start', acknowledged: { 'a.2': 8 }, deletedEnd: 8, mayBe: false },
+  { why: 'there is room behind its predecessor', acknowledged: { 'a.1': 6 }, deletedEnd: 8, mayBe: true },
+  { why: 'its predecessor is the last that is deleted', acknowledged: { 'a.1': 7 }, deletedEnd: 8, mayBe: false },
+  { why: 'another producer has the room', acknowledged: { 'a.1': 6, 'b.0': 7 }, deletedEnd: 8, mayBe: false },
+  { why: 'its predecessor needs the room', acknowledged: { 'a.0': 6, 'a.1': -1 }, deletedEnd: 8, mayBe: false },
+  { why: 'nothing is deleted', acknowledged: {}, deletedEnd: 0, mayBe: false },
+])('a record may be deleted when $why: $mayBe', ({ mayBe, ...past }) => {
+  expect(historyOf(past).mayBeDeleted('a.2')).toBe(mayBe);
+});
