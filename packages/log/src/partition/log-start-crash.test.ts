@@ -27,6 +27,18 @@ function dieAfter({ world }: LogFixture, operations: number): () => boolean {
   };
 }
 
+/** A follower that began anew at 2, and the append of its leader's batch from 1 to 2, which answers how that went. */
+async function begunAnew(): Promise<{ fixture: LogFixture; appendAcrossStart: () => string }> {
+  const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
+  const log = fixture.log();
+  take(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
+  await makeDurable(fixture, log);
+  await fixture.world.run(log.truncateFullyAndStartAt(2));
+  const records = batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 });
+  const options = { origin: 'replication', leaderEpoch: 1 } as const;
+  return { fixture, appendAcrossStart: () => fixture.append(log, records, options).kind };
+}
+
 test('a segment that outlives its deletion still knows what was aborted in it', async () => {
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open({ config: { segmentBytes: 200, retentionMs: -1 } });
@@ -80,14 +92,9 @@ test('a log that begins anew keeps no transaction of the old one, wherever the p
 
 test('a log that begins anew within a batch is not taken for damaged after a crash', async () => {
   for (let n = 0, died = true; died; n++) {
-    const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
-    const log = fixture.log();
-    take(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
-    await makeDurable(fixture, log);
-    await fixture.world.run(log.truncateFullyAndStartAt(2));
+    const { fixture, appendAcrossStart } = await begunAnew();
     const end = dieAfter(fixture, n);
-    const records = batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 });
-    fixture.append(log, records, { origin: 'replication', leaderEpoch: 1 });
+    appendAcrossStart();
     fixture.world.turn();
     died = end();
     expect((await fixture.kill()).offline?.message, `operation ${n}`).toBeUndefined();
@@ -129,17 +136,11 @@ test('a log that ends below its start after a power failure keeps no transaction
 
 test.each(['name', 'write'])('a log begins within a batch after a failed %s', async (failing) => {
   for (let n = 0, died = true; died; n++) {
-    const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
-    const log = fixture.log();
-    take(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
-    await makeDurable(fixture, log);
-    await fixture.world.run(log.truncateFullyAndStartAt(2));
-    const records = batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 });
-    const options = { origin: 'replication', leaderEpoch: 1 } as const;
+    const { fixture, appendAcrossStart } = await begunAnew();
     fixture.world.disk.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
-    expect(fixture.append(log, records, options).kind).toBe('refused');
+    expect(appendAcrossStart()).toBe('refused');
     const end = dieAfter(fixture, n);
-    fixture.append(log, records, options);
+    appendAcrossStart();
     fixture.world.turn();
     died = end();
     const again = await fixture.kill();
