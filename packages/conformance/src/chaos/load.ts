@@ -3,8 +3,10 @@
  * acknowledged, one kcat that reads along.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, createReadStream, openSync } from 'node:fs';
+import { closeSync, createReadStream, globSync, openSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { findLibrdkafka } from '@tidelog/testing';
 import { refusedPrefix, type Acknowledged, type Observed } from './history.ts';
 import { Outage } from './outage.ts';
 
@@ -19,6 +21,18 @@ export interface Produced {
 }
 
 const common = ['-X', 'reconnect.backoff.ms=20', '-X', 'reconnect.backoff.max.ms=200', '-X', 'retry.backoff.ms=20'];
+
+/**
+ * Puts the pinned librdkafka in the place of the one that kcat came with. Debian's is 2.0.2, and before 2.2.1 an
+ * idempotent producer gives up after some failovers (docs/troubleshooting.md, "sequence desynchronization").
+ */
+function withPinnedLibrdkafka(): NodeJS.ProcessEnv {
+  const modules = findLibrdkafka();
+  if (typeof modules !== 'string') throw new Error(modules.missing);
+  // There is none but on Linux.
+  const [library] = globSync(join(modules, 'confluent_kafka.libs', 'librdkafka*'));
+  return { ...process.env, LD_PRELOAD: library };
+}
 
 export interface ProducerOptions {
   readonly bootstrap: string;
@@ -43,7 +57,7 @@ export class Producer {
     const pace = ['-X', 'linger.ms=5', '-X', 'sticky.partitioning.linger.ms=0', '-X', 'socket.timeout.ms=10000'];
     // -E: goes on although all brokers were out of reach for a moment.
     const args = ['-b', bootstrap, '-P', '-E', '-t', topic, '-v', '-v', '-v', ...safe, ...pace, ...common];
-    const child = spawn('kcat', args, { stdio: ['pipe', 'ignore', 'pipe'] });
+    const child = spawn('kcat', args, { stdio: ['pipe', 'ignore', 'pipe'], env: withPinnedLibrdkafka() });
     this.#child = child;
     createInterface({ input: child.stderr }).on('line', (line) => this.#onLine(line));
     this.#ended = new Promise((done) => void child.once('close', (code) => done(code)));

@@ -13,7 +13,8 @@ npm run chaos -- --rate 5000 --partitions 12  records a second, over so many par
 npm run chaos -- --proxies                    cut links by proxies, as where network namespaces cannot be had
 npm run chaos -- --quiet                      only the figures
 
-Needs kcat. Prints "chaos <name>=<value>" lines; exit code 1 when an anomaly was found, with the command to replay it.`;
+Needs kcat, and pip for a newer librdkafka. Prints "chaos <name>=<value>" lines; exit code 1 when an anomaly was found,
+with the command to replay it.`;
 
 const flags = readFlags(help, {
   minutes: { type: 'string', default: '5' },
