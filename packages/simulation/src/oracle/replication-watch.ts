@@ -161,7 +161,9 @@ export class ReplicationWatch {
     const known = this.#lastEnds.get(keyOf(replica, id, brokerEpoch));
     if (replicas?.image.cluster.brokerEpoch(id) !== brokerEpoch) return known ?? Infinity;
     const follower = replicas.getById(replica.topicId, replica.partition);
-    return follower === undefined ? (known ?? Infinity) : this.#promisedEndOf(follower);
+    if (follower === undefined) return known ?? Infinity;
+    // A cut for a later leader lowers the recovery point below what is synced, and was when it fetched (seed 25000505).
+    return follower.core.leaderEpoch > replica.core.leaderEpoch ? follower.logEndOffset : this.#promisedEndOf(follower);
   }
 
   #look(known: Replication): void {
