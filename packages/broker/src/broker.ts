@@ -255,6 +255,10 @@ export class Broker {
   #onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     this.replicas.onMetadata(image, delta);
     this.groups.onMetadata(image, delta);
+    for (const brokerId of delta.changes.brokers.keys()) {
+      this.transactions.onBrokerChanged(brokerId);
+      this.#gate.onBrokerChanged(brokerId);
+    }
     this.#topicCreation.onMetadata(image);
     // A heartbeat says how far the metadata is applied, not how far it is read: the controller takes the broker's word.
     this.replicas.whenSettled(() => this.#lifecycle?.onMetadata(image));

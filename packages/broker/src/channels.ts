@@ -18,6 +18,7 @@ export interface ControllerChannel {
 /** One connection to one broker's inter-broker listener. Responses come in the order of the requests. */
 export interface PeerConnection {
   send<A extends Api>(api: A, request: RequestInputOf<A>, options?: SendOptions): Promise<ResponseOf<A>>;
+  /** Rejects what has no answer yet. A later `send` connects again. */
   close(): void;
 }
 

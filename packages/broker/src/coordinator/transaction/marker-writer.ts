@@ -3,7 +3,7 @@
  * leaders get one request at a time, with all markers that have gathered for them meanwhile. A partition whose leader
  * has moved is tried again until its marker is written, the topic is deleted, or another coordinator has taken over.
  */
-import type { Logger, Millis, Timers, World } from '@tidelog/core';
+import type { Logger, Millis, Timers, Uuid, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, errorName, WriteTxnMarkers, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { PeerConnection, PeerConnections } from '../../channels.ts';
@@ -37,6 +37,8 @@ interface Outbox {
   readonly connection: PeerConnection;
   waiting: Marker[];
   isSending: boolean;
+  /** The request that has no answer yet, and the process that it is for. */
+  underWay?: { readonly markers: readonly Marker[]; readonly incarnationId: Uuid | undefined } | undefined;
 }
 
 type Request = RequestInputOf<typeof WriteTxnMarkers>;
@@ -58,6 +60,21 @@ export class MarkerWriter {
   write(job: MarkerJob): void {
     this.#decided.push(job);
     if (this.#decided.length === 1) void this.#writeAfterAnswers();
+  }
+
+  /**
+   * A machine that dies resets no connection, and all markers for it would wait for request.timeout.ms. A broker that
+   * is only fenced may still get what was given up, and lead again by then: without an epoch for each transaction a
+   * late marker would end the producer's next one (KIP-890), so those go on waiting, as in Kafka.
+   */
+  onBrokerChanged(brokerId: number): void {
+    const outbox = this.#outboxes.get(brokerId);
+    if (outbox?.underWay === undefined) return;
+    const { markers, incarnationId } = outbox.underWay;
+    const broker = this.#deps.image().cluster.broker(brokerId);
+    const isGone = broker === undefined || broker.incarnationId !== incarnationId;
+    const mayComeLate = markers.every(({ job }) => job.ending.clientVersion >= 2);
+    if (isGone || (broker.fenced && mayComeLate)) outbox.connection.close();
   }
 
   close(): void {
@@ -124,15 +141,16 @@ export class MarkerWriter {
     if (outbox.isSending) return;
     outbox.isSending = true;
     const target = outbox;
-    this.#deps.world.timers.endOfTurn(() => void this.#send(target));
+    this.#deps.world.timers.endOfTurn(() => void this.#send(leader, target));
   }
 
-  async #send(outbox: Outbox): Promise<void> {
+  async #send(leader: number, outbox: Outbox): Promise<void> {
+    const { image, timeoutMs } = this.#deps;
     while (outbox.waiting.length > 0 && !this.#isClosed) {
       const markers = outbox.waiting.splice(0, markersPerRequest).filter(({ job }) => !job.isCancelled());
       if (markers.length === 0) continue;
+      outbox.underWay = { markers, incarnationId: image().cluster.broker(leader)?.incarnationId };
       try {
-        const { timeoutMs } = this.#deps;
         const response = await outbox.connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs });
         this.#onAnswered(markers, response);
       } catch (error) {
@@ -140,6 +158,7 @@ export class MarkerWriter {
         this.#routeLater(markers);
       }
     }
+    outbox.underWay = undefined;
     outbox.isSending = false;
   }
 

@@ -135,6 +135,10 @@ export class TransactionCoordinator {
     return { transactions: lists.flat(), error };
   }
 
+  onBrokerChanged(brokerId: number): void {
+    this.#markers.onBrokerChanged(brokerId);
+  }
+
   close(): void {
     this.#runtime.close();
     this.#markers.close();

@@ -67,6 +67,12 @@ export class TransactionGate {
     }
   }
 
+  /** A machine that dies resets no connection: what a fenced coordinator was asked is asked of the next one. */
+  onBrokerChanged(brokerId: number): void {
+    const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
+    if (isFenced) this.#peers.get(brokerId)?.connection.close();
+  }
+
   close(): void {
     for (const { connection } of this.#peers.values()) connection.close();
   }
