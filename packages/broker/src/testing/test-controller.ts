@@ -50,7 +50,7 @@ export class TestController {
       brokerEpoch,
       endPoints,
       rack,
-      incarnationId: 'AAAAAAAAAAAAAAAAAAAAAA',
+      incarnationId: String(brokerEpoch).padEnd(22, 'A'),
       features: [],
       fenced: false,
       inControlledShutdown: false,

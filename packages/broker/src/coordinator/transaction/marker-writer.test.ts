@@ -114,3 +114,28 @@ test('a marker follows a leader that has moved', async () => {
   await new Promise<void>((onWritten) => writer.write(jobOf({ isCancelled: () => false, onWritten })));
   expect(peer.asked).toBe(1);
 });
+
+test.each([
+  { clientVersion: 2, change: 'is fenced', isGivenUp: true },
+  { clientVersion: 2, change: 'is unfenced', isGivenUp: false },
+  { clientVersion: 0, change: 'is fenced', isGivenUp: false },
+  { clientVersion: 0, change: 'has started again', isGivenUp: true },
+] as const)(
+  'a marker of version $clientVersion for a silent broker that $change is given up: $isGivenUp',
+  async ({ clientVersion, change, isGivenUp }) => {
+    const controller = new TestController();
+    controller.registerBroker(1, 10);
+    const { promise: sent, resolve: onSent } = Promise.withResolvers<void>();
+    let isClosed = false;
+    const send = (): Promise<never> => new Promise(() => onSent());
+    const peers = { open: () => ({ send, close: () => void (isClosed = true) }) };
+    const writer = writerOf(peers, { nodeId: 2, markers: { write: () => [] } }, controller);
+    const job = jobOf({ isCancelled: () => false, onWritten: () => undefined });
+    writer.write({ ...job, ending: { ...job.ending, clientVersion } });
+    await sent;
+    if (change === 'has started again') controller.registerBroker(1, 11);
+    else controller.fence(1, change === 'is fenced');
+    writer.onBrokerChanged(1);
+    expect(isClosed).toBe(isGivenUp);
+  },
+);

@@ -1,0 +1,53 @@
+/** A broker falls silent in the middle of a transaction and resets no connection, as when its machine dies. */
+import { must } from '@tidelog/core';
+import { createCluster } from '@tidelog/testing';
+import { expect, test, vi } from 'vitest';
+import { Kafka } from '../kafka.ts';
+import { string } from '../serde/serde.ts';
+import { topic } from '../serde/topic.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+/** Longer than a test: whatever goes on here has not waited for it. */
+const requestTimeoutMs = 600_000;
+const settings = { 'request.timeout.ms': requestTimeoutMs, 'transaction.state.log.num.partitions': 1 };
+const orders = topic('orders', { value: string });
+
+/** Three brokers, each in its role: one coordinates, another leads `orders`. */
+async function start() {
+  const servers = await createCluster({ brokers: 3, settings });
+  const kafka = new Kafka({ brokers: servers.bootstrap, requestTimeoutMs });
+  const producer = kafka.producer({ transactionalId: 'id', deliveryTimeoutMs: requestTimeoutMs });
+  await kafka.admin.createTopics({ first: {} });
+  await producer.transaction((transaction) => transaction.send('first', { value: 'finds the coordinator' }));
+  const { coordinatorId: coordinator } = must((await kafka.admin.listTransactions())[0]);
+  const [leader = 0, third = 0] = [1, 2, 3].filter((id) => id !== coordinator);
+  await kafka.admin.createTopics({ orders: { assignment: [[leader, third, coordinator]] } });
+  const close = async (): Promise<void> => {
+    servers.heal();
+    await kafka.close();
+    await servers.close();
+  };
+  return { servers, kafka, producer, coordinator, leader, third, [Symbol.asyncDispose]: close };
+}
+
+test('a marker goes to the next leader once the silent one is fenced (seed 25000028)', async () => {
+  await using world = await start();
+  const { servers, kafka, producer, coordinator, leader, third } = world;
+  await producer.transaction(async (transaction) => {
+    await transaction.send(orders, { value: 'committed' });
+    servers.partition([leader], [coordinator, third]);
+  });
+  const state = async (): Promise<unknown> => (await kafka.admin.describeTransactions(['id']))['id']?.state;
+  await expect.poll(state, { timeout: 100_000 }).toBe('CompleteCommit');
+});
+
+test('a leader asks the next coordinator once the silent one is fenced', async () => {
+  await using world = await start();
+  const { servers, producer, coordinator, leader, third } = world;
+  servers.partition([coordinator], [leader, third]);
+  await producer.transaction(async (transaction) => {
+    expect(await transaction.send(orders, { value: 'admitted' })).toMatchObject({ offset: 0 });
+    servers.heal();
+  });
+});
