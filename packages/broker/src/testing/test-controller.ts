@@ -50,7 +50,7 @@ export class TestController {
       brokerEpoch,
       endPoints,
       rack,
-      incarnationId: String(brokerEpoch).padEnd(22, 'A'),
+      incarnationId: 'AAAAAAAAAAAAAAAAAAAAAA',
       features: [],
       fenced: false,
       inControlledShutdown: false,

@@ -23,23 +23,27 @@ async function start() {
   const { coordinatorId: coordinator } = must((await kafka.admin.listTransactions())[0]);
   const [leader = 0, third = 0] = [1, 2, 3].filter((id) => id !== coordinator);
   await kafka.admin.createTopics({ orders: { assignment: [[leader, third, coordinator]] } });
+  // The brokers are connected to each other afterwards: to connect has a short timeout of its own.
+  await producer.transaction((transaction) => transaction.send(orders, { value: 'first' }));
+  const state = async (): Promise<unknown> => (await kafka.admin.describeTransactions(['id']))['id']?.state;
+  const completed = (): Promise<void> => expect.poll(state, { timeout: 100_000 }).toBe('CompleteCommit');
+  await completed();
   const close = async (): Promise<void> => {
     servers.heal();
     await kafka.close();
     await servers.close();
   };
-  return { servers, kafka, producer, coordinator, leader, third, [Symbol.asyncDispose]: close };
+  return { servers, producer, completed, coordinator, leader, third, [Symbol.asyncDispose]: close };
 }
 
 test('a marker goes to the next leader once the silent one is fenced (seed 25000028)', async () => {
   await using world = await start();
-  const { servers, kafka, producer, coordinator, leader, third } = world;
+  const { servers, producer, completed, coordinator, leader, third } = world;
   await producer.transaction(async (transaction) => {
     await transaction.send(orders, { value: 'committed' });
     servers.partition([leader], [coordinator, third]);
   });
-  const state = async (): Promise<unknown> => (await kafka.admin.describeTransactions(['id']))['id']?.state;
-  await expect.poll(state, { timeout: 100_000 }).toBe('CompleteCommit');
+  await completed();
 });
 
 test('a leader asks the next coordinator once the silent one is fenced', async () => {
@@ -47,7 +51,7 @@ test('a leader asks the next coordinator once the silent one is fenced', async (
   const { servers, producer, coordinator, leader, third } = world;
   servers.partition([coordinator], [leader, third]);
   await producer.transaction(async (transaction) => {
-    expect(await transaction.send(orders, { value: 'admitted' })).toMatchObject({ offset: 0 });
+    expect(await transaction.send(orders, { value: 'admitted' })).toMatchObject({ offset: 2 });
     servers.heal();
   });
 });

@@ -115,27 +115,39 @@ test('a marker follows a leader that has moved', async () => {
   expect(peer.asked).toBe(1);
 });
 
+/** Broker 1 answers nothing. One marker is under way to it, and another waits behind that. */
+async function besideSilentBroker(clientVersion: 0 | 2) {
+  const controller = new TestController();
+  controller.registerBroker(1, 10);
+  const done: string[] = [];
+  const send = ({ name }: Api): Promise<never> => new Promise(() => void done.push(name));
+  const peers = { open: () => ({ send, close: () => void done.push('close') }) };
+  const write = (): Promise<ErrorCode>[] => [Promise.resolve<ErrorCode>(ErrorCode.NONE)];
+  const writer = writerOf(peers, { nodeId: 2, markers: { write } }, controller);
+  const job = jobOf({ isCancelled: () => false, onWritten: () => undefined });
+  writer.write({ ...job, ending: { ...job.ending, clientVersion } });
+  await expect.poll(() => done.splice(0)).toEqual(['WriteTxnMarkers']);
+  const second = new Promise<void>((onWritten) => writer.write({ ...job, onWritten }));
+  for (let turn = 0; turn < 3; turn++) await new Promise<void>((resolve) => world.timers.endOfTurn(resolve));
+  return { controller, writer, done, second };
+}
+
 test.each([
-  { clientVersion: 2, change: 'is fenced', isGivenUp: true },
-  { clientVersion: 2, change: 'is unfenced', isGivenUp: false },
-  { clientVersion: 0, change: 'is fenced', isGivenUp: false },
-  { clientVersion: 0, change: 'has started again', isGivenUp: true },
-] as const)(
-  'a marker of version $clientVersion for a silent broker that $change is given up: $isGivenUp',
-  async ({ clientVersion, change, isGivenUp }) => {
-    const controller = new TestController();
-    controller.registerBroker(1, 10);
-    const { promise: sent, resolve: onSent } = Promise.withResolvers<void>();
-    let isClosed = false;
-    const send = (): Promise<never> => new Promise(() => onSent());
-    const peers = { open: () => ({ send, close: () => void (isClosed = true) }) };
-    const writer = writerOf(peers, { nodeId: 2, markers: { write: () => [] } }, controller);
-    const job = jobOf({ isCancelled: () => false, onWritten: () => undefined });
-    writer.write({ ...job, ending: { ...job.ending, clientVersion } });
-    await sent;
-    if (change === 'has started again') controller.registerBroker(1, 11);
-    else controller.fence(1, change === 'is fenced');
-    writer.onBrokerChanged(1);
-    expect(isClosed).toBe(isGivenUp);
-  },
-);
+  { clientVersion: 2, fenced: true, does: 'close' },
+  { clientVersion: 2, fenced: false, does: 'ApiVersions' },
+  { clientVersion: 0, fenced: true, does: 'ApiVersions' },
+] as const)('a silent broker, fenced $fenced, with a marker of version $clientVersion: $does', async (row) => {
+  const { controller, writer, done } = await besideSilentBroker(row.clientVersion);
+  controller.fence(1, row.fenced);
+  writer.onBrokerChanged(1);
+  expect(done).toEqual([row.does]);
+});
+
+test('markers that wait for a silent broker go to its successor when it is fenced', async () => {
+  const { controller, writer, done, second } = await besideSilentBroker(0);
+  controller.fence(1, true);
+  controller.elect(topicId, 0, { leader: 2 });
+  writer.onBrokerChanged(1);
+  await second;
+  expect(done).not.toContain('WriteTxnMarkers');
+});

@@ -3,9 +3,16 @@
  * leaders get one request at a time, with all markers that have gathered for them meanwhile. A partition whose leader
  * has moved is tried again until its marker is written, the topic is deleted, or another coordinator has taken over.
  */
-import type { Logger, Millis, Timers, Uuid, World } from '@tidelog/core';
+import type { Logger, Millis, Timers, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import { ErrorCode, errorName, WriteTxnMarkers, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import {
+  ApiVersions,
+  ErrorCode,
+  errorName,
+  WriteTxnMarkers,
+  type RequestInputOf,
+  type ResponseOf,
+} from '@tidelog/protocol';
 import type { PeerConnection, PeerConnections } from '../../channels.ts';
 import type { Ending } from './core/transaction-inputs.ts';
 import type { PartitionMarkers, PartitionPlace, TransactionMarker } from './partition-markers.ts';
@@ -37,8 +44,8 @@ interface Outbox {
   readonly connection: PeerConnection;
   waiting: Marker[];
   isSending: boolean;
-  /** The request that has no answer yet, and the process that it is for. */
-  underWay?: { readonly markers: readonly Marker[]; readonly incarnationId: Uuid | undefined } | undefined;
+  /** Sent, and not answered yet. */
+  underWay: readonly Marker[];
 }
 
 type Request = RequestInputOf<typeof WriteTxnMarkers>;
@@ -63,18 +70,19 @@ export class MarkerWriter {
   }
 
   /**
-   * A machine that dies resets no connection, and all markers for it would wait for request.timeout.ms. A broker that
-   * is only fenced may still get what was given up, and lead again by then: without an epoch for each transaction a
-   * late marker would end the producer's next one (KIP-890), so those go on waiting, as in Kafka.
+   * A machine that dies resets no connection, and all markers for it would wait for request.timeout.ms. But what is
+   * given up may still arrive, and without an epoch for each transaction it would end the producer's next one
+   * (KIP-890). Such markers stay under way; a request behind them makes a machine that has started again reset.
    */
   onBrokerChanged(brokerId: number): void {
     const outbox = this.#outboxes.get(brokerId);
-    if (outbox?.underWay === undefined) return;
-    const { markers, incarnationId } = outbox.underWay;
-    const broker = this.#deps.image().cluster.broker(brokerId);
-    const isGone = broker === undefined || broker.incarnationId !== incarnationId;
-    const mayComeLate = markers.every(({ job }) => job.ending.clientVersion >= 2);
-    if (isGone || (broker.fenced && mayComeLate)) outbox.connection.close();
+    if (outbox === undefined) return;
+    const { image, timeoutMs } = this.#deps;
+    const { connection, underWay, waiting } = outbox;
+    const isFenced = image().cluster.broker(brokerId)?.fenced ?? true;
+    if (isFenced) this.#routeLater(waiting.splice(0));
+    if (isFenced && underWay.every(({ job }) => job.ending.clientVersion >= 2)) connection.close();
+    else if (underWay.length > 0) connection.send(ApiVersions, {}, { version: 0, timeoutMs }).catch(() => undefined);
   }
 
   close(): void {
@@ -134,23 +142,23 @@ export class MarkerWriter {
     let outbox = this.#outboxes.get(leader);
     if (outbox === undefined) {
       const connection = this.#deps.peers.open(leader, 'transaction-markers');
-      outbox = { connection, waiting: [], isSending: false };
+      outbox = { connection, waiting: [], underWay: [], isSending: false };
       this.#outboxes.set(leader, outbox);
     }
     outbox.waiting.push(marker);
     if (outbox.isSending) return;
     outbox.isSending = true;
     const target = outbox;
-    this.#deps.world.timers.endOfTurn(() => void this.#send(leader, target));
+    this.#deps.world.timers.endOfTurn(() => void this.#send(target));
   }
 
-  async #send(leader: number, outbox: Outbox): Promise<void> {
-    const { image, timeoutMs } = this.#deps;
+  async #send(outbox: Outbox): Promise<void> {
     while (outbox.waiting.length > 0 && !this.#isClosed) {
       const markers = outbox.waiting.splice(0, markersPerRequest).filter(({ job }) => !job.isCancelled());
       if (markers.length === 0) continue;
-      outbox.underWay = { markers, incarnationId: image().cluster.broker(leader)?.incarnationId };
+      outbox.underWay = markers;
       try {
+        const { timeoutMs } = this.#deps;
         const response = await outbox.connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs });
         this.#onAnswered(markers, response);
       } catch (error) {
@@ -158,7 +166,7 @@ export class MarkerWriter {
         this.#routeLater(markers);
       }
     }
-    outbox.underWay = undefined;
+    outbox.underWay = [];
     outbox.isSending = false;
   }
 
