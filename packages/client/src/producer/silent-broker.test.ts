@@ -10,11 +10,16 @@ vi.setConfig({ testTimeout: 120_000 });
 
 /** Longer than a test: whatever goes on here has not waited for it. */
 const requestTimeoutMs = 600_000;
-const settings = { 'request.timeout.ms': requestTimeoutMs, 'transaction.state.log.num.partitions': 1 };
 const orders = topic('orders', { value: string });
 
 /** Three brokers, each in its role: one coordinates, another leads `orders`. */
-async function start() {
+async function start({ stateReplicas }: { readonly stateReplicas: number }) {
+  const settings = {
+    'request.timeout.ms': requestTimeoutMs,
+    'transaction.state.log.num.partitions': 1,
+    'transaction.state.log.replication.factor': stateReplicas,
+    'transaction.state.log.min.isr': 1,
+  };
   const servers = await createCluster({ brokers: 3, settings });
   const kafka = new Kafka({ brokers: servers.bootstrap, requestTimeoutMs });
   const producer = kafka.producer({ transactionalId: 'id', deliveryTimeoutMs: requestTimeoutMs });
@@ -37,7 +42,8 @@ async function start() {
 }
 
 test('a marker goes to the next leader once the silent one is fenced (seed 25000028)', async () => {
-  await using world = await start();
+  // With more the decision would wait for the fence too, and no marker be under way before it.
+  await using world = await start({ stateReplicas: 1 });
   const { servers, producer, completed, coordinator, leader, third } = world;
   await producer.transaction(async (transaction) => {
     await transaction.send(orders, { value: 'committed' });
@@ -47,7 +53,7 @@ test('a marker goes to the next leader once the silent one is fenced (seed 25000
 });
 
 test('a leader asks the next coordinator once the silent one is fenced', async () => {
-  await using world = await start();
+  await using world = await start({ stateReplicas: 3 });
   const { servers, producer, coordinator, leader, third } = world;
   servers.partition([coordinator], [leader, third]);
   await producer.transaction(async (transaction) => {
