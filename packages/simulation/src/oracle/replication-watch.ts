@@ -15,6 +15,7 @@ import type { Millis } from '@tidelog/core';
 import { minInsyncReplicasOf } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
+import { quorumLeader } from '../cluster/voters.ts';
 import { Violation } from '../violation.ts';
 
 interface Replication {
@@ -188,7 +189,10 @@ export class ReplicationWatch {
       // What a follower has, its leader has.
       onEnd(leader, Math.max(ends.get(leader) ?? 0, replica.logEndOffset));
     }
-    if (leader < 0 && nodes.some(({ state }) => state === 'starting')) known.hiddenAt = scheduler.now;
+    if (nodes.some(({ state }) => state === 'starting')) {
+      // Such a node may be the controller too, and have elected a leader that no other has heard of (seed 25002064).
+      if (leader < 0 || quorumLeader(this.#cluster) === undefined) known.hiddenAt = scheduler.now;
+    }
     const news = [...seen].filter(([id, end]) => ends.get(id) !== end);
     if (news.length === 0) return;
     for (const [id, end] of news) ends.set(id, end);
