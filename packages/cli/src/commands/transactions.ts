@@ -105,8 +105,8 @@ async function describe({ kafka }: Admin, transactionalId: string, flags: NameFl
   const { [transactionalId]: found } = await kafka.admin.describeTransactions([transactionalId]);
   if (found === undefined || flags.json === true) return printJson(found ?? null);
   const { state, producerId, producerEpoch, startedAt, partitions } = found;
-  const since = startedAt === null ? '' : ` since ${startedAt.toISOString()}`;
-  console.log(`${transactionalId}: ${state}${since}, producer ${producerId} epoch ${producerEpoch}`);
+  const begun = startedAt === null ? '' : `, begun ${startedAt.toISOString()}`;
+  console.log(`${transactionalId}: ${state}${begun}, producer ${producerId} epoch ${producerEpoch}`);
   const topics = Object.entries(partitions);
   if (topics.length === 0) return;
   printTable(topics, [
