@@ -5,7 +5,15 @@ import sys
 from confluent_kafka import Consumer, Producer, TopicPartition
 
 bootstrap, source, target = sys.argv[1:]
-producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": target, "linger.ms": 1})
+producer = Producer(
+    {
+        "bootstrap.servers": bootstrap,
+        "transactional.id": target,
+        "linger.ms": 1,
+        # Or it may stand still for ten minutes after a broker's restart: docs/troubleshooting.md.
+        "connections.max.idle.ms": 10000,
+    }
+)
 consumer = Consumer(
     {
         "bootstrap.servers": bootstrap,
