@@ -151,6 +151,7 @@ async function phases({ cluster, workload, groups, transactions, nemeses, faultM
   transactions.heal();
   repeat(cluster, () => {
     for (const node of cluster.nodes) node.start();
+    workload.admin.electUnclean(cluster.views.emptyWithoutLeader());
   });
   await must(cluster, 'every producer gets an acknowledgement', workload.progress(), progressWithinMs);
   await must(cluster, 'every writer commits transactions', transactions.progress(), progressWithinMs);

@@ -54,6 +54,19 @@ export class PartitionViews {
     return this.#views.get(`${topicId}-${partition}`);
   }
 
+  /**
+   * Partitions that never had a committed record and wait for an operator: who led last has lost its disk. One that is
+   * made on brokers which are dead and not yet fenced begins beyond the budget of losses (seed 25002620).
+   */
+  emptyWithoutLeader(): { readonly topic: string; readonly partitions: number[] }[] {
+    return [...this.all()].flatMap(({ topicId, partition, isr, elr, lastKnown }) => {
+      const topic = this.#newest?.topics.getById(topicId)?.name;
+      const waits = isr.length === 0 && elr.length === 0 && lastKnown.length > 1;
+      const isEmpty = this.#committedEndOf(`${topicId}-${partition}`) === 0;
+      return topic !== undefined && waits && isEmpty ? [{ topic, partitions: [partition] }] : [];
+    });
+  }
+
   /** The epoch of a broker's newest registration. */
   brokerEpoch(id: number): number {
     return this.#brokerEpochs.get(id) ?? -1;

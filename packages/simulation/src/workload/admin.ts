@@ -31,6 +31,7 @@ export class Admin {
   readonly topics: readonly string[];
   readonly #client: SimClient;
   readonly #settings: ClusterSettings;
+  #isElecting = false;
 
   constructor(client: SimClient, { settings, topics }: { settings: ClusterSettings; topics: readonly string[] }) {
     this.#client = client;
@@ -83,6 +84,16 @@ export class Admin {
   electPreferred(): void {
     this.#client.spawn(async () => {
       await this.#client.ask(ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs });
+    });
+  }
+
+  /** Asks once, unless it is still asking. */
+  electUnclean(topicPartitions: { readonly topic: string; readonly partitions: number[] }[]): void {
+    if (topicPartitions.length === 0 || this.#isElecting) return;
+    this.#isElecting = true;
+    this.#client.spawn(async () => {
+      await this.#client.ask(ElectLeaders, { electionType: 1, topicPartitions, timeoutMs });
+      this.#isElecting = false;
     });
   }
 
