@@ -50,6 +50,13 @@ export class PartitionHistory {
     return (this.#offsetOf.get(value) ?? this.#firstPlaceFor(value)) < this.deletedEnd;
   }
 
+  /** Whether the node is not the leader by the newest metadata, which neither it nor a client may have heard of. */
+  isDeposed(nodeId: number, topicId: string): boolean {
+    const { views } = this.#cluster;
+    views.look();
+    return (views.of({ topicId, partition: this.#partition })?.leader ?? nodeId) !== nodeId;
+  }
+
   onSent(value: string, sent: Sent): void {
     this.#sent.set(value, sent);
   }

@@ -6,7 +6,7 @@
  *
  *   idle ─▶ sending (up to maxInFlight) ─failure─▶ recovering (nothing under way, new metadata) ─▶ sending
  */
-import { Chunks, type Millis } from '@tidelog/core';
+import { Chunks, must, type Millis } from '@tidelog/core';
 import {
   buildBatch,
   ErrorCode,
@@ -43,6 +43,7 @@ interface Batch {
   readonly values: readonly string[];
   readonly timestamp: number;
   underWay: boolean;
+  sentTo?: { readonly nodeId: number; readonly topicId: string };
 }
 
 type Answer = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
@@ -163,6 +164,7 @@ export class SimProducer {
     const leader = client.leaderOf(topic, partition);
     const topicId = client.topicId(topic);
     if (leader === undefined || topicId === undefined) return undefined;
+    batch.sentTo = { nodeId: leader.nodeId, topicId };
     const { timestamp } = batch;
     const records = Chunks.of(
       buildBatch({
@@ -192,14 +194,17 @@ export class SimProducer {
     if (isRetriable(errorCode) && errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return false;
     // A batch that overtook one that failed is refused; that is what the sequence is for.
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && batch !== this.#queue[0]) return false;
-    const { name, topic, partition, client, history } = this.#options;
+    const { name, topic, partition, history } = this.#options;
     // A replica that was made after a batch was deleted cannot know it for a repetition, as in Kafka.
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     if (isOutOfOrder && batch.values.some((value) => history.mayBeDeleted(value))) return true;
+    // A former leader lacks what its successor has acknowledged (seed 25002770). A loss shows again at the next one.
+    const { nodeId, topicId } = must(batch.sentTo);
+    if (isOutOfOrder && history.isDeposed(nodeId, topicId)) return false;
     throw new Violation(
       isOutOfOrder ? 'acknowledged record lost' : 'unexpected refusal',
       `${topic}-${partition}: ${name}'s batch at sequence ${batch.baseSequence}, whose predecessors are all ` +
-        `acknowledged, is refused by node ${client.leaderOf(topic, partition)?.nodeId} with ` +
+        `acknowledged, is refused by node ${nodeId} with ` +
         `${errorName(errorCode)} (${errorMessage ?? 'no detail'})`,
     );
   }
