@@ -191,6 +191,11 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       // The commit may have succeeded: only the group's offset says whether these messages are still to come.
       if (mayCount && !feed.isSought) this.#intake.findAgain(feed);
       throw error;
+    } finally {
+      // Lost and given again while the offset was on its way, the partition may be read from the offset before it. The
+      // group need not refuse that commit: it may have counted this member as the owner all along (seed 25002263).
+      const again = this.#intake.feeds.get(topic, partition) ?? feed;
+      if (mayCount && again !== feed && !again.isSought) this.#intake.findAgain(again);
     }
     this.#intake.committed({ topic, partition, offset: end });
   }
