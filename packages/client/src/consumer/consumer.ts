@@ -195,7 +195,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       // Lost and given again while the offset was on its way, the partition may be read from the offset before it. The
       // group need not refuse that commit: it may have counted this member as the owner all along (seed 25002263).
       const again = this.#intake.feeds.get(topic, partition) ?? feed;
-      if (mayCount && again !== feed && !again.isSought) this.#intake.findAgain(again);
+      const isSameTopic = this.#cluster.metadata.image.topics.get(topic)?.topicId === topicId;
+      const unprocessed = isSameTopic ? open.from : undefined;
+      if (mayCount && again !== feed && !again.isSought) this.#intake.findAgain(again, unprocessed);
     }
     this.#intake.committed({ topic, partition, offset: end });
   }

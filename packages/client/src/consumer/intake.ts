@@ -50,6 +50,8 @@ export class Intake {
   readonly #ended = Promise.withResolvers<void>();
   /** Nobody waits any more for handlers that have not finished. */
   readonly #handlersGivenUp = Promise.withResolvers<void>();
+  /** Lost while a transaction was open in it. The group may still take that offset: nothing is handed over before. */
+  #transacting: PartitionFeed | undefined;
   #timers: Timer[] = [];
   #stopListening: () => void = () => undefined;
 
@@ -105,8 +107,8 @@ export class Intake {
   }
 
   /** Reading goes on where the group says, whatever was read here. */
-  findAgain(feed: PartitionFeed): void {
-    this.#positions.findAgain(feed);
+  findAgain(feed: PartitionFeed, unprocessed?: number): void {
+    this.#positions.findAgain(feed, unprocessed);
   }
 
   /** Why it cannot go on; undefined while it can. */
@@ -286,7 +288,8 @@ export class Intake {
     const feeds = this.feeds.of(partitions);
     for (const feed of feeds) feed.isRevoked = true;
     this.feeds.filled.wake();
-    await Promise.race([Promise.all(feeds.flatMap((feed) => feed.idle() ?? [])), this.#handlersGivenUp.promise]);
+    const busy = [...feeds, this.#transacting].flatMap((feed) => feed?.idle() ?? []);
+    await Promise.race([Promise.all(busy), this.#handlersGivenUp.promise]);
     if (this.groupId === undefined) return;
     // What was lost meanwhile may be here again already, and is read anew.
     if (!feeds.some((feed) => this.feeds.has(feed))) return;
@@ -298,6 +301,7 @@ export class Intake {
   #lose(partitions: Assignment): void {
     const feeds = this.feeds.of(partitions);
     this.feeds.remove(feeds);
+    if (this.commitsBy === 'transaction') this.#transacting = feeds.find((one) => one.idle()) ?? this.#transacting;
     for (const feed of feeds) feed.lose();
     tell(this.#options.onLost, partitions).catch((error: unknown) => this.#fail(error));
   }

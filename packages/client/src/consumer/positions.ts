@@ -72,9 +72,9 @@ export class Positions {
   }
 
   /** Reading goes on where the group says by now, but not before the first message that is not processed. */
-  findAgain(feed: PartitionFeed): void {
+  findAgain(feed: PartitionFeed, unprocessed = feed.committable): void {
     this.#reset.delete(feed);
-    if (feed.committable !== undefined) this.#readAt.set(feed, feed.committable);
+    if (unprocessed !== undefined) this.#readAt.set(feed, unprocessed);
     feed.lose();
     this.#lostSince.add(feed);
     this.find();

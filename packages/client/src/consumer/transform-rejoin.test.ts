@@ -1,4 +1,5 @@
 /** A member loses a partition and has it again while the offset of its transaction is on its way (seed 25002263). */
+import { setTimeout } from 'node:timers/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import {
   ConsumerGroupHeartbeat,
@@ -9,16 +10,22 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { Kafka } from '../kafka.ts';
 import { Producer } from '../producer/producer.ts';
 import { Consumer } from './consumer.ts';
+import type { ConsumerOptions } from './options.ts';
+
+const timeout = 30_000;
+vi.setConfig({ testTimeout: 2 * timeout });
 
 /** Holds the first offset back until the member, which the group has kept all along, has asked where to begin again. */
 class SlowCommit extends Cluster {
   step: 'reading' | 'committing' | 'lost' | 'back' = 'reading';
+  /** Runs when it has asked, before the offset goes on its way. */
+  whenBack: () => Promise<void> = () => Promise.resolve();
   readonly #back = Promise.withResolvers<void>();
 
   override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
@@ -26,11 +33,12 @@ class SlowCommit extends Cluster {
     if (name === TxnOffsetCommit.name && this.step === 'reading') {
       this.step = 'committing';
       await this.#back.promise;
+      await this.whenBack();
     }
     const answer = await super.send<A>(...args);
     if (name === ConsumerGroupHeartbeat.name && this.step === 'committing') {
       this.step = 'lost';
-      return { ...answer, errorCode: ErrorCode.FENCED_MEMBER_EPOCH };
+      return Object.assign({}, answer, { errorCode: ErrorCode.FENCED_MEMBER_EPOCH });
     }
     if (name === OffsetFetch.name && this.step === 'lost') {
       this.step = 'back';
@@ -40,22 +48,59 @@ class SlowCommit extends Cluster {
   }
 }
 
-test('what that transaction commits is not transformed a second time', { timeout: 60_000 }, async () => {
-  const settings = { 'group.consumer.min.heartbeat.interval.ms': 50, 'group.consumer.heartbeat.interval.ms': 50 };
-  await using servers = await createCluster({ settings });
-  await using kafka = new Kafka(servers.bootstrap);
+const settings = { 'group.consumer.min.heartbeat.interval.ms': 50, 'group.consumer.heartbeat.interval.ms': 50 };
+
+async function start(options: Partial<ConsumerOptions>) {
+  const servers = await createCluster({ settings });
+  const kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ from: {} });
-  await kafka.producer().send('from', [{ value: 'a' }, { value: 'b' }]);
   const bootstrap = parseBrokers(servers.bootstrap);
-  await using cluster = new SlowCommit({ world: createNodeWorld(), logger: silentLogger, clientId: 'slow', bootstrap });
-  await using producer = new Producer(cluster, { transactionalId: 'copier' });
-  const options = { group: 'copiers', topics: ['from'], stopAtEnd: true, protocol: 'consumer' } as const;
-  await using consumer = new Consumer(cluster, options, () => undefined);
+  const cluster = new SlowCommit({ world: createNodeWorld(), logger: silentLogger, clientId: 'slow', bootstrap });
+  const producer = new Producer(cluster, { transactionalId: 'copier' });
+  const place = { group: 'copiers', topics: ['from'], protocol: 'consumer' } as const;
+  const consumer = new Consumer(cluster, { ...place, ...options }, () => undefined);
   const handled: string[] = [];
   const handle = (batch: Iterable<{ value: unknown }>): void => {
     for (const { value } of batch) handled.push(String(value));
   };
-  await consumer.transform(producer, handle, { maxMessages: 1 });
-  expect(cluster.step).toBe('back');
-  expect(handled).toEqual(['a', 'b']);
+  const write = (): Promise<unknown> => kafka.producer().send('from', [{ value: 'a' }, { value: 'b' }]);
+  const transform = (): Promise<void> => consumer.transform(producer, handle, { maxMessages: 1 });
+  const close = async (): Promise<void> => {
+    for (const part of [consumer, producer, cluster, kafka, servers]) await part[Symbol.asyncDispose]();
+  };
+  return { cluster, consumer, handled, write, transform, [Symbol.asyncDispose]: close };
+}
+
+test('what that transaction commits is not transformed a second time', async () => {
+  await using copier = await start({ stopAtEnd: true });
+  await copier.write();
+  await copier.transform();
+  expect(copier.cluster.step).toBe('back');
+  expect(copier.handled).toEqual(['a', 'b']);
+});
+
+test('a group that had no offset yet goes on behind that transaction, not at the end', async () => {
+  await using copier = await start({ from: 'latest' });
+  const { cluster, consumer } = copier;
+  const beginsAt = (offset: number) => expect.poll(() => consumer.lag()[0]?.processed, { timeout }).toBe(offset);
+  cluster.whenBack = () => beginsAt(2);
+  const running = copier.transform();
+  await beginsAt(0);
+  await copier.write();
+  await expect.poll(() => copier.handled, { timeout }).toEqual(['a', 'b']);
+  await consumer.close();
+  await running;
+});
+
+test('the partition is not handed over before that transaction has ended', async () => {
+  const seen: string[] = [];
+  await using copier = await start({ onRevoked: () => void seen.push('handed over') });
+  copier.cluster.whenBack = async () => {
+    await Promise.race([copier.consumer.close(), setTimeout(200)]);
+    seen.push('offset sent');
+  };
+  await copier.write();
+  await copier.transform();
+  await copier.consumer.close();
+  expect(seen).toEqual(['offset sent', 'handed over']);
 });
