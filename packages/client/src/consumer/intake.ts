@@ -301,7 +301,8 @@ export class Intake {
   #lose(partitions: Assignment): void {
     const feeds = this.feeds.of(partitions);
     this.feeds.remove(feeds);
-    if (this.commitsBy === 'transaction') this.#transacting = feeds.find((one) => one.idle()) ?? this.#transacting;
+    const inHand = this.commitsBy === 'transaction' ? feeds.find((feed) => feed.idle() !== undefined) : undefined;
+    this.#transacting = inHand ?? this.#transacting;
     for (const feed of feeds) feed.lose();
     tell(this.#options.onLost, partitions).catch((error: unknown) => this.#fail(error));
   }
