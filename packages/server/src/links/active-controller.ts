@@ -1,9 +1,10 @@
 /**
  * Requests to the active controller, wherever the quorum says it is now. Waits for one to be known; a rejection means
- * that nothing is known of the outcome, and whoever asked tries again.
+ * that nothing is known of the outcome, and whoever asked tries again. What a former controller leaves unanswered is
+ * rejected soon after the election: a machine that died resets no connection.
  */
-import type { Millis, World } from '@tidelog/core';
-import { NetworkError, type Connections } from '@tidelog/net';
+import type { Millis, Timer, World } from '@tidelog/core';
+import { NetworkError, type Connections, type Endpoint } from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 import type { RaftNode } from '@tidelog/raft';
 import type { ControllerChannel, SendOptions } from '@tidelog/broker';
@@ -16,10 +17,18 @@ export interface ActiveControllerOptions {
   readonly timeoutMs: Millis;
 }
 
+interface Unanswered {
+  readonly to: Endpoint;
+  givingUp?: Timer;
+}
+
 const lookAgainMs = 20;
+/** One that lives answers all when it is deposed, and its answer may be final: "I have removed myself as a voter". */
+const lastAnswersMs = 1000;
 
 export class ActiveController implements ControllerChannel {
   readonly #options: ActiveControllerOptions;
+  readonly #unanswered = new Set<Unanswered>();
 
   constructor(options: ActiveControllerOptions) {
     this.#options = options;
@@ -33,8 +42,31 @@ export class ActiveController implements ControllerChannel {
       const to = raft.leaderEndpoint();
       const left = deadline - world.clock.monotonic();
       if (left <= 0) throw new NetworkError('timeout', `no active controller is known after ${timeoutMs} ms`);
-      if (to !== undefined) return connections.send(to, api, request, { ...options, timeoutMs: left });
+      if (to !== undefined)
+        return this.#answerOf(to, connections.send(to, api, request, { ...options, timeoutMs: left }));
       await new Promise<void>((resolve) => void world.timers.after(Math.min(lookAgainMs, left), resolve));
+    }
+  }
+
+  controllerChanged(): void {
+    const { world, raft, connections } = this.#options;
+    for (const request of this.#unanswered) {
+      request.givingUp?.cancel();
+      request.givingUp = world.timers.after(lastAnswersMs, () => {
+        const active = raft.leaderEndpoint();
+        if (active?.host !== request.to.host || active.port !== request.to.port) connections.drop(request.to);
+      });
+    }
+  }
+
+  async #answerOf<T>(to: Endpoint, answer: Promise<T>): Promise<T> {
+    const request: Unanswered = { to };
+    this.#unanswered.add(request);
+    try {
+      return await answer;
+    } finally {
+      request.givingUp?.cancel();
+      this.#unanswered.delete(request);
     }
   }
 }

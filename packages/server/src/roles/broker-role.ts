@@ -24,13 +24,16 @@ export interface RunningBroker {
 
 export async function startBroker(parts: NodeParts): Promise<RunningBroker> {
   const { world, logger, metrics, config, store, loader, raft } = parts;
-  const controllerLink = (purpose: string, onLost?: () => void): ActiveController =>
-    new ActiveController({
+  const controllerLink = (purpose: string, onLost?: () => void): ActiveController => {
+    const link = new ActiveController({
       world,
       raft,
       connections: parts.connectionsFor(purpose, onLost === undefined ? {} : { onLost }),
       timeoutMs: config.reader.number('controller.socket.timeout.ms'),
     });
+    parts.onControllerChange(() => link.controllerChanged());
+    return link;
+  };
   const broker: Broker = new Broker({
     world,
     logger,

@@ -1,0 +1,30 @@
+import { Kafka, to } from '@tidelog/client';
+import { must } from '@tidelog/core';
+import { CreateTopics, ErrorCode } from '@tidelog/protocol';
+import { createCluster } from '@tidelog/testing';
+import { expect, test, vi } from 'vitest';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+/** Longer than the test: whatever goes on here has not waited for it. */
+const timeoutMs = 600_000;
+
+test('a request that was forwarded to a controller that fell silent goes to the next one', async () => {
+  await using servers = await createCluster({ brokers: 3, settings: { 'request.timeout.ms': timeoutMs } });
+  await using kafka = new Kafka({ brokers: servers.bootstrap, requestTimeoutMs: timeoutMs });
+  await expect.poll(() => servers.controllerId, { timeout: 60_000 }).toBeDefined();
+  const controller = must(servers.controllerId);
+  const [asked = 0, third = 0] = [1, 2, 3].filter((id) => id !== controller);
+  const create = async (name: string): Promise<number | undefined> => {
+    const request = {
+      topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
+      timeoutMs,
+    };
+    return (await kafka.cluster.send(to.broker(asked), CreateTopics, request)).topics[0]?.errorCode;
+  };
+  // The broker is connected to the controller afterwards: to connect has a short timeout of its own.
+  expect(await create('before')).toBe(ErrorCode.NONE);
+  servers.partition([controller], [asked, third]);
+  expect(await create('after')).toBe(ErrorCode.NONE);
+  servers.heal();
+});
