@@ -149,6 +149,40 @@ test.each(['name', 'write'])('a log begins within a batch after a failed %s', as
   }
 });
 
+test('a log that takes back the batch within which it begins is not taken for damaged after a crash', async () => {
+  for (let n = 0, died = true; died; n++) {
+    const { fixture, appendAcrossStart } = await begunAnew();
+    const end = dieAfter(fixture, n);
+    appendAcrossStart();
+    fixture.world.disk.capacityBytes = 0;
+    fixture.world.turn();
+    died = end();
+    fixture.world.disk.capacityBytes = Infinity;
+    const again = await fixture.kill();
+    expect(again.offline?.message, `operation ${n}`).toBeUndefined();
+    if (!died) expect([again.logStartOffset, again.logEndOffset]).toEqual([2, 2]);
+    expect((await fixture.crash(0.5)).offline?.message, `operation ${n}`).toBeUndefined();
+  }
+});
+
+test.each(['kill', 'crash'] as const)('a log begins within a batch that it took back, then a %s', async (stop) => {
+  for (let n = 0, died = true; died; n++) {
+    const { fixture, appendAcrossStart } = await begunAnew();
+    expect(appendAcrossStart()).toBe('accepted');
+    fixture.world.disk.capacityBytes = 0;
+    fixture.world.turn();
+    expect(fixture.log().nextOffset).toBe(2);
+    fixture.world.disk.capacityBytes = Infinity;
+    const end = dieAfter(fixture, n);
+    appendAcrossStart();
+    fixture.world.turn();
+    died = end();
+    const again = await (stop === 'kill' ? fixture.kill() : fixture.crash(0.5));
+    expect(again.offline?.message, `operation ${n}`).toBeUndefined();
+    if (!died) expect(again.logEndOffset).toBe(3);
+  }
+});
+
 test('an abort that is cut off does not come back from an index that found no room', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();

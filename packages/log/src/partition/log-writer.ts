@@ -11,6 +11,7 @@ import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { EndedTransaction } from '../core/producers.ts';
 import { offlineBecause } from '../shared/directory-health.ts';
 import type { LogState } from './log-state.ts';
+import { removeIfThere } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { Appended } from '../memory/tail.ts';
 import type { TurnTask } from '../shared/turn-end.ts';
@@ -235,7 +236,8 @@ function revertToWritten(state: LogState): void {
   const kept = state.segments.filter((segment, index) => index === 0 || segment.baseOffset <= end);
   for (const segment of state.segments.slice(kept.length)) segment.close();
   state.segments = kept;
-  for (const segment of kept) {
+  if (state.active.writtenBytes === 0 && state.active.baseOffset < end) beginAtEnd(state);
+  for (const segment of state.segments) {
     if (segment.sizeInBytes === segment.writtenBytes) continue;
     segment.revertToWritten();
     segment.needsTrim = true;
@@ -249,4 +251,22 @@ function revertToWritten(state: LogState): void {
   state.producers.revertTo(end);
   if (state.epochs.truncateFromEnd(end + 1)) state.epochFile.onChange();
   state.offsets.lost();
+}
+
+/**
+ * Of an empty log that was to begin within a batch. The checkpoints may vouch for its start, so a restart would take
+ * an emptied file that begins below for damaged; a log without a file begins where they say.
+ */
+function beginAtEnd(state: LogState): void {
+  const { active, offsets, context } = state;
+  try {
+    active.close();
+    removeIfThere(state, active.path);
+    if (context.world.disk.stat(active.path) !== undefined) return;
+    state.segments = [state.newSegment(offsets.end)];
+    state.active.create();
+  } catch (error) {
+    // The next write makes the file.
+    if (!(error instanceof DiskError)) throw error;
+  }
 }
