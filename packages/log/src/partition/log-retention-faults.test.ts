@@ -36,3 +36,25 @@ test('producers for which there was no room at a roll are saved once there is', 
   await world.advance(1000);
   expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
+
+// The second case is the limit that docs/storage.md states: waiting for the snapshot would free nothing.
+test.each([
+  { killedAfterMs: 62_000, repetition: 'duplicate' },
+  { killedAfterMs: 59_000, repetition: 'accepted' },
+])('retention frees a full disk; killed $killedAfterMs ms later, a repetition is $repetition', async (expected) => {
+  const fixture = await LogFixture.open({ config: { ...config, fileDeleteDelayMs: 60_000 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
+  fixture.put(log, ['once'], producer);
+  await world.settle();
+  fixture.put(log, ['other']);
+  world.disk.capacityBytes = world.disk.usedBytes();
+  await world.settle();
+  log.updateHighWatermark(2);
+  log.incrementLogStartOffset(1, 'DeleteRecords');
+  expect(await world.run(log.runRetention({ wallNow: 0 }))).toBe(1);
+  for (let ms = 0; ms < expected.killedAfterMs; ms += 1000) await world.advance(1000);
+  world.disk.capacityBytes = Infinity;
+  expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe(expected.repetition);
+});
