@@ -58,3 +58,22 @@ test.each([
   world.disk.capacityBytes = Infinity;
   expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe(expected.repetition);
 });
+
+test('retention frees a full disk where all segments are too old: the active one last', async () => {
+  const fixture = await LogFixture.open({ config: { ...config, retentionMs: 1000 } });
+  const { world } = fixture;
+  const log = fixture.log();
+  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
+  for (const value of ['a', 'b']) fixture.put(log, [value]);
+  fixture.put(log, ['once'], producer);
+  log.updateHighWatermark(3);
+  await world.run(log.flush());
+  await world.settle();
+  world.disk.capacityBytes = world.disk.usedBytes();
+  const run = (): Promise<number> => world.run(log.runRetention({ wallNow: world.clock.wall() + 1_000_000 }));
+  expect(await run()).toBe(2);
+  await world.advance(70_000);
+  expect(await run()).toBe(1);
+  world.disk.capacityBytes = Infinity;
+  expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe('duplicate');
+});

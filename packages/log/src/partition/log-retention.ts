@@ -1,5 +1,5 @@
 /** Removes the oldest segments that the plan names, and moves the log's start behind them. */
-import { must } from '@tidelog/core';
+import { DiskError, must } from '@tidelog/core';
 import { planRetention, type RetentionWait } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
@@ -22,21 +22,26 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   }));
   const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
-  const plan = planRetention(facts, { config, wallNow, wait });
+  const rules = { config, wallNow, wait };
+  let plan = planRetention(facts, rules);
+  const { segments: before, active } = state;
+  if (plan.count === before.length) {
+    const isSaved = await saveProducers(state);
+    // What was appended or cut meanwhile is for the next run.
+    if (state.gone || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
+    if (isSaved) {
+      const fresh = state.newSegment(logEndOffset);
+      fresh.create();
+      state.segments = [...before, fresh];
+      state.isUnfinished = true;
+    } else {
+      // The older ones make the room, and the active one goes with a later run.
+      plan = planRetention({ ...facts, highWatermark: active.baseOffset }, rules);
+    }
+  }
   if (plan.count === 0) {
     wait?.onWithheld?.(plan);
     return 0;
-  }
-  const { segments: before } = state;
-  if (plan.count === before.length) {
-    // The batches go; who has sent them is still known after a restart.
-    await saveSnapshot(state, logEndOffset, state.producers.entries());
-    // What was appended or cut meanwhile is for the next run.
-    if (state.gone || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
-    const fresh = state.newSegment(logEndOffset);
-    fresh.create();
-    state.segments = [...before, fresh];
-    state.isUnfinished = true;
   }
   const doomed = state.segments.slice(0, plan.count);
   state.segments = state.segments.slice(plan.count);
@@ -50,6 +55,19 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   const fields = { log: state.name, segments: plan.count, reason: plan.reason, logStartOffset: first };
   context.logger.info(fields, 'old segments are deleted');
   return plan.count;
+}
+
+/** All batches go; who has sent them is still known after a restart. False when there is no room for that. */
+async function saveProducers(state: LogState): Promise<boolean> {
+  try {
+    await saveSnapshot(state, state.offsets.end, state.producers.entries());
+    return true;
+  } catch (error) {
+    if (!(error instanceof DiskError) || !error.isLackOfRoom) throw error;
+    const fields = { log: state.name, path: error.path, code: error.code };
+    state.context.logger.warn(fields, 'the newest segment is deleted once there is room to save its producers');
+    return false;
+  }
 }
 
 /** What cannot be removed now stays for the next run: forgotten, it would be back at a restart, before a hole. */
