@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 const config = { segmentBytes: 100, retentionMs: -1 };
+const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
 
 test('a segment that could not be renamed goes with the next run, and does not come back before a hole', async () => {
   const fixture = await LogFixture.open({ config });
@@ -24,7 +25,6 @@ test('producers for which there was no room at a roll are saved once there is', 
   const fixture = await LogFixture.open({ config });
   const { world } = fixture;
   const log = fixture.log();
-  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
   fixture.put(log, ['once'], producer);
   world.disk.fault = (operation, path) => (operation === 'write' && path.endsWith('.snapshot') ? 'ENOSPC' : undefined);
   fixture.put(log, ['other']);
@@ -45,7 +45,6 @@ test.each([
   const fixture = await LogFixture.open({ config: { ...config, fileDeleteDelayMs: 60_000 } });
   const { world } = fixture;
   const log = fixture.log();
-  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
   fixture.put(log, ['once'], producer);
   await world.settle();
   fixture.put(log, ['other']);
@@ -59,21 +58,36 @@ test.each([
   expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe(expected.repetition);
 });
 
-test('retention frees a full disk where all segments are too old: the active one last', async () => {
+/** A segment for each of the values, all too old, on a full disk. */
+async function tooOld(values: readonly string[], lastBy?: typeof producer) {
   const fixture = await LogFixture.open({ config: { ...config, retentionMs: 1000 } });
   const { world } = fixture;
   const log = fixture.log();
-  const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
-  for (const value of ['a', 'b']) fixture.put(log, [value]);
-  fixture.put(log, ['once'], producer);
-  log.updateHighWatermark(3);
+  for (const value of values) fixture.put(log, [value], value === values.at(-1) ? lastBy : undefined);
+  log.updateHighWatermark(values.length);
   await world.run(log.flush());
   await world.settle();
   world.disk.capacityBytes = world.disk.usedBytes();
-  const run = (): Promise<number> => world.run(log.runRetention({ wallNow: world.clock.wall() + 1_000_000 }));
-  expect(await run()).toBe(2);
+  const retain = (): Promise<number> => world.run(log.runRetention({ wallNow: world.clock.wall() + 1_000_000 }));
+  return { fixture, world, retain };
+}
+
+test('retention frees a full disk where all segments are too old: the active one when its producers fit', async () => {
+  const { fixture, world, retain } = await tooOld(['a', 'b', 'once'], producer);
+  expect(await retain()).toBe(2);
   await world.advance(70_000);
-  expect(await run()).toBe(1);
+  expect(await retain()).toBe(1);
   world.disk.capacityBytes = Infinity;
   expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe('duplicate');
+});
+
+test('an only segment that is too old and has no producers goes from a full disk', async () => {
+  const { retain } = await tooOld(['a']);
+  expect(await retain()).toBe(1);
+});
+
+test('the older segments go although the file that is to follow the active one cannot be made', async () => {
+  const { world, retain } = await tooOld(['a', 'b', 'c']);
+  world.disk.fault = (_, path) => (path.endsWith('00003.log') ? 'ENOSPC' : undefined);
+  expect(await retain()).toBe(2);
 });

@@ -24,20 +24,12 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
   const rules = { config, wallNow, wait };
   let plan = planRetention(facts, rules);
-  const { segments: before, active } = state;
-  if (plan.count === before.length) {
-    const isSaved = await saveProducers(state);
+  if (plan.count === segments.length) {
+    const outcome = await rollAtEnd(state);
     // What was appended or cut meanwhile is for the next run.
-    if (state.gone || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
-    if (isSaved) {
-      const fresh = state.newSegment(logEndOffset);
-      fresh.create();
-      state.segments = [...before, fresh];
-      state.isUnfinished = true;
-    } else {
-      // The older ones make the room, and the active one goes with a later run.
-      plan = planRetention({ ...facts, highWatermark: active.baseOffset }, rules);
-    }
+    if (outcome === 'changed') return 0;
+    // The older ones make the room, and the active one goes with a later run.
+    if (outcome === 'no room') plan = planRetention({ ...facts, highWatermark: state.active.baseOffset }, rules);
   }
   if (plan.count === 0) {
     wait?.onWithheld?.(plan);
@@ -57,16 +49,24 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   return plan.count;
 }
 
-/** All batches go; who has sent them is still known after a restart. False when there is no room for that. */
-async function saveProducers(state: LogState): Promise<boolean> {
+/** So that all batches can go; who has sent them is still known after a restart. */
+async function rollAtEnd(state: LogState): Promise<'rolled' | 'changed' | 'no room'> {
+  const { segments, producers } = state;
+  const { end } = state.offsets;
+  const isChanged = (): boolean => state.gone || state.segments !== segments || state.offsets.next !== end;
   try {
-    await saveSnapshot(state, state.offsets.end, state.producers.entries());
-    return true;
+    if (producers.size > 0) await saveSnapshot(state, end, producers.entries());
+    if (isChanged()) return 'changed';
+    const fresh = state.newSegment(end);
+    fresh.create();
+    state.segments = [...segments, fresh];
+    state.isUnfinished = true;
+    return 'rolled';
   } catch (error) {
     if (!(error instanceof DiskError) || !error.isLackOfRoom) throw error;
     const fields = { log: state.name, path: error.path, code: error.code };
-    state.context.logger.warn(fields, 'the newest segment is deleted once there is room to save its producers');
-    return false;
+    state.context.logger.warn(fields, 'the active segment is too old, but to delete it takes a little room: make some');
+    return isChanged() ? 'changed' : 'no room';
   }
 }
 
