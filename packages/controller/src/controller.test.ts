@@ -146,6 +146,16 @@ describe('Controller', () => {
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(true);
   });
 
+  it('takes one part of its partitions from a silent broker in a turn, however long that takes', async () => {
+    const harness = await active();
+    void harness.createTopic('many', 2000);
+    harness.world.pass(8999);
+    const before = harness.quorum.endOffset;
+    harness.world.workMs = 10;
+    harness.world.pass(1);
+    expect(harness.quorum.endOffset - before).toBe(500);
+  });
+
   it('gives brokers of a former controller time to report to it, and fences those that do not', async () => {
     const harness = await active();
     harness.world.pass(8000);

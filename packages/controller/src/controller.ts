@@ -43,7 +43,7 @@ import type { Decision, DecisionContext } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
 import { decideFenceStaleBroker } from './core/decisions/fence-stale-brokers.ts';
 import { decideOwn } from './core/own-decisions.ts';
-import { PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
+import { partPauseMs, PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
 
 export interface ControllerOptions {
   readonly world: World;
@@ -63,8 +63,6 @@ export interface ControllerOptions {
 const recordsPerBatch = 10_000;
 /** So many records are decoded before the loop may be given back. */
 const recordsPerStep = 256;
-/** Between two parts of a decision that is too long for one turn. */
-const partPauseMs = 2;
 
 export class Controller {
   readonly #options: ControllerOptions;
@@ -195,6 +193,8 @@ export class Controller {
         ? refuse(ErrorCode.POLICY_VIOLATION, 'The request makes more records than fit into one batch.')
         : refuse(ErrorCode.NOT_CONTROLLER, this.#notController());
     }
+    // Not with every append: the next part of the controller's own work would follow in the same turn.
+    if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
     if (!this.#state.hasUncommitted) return response;
     return this.#commits.wait(this.#lastAppended, response, () =>
       refuse(ErrorCode.NOT_CONTROLLER, this.#notController()),
@@ -257,7 +257,6 @@ export class Controller {
       return false;
     }
     countElections(records, this.#counters);
-    this.#periodic.submit({ kind: 'sessionsChanged' });
     return true;
   }
 

@@ -26,6 +26,8 @@ export type PeriodicWork =
   | 'replaceLostReplicas'
   | 'removeExpiredTokens';
 
+/** Between two parts of work that is too long for one turn. */
+export const partPauseMs: Millis = 2;
 const lateMs = 500;
 /** How often it is looked who is away, and how far the replicas are that are made anew. */
 const absenceCheckMs: Millis = 1000;
@@ -58,7 +60,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
         this.#active = false;
         return;
       case 'balanceUnfinished':
-        this.#balanceAt = now;
+        this.#balanceAt = now + partPauseMs;
         return;
       case 'sessionsChanged':
         return;

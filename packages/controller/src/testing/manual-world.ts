@@ -21,6 +21,8 @@ export class ManualWorld implements World {
     },
     endOfTurn: (callback: () => void): void => void this.#atEndOfTurn.push(callback),
   };
+  /** What the callbacks at the end of a turn take together, and then again those that they ask for. */
+  workMs: Millis = 0;
   readonly #timers = new Set<Scheduled>();
   #atEndOfTurn: (() => void)[] = [];
   #now: Millis = 0;
@@ -35,6 +37,7 @@ export class ManualWorld implements World {
       const callbacks = this.#atEndOfTurn;
       this.#atEndOfTurn = [];
       for (const callback of callbacks) callback();
+      this.#now += this.workMs;
     }
   }
 
@@ -50,7 +53,7 @@ export class ManualWorld implements World {
       next.callback();
       this.settle();
     }
-    this.#now = until;
+    this.#now = Math.max(this.#now, until);
   }
 
   /** The process stands still: time passes, and only then all timers that were due go off. */

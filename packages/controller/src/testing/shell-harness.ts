@@ -135,8 +135,8 @@ export class ShellHarness {
     return brokerEpoch;
   }
 
-  createTopic(name: string): Promise<ResponseInputOf<typeof CreateTopics>> {
-    const topic = { name, numPartitions: 1, replicationFactor: -1, assignments: [], configs: [] };
+  createTopic(name: string, numPartitions = 1): Promise<ResponseInputOf<typeof CreateTopics>> {
+    const topic = { name, numPartitions, replicationFactor: -1, assignments: [], configs: [] };
     return this.ask(CreateTopics, { topics: [topic], timeoutMs: 1000, validateOnly: false });
   }
 }
