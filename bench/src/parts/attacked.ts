@@ -10,6 +10,7 @@ import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wir
 import { figureOf, type Figure } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
+import { deletingAtOnce } from '../support/short-turns.ts';
 
 const shape = { recordBytes: 1024, requestBytes: 16 << 10, acks: -1 };
 /** Some seconds of work, so that several of the other requests fall into them. */
@@ -17,6 +18,7 @@ const order = { shape, kind: 'produce', requests: 48_000, inFlight: 16 } as cons
 const everyMs = 1000;
 /** What was written is gone before the disk has to take it. */
 const settings = {
+  ...deletingAtOnce,
   'log.segment.bytes': 1 << 28,
   'log.retention.bytes': 1 << 28,
   'log.retention.check.interval.ms': 1000,
