@@ -91,3 +91,13 @@ test('the older segments go although the file that is to follow the active one c
   world.disk.fault = (_, path) => (path.endsWith('00003.log') ? 'ENOSPC' : undefined);
   expect(await retain()).toBe(2);
 });
+
+test('a log that begins anew just when all of it is deleted keeps a segment', async () => {
+  const { fixture, world, retain } = await tooOld(['a', 'b', 'c']);
+  world.disk.capacityBytes = Infinity;
+  const log = fixture.log();
+  const deleted = log.runRetention({ wallNow: world.clock.wall() + 1_000_000 });
+  await world.run(Promise.all([deleted, log.truncateFullyAndStartAt(50)]));
+  expect(await retain()).toBe(0);
+  expect(fixture.put(log, ['d'])).toMatchObject({ kind: 'accepted', firstOffset: 50 });
+});

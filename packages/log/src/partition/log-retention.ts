@@ -25,11 +25,14 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   const rules = { config, wallNow, wait };
   let plan = planRetention(facts, rules);
   if (plan.count === segments.length) {
-    const outcome = await rollAtEnd(state);
+    const { segments: before } = state;
+    const isSaved = state.producers.size === 0 || (await saveProducers(state));
     // What was appended or cut meanwhile is for the next run.
-    if (outcome === 'changed') return 0;
+    if (state.gone || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
     // The older ones make the room, and the active one goes with a later run.
-    if (outcome === 'no room') plan = planRetention({ ...facts, highWatermark: state.active.baseOffset }, rules);
+    if (!isSaved || !rollAtEnd(state)) {
+      plan = planRetention({ ...facts, highWatermark: state.active.baseOffset }, rules);
+    }
   }
   if (plan.count === 0) {
     wait?.onWithheld?.(plan);
@@ -49,25 +52,34 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   return plan.count;
 }
 
-/** So that all batches can go; who has sent them is still known after a restart. */
-async function rollAtEnd(state: LogState): Promise<'rolled' | 'changed' | 'no room'> {
-  const { segments, producers } = state;
-  const { end } = state.offsets;
-  const isChanged = (): boolean => state.gone || state.segments !== segments || state.offsets.next !== end;
+/** All batches go; who has sent them is still known after a restart. False when there is no room for that. */
+async function saveProducers(state: LogState): Promise<boolean> {
   try {
-    if (producers.size > 0) await saveSnapshot(state, end, producers.entries());
-    if (isChanged()) return 'changed';
-    const fresh = state.newSegment(end);
-    fresh.create();
-    state.segments = [...segments, fresh];
-    state.isUnfinished = true;
-    return 'rolled';
+    await saveSnapshot(state, state.offsets.end, state.producers.entries());
+    return true;
   } catch (error) {
-    if (!(error instanceof DiskError) || !error.isLackOfRoom) throw error;
-    const fields = { log: state.name, path: error.path, code: error.code };
-    state.context.logger.warn(fields, 'the active segment is too old, but to delete it takes a little room: make some');
-    return isChanged() ? 'changed' : 'no room';
+    return onNoRoom(state, error);
   }
+}
+
+/** False when there is no room for the new file. */
+function rollAtEnd(state: LogState): boolean {
+  const fresh = state.newSegment(state.offsets.end);
+  try {
+    fresh.create();
+  } catch (error) {
+    return onNoRoom(state, error);
+  }
+  state.segments = [...state.segments, fresh];
+  state.isUnfinished = true;
+  return true;
+}
+
+function onNoRoom(state: LogState, error: unknown): false {
+  if (!(error instanceof DiskError) || !error.isLackOfRoom) throw error;
+  const fields = { log: state.name, path: error.path, code: error.code };
+  state.context.logger.warn(fields, 'the active segment is too old, but to delete it takes a little room: make some');
+  return false;
 }
 
 /** What cannot be removed now stays for the next run: forgotten, it would be back at a restart, before a hole. */
