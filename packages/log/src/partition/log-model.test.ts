@@ -204,8 +204,12 @@ class Run {
   }
 }
 
-/** A roll that failed for want of room left the producers as of there behind, and a cut made them wrong. */
-const seedsThatFailed = [849960157];
+const seedsThatFailed = [
+  // A roll that failed for want of room left the producers as of there behind, and a cut made them wrong.
+  849960157,
+  // The checkpoint left out a start at which the first segment began, and the deleted ones came back with the power.
+  1704257736,
+];
 
 test('a log is its model', async () => {
   for (const seed of [...seedsThatFailed, ...modelSeeds(30)]) {

@@ -56,9 +56,8 @@ async function historyOf({ world }: LogFixture, log: PartitionLog): Promise<stri
   const { bytes } = await readAll(world, log);
   const values: string[] = [];
   for (const { header, bytes: one } of batchesOf(Chunks.of(bytes))) {
-    expect(log.epochAt(header.baseOffset), `the epoch of offset ${header.baseOffset}`).toBe(
-      header.partitionLeaderEpoch,
-    );
+    const offset = Math.max(header.baseOffset, log.logStartOffset);
+    expect(log.epochAt(offset), `the epoch of offset ${offset}`).toBe(header.partitionLeaderEpoch);
     for (const record of recordsOf(one, header)) values.push(record.value?.toString() ?? '');
   }
   return values.join(' ');
@@ -165,6 +164,7 @@ test.each(Object.entries(ends))(
     expect(await historyOf(fixture, log)).toBe('1:2 1:3');
     const found = keep === undefined ? await fixture.kill() : await fixture.crash(keep);
     expect(found.offline?.message).toBeUndefined();
+    expect(found.logStartOffset).toBe(3);
     const isThere = found.logEndOffset === 4;
     expect(await historyOf(fixture, found)).toBe(isThere ? '1:2 1:3' : '');
     take(fixture, found, isThere ? 4 : 2, 1);

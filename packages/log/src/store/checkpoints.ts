@@ -92,8 +92,8 @@ export class Checkpoints {
       const { recoveryPoint, highWatermark, start } = state.lastingOffsets;
       recoveryPoints.push({ topic, partition, offset: recoveryPoint });
       highWatermarks.push({ topic, partition, offset: highWatermark });
-      const first = state.segments[0]?.baseOffset ?? 0;
-      if (start > first) logStarts.push({ topic, partition, offset: start });
+      // Also where the first segment begins just there: those before it may come back with the power.
+      if (start > 0) logStarts.push({ topic, partition, offset: start });
     }
     return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.lastingTime };
   }
