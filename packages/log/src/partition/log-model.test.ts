@@ -209,6 +209,8 @@ const seedsThatFailed = [
   849960157,
   // The checkpoint left out a start at which the first segment began, and the deleted ones came back with the power.
   1704257736,
+  // A batch that was taken back from a full disk came back with the power.
+  1704250049,
 ];
 
 test('a log is its model', async () => {

@@ -222,16 +222,33 @@ export class LogWriter implements TurnTask {
     if (!error.isLackOfRoom) state.directory.takeOffline(offlineBecause(error, 'writing to'));
     // The names of its files may be another log's by now.
     if (state.gone) return;
-    revertToWritten(state);
+    const cutOffBytes = revertToWritten(state);
+    // Less than a batch is harmless, and is what each attempt leaves on a disk that stays full.
+    const heldABatch = cutOffBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
+    if (heldABatch && state.offline === undefined) this.#underWay = this.#syncTrim(run.segment);
     // A segment that has just begun stays: its first batch is still to seal the one before.
     if (state.active === run.segment) this.#nextProducers = run.producers;
     if (written.length > 0) this.#events.written(written);
     this.#events.failed(error);
   }
+
+  /** Nothing is written meanwhile: with the power, what was taken back could return in the place of what follows it. */
+  async #syncTrim(segment: Segment): Promise<void> {
+    this.#writing = true;
+    try {
+      await segment.use('write', (file) => file.sync());
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      if (!this.#state.gone) this.#state.directory.takeOffline(offlineBecause(error, 'syncing'));
+    }
+    this.#writing = false;
+    this.endOfTurn();
+  }
 }
 
-/** Takes the log back to what is in its files. */
-function revertToWritten(state: LogState): void {
+/** Takes the log back to what was written whole. Answers how many bytes its files had beyond that. */
+function revertToWritten(state: LogState): number {
+  let cutOffBytes = 0;
   const { end } = state.offsets;
   const kept = state.segments.filter((segment, index) => index === 0 || segment.baseOffset <= end);
   for (const segment of state.segments.slice(kept.length)) segment.close();
@@ -242,8 +259,11 @@ function revertToWritten(state: LogState): void {
     segment.revertToWritten();
     segment.needsTrim = true;
     try {
-      segment.file('write').truncate(segment.writtenBytes);
+      const file = segment.file('write');
+      const size = file.size();
+      file.truncate(segment.writtenBytes);
       segment.needsTrim = false;
+      cutOffBytes += size - segment.writtenBytes;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
     }
@@ -251,6 +271,7 @@ function revertToWritten(state: LogState): void {
   state.producers.revertTo(end);
   if (state.epochs.truncateFromEnd(end + 1)) state.epochFile.onChange();
   state.offsets.lost();
+  return cutOffBytes;
 }
 
 /**

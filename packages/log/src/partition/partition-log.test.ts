@@ -92,6 +92,25 @@ test('a full disk fails what was accepted, and the log goes on when there is roo
   expect(await values(fixture, reopened)).toEqual(['0=kept', '1=fits']);
 });
 
+test('a batch that was taken back from a full disk does not return in the place of a later one', async () => {
+  for (let seed = 1; seed <= 50; seed++) {
+    const fixture = await LogFixture.open({ seed, config: { flushBeforeAck: false } });
+    const { world } = fixture;
+    const log = fixture.log();
+    fixture.put(log, ['kept']);
+    await world.run(log.flush());
+    const first = batch(['fitted']);
+    world.disk.capacityBytes = world.disk.usedBytes() + first.byteLength;
+    fixture.append(log, first);
+    fixture.put(log, ['did not']);
+    world.disk.capacityBytes = Infinity;
+    fixture.put(log, ['later']);
+    await world.settle();
+    expect(log.logEndOffset).toBe(2);
+    expect(await values(fixture, await fixture.crash(0.5)), `seed ${seed}`).not.toContain('1=fitted');
+  }
+});
+
 test('a sync that fails takes the directory offline and is not repeated', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
