@@ -138,7 +138,7 @@ export class LogWriter implements TurnTask {
         this.#prepare(run);
         run.segment.file('write').write(run.pieces, run.position);
       } catch (error) {
-        this.#fail(error, run, written);
+        this.#underWay = this.#fail(error, run, written);
         return;
       }
       this.#runs.shift();
@@ -165,8 +165,7 @@ export class LogWriter implements TurnTask {
         await run.segment.use('write', (file) => file.writeAsync(run.pieces, run.position));
       } catch (error) {
         this.#writing = false;
-        this.#fail(error, run, []);
-        return;
+        return this.#fail(error, run, []);
       }
       if (this.#state.gone) break;
       this.#finish(run);
@@ -213,7 +212,8 @@ export class LogWriter implements TurnTask {
     this.#state.context.pendingBytes -= waiting;
   }
 
-  #fail(error: unknown, run: Run, written: readonly Segment[]): void {
+  /** Takes back all that waits, at once. Resolves when the log may write again. */
+  #fail(error: unknown, run: Run, written: readonly Segment[]): Promise<void> {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
     this.#runs = [];
@@ -221,25 +221,30 @@ export class LogWriter implements TurnTask {
     this.#nextProducers = undefined;
     if (!error.isLackOfRoom) state.directory.takeOffline(offlineBecause(error, 'writing to'));
     // The names of its files may be another log's by now.
-    if (state.gone) return;
+    if (state.gone) return Promise.resolve();
     const cutOffBytes = revertToWritten(state);
     // Less than a batch is harmless, and is what each attempt leaves on a disk that stays full.
     const heldABatch = cutOffBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
-    if (heldABatch && state.offline === undefined) this.#underWay = this.#syncTrim(run.segment);
+    const synced = heldABatch && state.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
     // A segment that has just begun stays: its first batch is still to seal the one before.
     if (state.active === run.segment) this.#nextProducers = run.producers;
     if (written.length > 0) this.#events.written(written);
     this.#events.failed(error);
+    return synced;
   }
 
   /** Nothing is written meanwhile: with the power, what was taken back could return in the place of what follows it. */
-  async #syncTrim(segment: Segment): Promise<void> {
+  async #syncTrim(run: Run): Promise<void> {
     this.#writing = true;
     try {
-      await segment.use('write', (file) => file.sync());
+      await run.segment.use('write', (file) => file.sync());
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!this.#state.gone) this.#state.directory.takeOffline(offlineBecause(error, 'syncing'));
+      this.#writing = false;
+      if (this.#state.gone) return;
+      // Also for lack of room: after a sync that failed nobody knows what the disk holds.
+      this.#state.directory.takeOffline(offlineBecause(error, 'syncing'));
+      return this.#fail(error, run, []);
     }
     this.#writing = false;
     this.endOfTurn();

@@ -92,6 +92,29 @@ test('a full disk fails what was accepted, and the log goes on when there is roo
   expect(await values(fixture, reopened)).toEqual(['0=kept', '1=fits']);
 });
 
+/** One write of two batches, of which the first finds room. */
+function overflow(fixture: LogFixture, log: PartitionLog): void {
+  const { disk } = fixture.world;
+  const first = batch(['fitted']);
+  disk.capacityBytes = disk.usedBytes() + first.byteLength;
+  fixture.append(log, first);
+  fixture.put(log, ['did not']);
+  disk.capacityBytes = Infinity;
+}
+
+test('nothing is written behind a batch that was taken back when that cannot be synced', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  fixture.put(log, ['kept']);
+  await fixture.world.run(log.flush());
+  fixture.world.disk.fault = (operation) => (operation === 'sync' ? 'EIO' : undefined);
+  overflow(fixture, log);
+  fixture.put(log, ['later']);
+  await fixture.world.settle();
+  expect(log.offline?.message).toContain('EIO');
+  expect(log.logEndOffset).toBe(1);
+});
+
 test('a batch that was taken back from a full disk does not return in the place of a later one', async () => {
   for (let seed = 1; seed <= 50; seed++) {
     const fixture = await LogFixture.open({ seed, config: { flushBeforeAck: false } });
@@ -99,11 +122,7 @@ test('a batch that was taken back from a full disk does not return in the place 
     const log = fixture.log();
     fixture.put(log, ['kept']);
     await world.run(log.flush());
-    const first = batch(['fitted']);
-    world.disk.capacityBytes = world.disk.usedBytes() + first.byteLength;
-    fixture.append(log, first);
-    fixture.put(log, ['did not']);
-    world.disk.capacityBytes = Infinity;
+    overflow(fixture, log);
     fixture.put(log, ['later']);
     await world.settle();
     expect(log.logEndOffset).toBe(2);
