@@ -138,7 +138,7 @@ export class LogWriter implements TurnTask {
         this.#prepare(run);
         run.segment.file('write').write(run.pieces, run.position);
       } catch (error) {
-        this.#underWay = this.#fail(error, run, written);
+        this.#underWay = this.#fail(run, error, written);
         return;
       }
       this.#runs.shift();
@@ -165,7 +165,7 @@ export class LogWriter implements TurnTask {
         await run.segment.use('write', (file) => file.writeAsync(run.pieces, run.position));
       } catch (error) {
         this.#writing = false;
-        return this.#fail(error, run, []);
+        return this.#fail(run, error, []);
       }
       if (this.#state.gone) break;
       this.#finish(run);
@@ -213,7 +213,7 @@ export class LogWriter implements TurnTask {
   }
 
   /** Takes back all that waits, at once. Resolves when the log may write again. */
-  #fail(error: unknown, run: Run, written: readonly Segment[]): Promise<void> {
+  #fail(run: Run, error: unknown, written: readonly Segment[]): Promise<void> {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
     this.#runs = [];
@@ -244,7 +244,7 @@ export class LogWriter implements TurnTask {
       if (this.#state.gone) return;
       // Also for lack of room: after a sync that failed nobody knows what the disk holds.
       this.#state.directory.takeOffline(offlineBecause(error, 'syncing'));
-      return this.#fail(error, run, []);
+      return this.#fail(run, error, []);
     }
     this.#writing = false;
     this.endOfTurn();
