@@ -50,12 +50,15 @@ importers:
       '@platformatic/kafka':
         specifier: 2.12.1
         version: 2.12.1
-      '@tidelog/broker':
-        specifier: workspace:*
-        version: link:../packages/broker
       '@tidelog/client':
         specifier: workspace:*
         version: link:../packages/client
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../packages/config
+      '@tidelog/coordinator':
+        specifier: workspace:*
+        version: link:../packages/coordinator
       '@tidelog/core':
         specifier: workspace:*
         version: link:../packages/core
@@ -74,6 +77,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
+      '@tidelog/security':
+        specifier: workspace:*
+        version: link:../packages/security
       '@tidelog/server':
         specifier: workspace:*
         version: link:../packages/server
@@ -92,6 +98,12 @@ importers:
 
   packages/broker:
     dependencies:
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
+      '@tidelog/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
@@ -107,9 +119,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
-      re2js:
-        specifier: 2.10.0
-        version: 2.10.0
+      '@tidelog/security':
+        specifier: workspace:*
+        version: link:../security
 
   packages/cli:
     dependencies:
@@ -119,6 +131,9 @@ importers:
       '@tidelog/client':
         specifier: workspace:*
         version: link:../client
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
@@ -128,12 +143,15 @@ importers:
       '@tidelog/metadata':
         specifier: workspace:*
         version: link:../metadata
-      '@tidelog/net':
+      '@tidelog/operations':
         specifier: workspace:*
-        version: link:../net
+        version: link:../operations
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@tidelog/security':
+        specifier: workspace:*
+        version: link:../security
       '@tidelog/server':
         specifier: workspace:*
         version: link:../server
@@ -165,6 +183,9 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@tidelog/security':
+        specifier: workspace:*
+        version: link:../security
     devDependencies:
       '@kafkajs/confluent-schema-registry':
         specifier: 4.1.0
@@ -176,47 +197,53 @@ importers:
         specifier: 15.1.3
         version: 15.1.3
 
-  packages/conformance:
+  packages/config:
     dependencies:
-      '@platformatic/kafka':
-        specifier: 2.12.1
-        version: 2.12.1
-      '@tidelog/client':
-        specifier: workspace:*
-        version: link:../client
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
-      '@tidelog/kafkajs':
-        specifier: workspace:*
-        version: link:../kafkajs
-      '@tidelog/net':
-        specifier: workspace:*
-        version: link:../net
-      '@tidelog/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@tidelog/server':
-        specifier: workspace:*
-        version: link:../server
-      '@tidelog/testing':
-        specifier: workspace:*
-        version: link:../testing
-      axe-core:
-        specifier: 4.14.1
-        version: 4.14.1
-      kafkajs:
-        specifier: 2.2.4
-        version: 2.2.4
-      playwright-core:
-        specifier: 1.66.0
-        version: 1.66.0
-      tidelog:
-        specifier: workspace:*
-        version: link:../cli
+      dot-properties:
+        specifier: 1.1.2
+        version: 1.1.2
 
   packages/console:
     dependencies:
+      '@fastify/swagger':
+        specifier: 9.9.5
+        version: 9.9.5
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../client
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
+      '@tidelog/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@tidelog/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@tidelog/net':
+        specifier: workspace:*
+        version: link:../net
+      '@tidelog/operations':
+        specifier: workspace:*
+        version: link:../operations
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@tidelog/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@tidelog/security':
+        specifier: workspace:*
+        version: link:../security
+      fastify:
+        specifier: 5.12.8
+        version: 5.12.8
       typebox:
         specifier: 1.4.7
         version: 1.4.7
@@ -230,6 +257,9 @@ importers:
       '@tanstack/react-virtual':
         specifier: 3.15.4
         version: 3.15.4(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
+      '@tidelog/testing':
+        specifier: workspace:*
+        version: link:../testing
       eventsource-parser:
         specifier: 4.1.3
         version: 4.1.3
@@ -245,6 +275,9 @@ importers:
 
   packages/controller:
     dependencies:
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
@@ -260,6 +293,33 @@ importers:
       '@tidelog/raft':
         specifier: workspace:*
         version: link:../raft
+      '@tidelog/security':
+        specifier: workspace:*
+        version: link:../security
+
+  packages/coordinator:
+    dependencies:
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@tidelog/log':
+        specifier: workspace:*
+        version: link:../log
+      '@tidelog/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@tidelog/net':
+        specifier: workspace:*
+        version: link:../net
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      re2js:
+        specifier: 2.10.0
+        version: 2.10.0
 
   packages/core:
     dependencies:
@@ -291,12 +351,12 @@ importers:
 
   packages/metadata:
     dependencies:
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
-      '@tidelog/protocol':
-        specifier: workspace:*
-        version: link:../protocol
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
@@ -309,6 +369,28 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
+
+  packages/operations:
+    dependencies:
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../client
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../core
+      '@tidelog/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
+    devDependencies:
+      '@tidelog/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/protocol:
     dependencies:
@@ -334,29 +416,14 @@ importers:
         specifier: workspace:*
         version: link:../protocol
 
-  packages/server:
+  packages/security:
     dependencies:
-      '@fastify/swagger':
-        specifier: 9.9.5
-        version: 9.9.5
-      '@tidelog/broker':
+      '@tidelog/config':
         specifier: workspace:*
-        version: link:../broker
-      '@tidelog/client':
-        specifier: workspace:*
-        version: link:../client
-      '@tidelog/console':
-        specifier: workspace:*
-        version: link:../console
-      '@tidelog/controller':
-        specifier: workspace:*
-        version: link:../controller
+        version: link:../config
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
-      '@tidelog/log':
-        specifier: workspace:*
-        version: link:../log
       '@tidelog/metadata':
         specifier: workspace:*
         version: link:../metadata
@@ -366,9 +433,6 @@ importers:
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@tidelog/raft':
-        specifier: workspace:*
-        version: link:../raft
       dot-properties:
         specifier: 1.1.2
         version: 1.1.2
@@ -381,16 +445,10 @@ importers:
       node-forge:
         specifier: 1.4.4
         version: 1.4.4
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
-      prom-client:
-        specifier: 15.1.3
-        version: 15.1.3
-      typebox:
-        specifier: 1.4.7
-        version: 1.4.7
     devDependencies:
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../client
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../testing
@@ -398,14 +456,23 @@ importers:
         specifier: 1.3.14
         version: 1.3.14
 
-  packages/simulation:
+  packages/server:
     dependencies:
       '@tidelog/broker':
         specifier: workspace:*
         version: link:../broker
-      '@tidelog/client':
+      '@tidelog/config':
         specifier: workspace:*
-        version: link:../client
+        version: link:../config
+      '@tidelog/console':
+        specifier: workspace:*
+        version: link:../console
+      '@tidelog/controller':
+        specifier: workspace:*
+        version: link:../controller
+      '@tidelog/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
@@ -418,33 +485,140 @@ importers:
       '@tidelog/net':
         specifier: workspace:*
         version: link:../net
+      '@tidelog/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@tidelog/raft':
         specifier: workspace:*
         version: link:../raft
-      '@tidelog/server':
+      '@tidelog/security':
         specifier: workspace:*
-        version: link:../server
+        version: link:../security
+      dot-properties:
+        specifier: 1.1.2
+        version: 1.1.2
+      fastify:
+        specifier: 5.12.8
+        version: 5.12.8
+      jose:
+        specifier: 6.3.1
+        version: 6.3.1
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
+    devDependencies:
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../client
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../testing
 
   packages/testing:
     dependencies:
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../config
       '@tidelog/core':
         specifier: workspace:*
         version: link:../core
+      '@tidelog/server':
+        specifier: workspace:*
+        version: link:../server
+    devDependencies:
       '@tidelog/net':
         specifier: workspace:*
         version: link:../net
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
+
+  test/conformance:
+    dependencies:
+      '@platformatic/kafka':
+        specifier: 2.12.1
+        version: 2.12.1
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../../packages/config
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@tidelog/kafkajs':
+        specifier: workspace:*
+        version: link:../../packages/kafkajs
+      '@tidelog/net':
+        specifier: workspace:*
+        version: link:../../packages/net
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
       '@tidelog/server':
         specifier: workspace:*
-        version: link:../server
+        version: link:../../packages/server
+      '@tidelog/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+      axe-core:
+        specifier: 4.14.1
+        version: 4.14.1
+      kafkajs:
+        specifier: 2.2.4
+        version: 2.2.4
+      playwright-core:
+        specifier: 1.66.0
+        version: 1.66.0
+      tidelog:
+        specifier: workspace:*
+        version: link:../../packages/cli
+
+  test/simulation:
+    dependencies:
+      '@tidelog/broker':
+        specifier: workspace:*
+        version: link:../../packages/broker
+      '@tidelog/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../../packages/config
+      '@tidelog/coordinator':
+        specifier: workspace:*
+        version: link:../../packages/coordinator
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@tidelog/log':
+        specifier: workspace:*
+        version: link:../../packages/log
+      '@tidelog/metadata':
+        specifier: workspace:*
+        version: link:../../packages/metadata
+      '@tidelog/net':
+        specifier: workspace:*
+        version: link:../../packages/net
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@tidelog/raft':
+        specifier: workspace:*
+        version: link:../../packages/raft
+      '@tidelog/server':
+        specifier: workspace:*
+        version: link:../../packages/server
+      '@tidelog/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
 
 packages:
 

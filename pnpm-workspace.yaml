@@ -1,5 +1,6 @@
 packages:
   - packages/*
+  - test/*
   - bench
 # Only these may run an install script; everything else ships what it needs.
 allowBuilds:

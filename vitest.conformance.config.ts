@@ -16,8 +16,8 @@ export default defineConfig({
   // Where vitest runs the global setup.
   environments: { __vitest__: { resolve } },
   test: {
-    include: [`packages/conformance/src/**/*.${isAll ? '{conformance,long}' : 'conformance'}.ts`],
-    globalSetup: 'packages/conformance/src/support/shared-cluster.ts',
+    include: [`test/conformance/src/**/*.${isAll ? '{conformance,long}' : 'conformance'}.ts`],
+    globalSetup: 'test/conformance/src/support/shared-cluster.ts',
     pool: 'forks',
     isolate: false,
     fileParallelism: false,

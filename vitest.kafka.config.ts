@@ -14,7 +14,7 @@ export default mergeConfig(
         enforce: 'pre',
         resolveId: (source, importer) =>
           source === '@tidelog/testing' && importer?.startsWith(resolve(root, 'packages/client/')) === true
-            ? resolve(root, 'packages/conformance/src/support/kafka-cluster.ts')
+            ? resolve(root, 'test/conformance/src/support/kafka-cluster.ts')
             : undefined,
       },
     ],

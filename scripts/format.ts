@@ -1,5 +1,5 @@
 /** Formats what the repository formats: `npm run format`. */
 import { spawnSync } from 'node:child_process';
 
-const result = spawnSync('node_modules/.bin/oxfmt', ['packages', 'bench', 'scripts'], { stdio: 'inherit' });
+const result = spawnSync('node_modules/.bin/oxfmt', ['packages', 'test', 'bench', 'scripts'], { stdio: 'inherit' });
 process.exit(result.status ?? 1);

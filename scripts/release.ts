@@ -16,6 +16,6 @@ for (const [name, file] of files) {
 console.log(
   'They can be installed now. What follows tries them in an empty project, for some minutes: Ctrl-C skips it.',
 );
-const tests = ['run', '--config', 'vitest.conformance.config.ts', 'packages/conformance/src/packages.conformance.ts'];
+const tests = ['run', '--config', 'vitest.conformance.config.ts', 'test/conformance/src/packages.conformance.ts'];
 const { status } = spawnSync('node_modules/.bin/vitest', tests, { cwd: root, stdio: 'inherit' });
 process.exitCode = status ?? 1;

@@ -27,11 +27,11 @@ const tasks = {
   release: ['scripts/release.ts'],
   format: ['scripts/format.ts'],
   bench: ['bench/src/main.ts'],
-  simulate: ['packages/simulation/src/main.ts'],
-  chaos: ['packages/conformance/src/chaos/main.ts'],
-  fuzz: ['packages/conformance/src/fuzz/main.ts'],
+  simulate: ['test/simulation/src/main.ts'],
+  chaos: ['test/conformance/src/chaos/main.ts'],
+  fuzz: ['test/conformance/src/fuzz/main.ts'],
   conformance: ['scripts/test.ts', '--conformance'],
-  explore: ['packages/conformance/src/explore/main.ts'],
+  explore: ['test/conformance/src/explore/main.ts'],
 };
 
 const [task, ...args] = process.argv.slice(2);
@@ -163,7 +163,9 @@ function sourceFingerprint() {
 /** What the installation depends on: the lock file and every package.json. */
 function fingerprint() {
   const files = ['package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml', 'bench/package.json'];
-  for (const name of readdirSync(join(root, 'packages'))) files.push(`packages/${name}/package.json`);
+  for (const parent of ['packages', 'test']) {
+    for (const name of readdirSync(join(root, parent))) files.push(`${parent}/${name}/package.json`);
+  }
   const hash = createHash('sha256');
   for (const file of files) if (existsSync(join(root, file))) hash.update(file).update(readFileSync(join(root, file)));
   return hash.digest('hex');

@@ -38,11 +38,11 @@ const steps: readonly Step[] = [
   { name: 'types', command: ['tsc', '-p', '.'], fast: true },
   { name: 'types of the console', command: ['tsc', '-p', 'packages/console'], fast: true },
   { name: 'lint', command: ['oxlint', '--quiet'], fast: true },
-  { name: 'format', command: ['oxfmt', '--check', 'packages', 'bench', 'scripts'], fast: true },
-  { name: 'unit', command: ['vitest', 'run', '--exclude', 'packages/simulation/**'], counts: true, fast: true },
+  { name: 'format', command: ['oxfmt', '--check', 'packages', 'test', 'bench', 'scripts'], fast: true },
+  { name: 'unit', command: ['vitest', 'run', '--exclude', 'test/simulation/**'], counts: true, fast: true },
   {
     name: 'simulation',
-    command: ['vitest', 'run', '--maxWorkers', '1', 'packages/simulation'],
+    command: ['vitest', 'run', '--maxWorkers', '1', 'test/simulation'],
     counts: true,
     fast: false,
     beside: true,
@@ -63,7 +63,7 @@ npm run conformance -- --all
 npm run explore           fresh seeds for the simulator, the models, the chaos and the fuzzing
 
 Single tests: npx vitest run packages/core/src/chunks.test.ts
-              npx vitest run --config vitest.conformance.config.ts packages/conformance/src/kcat.conformance.ts`;
+              npx vitest run --config vitest.conformance.config.ts test/conformance/src/kcat.conformance.ts`;
 
 const known = ['--fast', '--conformance', '--all'];
 const strange = process.argv.slice(2).filter((argument) => !known.includes(argument));

@@ -26,12 +26,12 @@ export function copyTypes({ declarations, entry, to }: TypesOptions): string {
     seen.add(file);
     const from = file;
     const text = readFileSync(join(declarations, file), 'utf8').replaceAll(specifier, (whole, name: string) => {
-      const own = /^@tidelog\/(\w+)$/.exec(name)?.[1];
+      const [, own, subpath = ''] = /^@tidelog\/(\w+)(\/\w+)?$/.exec(name) ?? [];
       if (own === undefined && !name.startsWith('.')) {
         if (name.startsWith('node:')) return whole;
         throw new Error(`${from} speaks of ${name}, which nobody has who installs the package`);
       }
-      const target = own === undefined ? declarationOf(join(dirname(from), name)) : `${own}/src/index.d.ts`;
+      const target = own === undefined ? declarationOf(join(dirname(from), name)) : `${own}/src${subpath}/index.d.ts`;
       if (!existsSync(join(declarations, target))) throw new Error(`${from} refers to ${target}, which is missing`);
       waiting.push(target);
       const path = relative(dirname(from), target).replace(/\.d\.ts$/, '.js');

@@ -5,11 +5,12 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { findImportCycles } from './import-cycles.ts';
 import { measureFile, type FileMeasure } from './measure.ts';
 import { budget, logFloors, mayImport } from './rules.ts';
 
 const ratchetPath = 'scripts/tidy/ratchet.json';
-const production = globSync(['packages/*/src/**/*.{ts,tsx}', 'bench/src/**/*.ts', 'scripts/**/*.ts']).toSorted();
+const production = globSync(['{packages,test}/*/src/**/*.{ts,tsx}', 'bench/src/**/*.ts', 'scripts/**/*.ts']).toSorted();
 const measures = production.map((path) => measureFile(path, readFileSync(path, 'utf8')));
 const isTest = (path: string): boolean => /\.(test|conformance|long)\.ts$|-contract\.ts$/.test(path);
 const sources = measures.filter((measure) => !isTest(measure.path));
@@ -22,14 +23,24 @@ test('imports point downwards only', () => {
     for (const specifier of imports) {
       const target = specifier === 'tidelog' ? 'cli' : /^@tidelog\/([a-z]+)/.exec(specifier)?.[1];
       if (target === undefined || allowed === 'anything' || target === owner) continue;
-      // A test may start a cluster.
-      if (target === 'testing' && (isTest(path) || path.includes('/testing/'))) continue;
+      // A test may start a cluster and connect a client to it.
+      if (['testing', 'client'].includes(target) && (isTest(path) || path.includes('/testing/'))) continue;
       if (!allowed.includes(target)) wrong.push(`${path} imports ${specifier}`);
     }
     if (imports.some((specifier) => /^(\.\.\/)+packages\//.test(specifier)))
       wrong.push(`${path} reaches into a package`);
   }
   expect(wrong).toEqual([]);
+});
+
+test('no files import each other in a cycle', () => {
+  const graph = new Map(
+    measures.map(({ path, imports }) => {
+      const relative = imports.filter((specifier) => specifier.startsWith('.'));
+      return [path, relative.map((specifier) => join(path, '..', specifier))];
+    }),
+  );
+  expect(findImportCycles(graph).map((cycle) => cycle.join(' -> '))).toEqual([]);
 });
 
 test('imports point downwards within the log, too', () => {
@@ -54,11 +65,14 @@ test('what decides is pure: no clock, promise, randomness, node:* or logging und
 });
 
 test('only the Node world and the edges touch node:fs, node:net, timers and the clock', () => {
-  const edges =
-    /packages\/(server|cli|console|kafkajs|testing|simulation|conformance)|^(bench|scripts)|core\/src\/node-|\/fuzz\//;
+  const edges = [
+    /^packages\/(server|cli|console|operations|kafkajs|testing)\//,
+    /^(test|bench|scripts)\//,
+    /core\/src\/node-|config\/src\/node\/|security\/src\/(tls|authentication)\/|\/fuzz\//,
+  ];
   const wrong: string[] = [];
   for (const { path, imports, impure } of sources) {
-    if (edges.test(path)) continue;
+    if (edges.some((edge) => edge.test(path))) continue;
     for (const specifier of imports) {
       if (/^node:(fs|net|timers|dgram|http)/.test(specifier)) wrong.push(`${path} imports ${specifier}`);
     }
@@ -109,5 +123,5 @@ function noteSizes(measure: FileMeasure, note: (what: string, size: number, limi
 }
 
 function packageOf(path: string): string {
-  return path.startsWith('packages/') ? (path.split('/')[1] ?? '') : (path.split('/')[0] ?? '');
+  return /^(packages|test)\//.test(path) ? (path.split('/')[1] ?? '') : (path.split('/')[0] ?? '');
 }

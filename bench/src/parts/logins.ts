@@ -1,14 +1,14 @@
 /** How long others wait for their answers while a thousand clients a second log in by SCRAM. */
 import { createNodeWorld } from '@tidelog/core';
-import { scramLogin } from '@tidelog/net';
 import { Metadata } from '@tidelog/protocol';
+import { scramLogin } from '@tidelog/security/sasl';
 import type { LoginOrder, LoginResult } from '../programs/logins.ts';
 import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
 import { atMost, figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
 import { pause } from '../support/pause.ts';
+import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
 
 const credentials = { username: 'admin', password: 'secret' };
 const login = 'org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="secret";';

@@ -12,7 +12,7 @@ import {
   type GroupInput,
   type GroupRecord,
   type Requester,
-} from '@tidelog/broker';
+} from '@tidelog/coordinator';
 import { emptyMetadataImage } from '@tidelog/metadata';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTA';

@@ -3,8 +3,9 @@
  * derived once, so that what is measured is the server. Forked; takes one `LoginOrder` per message.
  */
 import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { Connection, scramLogin } from '@tidelog/net';
+import { Connection } from '@tidelog/net';
 import { ApiVersions } from '@tidelog/protocol';
+import { scramLogin } from '@tidelog/security/sasl';
 
 export interface LoginOrder {
   readonly port: number;

@@ -5,12 +5,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { collectProperties } from '@tidelog/config';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { ErrorCode, errorName, FindCoordinator, OffsetCommit } from '@tidelog/protocol';
-import { collectProperties, MetricsRegistry, TidelogNode } from '@tidelog/server';
+import { MetricsRegistry, TidelogNode } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
 import { pause } from '../support/pause.ts';
+import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
 
 export interface ScrapedNode {
   readonly httpPort: number;

@@ -1,11 +1,10 @@
 /** What an operator can set about a broker, under Kafka's names in camel case. Times are milliseconds. */
+import type { GroupCoordinatorConfig, TransactionCoordinatorConfig } from '@tidelog/coordinator';
 import type { Millis } from '@tidelog/core';
-import type { TokenSecret } from '@tidelog/net';
-import type { GroupCoordinatorConfig } from './coordinator/group/group-coordinator.ts';
-import type { TransactionCoordinatorConfig } from './coordinator/transaction/transaction-coordinator.ts';
-import type { InternalTopicConfig } from './topics/coordinator-topics.ts';
+import type { TokenSecret } from '@tidelog/security/sasl';
 import type { LifecycleTimings } from './lifecycle/core/lifecycle-core.ts';
 import type { ReplicationConfig } from './replication/replication-deps.ts';
+import type { InternalTopicConfig } from './topics/coordinator-topics.ts';
 
 export interface BrokerConfig {
   readonly nodeId: number;

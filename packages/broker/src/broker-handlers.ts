@@ -2,32 +2,33 @@
  * Everything a broker listener serves, in one explicit list. ApiVersions is computed from it, so what is not here is
  * not advertised.
  */
+import type {
+  GroupCoordinator,
+  PartitionMarkers,
+  ProducerIds,
+  TransactionCoordinator,
+  TransactionGate,
+} from '@tidelog/coordinator';
 import type { Logger, Metrics, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
-import type { Authorizer, ClientQuotas } from '@tidelog/metadata';
-import { bind, type BoundHandler } from '@tidelog/net';
+import { bind, type BoundHandler, type ControllerChannel } from '@tidelog/net';
+import type { Authorizer, ClientQuotas } from '@tidelog/security';
+import { describeAcls } from './api/admin/describe-acls.ts';
+import { describeClientQuotas } from './api/admin/describe-client-quotas.ts';
+import { describeConfigs } from './api/admin/describe-configs.ts';
+import { describeDelegationToken } from './api/admin/describe-delegation-token.ts';
+import { describeUserScramCredentials } from './api/admin/describe-user-scram-credentials.ts';
+import { forwardedHandlers } from './api/admin/forwarded.ts';
+import { listConfigResources } from './api/admin/list-config-resources.ts';
 import { dataPathHandlers } from './api/data-path-handlers.ts';
-import { describeAcls } from './api/describe-acls.ts';
-import { describeClientQuotas } from './api/describe-client-quotas.ts';
-import { describeCluster } from './api/describe-cluster.ts';
-import { describeConfigs } from './api/describe-configs.ts';
-import { describeDelegationToken } from './api/describe-delegation-token.ts';
-import { describeUserScramCredentials } from './api/describe-user-scram-credentials.ts';
-import { describeTopicPartitions } from './api/describe-topic-partitions.ts';
-import { findCoordinator } from './api/find-coordinator.ts';
-import { forwardedHandlers } from './api/forwarded.ts';
-import { groupHandlers } from './api/group-handlers.ts';
-import { listConfigResources } from './api/list-config-resources.ts';
-import { metadata } from './api/metadata.ts';
-import { transactionHandlers } from './api/transaction-handlers.ts';
+import { groupHandlers } from './api/groups/group-handlers.ts';
+import { describeCluster } from './api/metadata/describe-cluster.ts';
+import { describeTopicPartitions } from './api/metadata/describe-topic-partitions.ts';
+import { findCoordinator } from './api/metadata/find-coordinator.ts';
+import { metadata } from './api/metadata/metadata.ts';
+import { transactionHandlers } from './api/transactions/transaction-handlers.ts';
 import type { BrokerConfig } from './broker-config.ts';
-import type { ControllerChannel } from './channels.ts';
-import type { GroupCoordinator } from './coordinator/group/group-coordinator.ts';
-import type { TransactionCoordinator } from './coordinator/transaction/transaction-coordinator.ts';
-import type { PartitionMarkers } from './coordinator/transaction/partition-markers.ts';
-import type { TransactionGate } from './coordinator/transaction/transaction-gate.ts';
 import type { ControllerForwarding } from './forwarding/controller-forwarding.ts';
-import type { ProducerIds } from './producer-ids.ts';
 import type { Replicas } from './replication/replicas.ts';
 import { offsetsTopicSpec, transactionTopicSpec } from './topics/coordinator-topics.ts';
 import type { TopicCreation, TopicSpec } from './topics/topic-creation.ts';

@@ -2,8 +2,6 @@
  * One broker: its replicas, its place in the cluster and the handlers that clients and other brokers reach. Follows the
  * metadata as a publisher; what it wants changed it asks the controller for, on the wire.
  */
-import { zeroUuid, type Logger, type Metrics, type Timer, type Uuid, type World } from '@tidelog/core';
-import type { DirectoryStatus, LogStore } from '@tidelog/log';
 import {
   amountsToKeep,
   cleanerConfigOf,
@@ -12,29 +10,28 @@ import {
   effectiveTopicConfig,
   logConfigOf,
   producerRulesOf,
-  resourceOfKey,
   topicConfigValues,
-  type Authorizer,
-  type ClientQuotas,
   type EffectiveConfigs,
-  type MetadataDelta,
-  type MetadataImage,
-  type MetadataLoader,
-} from '@tidelog/metadata';
-import type { BoundHandler } from '@tidelog/net';
+} from '@tidelog/config';
+import {
+  GroupCoordinator,
+  PartitionMarkers,
+  ProducerIds,
+  TransactionCoordinator,
+  TransactionGate,
+} from '@tidelog/coordinator';
+import { zeroUuid, type Logger, type Metrics, type Timer, type Uuid, type World } from '@tidelog/core';
+import type { DirectoryStatus, LogStore } from '@tidelog/log';
+import { resourceOfKey, type MetadataDelta, type MetadataImage, type MetadataLoader } from '@tidelog/metadata';
+import type { BoundHandler, ControllerChannel, PeerConnections } from '@tidelog/net';
+import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { BrokerConfig } from './broker-config.ts';
 import { brokerHandlers } from './broker-handlers.ts';
-import type { ControllerChannel, PeerConnections } from './channels.ts';
-import { GroupCoordinator } from './coordinator/group/group-coordinator.ts';
-import { PartitionMarkers } from './coordinator/transaction/partition-markers.ts';
-import { TransactionCoordinator } from './coordinator/transaction/transaction-coordinator.ts';
-import { TransactionGate } from './coordinator/transaction/transaction-gate.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import { Comeback, lateReplicas, type LateReplica } from './lifecycle/core/comeback.ts';
 import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
-import { ProducerIds } from './producer-ids.ts';
 import { Replicas } from './replication/replicas.ts';
 import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';

@@ -1,6 +1,5 @@
 /** The client for Tidelog and Apache Kafka. What is not exported here is not for applications. */
 export { Kafka, type KafkaOptions } from './kafka.ts';
-export { clientCredentials, type ClientCredentials } from './client-credentials.ts';
 export type { OwnLogin, PasswordLogin, SaslLogin, TokenAnswer, TokenLogin } from './sasl.ts';
 export { Chunks } from '@tidelog/core';
 /** What `cluster.ask` takes, and what stands in the answers. */
@@ -80,7 +79,8 @@ export type { ConsumerHealth } from './consumer/health.ts';
 export type { BatchHandler, BatchInHand, BatchRunOptions } from './consumer/batch-run.ts';
 export type { MessageBatch } from './consumer/message-batch.ts';
 export type { ConsumerOptions, MessageOf, StartAt, TopicChoice } from './consumer/options.ts';
-export type { FailedMessage, Handler, RunOptions } from './consumer/handler-run.ts';
+export type { FailedMessage } from './consumer/dead-letters.ts';
+export type { Handler, RunOptions } from './consumer/handler-run.ts';
 export type { Message, OnInvalid } from './consumer/message.ts';
 export type { Assignment } from './consumer/core/assignment.ts';
 export type { Assignor, OwnWordsAssignor, Subscriber, WordsOfMember } from './consumer/core/assignors/assignor.ts';

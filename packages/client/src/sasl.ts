@@ -1,13 +1,7 @@
 /** How an application logs in at its brokers: `sasl: { mechanism: 'SCRAM-SHA-512', username, password }`. */
 import type { Random } from '@tidelog/core';
-import {
-  bearerLogin,
-  plainLogin,
-  scramLogin,
-  type ClientMechanism,
-  type ScramMechanism,
-  type ServerAddress,
-} from '@tidelog/net';
+import type { ClientMechanism, ServerAddress } from '@tidelog/net';
+import { bearerLogin, plainLogin, scramLogin, type ScramMechanism } from '@tidelog/security/sasl';
 import { KafkaError } from './kafka-error.ts';
 
 export interface PasswordLogin {

@@ -15,8 +15,6 @@ import {
   encodeRecord,
   snapshotValues,
   type AnyMetadataRecord,
-  type Authorizer,
-  type ClientQuotas,
   type MetadataImage,
   type MetadataRecord,
 } from '@tidelog/metadata';
@@ -31,6 +29,7 @@ import {
   type RaftNodeState,
   type SnapshotReader,
 } from '@tidelog/raft';
+import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { Refuse } from './api/controller-deps.ts';
 import { envelopeHandler } from './api/envelope.ts';
 import { controllerHandlers } from './api/handlers.ts';

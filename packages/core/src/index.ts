@@ -63,3 +63,4 @@ export { maxPassesPerTurn, TurnCallbacks } from './turn-callbacks.ts';
 export { WindowedRate, type Windows } from './windowed-rate.ts';
 export { coordinatorPartition, javaStringHash } from './java-hash.ts';
 export { isLegalTopicName, topicNameProblem } from './topic-name.ts';
+export { counted } from './counted.ts';

@@ -1,7 +1,7 @@
 /**
  * Everything outside: clock, timers, randomness, disk, network. Production code takes a World and never reaches for
  * `node:*`, `Date`, `Math.random` or `setTimeout` itself. There are exactly two implementations: the Node one
- * (node-world.ts) and the simulated one (packages/simulation); both pass the same exported contract tests.
+ * (node-world.ts) and the simulated one (test/simulation); both pass the same exported contract tests.
  */
 import type { X509Certificate } from 'node:crypto';
 import type { ConnectionOptions as TlsClientOptions, TlsOptions as TlsServerOptions } from 'node:tls';

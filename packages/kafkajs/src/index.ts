@@ -49,9 +49,10 @@ export type {
   EachMessagePayload,
 } from './consumer/batch-work.ts';
 export type { Cluster } from './consumer/cluster.ts';
-export type { Consumer, ConsumerConfig } from './consumer/consumer.ts';
+export type { Consumer } from './consumer/consumer.ts';
+export type { ConsumerConfig } from './consumer/consumer-config.ts';
 export type { ConsumerEvents, IMemberAssignment } from './consumer/consumer-events.ts';
-export type { ConsumerRunConfig } from './consumer/group-run.ts';
+export type { ConsumerRunConfig } from './consumer/consumer-config.ts';
 export type { KafkaMessage } from './consumer/kafka-message.ts';
 export type { TopicPartition, TopicPartitionOffset, TopicPartitionOffsetAndMetadata } from './consumer/offsets.ts';
 export type { TopicPartitions } from './consumer/paused-partitions.ts';

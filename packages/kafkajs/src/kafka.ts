@@ -1,6 +1,7 @@
 /** `new Kafka({ brokers })`, as in kafkajs: its methods are on the prototype, where instrumentation replaces them. */
 import { createAdmin, type Admin, type AdminConfig } from './admin/admin.ts';
-import { Consumer, type ConsumerConfig } from './consumer/consumer.ts';
+import type { ConsumerConfig } from './consumer/consumer-config.ts';
+import { Consumer } from './consumer/consumer.ts';
 import { createLogger, type Logger } from './logger.ts';
 import { Producer, type ProducerConfig } from './producer/producer.ts';
 import type { KafkaConfig } from './settings.ts';

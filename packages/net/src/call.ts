@@ -10,23 +10,12 @@ import type { ByteBudget } from './byte-budget.ts';
 import { RequestCost, type ClientPace } from './client-pace.ts';
 import { noResponse, type BoundHandler, type NoResponse } from './handler.ts';
 import type { ApiMeter } from './network-metrics.ts';
+import type { Peer } from './peer.ts';
 import type { PipelinedCall } from './pipeline.ts';
 import { RefusedRequestError } from './refused-request-error.ts';
 import type { RequestContext } from './request-context.ts';
 import type { InboundLogin } from './sasl/inbound-login.ts';
 import type { Slices, StepsTo } from './slices.ts';
-
-/** What is the same for all requests of a connection. */
-export interface Peer {
-  /** Unique for the life of the process; a later connection has a higher one. */
-  readonly connectionId: number;
-  readonly listenerName: string;
-  readonly remoteAddress: string;
-  readonly principal: string;
-  /** The client has logged in with a delegation token, for which nobody gets further ones. */
-  readonly isByToken?: boolean;
-  readonly isPrivileged: boolean;
-}
 
 export type CallStage = 'decode' | 'handle' | 'encode';
 

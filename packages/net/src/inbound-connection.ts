@@ -11,7 +11,7 @@
  *     └──── close(), or the peer breaks a rule ───────────────────────┘
  */
 import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, Socket, World } from '@tidelog/core';
-import type { Call, CallOwner, CallStage, Peer } from './call.ts';
+import type { Call, CallOwner, CallStage } from './call.ts';
 import type { ClientPace } from './client-pace.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { FrameError, FrameReader } from './frame.ts';
@@ -20,6 +20,7 @@ import type { NetworkBudgets } from './network-budgets.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
 import { Outbox } from './outbox.ts';
 import type { PartialFrameHolder, PartialFrames } from './partial-frames.ts';
+import type { Peer } from './peer.ts';
 import { Pipeline, type PipelineOwner } from './pipeline.ts';
 import { RefusedRequestError } from './refused-request-error.ts';
 import { bareAnswer, bareMessageMinBytes } from './sasl/bare-messages.ts';

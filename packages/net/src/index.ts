@@ -26,28 +26,8 @@ export { Connection, requestFor, type ConnectionOptions, type RequestFor, type S
 export type { ExpectedPeers, PeerVersions, VersionOf } from './peer-link.ts';
 export { Connections, type ConnectionsOptions, type Endpoint } from './connections.ts';
 export { NetworkError, type NetworkErrorCode } from './network-error.ts';
-export type { ClientMechanism, ServerAddress } from './sasl/client-mechanisms.ts';
-export { bearerLogin, plainLogin, scramLogin, type Token } from './sasl/client-mechanisms.ts';
-export { TokenSecret } from './sasl/delegation-tokens.ts';
+export type { ClientMechanism, ServerAddress } from './sasl/mechanism.ts';
 export type { SaslOptions } from './sasl/inbound-login.ts';
-export { parseJaasFile, parseJaasLogin, type JaasLogin } from './sasl/core/jaas.ts';
-export type { ScramUsers } from './sasl/core/scram-server.ts';
-export {
-  credentialOf,
-  scramMechanisms,
-  scramNumbers,
-  storedIterations,
-  type ScramCredential,
-  type ScramMechanism,
-} from './sasl/core/scram-messages.ts';
-export { saltedPassword, scramCredential, scramHashes } from './sasl/scram-hashes.ts';
-export {
-  bearerMechanism,
-  plainMechanism,
-  scramMechanism,
-  type CheckToken,
-  type ServerExchange,
-  type ScramTokens,
-  type ServerMechanism,
-  type TokenVerdict,
-} from './sasl/server-mechanisms.ts';
+export type { ServerExchange, ServerMechanism } from './sasl/mechanism.ts';
+export type { ChannelSendOptions, ControllerChannel, PeerConnection, PeerConnections } from './channels.ts';
+export { authenticated, challenge, failed, type ServerStep } from './sasl/core/server-exchange.ts';

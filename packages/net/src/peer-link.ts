@@ -11,10 +11,10 @@ import type { Chunks, Millis, Socket, Timer, World } from '@tidelog/core';
 import {
   ApiVersions,
   ErrorCode,
+  errorName,
   RequestHeader,
   ResponseHeader,
   SaslHandshake,
-  errorName,
   type Api,
   type RequestInputOf,
   type ResponseOf,
@@ -24,7 +24,7 @@ import type { ConnectionSecurity } from './connection-security.ts';
 import { FrameReader } from './frame.ts';
 import { NetworkError } from './network-error.ts';
 import { Outbox } from './outbox.ts';
-import type { ClientMechanism } from './sasl/client-mechanisms.ts';
+import type { ClientMechanism } from './sasl/mechanism.ts';
 import { logIn } from './sasl/outbound-login.ts';
 import type { TurnFlush } from './turn-flush.ts';
 

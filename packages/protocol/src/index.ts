@@ -17,20 +17,13 @@ export {
   type RequestOf,
   type ResponseInputOf,
   type ResponseOf,
-  type VersionRange,
 } from './schema/api.ts';
+export type { VersionRange } from './schema/plan.ts';
 export { nextSessionEpoch, SessionEpoch } from './session-epoch.ts';
 export * from './schema/field.ts';
 export { lazyList } from './schema/lazy-list.ts';
-export {
-  data,
-  Message,
-  type Decoded,
-  type DecodeLimits,
-  type EncodeOf,
-  type MessageDeclaration,
-  type ValueOf,
-} from './schema/message.ts';
+export { data, Message, type Decoded, type DecodeLimits, type EncodeOf, type ValueOf } from './schema/message.ts';
+export type { MessageDeclaration } from './schema/plan.ts';
 export * from './messages.ts';
 export { apiByKey, apis } from './apis/all.ts';
 export {

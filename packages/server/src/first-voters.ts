@@ -3,9 +3,9 @@
  * the bootstrap snapshot that names them (KIP-853, kafka-storage format --standalone and --initial-controllers). A
  * controller that joins later has no such snapshot: it fetches who the voters are.
  */
+import type { Voter } from '@tidelog/config';
 import { isLoopback, randomUuid, zeroUuid, type Uuid, type World } from '@tidelog/core';
 import { formatMetadataDirectory, type FormatOptions } from '@tidelog/raft';
-import type { Voter } from './config/endpoints.ts';
 import type { NodeConfig } from './config/node-config.ts';
 import { controllerEndpoints } from './controller-endpoints.ts';
 import { formatStorage, readIdentity, StorageError, type OpenedStorage } from './storage.ts';

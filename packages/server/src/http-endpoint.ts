@@ -3,11 +3,11 @@
  * (it serves what its roles promise). Fastify takes 100 ms to load, which a starting broker has better use for: it
  * waits until the node is ready, but not long, for a node that does not become ready is the one that is asked why.
  */
-import type { Logger, World } from '@tidelog/core';
-import type { FastifyInstance } from 'fastify';
 import { Readable } from 'node:stream';
-import type { Finding } from './findings.ts';
-import { httpsOptions, listen, type HttpListener } from './https.ts';
+import type { Logger, World } from '@tidelog/core';
+import type { Finding } from '@tidelog/operations';
+import { httpsOptions, listen, type HttpListener } from '@tidelog/security';
+import type { FastifyInstance } from 'fastify';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
 import { Scrapes } from './metrics/scrapes.ts';
 

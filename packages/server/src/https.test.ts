@@ -1,15 +1,14 @@
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { get } from 'node:https';
 import { connect, type Socket } from 'node:net';
-import { X509Certificate } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { MemoryDisk, testAuthority, testNode, testRenewedNode } from '@tidelog/core';
+import { httpsOptions, listen, ListenerCertificates } from '@tidelog/security';
 import { createCluster, freePorts } from '@tidelog/testing';
 import { fastify } from 'fastify';
 import { expect, test } from 'vitest';
-import { httpsOptions, listen } from './https.ts';
-import { ListenerCertificates } from './security/listener-certificates.ts';
 
 const patiently = { timeout: 60_000 };
 

@@ -1,24 +1,10 @@
 /** One Tidelog node: configuration, storage, roles, HTTP, metrics and logs. */
-export { readGroups } from './admin/groups.ts';
-export { readLogDirs } from './admin/log-dirs.ts';
-export { nameOf, offsetsAt } from './admin/offsets.ts';
-export { readTopics } from './admin/topics.ts';
-export { UnreadTimes } from './admin/unread-times.ts';
-export { ownSight } from './admin/viewer.ts';
-export { SettingsError } from './config/checks.ts';
-export { planDrain, type DrainPlan, type PartitionState } from './drain/core/drain-plan.ts';
-export { DrainProgress, homelessReason, silenceMs, type DrainStand } from './drain/core/drain-progress.ts';
-export { lookAt, type Look } from './drain/look.ts';
-export { parseEndpoints, parseVoters, type Endpoint, type Voter } from './config/endpoints.ts';
 export { supportedFeatures } from './features.ts';
-export { parseFirstUser, removeFirstUsers, writeFirstUsers } from './security/first-users.ts';
 export { formatNode, type FirstVoters } from './first-voters.ts';
 export { lineOfJson, logText, type LogLine } from './log-text.ts';
 export { createLogger, logLevelOf, nodeIdOf, type LoggingOptions, type ServerLogger } from './logging.ts';
 export { MetricsRegistry } from './metrics/metrics-registry.ts';
 export { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
-export { collectProperties, originOf, type Properties, type PropertySources } from './config/properties.ts';
-export { createAuthority, issueCertificate, type Identity } from './security/certificate-authority.ts';
-export { tlsOfProperties } from './security/client-tls.ts';
 export { formatStorage, openStorage, readIdentity, StorageError, type DirectoryIdentity } from './storage.ts';
-export { TidelogNode, type NodeOptions } from './tidelog-node.ts';
+export { TidelogNode } from './tidelog-node.ts';
+export type { NodeOptions } from './node-parts.ts';

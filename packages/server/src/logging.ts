@@ -2,9 +2,8 @@
  * JSON lines through pino, or text for people. Loading pino takes 30 ms, which a starting broker has better use for:
  * lines logged before it is there wait in memory and come out first, with the time at which they were logged.
  */
+import { completed, type Properties } from '@tidelog/config';
 import type { LogFields, Logger, LogLevel } from '@tidelog/core';
-import { completed } from './config/completed-settings.ts';
-import type { Properties } from './config/properties.ts';
 import { escapeForTerminals, logText, type LogLine } from './log-text.ts';
 
 type Sink = (line: LogLine) => void;

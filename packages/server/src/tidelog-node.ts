@@ -7,97 +7,32 @@
  *
  * Owns no policy: every decision is in the rooms that it wires together. What was started is stopped in reverse order.
  */
-import { randomUuid, type Logger, type Uuid, type World } from '@tidelog/core';
+import { EventHistory, openAdmin } from '@tidelog/console';
+import { randomUuid, type Logger, type Uuid } from '@tidelog/core';
 import { LogStore } from '@tidelog/log';
-import {
-  allowAll,
-  ClientQuotas,
-  MetadataLoader,
-  snapshotValues,
-  StandardAuthorizer,
-  type Authorizer,
-  type MetadataImage,
-} from '@tidelog/metadata';
+import { MetadataLoader, snapshotValues, type MetadataImage } from '@tidelog/metadata';
 import { Connections, NetworkBudgets } from '@tidelog/net';
+import { drainedIn, findingsIn, nearlyFull, type Finding } from '@tidelog/operations';
 import type { RaftNode } from '@tidelog/raft';
-import { openAdmin } from './admin/admin-endpoint.ts';
-import { EventHistory } from './events/event-history.ts';
-import { drainedIn } from './drain/drains.ts';
-import { findingsIn, nearlyFull, type Finding } from './findings.ts';
-import { countedNetwork, type Traffic } from './links/counted-network.ts';
-import { maxResponseBytes } from './links/peers.ts';
+import { allowAll, ClientQuotas, NodeSecurity, StandardAuthorizer, type Authorizer } from '@tidelog/security';
+import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
+import { logStoreConfig, networkLimits, quotaWindows } from './config/settings.ts';
 import { formatNode, isOnlyController, isOwnQuorum } from './first-voters.ts';
 import { openHttpWhenDue } from './http-endpoint.ts';
+import { isOfKafka } from './kafka-metadata.ts';
+import { countedNetwork } from './links/counted-network.ts';
+import { maxResponseBytes } from './links/peers.ts';
 import { ClusterMetrics } from './metrics/cluster-metrics.ts';
 import { exposeLogStore } from './metrics/log-metrics.ts';
-import { isOfKafka } from './kafka-metadata.ts';
-import type { ServerLogger } from './logging.ts';
-import type { MetricsRegistry } from './metrics/metrics-registry.ts';
-import { NamedMetrics } from './metrics/named-metrics.ts';
 import { exposeMetadata } from './metrics/metadata-metrics.ts';
+import { NamedMetrics } from './metrics/named-metrics.ts';
 import { exposeProcess } from './metrics/process-metrics.ts';
-import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
-import type { Properties } from './config/properties.ts';
+import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
 import { startController } from './roles/controller-role.ts';
 import { createQuorumMember } from './roles/quorum-member.ts';
-import { NodeSecurity } from './security/node-security.ts';
-import { logStoreConfig, networkLimits, quotaWindows } from './config/settings.ts';
 import { Stops } from './stops.ts';
-import {
-  formatStorage,
-  isUnformatted,
-  openStorage,
-  StorageError,
-  type DirectoryIdentity,
-  type OpenedStorage,
-} from './storage.ts';
-
-export interface NodeOptions {
-  readonly world: World;
-  readonly texts: Properties;
-  readonly logger: ServerLogger;
-  readonly metrics: MetricsRegistry;
-  /** Whether storage that is not formatted is formatted; `storage.format.on.start` has to allow it too. */
-  readonly format: boolean;
-  /** The cluster to format for; else `storage.cluster.id`. */
-  readonly clusterId?: string | undefined;
-  /** Aborted: the node is not wanted any more. A start under way ends, after the same stops as a node that served. */
-  readonly signal?: AbortSignal;
-  /** The process cannot go on and should exit. */
-  readonly onFatal: (error: Error) => void;
-}
-
-export interface LinkOptions {
-  /** One of the connections broke. */
-  readonly onLost?: () => void;
-  /** Where it is counted what goes over them. */
-  readonly traffic?: Traffic;
-}
-
-/** What the roles share. */
-export interface NodeParts extends NodeOptions {
-  readonly config: NodeConfig;
-  readonly identities: readonly DirectoryIdentity[];
-  readonly realClusterId: string;
-  readonly directoryIdOf: (path: string) => Uuid;
-  readonly store: LogStore;
-  readonly raft: RaftNode;
-  readonly loader: MetadataLoader;
-  readonly history: EventHistory;
-  readonly incarnationId: Uuid;
-  readonly onControllerChange: (listener: () => void) => void;
-  /** Memory for requests, shared by all listeners. */
-  readonly budgets: NetworkBudgets;
-  readonly security: NodeSecurity;
-  /** Of all that the node serves, whatever its roles. */
-  readonly authorizer: Authorizer;
-  readonly quotas: ClientQuotas;
-  /** A pool of connections to controllers that is closed when the node stops. `onLost`: one of them broke. */
-  readonly connectionsFor: (purpose: string, options?: LinkOptions) => Connections;
-  /** Runs when the node stops, before what was added earlier. */
-  readonly onStop: (stop: () => Promise<void> | void) => void;
-}
+import { formatStorage, isUnformatted, openStorage, StorageError, type OpenedStorage } from './storage.ts';
 
 export class TidelogNode {
   readonly config: NodeConfig;

@@ -5,10 +5,11 @@
  *   down ──start──▶ starting ──▶ up ──stop──▶ stopping ──▶ down
  *                      └───── kill, fatal ───────┴───────▶ down
  */
-import { MetricsRegistry, TidelogNode, type Properties, type ServerLogger } from '@tidelog/server';
+import type { Properties } from '@tidelog/config';
 import type { LogFields } from '@tidelog/core';
-import { createGatedWorld } from './gated-world.ts';
+import { MetricsRegistry, TidelogNode, type ServerLogger } from '@tidelog/server';
 import { Gate } from './gate.ts';
+import { createGatedWorld } from './gated-world.ts';
 import type { Links } from './links.ts';
 import type { LogLine } from './log-line.ts';
 

@@ -3,7 +3,7 @@
  * and with a prefix, for a client that has logged in and one that has not. An API that is not in the table fails.
  */
 import { createNodeWorld, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
-import { newPartition, StandardAuthorizer, type Operation, type ResourceType } from '@tidelog/metadata';
+import { newPartition } from '@tidelog/metadata';
 import {
   AclOperationCode,
   AclPatternType,
@@ -21,10 +21,11 @@ import {
   Produce,
   UnregisterBroker,
 } from '@tidelog/protocol';
+import { StandardAuthorizer, type Operation, type ResourceType } from '@tidelog/security';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { accessTable, fetchRequest, type Access, type Named } from '../testing/access-table.ts';
-import { LoneBroker } from '../testing/lone-broker.ts';
 import { pause, until } from '../testing/client.ts';
+import { LoneBroker } from '../testing/lone-broker.ts';
 import { batchOf } from '../testing/records.ts';
 
 const orders: Named = { name: 'orders', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ' };

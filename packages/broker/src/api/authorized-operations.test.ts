@@ -1,5 +1,4 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
-import { allowAll, type Authorizer, type Operation } from '@tidelog/metadata';
 import { bind, type BoundHandler } from '@tidelog/net';
 import {
   DescribeCluster,
@@ -10,13 +9,14 @@ import {
   type RequestInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
+import { allowAll, type Authorizer, type Operation } from '@tidelog/security';
 import { expect, test } from 'vitest';
 import { quotasWith } from '../testing/quotas.ts';
 import { TestController } from '../testing/test-controller.ts';
 import { TopicCreation } from '../topics/topic-creation.ts';
-import { describeCluster } from './describe-cluster.ts';
-import { describeTopicPartitions } from './describe-topic-partitions.ts';
-import { metadata, type MetadataDeps } from './metadata.ts';
+import { describeCluster } from './metadata/describe-cluster.ts';
+import { describeTopicPartitions } from './metadata/describe-topic-partitions.ts';
+import { metadata, type MetadataDeps } from './metadata/metadata.ts';
 
 const notAsked = -2_147_483_648;
 /** One bit each for WRITE (4) and DESCRIBE (8). */

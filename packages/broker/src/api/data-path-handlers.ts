@@ -1,22 +1,20 @@
 /** The handlers through which records flow, bound to what they stand on; the broker adds them to its list. */
+import type { ProducerIds, TransactionCoordinator, TransactionGate } from '@tidelog/coordinator';
 import type { Metrics, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
-import type { Authorizer, ClientQuotas } from '@tidelog/metadata';
 import { bind, type BoundHandler } from '@tidelog/net';
+import type { Authorizer, ClientQuotas } from '@tidelog/security';
+import { fetch } from '../fetch/fetch.ts';
 import { FollowerConnections } from '../fetch/follower-connections.ts';
+import { listOffsets } from '../fetch/list-offsets.ts';
+import { offsetForLeaderEpoch } from '../fetch/offset-for-leader-epoch.ts';
 import { SessionCache } from '../fetch/session-cache.ts';
-import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
-import type { TransactionGate } from '../coordinator/transaction/transaction-gate.ts';
-import type { ProducerIds } from '../producer-ids.ts';
+import { produce } from '../produce/produce.ts';
 import type { Replicas } from '../replication/replicas.ts';
-import { deleteRecords } from './delete-records.ts';
-import { describeLogDirs } from './describe-log-dirs.ts';
-import { describeProducers } from './describe-producers.ts';
-import { fetch } from './fetch.ts';
-import { initProducerId } from './init-producer-id.ts';
-import { listOffsets } from './list-offsets.ts';
-import { offsetForLeaderEpoch } from './offset-for-leader-epoch.ts';
-import { produce } from './produce.ts';
+import { deleteRecords } from './admin/delete-records.ts';
+import { describeLogDirs } from './admin/describe-log-dirs.ts';
+import { describeProducers } from './transactions/describe-producers.ts';
+import { initProducerId } from './transactions/init-producer-id.ts';
 
 export interface DataPathDeps {
   readonly world: World;

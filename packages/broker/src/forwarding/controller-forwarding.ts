@@ -4,8 +4,7 @@
  * (request.timeout.ms) ends. Refuses a request that is too large for the controller once it is in its envelope.
  */
 import { Chunks, type Logger, type Millis, type World } from '@tidelog/core';
-import { partsOf } from '@tidelog/metadata';
-import { RefusedRequestError, type RequestContext } from '@tidelog/net';
+import { RefusedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
 import {
   DefaultPrincipalData,
   Envelope,
@@ -17,7 +16,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import type { ControllerChannel } from '../channels.ts';
+import { partsOf } from '@tidelog/security';
 
 export interface ForwardingDeps {
   readonly world: World;

@@ -1,7 +1,6 @@
 /** The members of a group of either protocol, with the partitions that they have now. */
+import { assignmentIn, type Group } from '@tidelog/coordinator';
 import type { MetadataImage } from '@tidelog/metadata';
-import { assignmentIn } from '../coordinator/group/core/consumer/consumer-protocol-bytes.ts';
-import type { Group } from '../coordinator/group/core/group-host.ts';
 
 export interface AssignedMember {
   readonly memberId: string;

@@ -1,9 +1,7 @@
-import { Slices } from '@tidelog/net';
+import { commitOffset, GroupHarness } from '@tidelog/coordinator/testing';
+import { Slices, type PeerConnections } from '@tidelog/net';
 import { afterEach, expect, test } from 'vitest';
-import type { PeerConnections } from '../channels.ts';
-import { commitOffset } from '../testing/classic-members.ts';
 import { produce } from '../testing/client.ts';
-import { GroupHarness } from '../testing/group-harness.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import { GroupLags, type GroupLag } from './group-lag.ts';
 

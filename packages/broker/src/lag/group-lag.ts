@@ -2,10 +2,8 @@
  * What the groups that this broker coordinates are behind, in records and in time. Each group has one coordinator, so
  * over all brokers each group is told once. It is read off the coordinator's state when somebody looks, in steps.
  */
+import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
 import type { Millis } from '@tidelog/core';
-import type { GroupCore } from '../coordinator/group/core/group-core.ts';
-import type { Group } from '../coordinator/group/core/group-host.ts';
-import type { GroupOffsets } from '../coordinator/group/core/offsets/offset-store.ts';
 import { membersOf, type AssignedMember } from './assigned-members.ts';
 import { LogEnds, type LogEndsDeps, type TopicPartition } from './log-ends.ts';
 

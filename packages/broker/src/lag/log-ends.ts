@@ -4,8 +4,8 @@
  * happens unless somebody looks.
  */
 import type { Millis, World } from '@tidelog/core';
+import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
-import type { PeerConnection, PeerConnections } from '../channels.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { LogEndHistory } from './core/log-end-history.ts';
 

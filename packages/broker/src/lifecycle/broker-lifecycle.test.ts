@@ -1,7 +1,7 @@
 import { createNodeWorld, silentLogger, type LogFields, type Millis, type World } from '@tidelog/core';
+import type { ControllerChannel } from '@tidelog/net';
 import { BrokerHeartbeat, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import type { ControllerChannel } from '../channels.ts';
 import { until } from '../testing/client.ts';
 import { BrokerLifecycle, type LifecycleDeps } from './broker-lifecycle.ts';
 

@@ -5,8 +5,8 @@
  */
 import { Driver, RateLimitedLog, type Logger, type Millis, type Timer, type Uuid, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
+import type { ControllerChannel } from '@tidelog/net';
 import { BrokerHeartbeat, BrokerRegistration, ErrorCode, errorName, isRetriable } from '@tidelog/protocol';
-import type { ControllerChannel } from '../channels.ts';
 import {
   LifecycleCore,
   type LifecycleEffect,

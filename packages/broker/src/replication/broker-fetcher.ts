@@ -5,8 +5,8 @@
  * Effects that arise while effects are performed are queued behind them.
  */
 import type { Deadline, Deadlines, Logger, Millis, World } from '@tidelog/core';
+import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, errorName, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
-import type { PeerConnection } from '../channels.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { FetcherCore } from './core/fetcher-core.ts';
 import type { Applied, FetchAnswer, FetcherEffect, FetcherInput, FetchPlan } from './core/fetcher-events.ts';

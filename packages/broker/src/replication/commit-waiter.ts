@@ -1,19 +1,7 @@
 /** Waits for one append to be committed, up to a deadline, and turns the answer into a promise. */
-import type { Chunks, Deadline, Deadlines, Millis } from '@tidelog/core';
-import type { VerificationGuard } from '@tidelog/log';
+import type { Deadline, Deadlines, Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { AppendWaiter } from './core/partition-events.ts';
-
-/** An append that waits for its replication, for coordinators. */
-export interface CommittedAppend {
-  readonly topic: string;
-  readonly partition: number;
-  readonly records: Chunks;
-  readonly expectedLeaderEpoch?: number;
-  readonly verificationGuard?: VerificationGuard | undefined;
-  readonly transactionVersion?: number;
-  readonly timeoutMs: Millis;
-}
 
 export class CommitWaiter implements AppendWaiter {
   readonly promise: Promise<ErrorCode>;

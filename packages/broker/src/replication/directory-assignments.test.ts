@@ -1,8 +1,8 @@
 import { createNodeWorld, randomUuid, silentLogger } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
+import type { ControllerChannel } from '@tidelog/net';
 import type { AssignReplicasToDirs, RequestOf, ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import type { ControllerChannel } from '../channels.ts';
 import { until } from '../testing/client.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 

@@ -5,8 +5,8 @@
  */
 import type { Logger, Uuid, World } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
+import type { ControllerChannel } from '@tidelog/net';
 import { AssignReplicasToDirs, ErrorCode, errorName } from '@tidelog/protocol';
-import type { ControllerChannel } from '../channels.ts';
 
 export interface DirectoryAssignment {
   readonly topicId: Uuid;

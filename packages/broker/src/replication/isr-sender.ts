@@ -4,8 +4,8 @@
  * to.
  */
 import type { Counter, Logger, Metrics, Millis, World } from '@tidelog/core';
+import type { ControllerChannel } from '@tidelog/net';
 import { AlterPartition, ErrorCode, errorName, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
-import type { ControllerChannel } from '../channels.ts';
 import type { IsrProposal } from './core/partition-events.ts';
 import type { Replica } from './replica.ts';
 

@@ -1,5 +1,5 @@
 /** The fetchers of this broker, one per broker that leads something it follows; opened and closed as that changes. */
-import type { PeerConnections } from '../channels.ts';
+import type { PeerConnections } from '@tidelog/net';
 import { BrokerFetcher, type BrokerFetcherDeps } from './broker-fetcher.ts';
 import type { Replica } from './replica.ts';
 

@@ -3,17 +3,17 @@
  * went away, promotes and demotes; a topic that is deleted and created again under its name is another topic (another
  * id) and shares nothing with the old one. It refuses to decide anything about a partition: that is PartitionCore's.
  */
+import type { CommittedAppend, LeadershipListener } from '@tidelog/coordinator';
 import { Deadlines, RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
 import type { AppendOutcome } from '@tidelog/log';
 import { emptyMetadataImage, type MetadataDelta, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { TopicMetrics } from '../topic-metrics.ts';
 import { brokersOfPartition, brokerViewOf } from './broker-view.ts';
-import { CommitWaiter, type CommittedAppend } from './commit-waiter.ts';
+import { CommitWaiter } from './commit-waiter.ts';
 import type { BrokerView, PartitionInput } from './core/partition-events.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 import { IsrSender } from './isr-sender.ts';
-import type { LeadershipListener } from './leadership-listener.ts';
 import { LogScrub } from './log-scrub.ts';
 import { ReplicaFetchers } from './replica-fetchers.ts';
 import { ReplicaLogs, type PlacedPartition } from './replica-logs.ts';

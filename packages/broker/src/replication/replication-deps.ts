@@ -2,7 +2,7 @@
 import type { Logger, Metrics, Millis, World } from '@tidelog/core';
 import type { LogConfig, LogStore } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
-import type { ControllerChannel, PeerConnections } from '../channels.ts';
+import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import type { ReplicationRates } from './replication-quotas.ts';
 
 /** The settings of a topic as replication needs them, already resolved: topic over broker over default. */

@@ -4,8 +4,9 @@
  * broker's, and both follow the metadata. Its users hold back only
  * replicas that are behind.
  */
+import { ConfigResourceType } from '@tidelog/config';
 import { WindowedRate, type Clock, type Millis } from '@tidelog/core';
-import { ConfigResourceType, resourceOfKey, type MetadataDelta, type MetadataImage } from '@tidelog/metadata';
+import { resourceOfKey, type MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 
 export type ReplicationSide = 'leader' | 'follower';
 

@@ -4,13 +4,13 @@
  * asks the groups' coordinators how far they have read. Followers delete nothing for its age or size, only what their
  * leader has deleted, so that whoever leads next still has it. DeleteRecords and compaction wait for nobody.
  */
+import { coordinatorOf, offsetsTopic } from '@tidelog/coordinator';
 import type { LogFields, Logger, Metrics, Millis } from '@tidelog/core';
 import type { LogStore, PartitionLog, RetentionWait, Withheld } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
+import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, OffsetFetch } from '@tidelog/protocol';
-import type { PeerConnection, PeerConnections } from '../channels.ts';
 import type { Replicas } from '../replication/replicas.ts';
-import { coordinatorOf, offsetsTopic } from '../topics/coordinator-topics.ts';
 import { slowestReader, type Reader } from './core/slowest-reader.ts';
 
 export interface WaitSettings {

@@ -3,11 +3,12 @@
  * log. The brokers are asked only after a jump, or where nothing is remembered. Kafka's protocol has no request for the
  * time: they tell it in DescribeConfigs, under a key that is shown only when it is asked for by name.
  */
+import { ConfigResourceType } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
-import { ConfigResourceType, type MetadataImage } from '@tidelog/metadata';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { PeerConnections } from '@tidelog/net';
 import { DescribeConfigs } from '@tidelog/protocol';
-import type { PeerConnections } from '../channels.ts';
 
 export const wallClockKey = 'wall.clock.ms';
 

@@ -2,7 +2,6 @@
  * What a client has to be allowed for each API of a broker listener: the measure of the test that asks all of them.
  * The resources of a request all have the same name, whatever they are.
  */
-import type { Operation, ResourceType } from '@tidelog/metadata';
 import {
   AddOffsetsToTxn,
   AddPartitionsToTxn,
@@ -44,6 +43,7 @@ import {
   type Api,
   type RequestInputOf,
 } from '@tidelog/protocol';
+import type { Operation, ResourceType } from '@tidelog/security';
 import { batchOf } from './records.ts';
 
 export interface Named {

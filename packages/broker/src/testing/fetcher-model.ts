@@ -11,9 +11,8 @@ import type {
   FetcherEffect,
   FetcherInput,
   FetchPlan,
-  FollowedReplica,
 } from '../replication/core/fetcher-events.ts';
-import type { FollowedPartition } from '../replication/core/followed-partition.ts';
+import type { FollowedPartition, FollowedReplica } from '../replication/core/followed-partition.ts';
 
 interface Data extends FetchedData {
   readonly records: number;

@@ -3,17 +3,11 @@
  * that takes every registration and answers heartbeats as the test says.
  */
 import { tmpdir } from 'node:os';
+import { defaultGroupConfig } from '@tidelog/coordinator';
 import { Chunks, createNodeWorld, noMetrics, randomUuid, silentLogger, type World } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
-import {
-  allowAll,
-  encodeRecord,
-  MetadataLoader,
-  type AnyMetadataRecord,
-  type Authorizer,
-  type StandardAuthorizer,
-} from '@tidelog/metadata';
-import { Slices, TokenSecret, type BoundHandler, type RequestContext } from '@tidelog/net';
+import { encodeRecord, MetadataLoader, type AnyMetadataRecord } from '@tidelog/metadata';
+import { Slices, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
   AllocateProducerIds,
   BrokerHeartbeat,
@@ -25,12 +19,13 @@ import {
   type RequestInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import { Broker } from '../broker.ts';
+import { allowAll, type Authorizer, type StandardAuthorizer } from '@tidelog/security';
+import { TokenSecret } from '@tidelog/security/sasl';
 import type { BrokerConfig } from '../broker-config.ts';
-import { defaultGroupConfig } from '../coordinator/group/core/group-config.ts';
+import { Broker } from '../broker.ts';
 import { quotasWith } from './quotas.ts';
-import { transactionConfig } from './transactions.ts';
 import { defaultReplicationConfig } from './test-broker.ts';
+import { transactionConfig } from './transactions.ts';
 
 type HeartbeatRequest = RequestInputOf<typeof BrokerHeartbeat>;
 type HeartbeatAnswer = Partial<ResponseOf<typeof BrokerHeartbeat>>;

@@ -1,5 +1,5 @@
 import { noMetrics, type Clock } from '@tidelog/core';
-import { ClientQuotas } from '@tidelog/metadata';
+import { ClientQuotas } from '@tidelog/security';
 
 /** As a broker has them that was told nothing about them; there are none until they follow some metadata. */
 export function quotasWith(clock: Clock): ClientQuotas {

@@ -3,6 +3,7 @@
  * handlers. Requests go through their codecs, as on the wire.
  */
 import { tmpdir } from 'node:os';
+import { PartitionMarkers, ProducerIds, TransactionCoordinator, TransactionGate } from '@tidelog/coordinator';
 import {
   createNodeWorld,
   noMetrics,
@@ -13,18 +14,20 @@ import {
   type World,
 } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type LogConfig } from '@tidelog/log';
-import { allowAll, type Authorizer } from '@tidelog/metadata';
-import { Slices, type BoundHandler, type RequestContext } from '@tidelog/net';
+import {
+  Slices,
+  type BoundHandler,
+  type ChannelSendOptions,
+  type ControllerChannel,
+  type PeerConnections,
+  type RequestContext,
+} from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
+import { allowAll, type Authorizer } from '@tidelog/security';
 import { dataPathHandlers } from '../api/data-path-handlers.ts';
-import type { ControllerChannel, PeerConnections, SendOptions } from '../channels.ts';
-import { ProducerIds } from '../producer-ids.ts';
 import { Replicas } from '../replication/replicas.ts';
-import { faultyDisk, type FaultyDisk } from './faulty-disk.ts';
 import type { ReplicationConfig } from '../replication/replication-deps.ts';
-import { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
-import { PartitionMarkers } from '../coordinator/transaction/partition-markers.ts';
-import { TransactionGate } from '../coordinator/transaction/transaction-gate.ts';
+import { faultyDisk, type FaultyDisk } from './faulty-disk.ts';
 import { quotasWith } from './quotas.ts';
 import { readableMetrics } from './readable-metrics.ts';
 import { transactionConfig } from './transactions.ts';
@@ -208,7 +211,7 @@ function onAbort(signal: AbortSignal | undefined, callback: () => void): void {
   else signal?.addEventListener('abort', callback);
 }
 
-export interface RequestOptions extends Pick<SendOptions, 'version'> {
+export interface RequestOptions extends Pick<ChannelSendOptions, 'version'> {
   readonly clientId?: string | null;
   readonly connectionId?: number;
   /** Aborts when the client hangs up. */

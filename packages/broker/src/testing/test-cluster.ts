@@ -1,7 +1,6 @@
 /** Brokers that replicate from one another inside a test process, with links that can be cut. */
-import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
-import { AllocateProducerIds, AlterPartition } from '@tidelog/protocol';
-import type { ControllerChannel, PeerConnections } from '../channels.ts';
+import type { ControllerChannel, PeerConnections } from '@tidelog/net';
+import { AllocateProducerIds, AlterPartition, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { TestBroker, type TestBrokerOptions } from './test-broker.ts';
 import { TestController } from './test-controller.ts';
 

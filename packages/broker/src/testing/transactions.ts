@@ -1,5 +1,5 @@
 /** The transaction coordinator's settings in tests of a broker. */
-import type { TransactionCoordinatorConfig } from '../coordinator/transaction/transaction-coordinator.ts';
+import type { TransactionCoordinatorConfig } from '@tidelog/coordinator';
 
 export const transactionConfig: TransactionCoordinatorConfig = {
   maxTimeoutMs: 900_000,

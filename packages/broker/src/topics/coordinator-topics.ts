@@ -2,19 +2,8 @@
  * How the coordinators' topics are created: partitions, replication and configs of `__consumer_offsets` and
  * `__transaction_state`, from `offsets.topic.*` and `transaction.state.log.*`; and who coordinates what.
  */
-import { coordinatorPartition } from '@tidelog/core';
-import type { MetadataImage } from '@tidelog/metadata';
+import { offsetsTopic, transactionTopic } from '@tidelog/coordinator';
 import type { TopicSpec } from './topic-creation.ts';
-
-export const offsetsTopic = '__consumer_offsets';
-export const transactionTopic = '__transaction_state';
-
-/** The broker that coordinates a group or a transactional id; undefined while there is none. */
-export function coordinatorOf(image: MetadataImage, topicName: string, key: string): number | undefined {
-  const topic = image.topics.get(topicName);
-  const leader = topic?.partitions.get(coordinatorPartition(key, topic.partitions.size))?.leader ?? -1;
-  return leader < 0 ? undefined : leader;
-}
 
 export interface InternalTopicConfig {
   /** offsets.topic.num.partitions */

@@ -5,8 +5,8 @@
  */
 import { RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
+import type { ControllerChannel } from '@tidelog/net';
 import { CreateTopics, ErrorCode, errorName } from '@tidelog/protocol';
-import type { ControllerChannel } from '../channels.ts';
 
 export interface TopicSpec {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { offsetsAt } from '@tidelog/server';
+import { offsetsAt } from '@tidelog/operations';
 import { afterEach, beforeEach, expect, test, vi, type Mock } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addBrokers } from './brokers.ts';

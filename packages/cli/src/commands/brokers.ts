@@ -1,13 +1,13 @@
 /** `tidelog brokers`: shows the brokers, and empties those that are to go. */
+import { counted } from '@tidelog/core';
+import { homelessReason, lookAt, nameOf, planDrain, type DrainPlan, type Look } from '@tidelog/operations';
 import { ApiVersions, DescribeQuorum } from '@tidelog/protocol';
-import { homelessReason, lookAt, nameOf, planDrain, type DrainPlan, type Look } from '@tidelog/server';
 import type { Command } from 'commander';
 import { BrokerDrain, type DrainOutcome } from '../drain/drain-brokers.ts';
 import type { Admin } from '../support/admin.ts';
 import { cordonBrokers, cordonedKey } from '../support/alter-configs.ts';
 import { bytesText } from '../support/bytes-text.ts';
 import { wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
-import { counted } from '../support/counted.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { describeCluster, showBrokers } from './cluster.ts';

@@ -37,7 +37,7 @@ async function makeCertificates(to: string, { host, user, days }: DevFlags): Pro
     throw new Error(`--user ${user} would overwrite a file of the authority or the node: take another name`);
   }
   const directory = resolve(to);
-  const { createAuthority, issueCertificate } = await import('@tidelog/server');
+  const { createAuthority, issueCertificate } = await import('@tidelog/security');
   const common = { organization, days: Number(days) };
   mkdirSync(directory, { recursive: true });
   const write = (name: string, ...texts: readonly string[]): void => {

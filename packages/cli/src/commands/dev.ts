@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { createNodeWorld, randomUuid } from '@tidelog/core';
+import { counted, createNodeWorld, randomUuid } from '@tidelog/core';
 import { InvalidArgumentError, type Command } from 'commander';
 import { BrokerProcess } from '../dev/broker-process.ts';
 import { layoutOf, type Layout } from '../dev/core/layout.ts';
@@ -20,7 +20,6 @@ import {
 import { findPorts, passedOverLines } from '../dev/port-probe.ts';
 import { stopOnSignals } from '../dev/stop-signals.ts';
 import { collect } from '../support/common-options.ts';
-import { counted } from '../support/counted.ts';
 import { invocation } from '../support/invocation.ts';
 import { holderText, portHolder } from '../support/port-holder.ts';
 import { StatusLine } from '../support/status-line.ts';

@@ -1,10 +1,9 @@
 /** `tidelog doctor`: why clients cannot use a cluster, and what to change. Exits with 1 when something is wrong. */
+import { counted } from '@tidelog/core';
+import { addressText, diagnose, type Answer, type Examination, type DoctorFinding } from '@tidelog/operations';
 import type { Command } from 'commander';
-import { diagnose, type Finding } from '../doctor/core/diagnosis.ts';
-import { addressText, type Answer, type Examination } from '../doctor/core/examination.ts';
 import { examine } from '../doctor/examine.ts';
 import { withCommonOptions, type CommonFlags } from '../support/common-options.ts';
-import { counted } from '../support/counted.ts';
 import { printJson, printTable } from '../support/output.ts';
 
 const examples = `
@@ -26,7 +25,7 @@ export function addDoctor(program: Command): void {
     });
 }
 
-function print({ bootstrap, brokers, clusterId, partitions }: Examination, findings: readonly Finding[]): void {
+function print({ bootstrap, brokers, clusterId, partitions }: Examination, findings: readonly DoctorFinding[]): void {
   const rows = [
     ...bootstrap.map(({ address, answer }) => ({ who: 'bootstrap', address, state: stateOf(answer) })),
     ...brokers.map(({ id, address, answer, isFenced }) => {

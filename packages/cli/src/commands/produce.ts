@@ -3,10 +3,9 @@ import { accessSync, constants, createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
-import { silentLogger, type Logger } from '@tidelog/core';
+import { counted, silentLogger, type Logger } from '@tidelog/core';
 import type { Command } from 'commander';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
-import { counted } from '../support/counted.ts';
 import { printJson } from '../support/output.ts';
 import { linesOf, recordOfJson, recordOfLine, type LineFormat } from '../support/record-input.ts';
 

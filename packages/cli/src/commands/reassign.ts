@@ -3,9 +3,9 @@
  * was, in the same format, so that a move can be undone.
  */
 import type { KafkaError } from '@tidelog/client';
+import { balancedAssignment } from '@tidelog/operations';
 import { DescribeCluster } from '@tidelog/protocol';
 import type { Command } from 'commander';
-import { balancedAssignment } from '../reassign/core/balanced-assignment.ts';
 import { alterReplicas, ongoingMoves } from '../reassign/moves.ts';
 import type { Admin } from '../support/admin.ts';
 import { collect, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';

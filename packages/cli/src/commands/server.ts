@@ -1,17 +1,9 @@
 /** `tidelog server`: one node, in the foreground, until SIGTERM or SIGINT. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { collectProperties, SettingsError } from '@tidelog/config';
 import { createNodeWorld } from '@tidelog/core';
-import {
-  collectProperties,
-  createLogger,
-  logLevelOf,
-  MetricsRegistry,
-  nodeIdOf,
-  SettingsError,
-  TidelogNode,
-  type ServerLogger,
-} from '@tidelog/server';
+import { createLogger, logLevelOf, MetricsRegistry, nodeIdOf, TidelogNode, type ServerLogger } from '@tidelog/server';
 import type { Command } from 'commander';
 import { optimizeSooner } from '../support/compilation.ts';
 import { collectLessOften, receivedBuffersCollector } from '../support/garbage-collection.ts';

@@ -1,17 +1,13 @@
 /** `tidelog storage`: what Kafka's kafka-storage does: ids, formatting, what is formatted. */
 import { readFileSync } from 'node:fs';
+import { collectProperties, parseVoters, SettingsError } from '@tidelog/config';
 import { createNodeWorld, randomUuid } from '@tidelog/core';
+import { parseFirstUser, removeFirstUsers, writeFirstUsers } from '@tidelog/security';
 import {
-  collectProperties,
   formatNode,
   nodeConfigOf,
-  parseFirstUser,
-  parseVoters,
   readIdentity,
-  SettingsError,
   supportedFeatures,
-  removeFirstUsers,
-  writeFirstUsers,
   type FirstVoters,
   type NodeConfig,
 } from '@tidelog/server';

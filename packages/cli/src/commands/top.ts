@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@tidelog/client';
-import { offsetsAt, ownSight, readGroups, readTopics, UnreadTimes } from '@tidelog/server';
+import { offsetsAt, ownSight, readGroups, readTopics, UnreadTimes } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { bytesText } from '../support/bytes-text.ts';
 import { wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';

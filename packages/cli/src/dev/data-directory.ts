@@ -5,8 +5,9 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { collectProperties, parseEndpoints, parseVoters } from '@tidelog/config';
 import { createNodeWorld } from '@tidelog/core';
-import { collectProperties, parseEndpoints, parseVoters, readIdentity } from '@tidelog/server';
+import { readIdentity } from '@tidelog/server';
 
 export interface FoundCluster {
   readonly clusterId: string;

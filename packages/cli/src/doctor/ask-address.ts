@@ -2,11 +2,17 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import { KafkaError } from '@tidelog/client';
-import { DescribeCluster, DescribeConfigs, ErrorCode, errorName, SaslHandshake } from '@tidelog/protocol';
-import type { ResponseOf } from '@tidelog/protocol';
+import { addressText, type Address, type Answer } from '@tidelog/operations';
+import {
+  DescribeCluster,
+  DescribeConfigs,
+  ErrorCode,
+  errorName,
+  SaslHandshake,
+  type ResponseOf,
+} from '@tidelog/protocol';
 import type { Admin } from '../support/admin.ts';
 import { withAdmin, type CommonFlags } from '../support/common-options.ts';
-import { addressText, type Address, type Answer } from './core/examination.ts';
 
 export type Described = ResponseOf<typeof DescribeCluster>;
 

@@ -1,8 +1,8 @@
 /** Goes the way that a client goes: bootstrap servers, what they say of the cluster, every address that they name. */
 import { parseBrokers, type Topic } from '@tidelog/client';
+import { addressText, type Examination, type PartitionCounts } from '@tidelog/operations';
 import { withAdmin, type CommonFlags } from '../support/common-options.ts';
 import { askAddress, type AddressReport } from './ask-address.ts';
-import { addressText, type Examination, type PartitionCounts } from './core/examination.ts';
 
 export async function examine(flags: CommonFlags): Promise<Examination> {
   const addresses = parseBrokers(flags.bootstrapServer);

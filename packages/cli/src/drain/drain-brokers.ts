@@ -3,22 +3,22 @@
  * do is read off the cluster, again and again: whoever breaks it off can go on later.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ElectLeaders } from '@tidelog/protocol';
+import { counted } from '@tidelog/core';
 import {
   DrainProgress,
   lookAt,
   nameOf,
   planDrain,
   silenceMs,
+  type Assignment,
   type DrainPlan,
   type DrainStand,
   type Look,
-} from '@tidelog/server';
-import type { Assignment } from '../reassign/core/balanced-assignment.ts';
+} from '@tidelog/operations';
+import { ElectLeaders } from '@tidelog/protocol';
 import { alterReplicas } from '../reassign/moves.ts';
 import type { Admin } from '../support/admin.ts';
 import { bytesText } from '../support/bytes-text.ts';
-import { counted } from '../support/counted.ts';
 import { byTopic } from '../support/partitions-file.ts';
 import { endLimits, limitMoves, limitRate } from './throttle.ts';
 

@@ -4,9 +4,8 @@
  *
  * What was set is found again by the drained broker, which is in each list: also by whoever ends what another began.
  */
+import type { Assignment, PartitionState } from '@tidelog/operations';
 import { DescribeConfigs } from '@tidelog/protocol';
-import type { PartitionState } from '@tidelog/server';
-import type { Assignment } from '../reassign/core/balanced-assignment.ts';
 import type { Asking } from '../support/admin.ts';
 import { alterConfigs, Operation, ResourceType, type ConfigChange } from '../support/alter-configs.ts';
 import { byTopic } from '../support/partitions-file.ts';

@@ -2,8 +2,8 @@
  * `--command-config`: the file of client properties that Kafka's tools take. What has no meaning for a command that
  * asks once is told.
  */
-import { clientCredentials, type SaslLogin } from '@tidelog/client';
-import { parseJaasLogin } from '@tidelog/net';
+import type { SaslLogin } from '@tidelog/client';
+import { clientCredentials, parseJaasLogin } from '@tidelog/security/sasl';
 
 export interface ClientSettings {
   readonly bootstrapServers?: string;

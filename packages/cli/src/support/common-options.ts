@@ -32,7 +32,8 @@ export function withCommonOptions(command: Command): Command {
 async function readCommandConfig(command: Command): Promise<void> {
   const { commandConfig: file } = command.opts<{ readonly commandConfig?: string }>();
   if (file === undefined) return;
-  const { collectProperties, tlsOfProperties } = await import('@tidelog/server');
+  const { collectProperties } = await import('@tidelog/config');
+  const { tlsOfProperties } = await import('@tidelog/security');
   const texts = collectProperties({ file: readFileSync(file, 'utf8') });
   const properties = clientPropertiesOf(texts, file);
   const take = (option: string, key: keyof ClientSettings): void => {

@@ -5,8 +5,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { collectProperties } from '@tidelog/config';
 import { createNodeWorld, must, silentLogger } from '@tidelog/core';
-import { collectProperties, MetricsRegistry, readIdentity, TidelogNode, type NodeOptions } from '@tidelog/server';
+import { MetricsRegistry, readIdentity, TidelogNode, type NodeOptions } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
 import { Command } from 'commander';
 import { addStorage } from '../commands/storage.ts';

@@ -1,4 +1,5 @@
 /** Users who log in by SCRAM. The cluster gets a salted password, of which it keeps what checks a login (KIP-554). */
+import { AlterUserScramCredentials, DescribeUserScramCredentials, ErrorCode } from '@tidelog/protocol';
 import {
   saltedPassword,
   scramHashes,
@@ -6,8 +7,7 @@ import {
   scramNumbers,
   storedIterations,
   type ScramMechanism,
-} from '@tidelog/net';
-import { AlterUserScramCredentials, DescribeUserScramCredentials, ErrorCode } from '@tidelog/protocol';
+} from '@tidelog/security/sasl';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
 import { check, refused } from '../kafka-error.ts';

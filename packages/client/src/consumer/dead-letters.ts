@@ -1,7 +1,7 @@
 /** Messages that no attempt could process, in a topic of their own, so that the others go on and none is lost. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
-import type { FailedMessage } from './handler-run.ts';
+import type { Message } from './message.ts';
 
 export class DeadLetters {
   readonly #topic: string;
@@ -32,4 +32,9 @@ export class DeadLetters {
   async close(): Promise<void> {
     await this.#producer.close();
   }
+}
+
+/** As it came, in bytes. */
+export interface FailedMessage extends Message {
+  readonly attempts: number;
 }

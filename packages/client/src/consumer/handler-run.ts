@@ -7,9 +7,9 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/core/backoff.ts';
 import { sleep } from '../cluster/patience.ts';
 import { callHandler } from '../telemetry/tracing.ts';
+import { DeadLetters, type FailedMessage } from './dead-letters.ts';
 import type { Intake } from './intake.ts';
-import { DeadLetters } from './dead-letters.ts';
-import { bytesOf, messageOf, type Message } from './message.ts';
+import { bytesOf, messageOf } from './message.ts';
 import type { HandedOut } from './partition-feed.ts';
 import { RunLoop } from './run-loop.ts';
 
@@ -38,11 +38,6 @@ export interface RunOptions {
    * Without either the run rejects with the error, and the message comes again.
    */
   readonly onFailed?: ((error: unknown, failed: FailedMessage) => void | Promise<void>) | undefined;
-}
-
-/** As it came, in bytes. */
-export interface FailedMessage extends Message {
-  readonly attempts: number;
 }
 
 export type Handler<M> = (message: M) => unknown;

@@ -1,6 +1,6 @@
 /** What happened, and why. */
+import { count, oneOf, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
-import { count, oneOf, time, type Shape } from './shape.ts';
 
 export const eventKinds = ['broker', 'leader', 'replica', 'group', 'topic', 'config', 'controller'] as const;
 

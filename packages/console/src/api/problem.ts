@@ -1,5 +1,5 @@
+import type { Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
-import type { Shape } from './shape.ts';
 
 export const Problem = Type.Object(
   {

@@ -1,6 +1,6 @@
 /** Records: chosen, shown as what they are, and written. */
+import { count, oneOf, orNull, textOrNull, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
-import { count, oneOf, orNull, textOrNull, time, type Shape } from './shape.ts';
 
 const size = count('Of the whole, in bytes');
 

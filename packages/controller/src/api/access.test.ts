@@ -3,7 +3,7 @@
  * that denies, and with a prefix, for a client that has logged in and one that has not. An API that is not here fails.
  */
 import { Chunks, randomUuid, SeededRandom, silentLogger, zeroUuid } from '@tidelog/core';
-import { emptyMetadataImage, MetadataDelta, StandardAuthorizer, type Operation } from '@tidelog/metadata';
+import { emptyMetadataImage, MetadataDelta } from '@tidelog/metadata';
 import {
   AclOperationCode,
   AclPatternType,
@@ -47,6 +47,7 @@ import {
   type RequestOf,
 } from '@tidelog/protocol';
 import type { RaftHandlers } from '@tidelog/raft';
+import { StandardAuthorizer, type Operation } from '@tidelog/security';
 import { expect, test } from 'vitest';
 import { ShellHarness } from '../testing/shell-harness.ts';
 import { quorumHandlers } from './quorum.ts';

@@ -1,7 +1,7 @@
 /** DescribeAcls, CreateAcls and DeleteAcls v1-3, for those who may describe and alter the cluster. */
-import { answerDescribeAcls, refuseAclRequest } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@tidelog/protocol';
+import { answerDescribeAcls, refuseAclRequest } from '@tidelog/security';
 import { decideCreateAcls, type CreateAclsResponse } from '../core/decisions/create-acls.ts';
 import { decideDeleteAcls, type DeleteAclsResponse } from '../core/decisions/delete-acls.ts';
 import { pipelined, type ControllerDeps } from './controller-deps.ts';

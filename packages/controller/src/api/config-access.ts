@@ -1,7 +1,8 @@
 /** Who may change the configs of what: of topics and groups by their names, of all else by the cluster. */
-import { clusterResource, ConfigResourceType, type Resource } from '@tidelog/metadata';
+import { ConfigResourceType } from '@tidelog/config';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
+import { clusterResource, type Resource } from '@tidelog/security';
 import type { ConfigResource } from '../core/config-changes.ts';
 import type { Decision, DecisionContext } from '../core/decision.ts';
 import { refusedResources, type AlterConfigsResponse } from '../core/decisions/alter-configs.ts';

@@ -3,16 +3,12 @@
  * shape of the API's own response.
  */
 import type { Logger } from '@tidelog/core';
-import {
-  clusterResource,
-  type Authorizer,
-  type ClientQuotas,
-  type MetadataImage,
-  type Operation,
-} from '@tidelog/metadata';
-import type { RequestContext, TokenSecret } from '@tidelog/net';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { RaftNodeState } from '@tidelog/raft';
+import { clusterResource, type Authorizer, type ClientQuotas, type Operation } from '@tidelog/security';
+import type { TokenSecret } from '@tidelog/security/sasl';
 import type { Decision, DecisionContext } from '../core/decision.ts';
 
 /** What a handler answers in the place of a decision: NOT_CONTROLLER, or what else kept it from being made. */

@@ -1,7 +1,8 @@
 import { silentLogger } from '@tidelog/core';
-import { StandardAuthorizer } from '@tidelog/metadata';
-import { TokenSecret, type RequestContext } from '@tidelog/net';
+import type { RequestContext } from '@tidelog/net';
 import { CreateDelegationToken, ErrorCode, RenewDelegationToken } from '@tidelog/protocol';
+import { StandardAuthorizer } from '@tidelog/security';
+import { TokenSecret } from '@tidelog/security/sasl';
 import { expect, test } from 'vitest';
 import { ShellHarness } from '../testing/shell-harness.ts';
 

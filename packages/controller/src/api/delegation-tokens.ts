@@ -2,7 +2,7 @@
  * CreateDelegationToken v1-3, RenewDelegationToken v1-2 and ExpireDelegationToken v1-2 (KIP-48). A token is shown by
  * its HMAC; who wants one for somebody else needs CREATE_TOKENS on that user (KIP-373).
  */
-import { mayHandleTokens, partsOf, principalOf, userType, type DelegationTokenImage } from '@tidelog/metadata';
+import type { DelegationTokenImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import {
   CreateDelegationToken,
@@ -11,6 +11,7 @@ import {
   RenewDelegationToken,
   type ResponseInputOf,
 } from '@tidelog/protocol';
+import { mayHandleTokens, partsOf, principalOf, userType } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../core/decision.ts';
 import {
   decideCreateDelegationToken,

@@ -2,9 +2,9 @@
  * DescribeCluster v0-2 on a controller (KIP-919): the controllers, any of which answers. Brokers are not in it. Unlike
  * on a broker it takes the permission to alter the cluster.
  */
-import { authorizedOperations, clusterResource } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeCluster, ErrorCode } from '@tidelog/protocol';
+import { authorizedOperations, clusterResource } from '@tidelog/security';
 import { mayNot, pipelined, type ControllerDeps } from './controller-deps.ts';
 
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const;

@@ -4,7 +4,8 @@
  */
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
-import { refusal, type PartitionQuota } from '../core/decision.ts';
+import type { PartitionQuota } from '../core/decision.ts';
+import { refusal } from '../core/refusal.ts';
 import type { ControllerDeps } from './controller-deps.ts';
 
 const quota = 'controller_mutation_rate';

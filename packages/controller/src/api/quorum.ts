@@ -1,5 +1,4 @@
 /** What the quorum answers by itself on a controller listener, to those who may do it to the cluster. */
-import { clusterResource, type Authorizer, type Operation } from '@tidelog/metadata';
 import { bind, handler, type BoundHandler, type RequestContext, type VersionRange } from '@tidelog/net';
 import {
   AddRaftVoter,
@@ -17,6 +16,7 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import type { RaftHandler, RaftNode } from '@tidelog/raft';
+import { clusterResource, type Authorizer, type Operation } from '@tidelog/security';
 
 export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authorizer: Authorizer): BoundHandler[] {
   const served = <A extends Api>(

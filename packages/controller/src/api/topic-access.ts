@@ -1,7 +1,7 @@
 /** What clients may do to topics, which a permission on the whole cluster can stand for. */
-import { clusterResource } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
+import { clusterResource } from '@tidelog/security';
 import type { ControllerDeps } from './controller-deps.ts';
 
 export type TopicOperation = 'CREATE' | 'DELETE' | 'ALTER' | 'DESCRIBE' | 'DESCRIBE_CONFIGS';

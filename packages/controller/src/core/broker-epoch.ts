@@ -3,7 +3,8 @@
  * registered again, must not act on behalf of its successor.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import { refusal, type DecisionContext, type Verdict } from './decision.ts';
+import type { DecisionContext } from './decision.ts';
+import { refusal, type Verdict } from './refusal.ts';
 
 export interface BrokerIdentity {
   readonly brokerId: number;

@@ -12,11 +12,12 @@ import {
   validateTopicConfig,
   type ConfigTable,
   type ConfigTexts,
-  type MetadataRecord,
-} from '@tidelog/metadata';
+} from '@tidelog/config';
+import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import { refusal, type DecisionContext, type Refusal, type Verdict } from './decision.ts';
+import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
+import { refusal, type Refusal, type Verdict } from './refusal.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface ConfigResource {

@@ -4,7 +4,7 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { MetadataRecord, SupportedFeature } from '@tidelog/metadata';
-import type { TokenSecret } from '@tidelog/net';
+import type { TokenSecret } from '@tidelog/security/sasl';
 
 export interface ControllerConfig {
   /** broker.session.timeout.ms: a broker that is silent for so long is fenced. */

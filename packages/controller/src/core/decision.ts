@@ -4,10 +4,10 @@
  */
 import type { Millis, Random } from '@tidelog/core';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
-import type { ErrorCode } from '@tidelog/protocol';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { ControllerConfig } from './controller-config.ts';
 import type { PartitionIndex } from './partition-index.ts';
+import type { Verdict } from './refusal.ts';
 import type { TopicCollisions } from './topic-names.ts';
 
 /** What a decision may look at. */
@@ -43,16 +43,4 @@ export interface Decision<Response> {
   readonly response: Response;
   /** Every prefix of the records leaves a state that can be gone on from: many of them may take several batches. */
   readonly divisible?: boolean;
-}
-
-export interface Refusal {
-  readonly errorCode: ErrorCode;
-  readonly errorMessage: string;
-}
-
-/** Why a request, or one item of it, is refused; undefined when it is not. */
-export type Verdict = Refusal | undefined;
-
-export function refusal(errorCode: ErrorCode, errorMessage: string): Refusal {
-  return { errorCode, errorMessage };
 }

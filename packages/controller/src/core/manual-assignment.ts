@@ -2,8 +2,9 @@
  * Replica lists that a person wrote: what they must be like before anything is done with them.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import { refusal, type DecisionContext, type Verdict } from './decision.ts';
+import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
+import { refusal, type Verdict } from './refusal.ts';
 
 /** INVALID_REPLICA_ASSIGNMENT unless the brokers exist, each once, and as many as `replicationFactor` if given. */
 export function judgeAssignment(

@@ -1,6 +1,6 @@
 /** Decisions with more records than a call takes arguments. */
+import { ConfigResourceType } from '@tidelog/config';
 import { must, randomUuid } from '@tidelog/core';
-import { ConfigResourceType } from '@tidelog/metadata';
 import { beforeAll, expect, test } from 'vitest';
 import { CoreHarness } from '../testing/core-harness.ts';
 import { decideAlterConfigs } from './decisions/alter-configs.ts';

@@ -1,13 +1,8 @@
 /**
  * The configs of a new topic as the response to CreateTopics shows them: all of them, with where each comes from.
  */
-import {
-  ConfigResourceType,
-  ConfigsImage,
-  effectiveTopicConfig,
-  resourceKey,
-  type ConfigTexts,
-} from '@tidelog/metadata';
+import { ConfigResourceType, effectiveTopicConfig, type ConfigTexts } from '@tidelog/config';
+import { ConfigsImage, resourceKey } from '@tidelog/metadata';
 import type { TopicConfigs } from './config-changes.ts';
 import type { DecisionContext } from './decision.ts';
 

@@ -5,7 +5,7 @@
 import { topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import { refusal, type Verdict } from './decision.ts';
+import { refusal, type Verdict } from './refusal.ts';
 
 const metadataTopic = '__cluster_metadata';
 

@@ -1,8 +1,7 @@
 /**
  * A controller over a quorum in memory and a manual world, asked through its handlers as a connection would ask it.
  */
-import { noMetrics, SeededRandom, randomUuid, silentLogger, type Uuid } from '@tidelog/core';
-import { allowAll, ClientQuotas, type Authorizer } from '@tidelog/metadata';
+import { noMetrics, randomUuid, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
 import { Slices, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
   BrokerHeartbeat,
@@ -12,6 +11,7 @@ import {
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
+import { allowAll, ClientQuotas, type Authorizer } from '@tidelog/security';
 import { Controller } from '../controller.ts';
 import { defaultControllerConfig, type ControllerConfig } from '../core/controller-config.ts';
 import { ManualWorld } from './manual-world.ts';

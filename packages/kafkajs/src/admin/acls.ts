@@ -3,7 +3,7 @@ import { CreateAcls, DeleteAcls, DescribeAcls, to } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
 import { explaining, protocolError } from '../explain.ts';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../numbers.ts';
-import type { OpenClient } from './admin.ts';
+import type { OpenClient } from './open-client.ts';
 
 export interface Acl {
   principal: string;

@@ -1,5 +1,4 @@
 /** kafkajs's admin client: what it can do stands beside this file, by what it is about. */
-import type { Kafka } from '@tidelog/client';
 import { Events, type Listen } from '../events.ts';
 import { explaining } from '../explain.ts';
 import { Link } from '../link.ts';
@@ -17,6 +16,7 @@ import {
   type GroupOverview,
 } from './groups.ts';
 import { offsetAdmin, type OffsetAdmin } from './offsets.ts';
+import type { OpenClient } from './open-client.ts';
 import { reassignmentAdmin, type ReassignmentAdmin } from './reassignments.ts';
 import { topicAdmin, type TopicAdmin } from './topics.ts';
 
@@ -41,9 +41,6 @@ const adminEvents: AdminEvents = {
   REQUEST_TIMEOUT: 'admin.network.request_timeout',
   REQUEST_QUEUE_SIZE: 'admin.network.request_queue_size',
 };
-
-/** The client, connected if it is not. */
-export type OpenClient = () => Promise<Kafka>;
 
 export interface Admin extends TopicAdmin, OffsetAdmin, ConfigAdmin, AclAdmin, ReassignmentAdmin {
   connect(): Promise<void>;

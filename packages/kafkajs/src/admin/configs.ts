@@ -3,7 +3,7 @@ import { AlterConfigs, DescribeConfigs, to, type Kafka, type Target } from '@tid
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
 import { explaining, protocolError } from '../explain.ts';
 import { ConfigResourceTypes, ConfigSource } from '../numbers.ts';
-import type { OpenClient } from './admin.ts';
+import type { OpenClient } from './open-client.ts';
 import type { IResourceConfigEntry } from './topics.ts';
 
 export interface ResourceConfigQuery {

@@ -9,7 +9,7 @@ import {
 } from '../errors.ts';
 import { explained, explaining, protocolError } from '../explain.ts';
 import type { PartitionOffset } from '../producer/transaction.ts';
-import type { OpenClient } from './admin.ts';
+import type { OpenClient } from './open-client.ts';
 
 export interface SeekEntry extends PartitionOffset {}
 

@@ -4,7 +4,7 @@ import { requireList, requireThat, requireTopics } from '../check.ts';
 import type { TopicPartitions } from '../consumer/paused-partitions.ts';
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '../errors.ts';
 import { explaining, protocolError } from '../explain.ts';
-import type { OpenClient } from './admin.ts';
+import type { OpenClient } from './open-client.ts';
 import type { ReplicaAssignment } from './topics.ts';
 
 export interface PartitionReassignment {

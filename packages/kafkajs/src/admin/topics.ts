@@ -4,7 +4,7 @@ import { requireList, requireName, requireThat, requireTopics } from '../check.t
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from '../errors.ts';
 import { explaining, failureOf, protocolError } from '../explain.ts';
 import { partitionMetadata, type ITopicMetadata } from '../metadata.ts';
-import type { OpenClient } from './admin.ts';
+import type { OpenClient } from './open-client.ts';
 
 export interface ReplicaAssignment {
   partition: number;

@@ -2,7 +2,7 @@
 import type { Consumer } from '@tidelog/client';
 import { explaining } from '../explain.ts';
 import type { Offsets, TopicOffsets } from '../producer/transaction.ts';
-import type { ConsumerRunConfig } from './group-run.ts';
+import type { ConsumerRunConfig } from './consumer-config.ts';
 
 export class Commits {
   readonly #consumer: Consumer;

@@ -1,46 +1,20 @@
 /** kafkajs's consumer. Between `run` and `stop` there is a GroupRun, which does the work. */
+import { describeGroups, type GroupDescription } from '../admin/groups.ts';
 import { partitionIn } from '../check.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { Events, type Listen } from '../events.ts';
 import { explaining } from '../explain.ts';
-import { describeGroups, type GroupDescription } from '../admin/groups.ts';
 import { Link } from '../link.ts';
 import type { Logger } from '../logger.ts';
 import { networkWatcher } from '../network-events.ts';
-import type { ClientSettings, RetryOptions } from '../settings.ts';
-import type { PartitionAssigner } from './assigners.ts';
+import type { ClientSettings } from '../settings.ts';
+import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
 import { consumerEvents, type ConsumerEvents, type ConsumerPayloads } from './consumer-events.ts';
-import { GroupRun, type ConsumerRunConfig } from './group-run.ts';
+import { GroupRun } from './group-run.ts';
 import { GroupWatcher } from './group-watcher.ts';
 import { checkPlace, type TopicPartitionOffset, type TopicPartitionOffsetAndMetadata } from './offsets.ts';
 import { checkPauses, PausedPartitions, type PauseOf, type TopicPartitions } from './paused-partitions.ts';
 import { Subscriptions, type ConsumerSubscribeTopic, type ConsumerSubscribeTopics } from './subscriptions.ts';
-
-export interface ConsumerConfig {
-  groupId: string;
-  partitionAssigners?: PartitionAssigner[];
-  metadataMaxAge?: number;
-  sessionTimeout?: number;
-  rebalanceTimeout?: number;
-  heartbeatInterval?: number;
-  maxBytesPerPartition?: number;
-  minBytes?: number;
-  maxBytes?: number;
-  maxWaitTimeInMs?: number;
-  retry?: RetryOptions;
-  allowAutoTopicCreation?: boolean;
-  maxInFlightRequests?: number;
-  readUncommitted?: boolean;
-  rackId?: string;
-  /**
-   * Not in kafkajs. `cooperative` members keep reading what does not move when others come and go; so do those of the
-   * `consumer` protocol (KIP-848), which the brokers share out. A group goes over to the first while it is stopped, and
-   * to the second member by member.
-   */
-  groupProtocol?: 'classic' | 'cooperative' | 'consumer';
-  /** Not in kafkajs: makes this a static member, which keeps its partitions over a restart. */
-  groupInstanceId?: string;
-}
 
 export class Consumer {
   readonly events: ConsumerEvents = consumerEvents;

@@ -23,23 +23,13 @@ import type { Logger } from '../logger.ts';
 import type { Offsets } from '../producer/transaction.ts';
 import { retryOf, type RetryOptions } from '../settings.ts';
 import { assignorsOf, PartitionAssigners } from './assigners.ts';
+import { BatchWork } from './batch-work.ts';
 import { kafkaBatch } from './batch.ts';
-import { BatchWork, type EachBatchHandler, type EachMessageHandler } from './batch-work.ts';
 import { Commits } from './commits.ts';
-import type { ConsumerConfig } from './consumer.ts';
+import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
 import type { ConsumerPayloads } from './consumer-events.ts';
 import type { PausedPartitions } from './paused-partitions.ts';
 import type { Subscriptions } from './subscriptions.ts';
-
-export interface ConsumerRunConfig {
-  autoCommit?: boolean;
-  autoCommitInterval?: number | null;
-  autoCommitThreshold?: number | null;
-  eachBatchAutoResolve?: boolean;
-  partitionsConsumedConcurrently?: number;
-  eachBatch?: EachBatchHandler;
-  eachMessage?: EachMessageHandler;
-}
 
 export interface GroupRunOptions {
   readonly connect: () => Promise<Kafka>;

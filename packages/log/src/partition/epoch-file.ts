@@ -3,15 +3,24 @@
  * of it is found again in the batches above the recovery point.
  */
 import { encodeEpochs } from '../core/checkpoint-text.ts';
+import type { LeaderEpochs } from '../core/leader-epochs.ts';
 import { epochFileName } from '../core/segment-names.ts';
-import type { LogState } from './log-state.ts';
+import type { LogContext } from '../shared/log-context.ts';
+
+/** The state of the log that the file is written from. */
+interface EpochFileOwner {
+  readonly path: string;
+  readonly context: LogContext;
+  readonly epochs: LeaderEpochs;
+  readonly gone: boolean;
+}
 
 export class EpochFile {
-  readonly #state: LogState;
+  readonly #state: EpochFileOwner;
   #changed = false;
   #unsynced = false;
 
-  constructor(state: LogState) {
+  constructor(state: EpochFileOwner) {
     this.#state = state;
   }
 

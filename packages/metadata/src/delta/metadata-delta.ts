@@ -2,9 +2,10 @@
  * The way from one image to the next: records are replayed into it, then it makes the new image, at the cost of what
  * changed. Publishers read from `changes` what that was.
  */
+import { ConfigResourceType, type ConfigTexts } from '@tidelog/config';
 import type { Uuid } from '@tidelog/core';
 import { ClusterImage, type BrokerImage, type ControllerImage } from '../image/cluster-image.ts';
-import { ConfigResourceType, ConfigsImage, resourceKey, type ConfigTexts } from '../image/configs-image.ts';
+import { ConfigsImage, resourceKey } from '../image/configs-image.ts';
 import { emptyMetadataImage, type MetadataImage, type MetadataProvenance } from '../image/metadata-image.ts';
 import { ClientQuotasImage, quotaEntityKey, sortedEntity, type ClientQuotaImage } from '../image/quotas-image.ts';
 import {

@@ -1,12 +1,8 @@
 /**
  * Dynamic configs of all resources at one point of the metadata log, as the texts that were set.
  */
+import { ConfigResourceType, type ConfigTexts } from '@tidelog/config';
 import { PersistentMap } from '../persistent-map.ts';
-
-/** Kafka's codes of resources that have configs. */
-export const ConfigResourceType = { TOPIC: 2, BROKER: 4, BROKER_LOGGER: 8, CLIENT_METRICS: 16, GROUP: 32 } as const;
-
-export type ConfigTexts = ReadonlyMap<string, string>;
 
 /** A resource's key in the image: its type and its name. */
 export function resourceKey(resourceType: number, resourceName: string): string {

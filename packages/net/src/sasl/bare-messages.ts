@@ -4,7 +4,6 @@
  */
 import { Chunks } from '@tidelog/core';
 import { ErrorCode, RequestHeader, SaslAuthenticate } from '@tidelog/protocol';
-import type { Call } from '../call.ts';
 
 export const bareMessageMinBytes = 1;
 const lengthBytes = 4;
@@ -19,7 +18,13 @@ export function requestOf(message: Chunks): Chunks {
 }
 
 /** The response of a connection whose client sends bare messages. */
-export function bareAnswer({ apiName, response }: Call): readonly Buffer[] {
+export function bareAnswer({
+  apiName,
+  response,
+}: {
+  readonly apiName: string;
+  readonly response: readonly Buffer[];
+}): readonly Buffer[] {
   if (apiName !== SaslAuthenticate.name) return response;
   const bytes = Chunks.of(Buffer.concat(response));
   const { errorCode, authBytes } = SaslAuthenticate.response.decode(bytes, 0, lengthBytes + correlationIdBytes);

@@ -5,14 +5,14 @@
  */
 import type { Chunks, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/core';
 import { ErrorCode, type ResponseInputOf, type SaslAuthenticate, type SaslHandshake } from '@tidelog/protocol';
-import type { Peer } from '../call.ts';
 import type { NetworkMetrics } from '../network-metrics.ts';
+import type { Peer } from '../peer.ts';
 import { RefusedRequestError } from '../refused-request-error.ts';
 import { requestOf } from './bare-messages.ts';
 import { LoginState } from './core/login-state.ts';
 import type { ServerStep } from './core/server-exchange.ts';
+import type { ServerExchange, ServerMechanism } from './mechanism.ts';
 import type { PendingLogin, PendingLogins } from './pending-logins.ts';
-import type { ServerExchange, ServerMechanism } from './server-mechanisms.ts';
 
 export interface SaslOptions {
   /** sasl.enabled.mechanisms, in the order in which they are offered. */

@@ -10,7 +10,7 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import { NetworkError } from '../network-error.ts';
-import type { ClientMechanism, LoginSteps, ServerAddress } from './client-mechanisms.ts';
+import type { ClientMechanism, LoginSteps, ServerAddress } from './mechanism.ts';
 
 export interface OutboundLogin {
   readonly mechanism: ClientMechanism;

@@ -5,11 +5,7 @@
  */
 import type { Fields, InputOfFields, ValueOfFields } from './field.ts';
 import { Message, requestMemoryPerByte } from './message.ts';
-
-export interface VersionRange {
-  readonly min: number;
-  readonly max: number;
-}
+import type { VersionRange } from './plan.ts';
 
 export interface Api<Request = unknown, Response = unknown, RequestInput = unknown, ResponseInput = unknown> {
   readonly name: string;

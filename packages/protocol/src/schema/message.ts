@@ -8,29 +8,14 @@
  */
 import type { Chunks } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
-import type { VersionRange } from './api.ts';
 import { closureCodec } from './closure-codec.ts';
 import type { Codec, SteppedEncode } from './codec.ts';
 import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
 import type { Fields, InputOfFields, ValueOfFields } from './field.ts';
-import { planMessage, type MessagePlan } from './plan.ts';
+import { planMessage, type MessageDeclaration, type MessagePlan, type VersionRange } from './plan.ts';
 import { Reader } from './reader.ts';
 import { steppedEncoder } from './stepped-encoder.ts';
 import { giveBack, lendWriter } from './writer.ts';
-
-export interface MessageDeclaration {
-  readonly versions: VersionRange;
-  readonly flexibleSince: number;
-  readonly fields: Fields;
-  /** The encoder refuses a value that the version cannot carry, unless its field is ignorable (requests and data). */
-  readonly strict?: boolean;
-  /** The decoder reads at most this many bytes (headers). */
-  readonly maxBytes?: number;
-  /** The default memory budget of a decode, per byte of input. */
-  readonly memoryPerByte?: number;
-  /** What a coordinator's record of this kind is called on disk: the int16 in front of its key. */
-  readonly recordType?: number;
-}
 
 /**
  * By the estimates of plan.ts the densest honest messages take 5 (requests) to 9 (responses) bytes of heap per byte;

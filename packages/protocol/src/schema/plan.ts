@@ -4,9 +4,8 @@
  * where a wrong declaration is refused: a name that is not an identifier, a tag used twice or outside a flexible
  * version.
  */
-import { assert, Chunks, zeroUuid } from '@tidelog/core';
+import { assert, zeroUuid, Chunks } from '@tidelog/core';
 import type { Field, Fields, Kind } from './field.ts';
-import type { MessageDeclaration } from './message.ts';
 
 export interface ValuePlan {
   readonly kind: Kind;
@@ -190,4 +189,23 @@ function structWeight(struct: StructPlan): number {
 function allocates(field: FieldPlan): boolean {
   if (!field.present || field.tag >= 0) return field.default === undefined;
   return true;
+}
+
+export interface VersionRange {
+  readonly min: number;
+  readonly max: number;
+}
+
+export interface MessageDeclaration {
+  readonly versions: VersionRange;
+  readonly flexibleSince: number;
+  readonly fields: Fields;
+  /** The encoder refuses a value that the version cannot carry, unless its field is ignorable (requests and data). */
+  readonly strict?: boolean;
+  /** The decoder reads at most this many bytes (headers). */
+  readonly maxBytes?: number;
+  /** The default memory budget of a decode, per byte of input. */
+  readonly memoryPerByte?: number;
+  /** What a coordinator's record of this kind is called on disk: the int16 in front of its key. */
+  readonly recordType?: number;
 }

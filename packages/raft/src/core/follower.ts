@@ -9,11 +9,11 @@ import { learnLeader } from './election.ts';
 import { takePartOnceCaughtUp } from './fresh-voter.ts';
 import type { Member } from './member.ts';
 import type { FetchRequest, FetchResponse, SentRequest } from './messages.ts';
-import { beginTransfer, pollTransfer } from './snapshot-fetch.ts';
+import { beginTransfer, onLeaderSeen, pollTransfer } from './snapshot-fetch.ts';
+import { mayStand } from './standing.ts';
 import type { Follower, Unattached } from './states.ts';
 import { becomeProspective, becomeUnattached } from './transitions.ts';
 import { pollVoterUpdate } from './voter-update.ts';
-import { mayStand } from './standing.ts';
 
 /** Failures in a row after which the leader counts as gone; one may be no more than a connection that was closed. */
 const failuresUntilGone = 3;
@@ -82,14 +82,6 @@ export function onFetchResponse(member: Member, call: Call, response: FetchRespo
   if (response.diverging !== undefined) truncate(member, response);
   else if (response.snapshotId !== undefined) beginTransfer(member, role, response.snapshotId);
   else takeBatches(member, role, response);
-}
-
-/** The leader answered: it lives. */
-export function onLeaderSeen(member: Member, role: Follower): void {
-  role.fetchDeadline = member.now + member.config.fetchTimeoutMs;
-  role.hasFetched = true;
-  role.leaderGone = false;
-  role.failures = 0;
 }
 
 function truncate(member: Member, { diverging }: FetchResponse): void {

@@ -6,15 +6,16 @@
 import { ErrorCode } from '@tidelog/protocol';
 import type { Call } from './calls.ts';
 import { learnLeader } from './election.ts';
-import type { BatchPayload, ControlRecord, LogBatch } from './log-batch.ts';
+import { releaseFetches } from './fetch.ts';
+import { appendBatch } from './leader-append.ts';
 import { advanceHighWatermark, forgetSilentObservers } from './leader-progress.ts';
+import type { LogBatch } from './log-batch.ts';
 import type { Member } from './member.ts';
 import type { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from './messages.ts';
 import { addressOn, mayBeReplica } from './replica-key.ts';
 import type { Leader } from './states.ts';
 import { becomeFollower, becomeResigned, becomeUnattached } from './transitions.ts';
 import { pollVoterChange } from './voter-change.ts';
-import { releaseFetches } from './fetch.ts';
 
 export function pollLeader(member: Member, role: Leader): void {
   advanceHighWatermark(member, role);
@@ -86,21 +87,4 @@ export function onBeginQuorumEpochResponse(member: Member, call: Call, response:
 /** Appends one atomic batch; the caller has checked that this member leads in the epoch. */
 export function append(member: Member, role: Leader, values: readonly Buffer[]): LogBatch {
   return appendBatch(member, role, { kind: 'values', values }, values.length);
-}
-
-export function appendControl(member: Member, role: Leader, controls: readonly ControlRecord[]): LogBatch {
-  return appendBatch(member, role, { kind: 'controls' }, controls.length, controls);
-}
-
-function appendBatch(
-  member: Member,
-  role: Leader,
-  payload: BatchPayload,
-  count: number,
-  controls: readonly ControlRecord[] = [],
-): LogBatch {
-  const baseOffset = member.log.endOffset;
-  const batch: LogBatch = { baseOffset, lastOffset: baseOffset + count - 1, epoch: role.epoch, controls, payload };
-  member.append(batch);
-  return batch;
 }

@@ -7,7 +7,6 @@ import { ErrorCode } from '@tidelog/protocol';
 import type { Call } from './calls.ts';
 import { learnLeader } from './election.ts';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
-import { onLeaderSeen } from './follower.ts';
 import type { Member } from './member.ts';
 import type { FetchSnapshotResponse } from './messages.ts';
 import type { Follower, SnapshotTransfer } from './states.ts';
@@ -115,4 +114,12 @@ function transferOf({ role }: Member, id: OffsetAndEpoch): SnapshotTransfer | un
   if (role.role !== 'follower' || role.snapshot === undefined) return undefined;
   const { snapshot } = role;
   return snapshot.id.offset === id.offset && snapshot.id.epoch === id.epoch ? snapshot : undefined;
+}
+
+/** The leader answered: it lives. */
+export function onLeaderSeen(member: Member, role: Follower): void {
+  role.fetchDeadline = member.now + member.config.fetchTimeoutMs;
+  role.hasFetched = true;
+  role.leaderGone = false;
+  role.failures = 0;
 }

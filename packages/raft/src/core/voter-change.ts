@@ -6,7 +6,7 @@
 import { ErrorCode } from '@tidelog/protocol';
 import type { Call } from './calls.ts';
 import { checkLeaderRequest } from './fetch.ts';
-import { appendControl } from './leader.ts';
+import { appendControl } from './leader-append.ts';
 import { addProgress, isCaughtUp, isHighWatermarkKnown } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import type {

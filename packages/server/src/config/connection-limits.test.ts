@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Kafka } from '@tidelog/client';
+import { SettingsError } from '@tidelog/config';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { SettingsError } from './checks.ts';
 import { connectionLimits, ownConnectionLimits } from './connection-limits.ts';
 import { nodeConfigOf } from './node-config.ts';
 

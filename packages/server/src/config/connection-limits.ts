@@ -2,7 +2,8 @@
  * How many connections a node takes (max.connections and its relatives): of all clients together, and of single
  * listeners. Both can be changed while it runs.
  */
-import { effectiveBrokerConfig, emptyMetadataImage, limitsByAddress, type MetadataImage } from '@tidelog/metadata';
+import { effectiveBrokerConfig, limitsByAddress } from '@tidelog/config';
+import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import type { ConnectionLimits } from '@tidelog/net';
 import type { NodeConfig } from './node-config.ts';
 

@@ -1,5 +1,5 @@
+import { SettingsError } from '@tidelog/config';
 import { expect, test } from 'vitest';
-import { SettingsError } from './checks.ts';
 import { nodeConfigOf } from './node-config.ts';
 
 const combined = {

@@ -2,47 +2,44 @@
  * What `server.properties` comes to for one node: roles, listeners, directories, quorum. Checks what belongs together
  * the way Kafka does and says what to change. Pure: reads no file and no environment.
  */
-import { limitsByAddress, ConfigError } from '@tidelog/metadata';
-import { Checks } from './checks.ts';
-import { completed } from './completed-settings.ts';
-import { ConfigReader } from './config-reader.ts';
-import { parseEndpoints, parseHostPorts, parsePort, parseVoters, type Endpoint, type Voter } from './endpoints.ts';
-import type { Properties } from './properties.ts';
-import { refuseUnprotected } from './protection.ts';
-import { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from '../security/authorizer-settings.ts';
-import { securityProtocolsOf, type SecurityProtocols } from '../security/security-protocols.ts';
-import { saslSettingsOf, type SaslSettings } from '../security/sasl-settings.ts';
+import {
+  Checks,
+  completed,
+  ConfigError,
+  ConfigReader,
+  limitsByAddress,
+  parseEndpoints,
+  parseHostPorts,
+  parsePort,
+  parseVoters,
+  refuseUnprotected,
+  type Endpoint,
+  type Properties,
+  type Voter,
+} from '@tidelog/config';
+import {
+  authorizerSettingsOf,
+  authorizerWarnings,
+  saslSettingsOf,
+  securityProtocolsOf,
+  type AuthorizerSettings,
+  type HttpEndpoint,
+  type SecurityConfig,
+  type SecurityProtocols,
+} from '@tidelog/security';
 
-export interface HttpEndpoint {
-  readonly host: string;
-  readonly port: number;
-  readonly isSecure: boolean;
-}
-
-export interface NodeConfig {
-  readonly reader: ConfigReader;
+export interface NodeConfig extends SecurityConfig {
   readonly nodeId: number;
   readonly isBroker: boolean;
   readonly isController: boolean;
   readonly rack: string | undefined;
-  /** Listeners that brokers and clients use. */
-  readonly brokerListeners: readonly Endpoint[];
-  readonly controllerListeners: readonly Endpoint[];
   /** By listener name, as others reach this node. */
   readonly advertised: readonly Endpoint[];
-  readonly interBrokerListenerName: string;
-  /** Of the listeners by which controllers are reached; the first one is used. */
-  readonly controllerListenerNames: readonly string[];
-  /** By listener name. */
-  readonly securityProtocols: SecurityProtocols;
-  readonly sasl: SaslSettings;
   readonly logDirs: readonly string[];
   readonly metadataLogDir: string;
   readonly quorum:
     | { readonly kind: 'static'; readonly voters: readonly Voter[] }
     | { readonly kind: 'bootstrap'; readonly servers: readonly { host: string; port: number }[] };
-  readonly httpListener: HttpEndpoint | undefined;
-  readonly adminListener: HttpEndpoint | undefined;
   /** Undefined where everybody may do everything. */
   readonly authorizer: AuthorizerSettings | undefined;
   /** What was set and has no effect, or not the one that was meant. */

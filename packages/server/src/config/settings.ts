@@ -1,27 +1,21 @@
 /** Kafka's keys to the configuration objects of the rooms: one function per room, nothing else. */
-import {
-  type BrokerConfig,
-  type GroupCoordinatorConfig,
-  type MigrationPolicy,
-  type ReplicationConfig,
-  type TransactionCoordinatorConfig,
-} from '@tidelog/broker';
-import { defaultControllerConfig, type ControllerConfig } from '@tidelog/controller';
-import type { LogStoreConfig } from '@tidelog/log';
+import type { BrokerConfig, ReplicationConfig } from '@tidelog/broker';
 import {
   amountsToKeep,
   cleanerConfigOf,
   effectiveBrokerConfig,
   effectiveTopicConfig,
-  emptyMetadataImage,
   logConfigOf,
   producerRulesOf,
-  type ClientQuotasOptions,
-} from '@tidelog/metadata';
-import { defaultNetworkLimits, TokenSecret, type NetworkLimits } from '@tidelog/net';
+} from '@tidelog/config';
+import { defaultControllerConfig, type ControllerConfig } from '@tidelog/controller';
+import type { GroupCoordinatorConfig, MigrationPolicy, TransactionCoordinatorConfig } from '@tidelog/coordinator';
+import type { LogStoreConfig } from '@tidelog/log';
+import { emptyMetadataImage } from '@tidelog/metadata';
+import { defaultNetworkLimits, type NetworkLimits } from '@tidelog/net';
 import { codecOf } from '@tidelog/protocol';
 import { defaultRaftConfig, type RaftConfig } from '@tidelog/raft';
-import type { ConfigReader } from './config-reader.ts';
+import { tokenSecretOf, type ClientQuotasOptions } from '@tidelog/security';
 import { connectionLimits } from './connection-limits.ts';
 import type { NodeConfig } from './node-config.ts';
 
@@ -71,12 +65,6 @@ export function raftConfig({ reader }: NodeConfig): RaftConfig {
     retentionBytes: reader.number('metadata.max.retention.bytes'),
     retentionMs: reader.number('metadata.max.retention.ms'),
   };
-}
-
-/** Undefined where delegation tokens are not used. */
-export function tokenSecretOf(reader: ConfigReader): TokenSecret | undefined {
-  const key = reader.optionalString('delegation.token.secret.key');
-  return key === undefined ? undefined : new TokenSecret(key);
 }
 
 export function controllerConfig({ reader }: NodeConfig): ControllerConfig {

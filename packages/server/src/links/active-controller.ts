@@ -4,10 +4,15 @@
  * rejected soon after the election: a machine that died resets no connection.
  */
 import type { Millis, Timer, World } from '@tidelog/core';
-import { NetworkError, type Connections, type Endpoint } from '@tidelog/net';
+import {
+  NetworkError,
+  type ChannelSendOptions,
+  type Connections,
+  type ControllerChannel,
+  type Endpoint,
+} from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 import type { RaftNode } from '@tidelog/raft';
-import type { ControllerChannel, SendOptions } from '@tidelog/broker';
 
 export interface ActiveControllerOptions {
   readonly world: World;
@@ -34,7 +39,11 @@ export class ActiveController implements ControllerChannel {
     this.#options = options;
   }
 
-  async send<A extends Api>(api: A, request: RequestInputOf<A>, options: SendOptions = {}): Promise<ResponseOf<A>> {
+  async send<A extends Api>(
+    api: A,
+    request: RequestInputOf<A>,
+    options: ChannelSendOptions = {},
+  ): Promise<ResponseOf<A>> {
     const { world, raft, connections } = this.#options;
     const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs;
     const deadline = world.clock.monotonic() + timeoutMs;

@@ -1,9 +1,15 @@
 /** Connections from this broker to others, by the addresses that the metadata names on the inter-broker listener. */
 import type { Logger, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
-import { Connection, NetworkError, type ConnectionSecurity } from '@tidelog/net';
+import {
+  Connection,
+  NetworkError,
+  type ChannelSendOptions,
+  type ConnectionSecurity,
+  type PeerConnection,
+  type PeerConnections,
+} from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
-import type { PeerConnection, PeerConnections, SendOptions } from '@tidelog/broker';
 
 export interface PeersOptions {
   readonly world: World;
@@ -44,7 +50,7 @@ class Peer implements PeerConnection {
     this.#options = options;
   }
 
-  async send<A extends Api>(api: A, request: RequestInputOf<A>, options?: SendOptions): Promise<ResponseOf<A>> {
+  async send<A extends Api>(api: A, request: RequestInputOf<A>, options?: ChannelSendOptions): Promise<ResponseOf<A>> {
     return await this.#current().send(api, request, options);
   }
 

@@ -1,6 +1,6 @@
 /** Names of what the metadata says of the whole cluster: the active controller tells it, and nobody else. */
 import type { PartitionImage, TopicImage } from '@tidelog/metadata';
-import type { Naming } from './named-metrics.ts';
+import type { Naming } from './metric-naming.ts';
 import { byPartition } from './partition-names.ts';
 
 export interface PartitionInCluster {

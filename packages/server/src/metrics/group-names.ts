@@ -1,6 +1,6 @@
 /** Names of what groups have read and are behind: their coordinator tells it, and nobody else. */
 import type { AssignedMember, GroupLag, PartitionLag } from '@tidelog/broker';
-import type { Naming } from './named-metrics.ts';
+import type { Naming } from './metric-naming.ts';
 
 const sum = (partitions: readonly PartitionLag[]): number => partitions.reduce((all, { lag = 0 }) => all + lag, 0);
 const longest = (partitions: readonly PartitionLag[]): number => {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import type { Naming } from './metric-naming.ts';
 import { MetricsText } from './metrics-text.ts';
-import { NamedMetrics, type Naming } from './named-metrics.ts';
+import { NamedMetrics } from './named-metrics.ts';
 
 interface Fact {
   readonly name: string;

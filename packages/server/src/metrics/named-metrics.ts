@@ -2,34 +2,9 @@
  * What there is a lot of (partitions, topics, groups), written under the names that people's dashboards ask for: one
  * fact, and for each exporter that they may come from the name and the labels that it has there.
  */
-import type { Labels } from '@tidelog/core';
+import type { HasSameLabels, Here, Naming } from './metric-naming.ts';
 import type { MetricsText } from './metrics-text.ts';
 import { ToldFacts } from './told-facts.ts';
-
-/** Whose names: `prometheus.names` says which of them are written; Tidelog's own always are. */
-export type NameSet = 'tidelog' | 'kafka' | 'kafka-exporter' | 'kminion' | 'kafka-lag-exporter';
-
-/** Undefined: there is nothing to say about this one. */
-export type Read<Fact> = (fact: Fact) => number | undefined;
-
-/** The node that tells it. */
-export interface Here {
-  readonly clusterId: string;
-  readonly nodeId: number;
-}
-
-/**
- * How one exporter tells facts of a kind: by metric, what it means and how it is read. A `_total` is a counter.
- * Metrics that share a function share what it reads, and labels likewise.
- */
-export interface Naming<Fact> {
-  readonly set: NameSet;
-  readonly labels: (fact: Fact, here: Here) => Labels;
-  readonly metrics: Readonly<Record<string, readonly [help: string, read: Read<Fact>]>>;
-}
-
-/** Whether a fact has all the labels that the one in its place had at the last scrape. */
-export type HasSameLabels<Fact> = (now: Fact, before: Fact) => boolean;
 
 const factsPerStep = 100;
 

@@ -5,7 +5,7 @@
  */
 import type { Replica } from '@tidelog/broker';
 import type { PartitionLog } from '@tidelog/log';
-import type { Naming } from './named-metrics.ts';
+import type { Naming } from './metric-naming.ts';
 
 export const byPartition = ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {
   return { topic, partition: String(partition) };

@@ -2,8 +2,8 @@
  * Some facts of one kind with the lines that tell them. A line is made anew only when its value or its labels have
  * changed since the last scrape.
  */
+import type { HasSameLabels, Here, Naming, Read } from './metric-naming.ts';
 import { labelText, lineText } from './metrics-text.ts';
-import type { HasSameLabels, Here, Naming, Read } from './named-metrics.ts';
 
 /** What one function has read off the facts. */
 interface Column {

@@ -1,17 +1,18 @@
 /** The broker role: replicas, coordinators and handlers, behind the listeners that clients and other brokers use. */
 import { Broker } from '@tidelog/broker';
-import { ConfigResourceType, resourceOfKey, type MetadataImage } from '@tidelog/metadata';
+import { ConfigResourceType } from '@tidelog/config';
+import { resourceOfKey, type MetadataImage } from '@tidelog/metadata';
 import { ConnectionGate, Dispatcher, KafkaListener, type BoundHandler, type ConnectionLimits } from '@tidelog/net';
-import { advertisedFeatures, supportedFeatures } from '../features.ts';
-import { ActiveController } from '../links/active-controller.ts';
-import { localHostName } from '../local-host-name.ts';
-import { Peers } from '../links/peers.ts';
+import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
 import { brokerConfig, networkLimits } from '../config/settings.ts';
-import { withCertificateChecks } from '../security/certificate-changes.ts';
-import type { NodeParts } from '../tidelog-node.ts';
+import { advertisedFeatures, supportedFeatures } from '../features.ts';
+import { ActiveController } from '../links/active-controller.ts';
+import { Peers } from '../links/peers.ts';
+import { localHostName } from '../local-host-name.ts';
+import type { NodeParts } from '../node-parts.ts';
 import { controllerTime } from './controller-time.ts';
-import { afterFirstImage, firstImageOf, type FirstImage } from './first-image.ts';
+import { afterFirstImage, firstImageOf } from './first-image.ts';
 
 export interface RunningBroker {
   readonly broker: Broker;

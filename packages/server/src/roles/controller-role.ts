@@ -1,11 +1,11 @@
 /** The controller role: decides while its node leads the quorum, and serves the controller listener. */
 import { Controller, quorumHandlers } from '@tidelog/controller';
 import { ConnectionGate, Dispatcher, KafkaListener } from '@tidelog/net';
+import { readFirstUsers } from '@tidelog/security';
 import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
 import { controllerConfig, networkLimits } from '../config/settings.ts';
 import { advertisedFeatures } from '../features.ts';
-import { readFirstUsers } from '../security/first-users.ts';
-import type { NodeParts } from '../tidelog-node.ts';
+import type { NodeParts } from '../node-parts.ts';
 
 export interface RunningController {
   notReady(): string | undefined;

@@ -6,16 +6,12 @@
 import type { Uuid } from '@tidelog/core';
 import type { MetadataLoader } from '@tidelog/metadata';
 import type { BoundHandler } from '@tidelog/net';
+import type { FirstImage } from '@tidelog/security';
 
 export interface FirstImageOptions {
   readonly loader: MetadataLoader;
   readonly nodeId: number;
   readonly incarnationId: Uuid;
-}
-
-export interface FirstImage {
-  readonly isThere: boolean;
-  readonly promise: Promise<void>;
 }
 
 export function firstImageOf({ loader, nodeId, incarnationId }: FirstImageOptions): FirstImage {

@@ -2,11 +2,11 @@
 import { metadataTopicId } from '@tidelog/core';
 import { defaultLogConfig, type LogStore } from '@tidelog/log';
 import { createRaftNode, type RaftNode } from '@tidelog/raft';
+import { raftConfig } from '../config/settings.ts';
 import { controllerEndpoints } from '../controller-endpoints.ts';
 import { raftTraffic } from '../links/counted-network.ts';
 import { RaftTransport } from '../links/raft-transport.ts';
-import type { NodeParts } from '../tidelog-node.ts';
-import { raftConfig } from '../config/settings.ts';
+import type { NodeParts } from '../node-parts.ts';
 
 const metadataTopic = '__cluster_metadata';
 

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { FetcherModel } from '../../testing/fetcher-model.ts';
 import { FetcherCore } from './fetcher-core.ts';
-import type { FetchedData, FetcherEffect, FetcherInput, FollowedReplica } from './fetcher-events.ts';
+import type { FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
+import type { FollowedReplica } from './followed-partition.ts';
 
 const seeds = Array.from({ length: 200 }, (_, index) => index + 1);
 

@@ -11,15 +11,8 @@
  */
 import { DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
-import type {
-  Applied,
-  FetchAnswer,
-  FetchedData,
-  FetcherEffect,
-  FetcherInput,
-  FollowedReplica,
-} from './fetcher-events.ts';
-import { FollowedPartition } from './followed-partition.ts';
+import type { Applied, FetchAnswer, FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
+import { FollowedPartition, type FollowedReplica } from './followed-partition.ts';
 
 export interface FetcherOptions<R> {
   /** The longest pause after failures in a row. */

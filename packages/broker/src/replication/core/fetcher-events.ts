@@ -3,22 +3,7 @@
  * performed in the order in which the core gives them.
  */
 import type { Millis } from '@tidelog/core';
-import type { FollowedPartition } from './followed-partition.ts';
-
-/** A follower as it is now. Only its fetcher has records appended or cut while it is followed. */
-export interface FollowedReplica {
-  readonly topicId: string;
-  readonly partition: number;
-  /** Of the leader that it follows. */
-  readonly leaderEpoch: number;
-  readonly logStartOffset: number;
-  /** The end of what is written. */
-  readonly logEndOffset: number;
-  /** The end of what is accepted. */
-  readonly nextOffset: number;
-  /** How far a fetch may promise that the records are here. */
-  readonly vouchedEndOffset: number;
-}
+import type { FollowedPartition, FollowedReplica } from './followed-partition.ts';
 
 /** What a response says about one partition; the core looks at nothing else in it. */
 export interface FetchedData {

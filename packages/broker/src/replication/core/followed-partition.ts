@@ -6,7 +6,6 @@
  *     └──error──▶ backingOff ──deadline──▶ ready
  */
 import type { DeadlineEntry } from '@tidelog/core';
-import type { FollowedReplica } from './fetcher-events.ts';
 
 export type FollowedState = 'ready' | 'writing' | 'repairing' | 'backingOff';
 
@@ -45,4 +44,19 @@ export class FollowedPartition<R extends FollowedReplica> {
     if (!this.inSession) return true;
     return this.replica.logEndOffset !== this.sentOffset || this.replica.logStartOffset !== this.sentLogStartOffset;
   }
+}
+
+/** A follower as it is now. Only its fetcher has records appended or cut while it is followed. */
+export interface FollowedReplica {
+  readonly topicId: string;
+  readonly partition: number;
+  /** Of the leader that it follows. */
+  readonly leaderEpoch: number;
+  readonly logStartOffset: number;
+  /** The end of what is written. */
+  readonly logEndOffset: number;
+  /** The end of what is accepted. */
+  readonly nextOffset: number;
+  /** How far a fetch may promise that the records are here. */
+  readonly vouchedEndOffset: number;
 }

@@ -2,7 +2,8 @@
  * A metadata image as a tree to walk through: what has parts is a directory, and a part that has none is a file. Bytes
  * are secrets or their salts, and are not shown; nor are the passwords and keys among the settings.
  */
-import { ConfigResourceType, isSecretKey, resourceOfKey, type MetadataImage } from '@tidelog/metadata';
+import { ConfigResourceType, isSecretKey } from '@tidelog/config';
+import { resourceOfKey, type MetadataImage } from '@tidelog/metadata';
 
 export interface Place {
   /** From the root down. */

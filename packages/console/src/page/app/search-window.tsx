@@ -1,10 +1,8 @@
 /** `/`: leads to every section, topic, group and broker by a part of its name. */
 import { Autocomplete } from '@base-ui/react/autocomplete';
+import type { ClusterView, GroupSummary, TopicSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ClusterView } from '../../api/cluster.ts';
-import type { GroupSummary } from '../../api/groups.ts';
-import type { TopicSummary } from '../../api/topics.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Window } from '../pieces/window.tsx';
 import { goTo } from './route.ts';

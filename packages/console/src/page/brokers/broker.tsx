@@ -1,6 +1,6 @@
 /** One broker: its disks and its settings. */
+import type { ClusterView, LogDirectory } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { ClusterView, LogDirectory } from '../../api/cluster.ts';
 import { bytesText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { pathOf } from '../data/ask.ts';

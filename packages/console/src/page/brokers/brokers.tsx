@@ -1,6 +1,6 @@
 /** Who decides, who stores? */
+import type { ClusterView, LogDirectory, QuorumView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { ClusterView, LogDirectory, QuorumView } from '../../api/cluster.ts';
 import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { useResource } from '../data/use-resource.ts';

@@ -1,7 +1,6 @@
 /** Brokers that are being emptied: how far that is, why nothing moves, and what is to be done in the end. */
+import type { ConfigChanges, ConfigView, DrainView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { DrainView } from '../../api/cluster.ts';
-import type { ConfigChanges, ConfigView } from '../../api/topics.ts';
 import { bytesText, countOf, countText } from '../../core/format.ts';
 import { ask, pathOf } from '../data/ask.ts';
 import { useAction } from '../data/use-action.ts';

@@ -1,6 +1,6 @@
 /** The quorum as a row of nodes: the leader first, the others by how far they are behind it. */
+import type { QuorumMember, QuorumView, RefusedVote } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { QuorumMember, QuorumView, RefusedVote } from '../../api/cluster.ts';
 import { agoText, clockText, countOf, countText } from '../../core/format.ts';
 import { State, type Tone } from '../pieces/state.tsx';
 

@@ -1,5 +1,5 @@
 /** Where the cluster is for those who type commands. */
-import type { ClusterView } from '../../api/cluster.ts';
+import type { ClusterView } from '@tidelog/operations/views';
 import { useResource } from './use-resource.ts';
 
 /** Where commands look when they are not told. */

@@ -1,5 +1,5 @@
+import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { GroupSummary } from '../../api/groups.ts';
 import { countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { GroupState } from './group-state.tsx';

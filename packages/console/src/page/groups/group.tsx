@@ -1,7 +1,7 @@
 /** One group: how far it is in each partition, who reads, and how to move it. */
+import type { GroupHistory, GroupMemberView, GroupOffset, GroupView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { GroupHistory, GroupMemberView, GroupOffset, GroupView } from '../../api/groups.ts';
 import { countOf, countText, durationText } from '../../core/format.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { goTo, linkTo } from '../app/route.ts';

@@ -1,6 +1,6 @@
 /** Who is behind? */
+import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { GroupSummary } from '../../api/groups.ts';
 import { countOf, durationText } from '../../core/format.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Command } from '../pieces/command.tsx';

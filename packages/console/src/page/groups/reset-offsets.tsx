@@ -1,7 +1,7 @@
 /** Moves a group: first what would be, beside what is, and then the button that does it. */
+import type { GroupView, MovedOffset, OffsetReset } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { GroupView, MovedOffset, OffsetReset } from '../../api/groups.ts';
 import { countOf, countText } from '../../core/format.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { ask, pathOf } from '../data/ask.ts';

@@ -1,5 +1,5 @@
+import type { BrokerView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { BrokerView } from '../../api/cluster.ts';
 import { bytesText, countText, durationText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { DiskBar } from '../pieces/disk-bar.tsx';

@@ -1,8 +1,7 @@
 /** Is the cluster well? One sentence first, then who is there and what goes on. */
+import type { ClusterView, GroupSummary, PartitionList, TrafficView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { ClusterView, PartitionList, TrafficView } from '../../api/cluster.ts';
 import type { EventPage } from '../../api/events.ts';
-import type { GroupSummary } from '../../api/groups.ts';
 import { bytesText, countOf, countText, rateText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { useResource } from '../data/use-resource.ts';

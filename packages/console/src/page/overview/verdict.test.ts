@@ -1,5 +1,5 @@
+import type { BrokerView, ClusterView } from '@tidelog/operations/views';
 import { expect, test } from 'vitest';
-import type { BrokerView, ClusterView } from '../../api/cluster.ts';
 import { verdictOn } from './verdict.ts';
 
 function clusterWith(isNearlyFull: boolean): ClusterView {

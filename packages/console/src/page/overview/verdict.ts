@@ -1,5 +1,5 @@
 /** Is it well? One sentence, and what to do when it is not. */
-import type { BrokerView, ClusterView } from '../../api/cluster.ts';
+import type { BrokerView, ClusterView } from '@tidelog/operations/views';
 import { countOf, countText, durationText } from '../../core/format.ts';
 import type { Tone } from '../pieces/state.tsx';
 

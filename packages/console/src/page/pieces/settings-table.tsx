@@ -2,9 +2,9 @@
  * Settings with what they mean, those that were set here first. One is changed where it stands, beside what it would be
  * otherwise.
  */
+import type { ConfigChanges, ConfigView } from '@tidelog/operations/views';
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ConfigChanges, ConfigView } from '../../api/topics.ts';
 import { settingText } from '../../core/setting-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { ask } from '../data/ask.ts';

@@ -1,6 +1,6 @@
 /** What chooses the records: where to begin, which partition, what they contain; all of it goes into the address. */
+import type { TopicView } from '@tidelog/operations/views';
 import type { ComponentChildren, JSX } from 'preact';
-import type { TopicView } from '../../api/topics.ts';
 import { replaceQuery, type QueryChange, type Route } from '../app/route.ts';
 import { LateField } from '../pieces/late-field.tsx';
 import { starts, type Choice } from './record-choice.ts';

@@ -1,9 +1,9 @@
 /** What is in a topic: the newest records at once, those that were chosen, or live what is written now. */
+import type { TopicView } from '@tidelog/operations/views';
 import { RotateCw } from 'lucide-preact';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RecordPage, RecordView } from '../../api/records.ts';
-import type { TopicView } from '../../api/topics.ts';
 import { countText } from '../../core/format.ts';
 import type { Route } from '../app/route.ts';
 import { pathOf } from '../data/ask.ts';

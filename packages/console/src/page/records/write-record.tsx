@@ -1,8 +1,8 @@
 /** Writes records, one after the other: the form stays open and says where the last one went. */
+import type { TopicView } from '@tidelog/operations/views';
 import type { JSX, TargetedKeyboardEvent } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { NewRecord, WrittenRecord } from '../../api/records.ts';
-import type { TopicView } from '../../api/topics.ts';
 import { ask, pathOf } from '../data/ask.ts';
 import { textOfField } from '../data/text-of-field.ts';
 import { useAction } from '../data/use-action.ts';

@@ -1,6 +1,6 @@
+import type { NewTopic, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { NewTopic, TopicView } from '../../api/topics.ts';
 import { goTo } from '../app/route.ts';
 import { ask } from '../data/ask.ts';
 import { useAction } from '../data/use-action.ts';

@@ -1,7 +1,7 @@
 /** Where the partitions of a topic are, and more of them. */
+import type { PartitionView, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { PartitionView, TopicView } from '../../api/topics.ts';
 import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { ask, pathOf } from '../data/ask.ts';

@@ -1,6 +1,6 @@
 /** Who reads the topic? */
+import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { GroupSummary } from '../../api/groups.ts';
 import { useResource } from '../data/use-resource.ts';
 import { GroupTable } from '../groups/group-table.tsx';
 import { Empty } from '../pieces/empty.tsx';

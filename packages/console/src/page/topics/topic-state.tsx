@@ -1,5 +1,5 @@
+import type { TopicSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { TopicSummary } from '../../api/topics.ts';
 import { countText } from '../../core/format.ts';
 import { State } from '../pieces/state.tsx';
 

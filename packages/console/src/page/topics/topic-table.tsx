@@ -1,9 +1,9 @@
 /** Ten thousand topics are no more work than those that fit on the screen: the others are two empty rows. */
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
+import type { TopicSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useRef } from 'preact/hooks';
-import type { TopicSummary } from '../../api/topics.ts';
 import { bytesText, countText, durationText, rateText } from '../../core/format.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
 import { SparkLine } from '../pieces/spark-line.tsx';

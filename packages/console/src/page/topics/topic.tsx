@@ -1,6 +1,6 @@
 /** One topic: what is in it, where it is, who reads it, and how it is set. */
+import type { TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { TopicView } from '../../api/topics.ts';
 import { bytesText, countOf } from '../../core/format.ts';
 import { goTo, linkTo, type Route } from '../app/route.ts';
 import { ask, pathOf } from '../data/ask.ts';

@@ -1,9 +1,7 @@
 /** Where is my topic, how big is it, and how busy? */
+import type { GroupSummary, TopicSummary, TrafficView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { TrafficView } from '../../api/cluster.ts';
-import type { GroupSummary } from '../../api/groups.ts';
-import type { TopicSummary } from '../../api/topics.ts';
 import { replaceQuery, type Route } from '../app/route.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Command } from '../pieces/command.tsx';

@@ -2,9 +2,10 @@
  * AlterClientQuotas (KIP-546): limits by user, by client id, by both, or by IP address. Each entry changes whole.
  */
 import { quotaEntityKey, sortedEntity, type MetadataRecord, type QuotaEntity } from '@tidelog/metadata';
-import { type AlterClientQuotas, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Refusal, type Verdict } from '../decision.ts';
+import { ErrorCode, type AlterClientQuotas, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf, hasDuplicates } from '../lists.ts';
+import { refusal, type Refusal, type Verdict } from '../refusal.ts';
 
 export type AlterClientQuotasRequest = RequestOf<typeof AlterClientQuotas>;
 type Entry = AlterClientQuotasRequest['entries'][number];

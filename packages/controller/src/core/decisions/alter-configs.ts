@@ -2,18 +2,20 @@
  * IncrementalAlterConfigs (KIP-339) and the legacy AlterConfigs, which replaces all configs of a resource. Each
  * resource changes whole or not at all.
  */
-import { ConfigResourceType, type MetadataRecord } from '@tidelog/metadata';
+import { ConfigResourceType } from '@tidelog/config';
+import type { MetadataRecord } from '@tidelog/metadata';
 import {
-  type AlterConfigs,
   ErrorCode,
+  type AlterConfigs,
   type IncrementalAlterConfigs,
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import { ConfigOperation, planConfigChanges, type ConfigChange, type ConfigResource } from '../config-changes.ts';
-import { refusal, type Decision, type DecisionContext, type Refusal } from '../decision.ts';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { planMinInSyncReplicas } from '../min-in-sync-change.ts';
+import { refusal, type Refusal } from '../refusal.ts';
 import { minInSyncReplicasKey } from '../topic-settings.ts';
 
 export type AlterConfigsResponse = ResponseInputOf<typeof AlterConfigs>;

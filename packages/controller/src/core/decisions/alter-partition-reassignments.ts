@@ -5,12 +5,13 @@
  *   [1 2 3] to [1 2 4]:  replicas 1 2 4 3, adding 4, removing 3   ── 4 in sync ──▶   replicas 1 2 4
  */
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
-import { type AlterPartitionReassignments, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Refusal } from '../decision.ts';
+import { ErrorCode, type AlterPartitionReassignments, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { without } from '../lists.ts';
 import { judgeAssignment } from '../manual-assignment.ts';
 import type { PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
+import { refusal, type Refusal } from '../refusal.ts';
 import { uncleanElectionEnabled } from '../topic-settings.ts';
 
 export type AlterPartitionReassignmentsRequest = RequestOf<typeof AlterPartitionReassignments>;

@@ -1,5 +1,5 @@
-import { scramCredential, saltedPassword, scramHashes } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
+import { saltedPassword, scramCredential, scramHashes } from '@tidelog/security/sasl';
 import { expect, test } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import {

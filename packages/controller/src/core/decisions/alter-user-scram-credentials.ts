@@ -3,9 +3,10 @@
  * stored is made of that and good for checking a login only. A user changes whole, or not at all.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
-import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@tidelog/net';
-import { type AlterUserScramCredentials, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Refusal, type Verdict } from '../decision.ts';
+import { ErrorCode, type AlterUserScramCredentials, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@tidelog/security/sasl';
+import type { Decision, DecisionContext } from '../decision.ts';
+import { refusal, type Refusal, type Verdict } from '../refusal.ts';
 
 export type AlterUserScramCredentialsRequest = RequestOf<typeof AlterUserScramCredentials>;
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number];

@@ -1,7 +1,8 @@
 /**
  * The first records of a new cluster: the levels of all features, and what eligible leader replicas need (KIP-966).
  */
-import { ConfigResourceType, type MetadataRecord } from '@tidelog/metadata';
+import { ConfigResourceType } from '@tidelog/config';
+import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
 import { elrFeature, minInSyncReplicasKey } from '../topic-settings.ts';
 

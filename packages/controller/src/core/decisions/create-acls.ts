@@ -2,7 +2,7 @@
  * CreateAcls: each entry is added or refused for its own reason. One that is there already is no error, and no other.
  */
 import { randomUuid } from '@tidelog/core';
-import { clusterResource, type AclImage, type MetadataRecord } from '@tidelog/metadata';
+import type { AclImage, MetadataRecord } from '@tidelog/metadata';
 import {
   AclOperationCode,
   AclPatternType,
@@ -14,7 +14,9 @@ import {
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Verdict } from '../decision.ts';
+import { clusterResource } from '@tidelog/security';
+import type { Decision, DecisionContext } from '../decision.ts';
+import { refusal, type Verdict } from '../refusal.ts';
 
 export type CreateAclsRequest = RequestOf<typeof CreateAcls>;
 type Creation = CreateAclsRequest['creations'][number];

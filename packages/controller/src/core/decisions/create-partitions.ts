@@ -3,11 +3,12 @@
  * neither are more for the coordinators' topics.
  */
 import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metadata';
-import { type CreatePartitions, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Refusal, type Verdict } from '../decision.ts';
+import { ErrorCode, type CreatePartitions, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { judgeAssignment } from '../manual-assignment.ts';
 import { newPartitionRecord } from '../new-partition.ts';
+import { refusal, type Refusal, type Verdict } from '../refusal.ts';
 import { noneActive, placePartitions } from './create-topics.ts';
 
 export type CreatePartitionsRequest = RequestOf<typeof CreatePartitions>;

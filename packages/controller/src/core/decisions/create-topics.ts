@@ -4,15 +4,17 @@
  * Checked in Kafka's order: request-wide partition limit, duplicates, names, existing topics, configs, counts and
  * assignments, placement.
  */
+import { ConfigResourceType } from '@tidelog/config';
 import { randomUuid, zeroUuid, type Uuid } from '@tidelog/core';
-import { ConfigResourceType, type MetadataRecord, type PartitionRecord } from '@tidelog/metadata';
-import { type CreateTopics, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import type { MetadataRecord, PartitionRecord } from '@tidelog/metadata';
+import { ErrorCode, type CreateTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { judgeTopicConfigs } from '../config-changes.ts';
-import { refusal, type Decision, type DecisionContext, type Refusal, type Verdict } from '../decision.ts';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { judgeAssignment } from '../manual-assignment.ts';
 import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
+import { refusal, type Refusal, type Verdict } from '../refusal.ts';
 import { shownTopicConfigs } from '../shown-configs.ts';
 import { judgeTopicName, TopicCollisions } from '../topic-names.ts';
 

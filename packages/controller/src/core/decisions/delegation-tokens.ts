@@ -4,8 +4,9 @@
  * made from its id.
  */
 import { randomUuid } from '@tidelog/core';
-import { principalOf, userType, type DelegationTokenImage, type MetadataRecord } from '@tidelog/metadata';
+import type { DelegationTokenImage, MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type CreateDelegationToken, type RequestOf } from '@tidelog/protocol';
+import { principalOf, userType } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
 
 /** Kafka 3.6-IV2: nodes of older levels do not know the records. */

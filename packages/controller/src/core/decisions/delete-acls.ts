@@ -1,7 +1,8 @@
 /** DeleteAcls: removes what the filters match. An entry that several of them match is in the answer to each. */
-import { aclMatcher, unknownFilter } from '@tidelog/metadata';
 import { ErrorCode, type DeleteAcls, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext } from '../decision.ts';
+import { aclMatcher, unknownFilter } from '@tidelog/security';
+import type { Decision, DecisionContext } from '../decision.ts';
+import { refusal } from '../refusal.ts';
 import { aclsPerRequestMax } from './create-acls.ts';
 
 export type DeleteAclsRequest = RequestOf<typeof DeleteAcls>;

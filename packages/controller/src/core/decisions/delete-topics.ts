@@ -3,9 +3,10 @@
  */
 import { zeroUuid, type Uuid } from '@tidelog/core';
 import type { MetadataRecord, TopicImage } from '@tidelog/metadata';
-import { type DeleteTopics, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Refusal } from '../decision.ts';
+import { ErrorCode, type DeleteTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
+import { refusal, type Refusal } from '../refusal.ts';
 
 export type DeleteTopicsRequest = RequestOf<typeof DeleteTopics>;
 

@@ -2,11 +2,12 @@
  * ElectLeaders (KIP-183, KIP-460): moves leaderships to the preferred replicas, or elects where only one that lost data
  * can lead. Asked for all partitions, it answers only for those where there was something to do.
  */
-import type { MetadataRecord, TopicImage, PartitionImage } from '@tidelog/metadata';
-import { type ElectLeaders, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Refusal } from '../decision.ts';
+import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
+import { ErrorCode, type ElectLeaders, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { noLeader, type Election } from '../partition-change.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
+import { refusal, type Refusal } from '../refusal.ts';
 
 export type ElectLeadersResponse = ResponseInputOf<typeof ElectLeaders>;
 type PartitionResult = ElectLeadersResponse['replicaElectionResults'][number]['partitionResult'][number];

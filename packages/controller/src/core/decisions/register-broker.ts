@@ -7,11 +7,12 @@
  * alone, and a build that does not support a finalized feature.
  */
 import type { BrokerImage, Endpoint, MetadataRecord, RegisterBrokerRecord } from '@tidelog/metadata';
-import { type BrokerRegistration, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Verdict } from '../decision.ts';
+import { ErrorCode, type BrokerRegistration, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { isReservedDirectory } from '../directories.ts';
 import { hasDuplicates } from '../lists.ts';
 import { planBrokerLeaving } from '../partition-changes.ts';
+import { refusal, type Verdict } from '../refusal.ts';
 import { unsupportedFeature } from '../supported-features.ts';
 
 export type BrokerRegistrationRequest = RequestOf<typeof BrokerRegistration>;

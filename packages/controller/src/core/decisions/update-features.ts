@@ -7,9 +7,10 @@
  */
 import type { FeaturesImage, MetadataRecord, SupportedFeature } from '@tidelog/metadata';
 import { ErrorCode, type RequestOf, type ResponseInputOf, type UpdateFeatures } from '@tidelog/protocol';
-import { refusal, type Decision, type DecisionContext, type Refusal, type Verdict } from '../decision.ts';
+import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { topicsOf } from '../partition-changes.ts';
+import { refusal, type Refusal, type Verdict } from '../refusal.ts';
 import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
 

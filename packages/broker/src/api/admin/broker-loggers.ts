@@ -1,0 +1,101 @@
+/**
+ * Resources of type BROKER_LOGGER (KIP-412): how much a broker logs, changed while it runs and forgotten when it ends.
+ * Tidelog has one logger, `root`. What a request says of other resources goes to the controller as ever.
+ */
+import { ConfigResourceType, ConfigSource, type ConfigDefinition, type EffectiveConfigs } from '@tidelog/config';
+import type { Logger, LogLevel } from '@tidelog/core';
+import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
+import { ErrorCode, IncrementalAlterConfigs, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import { clusterResource, type Authorizer } from '@tidelog/security';
+
+export interface BrokerLoggerDeps {
+  readonly nodeId: number;
+  readonly logger: Logger;
+  readonly authorizer: Authorizer;
+}
+
+type Resource = RequestOf<typeof IncrementalAlterConfigs>['resources'][number];
+type Response = ResponseInputOf<typeof IncrementalAlterConfigs>;
+type Failure = readonly [ErrorCode, string];
+
+const root = 'root';
+const set = 0;
+/** Kafka's levels; what Tidelog has no level of its own for is the next one that says as much. */
+const levels: Readonly<Record<string, LogLevel>> = {
+  TRACE: 'debug',
+  DEBUG: 'debug',
+  INFO: 'info',
+  WARN: 'warn',
+  ERROR: 'error',
+  FATAL: 'error',
+};
+
+const definition: ConfigDefinition = {
+  name: root,
+  type: 'string',
+  default: undefined,
+  validator: undefined,
+  importance: 'low',
+  update: 'per-broker',
+  internal: false,
+  sensitive: false,
+  documentation: `How much this broker logs: ${Object.keys(levels).join(', ')}.`,
+  synonyms: [],
+};
+
+/** The levels as configs, or why they cannot be told. */
+export function describeLoggers({ nodeId, logger }: BrokerLoggerDeps, name: string): EffectiveConfigs | Failure {
+  if (name !== String(nodeId)) return otherBroker(name, nodeId);
+  const value = logger.level?.toUpperCase() ?? null;
+  return new Map([[root, { definition, value, source: ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG, synonyms: [] }]]);
+}
+
+/** IncrementalAlterConfigs: loggers here, all else by `others`. */
+export function withLoggers(deps: BrokerLoggerDeps, others: BoundHandler): BoundHandler {
+  const served = handler(IncrementalAlterConfigs, [0, 1], async (_: undefined, request, context): Promise<Response> => {
+    const isLogger = ({ resourceType }: Resource): boolean => resourceType === ConfigResourceType.BROKER_LOGGER;
+    const responses = request.resources.filter(isLogger).map((resource) => {
+      const [errorCode, errorMessage] = alter(deps, resource, { context, validateOnly: request.validateOnly });
+      return { errorCode, errorMessage, resourceType: resource.resourceType, resourceName: resource.resourceName };
+    });
+    const rest = request.resources.filter((resource) => !isLogger(resource));
+    if (rest.length === 0) return { responses };
+    const answer = (await others.handle({ ...request, resources: rest } as never, context)) as Response;
+    return { ...answer, responses: [...responses, ...answer.responses] };
+  });
+  return bind(served, undefined);
+}
+
+interface Question {
+  readonly context: RequestContext;
+  readonly validateOnly: boolean;
+}
+
+function alter(
+  deps: BrokerLoggerDeps,
+  resource: Resource,
+  { context, validateOnly }: Question,
+): Failure | readonly [0, null] {
+  const { nodeId, logger, authorizer } = deps;
+  if (!authorizer.allowsAll && !authorizer.authorize(context, 'ALTER_CONFIGS', clusterResource)) {
+    return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Not allowed to alter configs.'];
+  }
+  if (resource.resourceName !== String(nodeId)) return otherBroker(resource.resourceName, nodeId);
+  const wanted: LogLevel[] = [];
+  for (const { name, value, configOperation } of resource.configs) {
+    const level = value !== null && Object.hasOwn(levels, value) ? levels[value] : undefined;
+    if (name !== root) return [ErrorCode.INVALID_CONFIG, `There is no logger ${name}: this broker has one, ${root}.`];
+    if (configOperation !== set) return [ErrorCode.INVALID_REQUEST, `The level of ${root} can only be set.`];
+    if (level === undefined) {
+      return [ErrorCode.INVALID_CONFIG, `${value} is no level: there are ${Object.keys(levels).join(', ')}.`];
+    }
+    wanted.push(level);
+  }
+  const level = wanted.at(-1);
+  if (level !== undefined && !validateOnly) logger.level = level;
+  return [ErrorCode.NONE, null];
+}
+
+function otherBroker(name: string, nodeId: number): Failure {
+  return [ErrorCode.INVALID_REQUEST, `Ask broker ${name} itself: this is broker ${nodeId}.`];
+}

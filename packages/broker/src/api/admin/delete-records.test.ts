@@ -1,0 +1,69 @@
+import { DeleteRecords } from '@tidelog/protocol';
+import { expect, onTestFinished, test } from 'vitest';
+import { produce, until } from '../../testing/client.ts';
+import { batchOf } from '../../testing/records.ts';
+import { TestCluster } from '../../testing/test-cluster.ts';
+
+const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
+
+test('the log start that was answered is where a leader finds it after a crash', async () => {
+  const cluster = await TestCluster.start({ brokers: 1 });
+  onTestFinished(() => cluster.stop());
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
+  const broker = cluster.broker(1);
+  await produce(broker, { topicId, values: ['a', 'b', 'c'] });
+  const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  await broker.request(DeleteRecords, { topics, timeoutMs: 5000 });
+  const checkpoint = broker.world.disk.readFile(`${broker.directory}/log-start-offset-checkpoint`);
+  expect(checkpoint.toString()).toContain('events 0 2\n');
+});
+
+test.each([
+  { where: 'between two batches', batches: [['a', 'b'], ['c']] },
+  { where: 'within a batch', batches: [['a', 'b', 'c']] },
+])('a former leader keeps nothing of its own below a log start $where', async ({ batches }) => {
+  const cluster = await TestCluster.start({ brokers: 2 });
+  onTestFinished(() => cluster.stop());
+  cluster.cut(2, 1);
+  cluster.cut(1, 2);
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  for (let baseSequence = 0; baseSequence < 3; baseSequence++) {
+    const records = batchOf(['lost'], { producerId: 7, producerEpoch: 0, baseSequence });
+    await produce(cluster.broker(1), { topicId, records, acks: 1 });
+  }
+  cluster.controller.elect(topicId, 0, { leader: 2, isr: [2] });
+  cluster.controller.fence(1, true);
+  for (const values of batches) await produce(cluster.broker(2), { topicId, values });
+  const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
+  cluster.heal(1, 2);
+  const log = cluster.broker(1).replicas.get('events', 0)?.log;
+  await until(() => log?.highWatermark === 3, 'the former leader');
+  expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
+});
+
+test.each([
+  { what: 'were never committed', isr: [1, 2] },
+  { what: 'an unclean election has lost', isr: [1] },
+])('a former leader forgets records that $what below the start of an empty log', async ({ isr }) => {
+  const cluster = await TestCluster.start({ brokers: 2 });
+  onTestFinished(() => cluster.stop());
+  cluster.cut(2, 1);
+  cluster.cut(1, 2);
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  cluster.controller.elect(topicId, 0, { leader: 1, isr });
+  for (let baseSequence = 0; baseSequence < 3; baseSequence++) {
+    const records = batchOf(['lost'], { producerId: 7, producerEpoch: 0, baseSequence });
+    await produce(cluster.broker(1), { topicId, records, acks: 1 });
+  }
+  cluster.controller.elect(topicId, 0, { leader: 2, isr: [2] });
+  cluster.controller.fence(1, true);
+  await produce(cluster.broker(2), { topicId, values: ['a', 'b'] });
+  const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
+  cluster.heal(1, 2);
+  const log = cluster.broker(1).replicas.get('events', 0)?.log;
+  // From then on it may be in sync, and be elected.
+  await until(() => log?.logEndOffset === 2, 'the former leader');
+  expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
+});

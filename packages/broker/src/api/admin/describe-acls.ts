@@ -1,0 +1,18 @@
+/** DescribeAcls v1-3, from the metadata that this broker has. What changes ACLs goes to the controller. */
+import type { MetadataImage } from '@tidelog/metadata';
+import { handler } from '@tidelog/net';
+import { DescribeAcls } from '@tidelog/protocol';
+import { answerDescribeAcls, type Authorizer } from '@tidelog/security';
+
+export interface DescribeAclsDeps {
+  readonly image: () => MetadataImage;
+  readonly authorizer: Authorizer;
+}
+
+export const describeAcls = handler(
+  DescribeAcls,
+  [1, 3],
+  ({ image, authorizer }: DescribeAclsDeps, request, context) =>
+    answerDescribeAcls({ authorizer, acls: () => image().acls.values() }, request, context),
+  { large: true },
+);

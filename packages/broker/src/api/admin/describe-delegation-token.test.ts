@@ -1,0 +1,68 @@
+import { createNodeWorld, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
+import { DescribeDelegationToken, ErrorCode } from '@tidelog/protocol';
+import { StandardAuthorizer } from '@tidelog/security';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { LoneBroker } from '../../testing/lone-broker.ts';
+
+let lone: LoneBroker;
+
+beforeAll(async () => {
+  const world = createNodeWorld();
+  const options = { world, logger: silentLogger, superUsers: [], allowEveryoneIfNoAclFound: false };
+  lone = await LoneBroker.start(world, new StandardAuthorizer(options));
+  const times = { issueTimestamp: 1, maxTimestamp: 3, expirationTimestamp: 2 };
+  const allow = { type: 'accessControlEntry', patternType: 3, host: '*', permissionType: 3 } as const;
+  const random = new SeededRandom(1);
+  lone.commit(
+    { type: 'delegationToken', tokenId: 'a', owner: 'User:alice', requester: 'User:alice', renewers: [], ...times },
+    {
+      type: 'delegationToken',
+      tokenId: 'b',
+      owner: 'User:bob',
+      requester: 'User:eve',
+      renewers: ['User:ron'],
+      ...times,
+    },
+    // DESCRIBE of one token, and DESCRIBE_TOKENS of one user.
+    { ...allow, id: randomUuid(random), resourceType: 6, resourceName: 'a', principal: 'User:may', operation: 8 },
+    {
+      ...allow,
+      id: randomUuid(random),
+      resourceType: 7,
+      resourceName: 'User:bob',
+      principal: 'User:sees',
+      operation: 14,
+    },
+  );
+});
+afterAll(() => lone.stop());
+
+async function seenBy(principal: string, names?: readonly string[]): Promise<string[]> {
+  const owners = names?.map((principalName) => ({ principalType: 'User', principalName })) ?? null;
+  const { tokens } = await lone.request(DescribeDelegationToken, { owners }, { principal });
+  return tokens.map(({ tokenId }) => tokenId);
+}
+
+test.each([
+  ['User:alice', ['a']],
+  ['User:bob', ['b']],
+  ['User:eve', ['b']],
+  ['User:ron', ['b']],
+  ['User:may', ['a']],
+  ['User:sees', ['b']],
+  ['User:stranger', []],
+])('%s sees %j', async (principal, seen) => {
+  expect(await seenBy(principal)).toEqual(seen);
+  expect(await seenBy(principal, ['alice'])).toEqual(seen.filter((one) => one === 'a'));
+});
+
+test("a request that names nobody asks for one's own tokens", async () => {
+  expect(await seenBy('User:alice', [])).toEqual(['a']);
+  expect(await seenBy('User:may', [])).toEqual([]);
+});
+
+test('a token is no login for looking at tokens', async () => {
+  const byToken = { principal: 'User:alice', isByToken: true };
+  const answer = await lone.request(DescribeDelegationToken, { owners: null }, byToken);
+  expect(answer).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] });
+});

@@ -1,0 +1,46 @@
+/** DescribeUserScramCredentials v0 (KIP-554): which users can log in by SCRAM. Salts and keys stay in the cluster. */
+import type { MetadataImage } from '@tidelog/metadata';
+import { handler } from '@tidelog/net';
+import { DescribeUserScramCredentials, ErrorCode } from '@tidelog/protocol';
+import { clusterResource, type Authorizer } from '@tidelog/security';
+import { firstOfEach } from '../duplicate-items.ts';
+
+export interface DescribeScramDeps {
+  readonly image: () => MetadataImage;
+  readonly authorizer: Authorizer;
+}
+
+interface Info {
+  readonly mechanism: number;
+  readonly iterations: number;
+}
+
+const refused = {
+  twice: { errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage: 'The user is named more than once.' },
+  unknown: { errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage: 'The user has no SCRAM credentials.' },
+} as const;
+
+export const describeUserScramCredentials = handler(
+  DescribeUserScramCredentials,
+  [0, 0],
+  ({ image, authorizer }: DescribeScramDeps, { users }, context) => {
+    if (!authorizer.authorize(context, 'DESCRIBE', clusterResource)) {
+      const errorMessage = `${context.principal} is not allowed DESCRIBE on the cluster.`;
+      return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage, results: [] };
+    }
+    const known = new Map<string, Info[]>();
+    for (const [, { name, mechanism, iterations }] of image().scram.credentials) {
+      known.set(name, [...(known.get(name) ?? []), { mechanism, iterations }]);
+    }
+    const asked = users === null || users.length === 0 ? Array.from(known.keys(), (name) => ({ name })) : users;
+    const { once, repeated } = firstOfEach(asked, ({ name }) => name);
+    const results = once.map((user) => {
+      const credentialInfos = known.get(user.name) ?? [];
+      if (repeated.has(user)) return { user: user.name, ...refused.twice, credentialInfos: [] };
+      if (credentialInfos.length === 0) return { user: user.name, ...refused.unknown, credentialInfos };
+      return { user: user.name, errorCode: ErrorCode.NONE, errorMessage: null, credentialInfos };
+    });
+    return { errorCode: ErrorCode.NONE, errorMessage: null, results };
+  },
+  { large: true },
+);

@@ -1,0 +1,128 @@
+/**
+ * The requests that any broker takes and the active controller decides: each is forwarded in an Envelope, and answered
+ * with REQUEST_TIMED_OUT, in its own response's shape, when no controller can be had.
+ */
+import { zeroUuid } from '@tidelog/core';
+import { bind, handler, type BoundHandler, type Reply, type VersionRange } from '@tidelog/net';
+import {
+  AddRaftVoter,
+  AlterClientQuotas,
+  AlterConfigs,
+  AlterPartitionReassignments,
+  AlterUserScramCredentials,
+  CreateAcls,
+  CreateDelegationToken,
+  CreatePartitions,
+  CreateTopics,
+  DeleteAcls,
+  DeleteTopics,
+  DescribeQuorum,
+  ElectLeaders,
+  ErrorCode,
+  ExpireDelegationToken,
+  IncrementalAlterConfigs,
+  ListPartitionReassignments,
+  RemoveRaftVoter,
+  RenewDelegationToken,
+  UnregisterBroker,
+  UpdateFeatures,
+  type Api,
+  type RequestOf,
+} from '@tidelog/protocol';
+import type { ControllerForwarding } from '../../forwarding/controller-forwarding.ts';
+import { withLoggers, type BrokerLoggerDeps } from './broker-loggers.ts';
+
+export interface ForwardedDeps extends BrokerLoggerDeps {
+  readonly forwarding: ControllerForwarding;
+}
+
+const errorCode = ErrorCode.REQUEST_TIMED_OUT;
+const errorMessage = 'No active controller answered in time: see "tidelog quorum describe", then try again.';
+
+/** Handlers for all forwarded APIs. */
+export function forwardedHandlers(deps: ForwardedDeps): BoundHandler[] {
+  return [
+    forwarded(deps, CreateTopics, [2, 7], ({ topics }) => ({
+      topics: topics.map(({ name }) => ({ name, topicId: zeroUuid, errorCode, errorMessage })),
+    })),
+    forwarded(deps, DeleteTopics, [1, 6], ({ topics, topicNames }) => ({
+      responses: [...topics, ...topicNames.map((name) => ({ name, topicId: zeroUuid }))].map((topic) => {
+        return { ...topic, errorCode, errorMessage };
+      }),
+    })),
+    forwarded(deps, CreatePartitions, [0, 3], ({ topics }) => ({
+      results: topics.map(({ name }) => ({ name, errorCode, errorMessage })),
+    })),
+    withLoggers(
+      deps,
+      forwarded(deps, IncrementalAlterConfigs, [0, 1], ({ resources }) => ({
+        responses: resources.map(({ resourceType, resourceName }) => {
+          return { resourceType, resourceName, errorCode, errorMessage };
+        }),
+      })),
+    ),
+    forwarded(deps, AlterConfigs, [0, 2], ({ resources }) => ({
+      responses: resources.map(({ resourceType, resourceName }) => {
+        return { resourceType, resourceName, errorCode, errorMessage };
+      }),
+    })),
+    forwarded(deps, ElectLeaders, [0, 2], () => ({ errorCode, replicaElectionResults: [] })),
+    forwarded(deps, AlterPartitionReassignments, [0, 1], () => ({ errorCode, errorMessage, responses: [] })),
+    forwarded(deps, ListPartitionReassignments, [0, 0], () => {
+      return { errorCode, errorMessage, topics: [] };
+    }),
+    forwarded(deps, UnregisterBroker, [0, 0], () => ({ errorCode, errorMessage })),
+    forwarded(deps, UpdateFeatures, [0, 2], () => ({ errorCode, errorMessage, results: [] })),
+    forwarded(deps, CreateAcls, [1, 3], ({ creations }) => ({
+      results: creations.map(() => ({ errorCode, errorMessage })),
+    })),
+    forwarded(deps, DeleteAcls, [1, 3], ({ filters }) => ({
+      filterResults: filters.map(() => ({ errorCode, errorMessage, matchingAcls: [] })),
+    })),
+    forwarded(deps, AlterClientQuotas, [0, 1], ({ entries }) => ({
+      entries: entries.map(({ entity }) => ({ errorCode, errorMessage, entity })),
+    })),
+    forwarded(deps, AlterUserScramCredentials, [0, 0], ({ deletions, upsertions }) => ({
+      results: Array.from(new Set([...deletions, ...upsertions].map(({ name }) => name)), (user) => {
+        return { user, errorCode, errorMessage };
+      }),
+    })),
+    forwarded(deps, CreateDelegationToken, [1, 3], ({ ownerPrincipalType, ownerPrincipalName }) => ({
+      errorCode,
+      principalType: ownerPrincipalType ?? '',
+      principalName: ownerPrincipalName ?? '',
+      tokenRequesterPrincipalType: '',
+      tokenRequesterPrincipalName: '',
+      issueTimestampMs: -1,
+      expiryTimestampMs: -1,
+      maxTimestampMs: -1,
+      tokenId: '',
+      hmac: Buffer.alloc(0),
+    })),
+    forwarded(deps, RenewDelegationToken, [1, 2], () => ({ errorCode, expiryTimestampMs: -1 })),
+    forwarded(deps, ExpireDelegationToken, [1, 2], () => ({ errorCode, expiryTimestampMs: -1 })),
+    forwarded(deps, DescribeQuorum, [0, 2], () => ({ errorCode, errorMessage, topics: [], nodes: [] })),
+    forwarded(deps, AddRaftVoter, [0, 1], () => ({ errorCode, errorMessage })),
+    forwarded(deps, RemoveRaftVoter, [0, 0], () => ({ errorCode, errorMessage })),
+  ];
+}
+
+interface Throttled {
+  readonly throttleTimeMs?: number;
+}
+
+function forwarded<A extends Api>(
+  deps: ForwardedDeps,
+  api: A,
+  versions: VersionRange,
+  failed: (request: RequestOf<A>) => Reply<A>,
+): BoundHandler {
+  const served = handler(api, versions, async ({ forwarding }: ForwardedDeps, request: RequestOf<A>, context) => {
+    // A decoded response has every field that its encoder takes.
+    const response = (await forwarding.forward(api, request, context)) as (Reply<A> & Throttled) | undefined;
+    // The controller has the quota of who makes and deletes partitions; the client's connection is here.
+    context.throttle(response?.throttleTimeMs ?? 0);
+    return response ?? failed(request);
+  });
+  return bind(served, deps);
+}

@@ -1,0 +1,107 @@
+/** A request that names something ten thousand times gets the answer that one gets that names it once. */
+import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { bind, type BoundHandler } from '@tidelog/net';
+import {
+  DescribeConfigs,
+  DescribeProducers,
+  ErrorCode,
+  ListOffsets,
+  Metadata,
+  type Api,
+  type RequestInputOf,
+  type ResponseOf,
+} from '@tidelog/protocol';
+import { allowAll } from '@tidelog/security';
+import { expect, test } from 'vitest';
+import { produce } from '../testing/client.ts';
+import { quotasWith } from '../testing/quotas.ts';
+import { TestCluster } from '../testing/test-cluster.ts';
+import { TestController } from '../testing/test-controller.ts';
+import { TopicCreation } from '../topics/topic-creation.ts';
+import { describeConfigs } from './admin/describe-configs.ts';
+import { metadata } from './metadata/metadata.ts';
+
+const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
+const world = createNodeWorld();
+const often = <T>(one: T): T[] => Array.from({ length: 10_000 }, () => one);
+
+function ask<A extends Api>(bound: BoundHandler, api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
+  const version = api.latestStable;
+  const asked = api.request.decode(api.request.encode(request, version), version);
+  const context = { apiVersion: version, listenerName: 'PLAINTEXT' };
+  return Promise.resolve(bound.handle(asked as never, context as never)).then((response) => {
+    return api.response.decode(api.response.encode(response, version), version) as ResponseOf<A>;
+  });
+}
+
+test('the producers and offsets of a partition', async () => {
+  const cluster = await TestCluster.start({ brokers: 1 });
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
+  const broker = cluster.broker(1);
+  await produce(broker, { topicId });
+  const { topics } = await broker.request(DescribeProducers, {
+    topics: [...often({ name: 'events', partitionIndexes: [0] }), { name: 'events', partitionIndexes: often(1) }],
+  });
+  expect(topics.map(({ name }) => name)).toEqual(['events']);
+  expect(topics[0]?.partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([0, 1]);
+  const asked = { partitionIndex: 0, timestamp: -1 };
+  const offsets = await broker.request(ListOffsets, {
+    replicaId: -1,
+    topics: [
+      ...often({ name: 'events', partitions: [asked] }),
+      { name: 'events', partitions: [{ ...asked, partitionIndex: 1 }] },
+    ],
+  });
+  // Of a partition that is named with two times Kafka says INVALID_REQUEST, once.
+  expect(offsets.topics[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.INVALID_REQUEST, 0]);
+  await cluster.stop();
+});
+
+test('a topic, known or unknown, by name or by id', async () => {
+  const controller = new TestController();
+  controller.registerBroker(1, 100);
+  controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
+  const image = (): TestController['image'] => controller.image;
+  const nobody = { send: () => Promise.reject(new Error('nothing is to be created')) };
+  const bound = bind(metadata, {
+    image,
+    clusterId: 'cluster',
+    authorizer: allowAll,
+    quotas: quotasWith(world.clock),
+    topicCreation: new TopicCreation({ world, logger: silentLogger, controller: nobody, image, waitMs: 10 }),
+    autoCreated: () => undefined,
+    pick: () => 0,
+  });
+  const byId = [...often({ name: null, topicId }), ...often(topicId).map((_, i) => ({ name: `alias-${i}`, topicId }))];
+  const topics = [...often({ name: 'events' }), ...often({ name: 'unknown' }), ...byId];
+  const response = await ask(bound, Metadata, { topics, allowAutoTopicCreation: true });
+  expect(response.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([
+    ['events', 2],
+    ['unknown', 0],
+    ['events', 2],
+  ]);
+});
+
+test('the configs of a broker, with all the keys that were asked for', async () => {
+  const image = (): TestController['image'] => new TestController().image;
+  const bound = bind(describeConfigs, {
+    clock: createNodeWorld().clock,
+    nodeId: 1,
+    logger: silentLogger,
+    image,
+    authorizer: allowAll,
+    staticConfig: new Map(),
+  });
+  const broker = { resourceType: 4, resourceName: '1' };
+  const resources = [
+    ...often({ ...broker, configurationKeys: ['log.retention.ms'] }),
+    { ...broker, configurationKeys: ['log.roll.ms'] },
+  ];
+  const some = await ask(bound, DescribeConfigs, { resources });
+  expect(some.results.map(({ configs }) => configs.map(({ name }) => name).toSorted())).toEqual([
+    ['log.retention.ms', 'log.roll.ms'],
+  ]);
+  const all = await ask(bound, DescribeConfigs, { resources: [...resources, { ...broker, configurationKeys: null }] });
+  expect(all.results.length).toBe(1);
+  expect(all.results[0]?.configs.length).toBeGreaterThan(100);
+});

@@ -1,0 +1,8 @@
+/** The dependencies shared by the handlers of the group APIs. */
+import type { GroupCoordinator } from '@tidelog/coordinator';
+import type { Authorizer } from '@tidelog/security';
+
+export interface GroupDeps {
+  readonly coordinator: GroupCoordinator;
+  readonly authorizer: Authorizer;
+}

@@ -1,0 +1,40 @@
+/** Commits that are within the protocol and far from what is usual. */
+import { newPartition } from '@tidelog/metadata';
+import { errorName, isRetriable, OffsetCommit, OffsetFetch, type RequestInputOf } from '@tidelog/protocol';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { pause } from '../../testing/client.ts';
+import { LoneBroker } from '../../testing/lone-broker.ts';
+
+const groupId = 'g';
+const topicIds = { t: 'TTTTTTTTTTTTTTTTTTTTTQ', __consumer_offsets: 'OOOOOOOOOOOOOOOOOOOOOA' };
+
+let lone: LoneBroker;
+
+beforeEach(async () => {
+  lone = await LoneBroker.start();
+  for (const [name, topicId] of Object.entries(topicIds)) {
+    lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  }
+  while (isRetriable((await fetched()).errorCode)) await pause(1);
+});
+
+afterEach(() => lone.stop());
+
+async function fetched(): Promise<{ errorCode: number; offset: number | undefined }> {
+  const { errorCode, topics } = await lone.request(OffsetFetch, { groupId, topics: null }, { apiVersion: 7 });
+  return { errorCode, offset: topics[0]?.partitions[0]?.committedOffset };
+}
+
+/** Answers with the names of the errors. */
+async function commit(
+  request: Pick<RequestInputOf<typeof OffsetCommit>, 'retentionTimeMs' | 'topics'>,
+): Promise<string[]> {
+  const { topics } = await lone.request(OffsetCommit, { ...request, groupId, memberId: '' }, { apiVersion: 4 });
+  return topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorName(errorCode)));
+}
+
+test('a retention of Long.MAX_VALUE keeps the offset, and does not break the shard', async () => {
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }] }];
+  expect(await commit({ retentionTimeMs: Number.MAX_SAFE_INTEGER, topics })).toEqual(['NONE']);
+  expect(await fetched()).toEqual({ errorCode: 0, offset: 5 });
+});

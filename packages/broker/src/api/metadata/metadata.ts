@@ -1,0 +1,162 @@
+/**
+ * Metadata v0-13: which brokers there are and who leads which partition. Creates missing topics when the client and
+ * `auto.create.topics.enable` allow it, and waits a moment for them.
+ */
+import { isLegalTopicName, zeroUuid } from '@tidelog/core';
+import type { MetadataImage, TopicImage } from '@tidelog/metadata';
+import { handler, type RequestContext } from '@tidelog/net';
+import { ErrorCode, lazyList, Metadata, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import {
+  authorizedOperations,
+  clusterResource,
+  type Authorizer,
+  type ClientQuotas,
+  type Purpose,
+} from '@tidelog/security';
+import { leaderError, leaderFor, offlineReplicas, reachableBrokers } from '../../cluster-view.ts';
+import { isInternalTopic } from '../../internal-topics.ts';
+import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
+import { namedOnce } from '../duplicate-items.ts';
+import { refuseTooMany } from '../request-limits.ts';
+
+export interface MetadataDeps {
+  readonly clusterId: string;
+  readonly image: () => MetadataImage;
+  readonly authorizer: Authorizer;
+  readonly quotas: ClientQuotas;
+  readonly topicCreation: TopicCreation;
+  /** The spec of a topic that may be created because it was asked for; undefined when it may not. */
+  readonly autoCreated: (name: string) => TopicSpec | undefined;
+  /** Random among the reachable brokers, as KRaft's brokers do: clients send admin requests there to be forwarded. */
+  readonly pick: (count: number) => number;
+}
+
+type Request = RequestOf<typeof Metadata>;
+type TopicAnswer = NonNullable<ResponseInputOf<typeof Metadata>['topics']>[number];
+
+export const metadata = handler(
+  Metadata,
+  [0, 13],
+  async (deps: MetadataDeps, request, context) => {
+    const topics = await answers(deps, request, context);
+    const brokers = reachableBrokers(deps.image(), context.listenerName);
+    return {
+      brokers,
+      clusterId: deps.clusterId,
+      controllerId: brokers[deps.pick(brokers.length)]?.nodeId ?? -1,
+      topics: request.includeTopicAuthorizedOperations ? withOperations(deps, topics, context) : topics,
+      clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
+        ? authorizedOperations(deps.authorizer, context, clusterResource)
+        : undefined,
+      errorCode: ErrorCode.NONE,
+    };
+  },
+  { large: true },
+);
+
+async function answers(deps: MetadataDeps, request: Request, context: RequestContext): Promise<readonly TopicAnswer[]> {
+  const version = context.apiVersion;
+  if (request.topics === null || (version === 0 && request.topics.length === 0)) {
+    const image = deps.image();
+    const all = [...image.topics].filter((topic) => mayDescribe(deps, context, topic.name, 'filter'));
+    return lazyList(all, (topic) => describe(image, topic, context));
+  }
+  // Beside an id a name says nothing.
+  const topics = namedOnce(request.topics, ({ name, topicId }) => (topicId === zeroUuid ? `:${name}` : topicId));
+  const usesIds = topics.some((topic) => topic.topicId !== zeroUuid);
+  const lacksName = topics.some((topic) => topic.name === null && topic.topicId === zeroUuid);
+  if (lacksName || (version < 12 && (usesIds || topics.some((topic) => topic.name === null)))) {
+    return topics.map(({ name, topicId }) => failed(name ?? '', topicId, ErrorCode.INVALID_REQUEST));
+  }
+  const mayCreate = request.allowAutoTopicCreation || version < 4;
+  const errors = mayCreate ? await createMissing(deps, topics, context) : new Map<string, ErrorCode>();
+  const image = deps.image();
+  return lazyList(topics, ({ name, topicId }) => {
+    const topic = topicId === zeroUuid ? image.topics.get(name ?? '') : image.topics.getById(topicId);
+    const shownName = topicId === zeroUuid ? name : null;
+    const described = shownName ?? topic?.name;
+    if (described !== undefined && !mayDescribe(deps, context, described)) {
+      return failed(shownName, topicId, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    }
+    if (topic !== undefined) return describe(image, topic, context);
+    if (shownName === null) return failed(null, topicId, ErrorCode.UNKNOWN_TOPIC_ID);
+    const error = isLegalTopicName(shownName) ? errors.get(shownName) : ErrorCode.INVALID_TOPIC_EXCEPTION;
+    return failed(shownName, zeroUuid, error || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  });
+}
+
+/** The topics with what the client may do to them. */
+function withOperations(
+  { authorizer }: MetadataDeps,
+  topics: readonly TopicAnswer[],
+  context: RequestContext,
+): readonly TopicAnswer[] {
+  return lazyList(topics, (topic) => {
+    if (topic.errorCode !== ErrorCode.NONE || !topic.name) return topic;
+    const resource = { type: 'TOPIC', name: topic.name } as const;
+    return { ...topic, topicAuthorizedOperations: authorizedOperations(authorizer, context, resource) };
+  });
+}
+
+/** What became of those topics that are missing and may be created for whoever names them. */
+async function createMissing(
+  deps: MetadataDeps,
+  topics: readonly { readonly name: string | null }[],
+  context: RequestContext,
+): Promise<ReadonlyMap<string, ErrorCode>> {
+  const missing: TopicSpec[] = [];
+  const errors = new Map<string, ErrorCode>();
+  for (const { name } of topics) {
+    if (name === null || !isLegalTopicName(name) || deps.image().topics.get(name) !== undefined) continue;
+    const spec = deps.autoCreated(name);
+    if (spec === undefined || !mayDescribe(deps, context, name)) continue;
+    if (mayCreateTopic(deps, context, name)) missing.push(spec);
+    // A client would ask for an unknown topic again and again, until it gives up without knowing why.
+    else errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  }
+  refuseTooMany(missing.length, 'topics to create');
+  await Promise.all(missing.map(async (spec) => errors.set(spec.name, await deps.topicCreation.ensure(spec))));
+  // It is this broker that asks the controller, so that nobody else can put it to the client's account.
+  const made = missing.reduce((total, { name }) => total + (deps.image().topics.get(name)?.partitions.size ?? 0), 0);
+  if (made > 0) context.throttle(deps.quotas.charge('controller_mutation_rate', context, made));
+  return errors;
+}
+
+function describe(image: MetadataImage, topic: TopicImage, context: RequestContext): TopicAnswer {
+  const { listenerName, apiVersion } = context;
+  const partitions = lazyList([...topic.partitions], ([partitionIndex, partition]) => {
+    const { leaderId, missing } = leaderFor(image, partition, listenerName);
+    return {
+      errorCode: leaderError(missing, apiVersion >= 6),
+      partitionIndex,
+      leaderId,
+      leaderEpoch: partition.leaderEpoch,
+      replicaNodes: [...partition.replicas],
+      isrNodes: [...partition.isr],
+      offlineReplicas: offlineReplicas(image, partition, listenerName),
+    };
+  });
+  return {
+    errorCode: ErrorCode.NONE,
+    name: topic.name,
+    topicId: topic.id,
+    isInternal: isInternalTopic(topic.name),
+    partitions,
+  };
+}
+
+function failed(name: string | null, topicId: string, errorCode: ErrorCode): TopicAnswer {
+  return { errorCode, name, topicId, isInternal: name !== null && isInternalTopic(name), partitions: [] };
+}
+
+function mayDescribe({ authorizer }: MetadataDeps, context: RequestContext, name: string, purpose?: Purpose): boolean {
+  return authorizer.allowsAll || authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name }, purpose);
+}
+
+function mayCreateTopic({ authorizer }: MetadataDeps, context: RequestContext, name: string): boolean {
+  return (
+    authorizer.allowsAll ||
+    authorizer.authorize(context, 'CREATE', clusterResource, 'filter') ||
+    authorizer.authorize(context, 'CREATE', { type: 'TOPIC', name })
+  );
+}

@@ -1,0 +1,64 @@
+/** A thousand names of topics that do not exist leave nothing behind: no series in the metrics, no flood in the log. */
+import { createNodeWorld, silentLogger, type Logger } from '@tidelog/core';
+import { emptyMetadataImage } from '@tidelog/metadata';
+import { ErrorCode, Fetch, Produce } from '@tidelog/protocol';
+import { expect, onTestFinished, test } from 'vitest';
+import { produce } from '../../testing/client.ts';
+import { batchOf } from '../../testing/records.ts';
+import { TestCluster } from '../../testing/test-cluster.ts';
+import { TopicCreation } from '../../topics/topic-creation.ts';
+
+const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
+const names = Array.from({ length: 1000 }, (_, i) => `unknown-${i}`);
+/** The last version in which topics have names. */
+const byName = { version: 12 };
+
+test('produced to and fetched from, they take no places of the topic metrics and cause no warnings', async () => {
+  const lines: string[] = [];
+  const keep: Logger['warn'] = (_, message) => lines.push(message);
+  const cluster = await TestCluster.start({ brokers: 1, logger: { ...silentLogger, warn: keep, error: keep } });
+  onTestFinished(() => cluster.stop());
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
+  const broker = cluster.broker(1);
+  const read = (name: string): unknown => broker.metrics.read(`kafka_server_brokertopicmetrics_${name}_total`);
+  // After a scrape no place is given back until the topics change.
+  expect(read('totalproducerequests')).toEqual([[{}, 0]]);
+  const topicData = names.map((name) => ({ name, partitionData: [{ index: 0, records: batchOf(['x']) }] }));
+  const produced = await broker.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, byName);
+  const topics = names.map((topic) => ({
+    topic,
+    partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }],
+  }));
+  const fetched = await broker.request(Fetch, { maxWaitMs: 0, minBytes: 1, topics, forgottenTopicsData: [] }, byName);
+  const unknown = names.map(() => ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  expect(produced.responses.map(({ partitionResponses }) => partitionResponses[0]?.errorCode)).toEqual(unknown);
+  expect(fetched.responses.map(({ partitions }) => partitions[0]?.errorCode)).toEqual(unknown);
+  await produce(broker, { topicId });
+  expect(read('totalproducerequests')).toEqual([
+    [{}, 1],
+    [{ topic: 'events' }, 1],
+  ]);
+  expect(lines).toEqual([]);
+});
+
+test.each([
+  ['refuses', 'could not create a topic'],
+  ['is away', 'no controller to create a topic'],
+])('to be created while the controller %s, they cause one warning', async (how, warning) => {
+  const lines: string[] = [];
+  const topics = names.map((name) => ({ name, errorCode: ErrorCode.POLICY_VIOLATION }));
+  const creation = new TopicCreation({
+    // However slow the machine is, all of it happens in one second.
+    world: { ...createNodeWorld(), clock: { monotonic: () => 0, wall: () => 0 } },
+    logger: { ...silentLogger, warn: (_, message) => lines.push(message) },
+    controller: {
+      send: () => (how === 'refuses' ? Promise.resolve({ topics } as never) : Promise.reject(new Error('away'))),
+    },
+    image: () => emptyMetadataImage,
+    waitMs: 60_000,
+  });
+  await Promise.all(
+    names.map((name) => creation.ensure({ name, numPartitions: 1, replicationFactor: 1, configs: [] })),
+  );
+  expect(lines).toEqual([warning]);
+});

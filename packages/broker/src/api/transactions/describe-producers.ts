@@ -1,0 +1,61 @@
+/**
+ * DescribeProducers v0: the producers of a partition (KIP-664), as any replica of it knows them. Who looks for
+ * transactions that hang asks a broker for all it has.
+ */
+import { handler, type RequestContext } from '@tidelog/net';
+import {
+  DescribeProducers,
+  ErrorCode,
+  errorName,
+  lazyList,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
+import type { Authorizer } from '@tidelog/security';
+import type { Replicas } from '../../replication/replicas.ts';
+import { partitionsOnce } from '../duplicate-items.ts';
+
+export interface DescribeProducersDeps {
+  readonly replicas: Replicas;
+  readonly authorizer: Authorizer;
+}
+
+type Request = RequestOf<typeof DescribeProducers>;
+type Response = ResponseInputOf<typeof DescribeProducers>;
+type Answer = Response['topics'][number]['partitions'][number];
+
+export const describeProducers = handler(DescribeProducers, [0, 0], handleDescribeProducers, { large: true });
+
+function handleDescribeProducers(
+  { replicas, authorizer }: DescribeProducersDeps,
+  request: Request,
+  context: RequestContext,
+): Response {
+  const named = request.topics.map(({ name, partitionIndexes: partitions }) => ({ name, partitions }));
+  const topics = lazyList(
+    partitionsOnce(named, (index) => index),
+    ({ name, partitions }) => {
+      const isAllowed = authorizer.authorize(context, 'READ', { type: 'TOPIC', name });
+      const answer = (index: number): Answer =>
+        isAllowed ? describe(replicas, name, index) : failed(index, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      return { name, partitions: lazyList(partitions, answer) };
+    },
+  );
+  return { topics };
+}
+
+function describe(replicas: Replicas, topic: string, partitionIndex: number): Answer {
+  const replica = replicas.get(topic, partitionIndex);
+  if (replica === undefined) return failed(partitionIndex, replicas.errorOf(topic, partitionIndex));
+  if (replica.log === undefined) return failed(partitionIndex, ErrorCode.KAFKA_STORAGE_ERROR);
+  return {
+    partitionIndex,
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    activeProducers: replica.log.activeProducers(),
+  };
+}
+
+function failed(partitionIndex: number, errorCode: ErrorCode): Answer {
+  return { partitionIndex, errorCode, errorMessage: errorName(errorCode), activeProducers: [] };
+}

@@ -1,0 +1,45 @@
+/** DescribeTransactions v0: transactional ids that this broker coordinates, and what they are doing (KIP-664). */
+import { handler } from '@tidelog/net';
+import { DescribeTransactions, ErrorCode, type ResponseInputOf } from '@tidelog/protocol';
+import { mayOnTopic } from '../groups/group-authorization.ts';
+import { mayOnTransaction } from './transaction-authorization.ts';
+import type { TransactionDeps } from './transaction-deps.ts';
+
+type Described = ResponseInputOf<typeof DescribeTransactions>['transactionStates'][number];
+
+export const describeTransactions = handler(
+  DescribeTransactions,
+  [0, 0],
+  async ({ transactions, authorizer }: TransactionDeps, request, context) => {
+    const transactionStates = await Promise.all(
+      [...new Set(request.transactionalIds)].map(async (transactionalId): Promise<Described> => {
+        if (!mayOnTransaction(authorizer, context, { operation: 'DESCRIBE', transactionalId })) {
+          return failed(transactionalId, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        }
+        const found = await transactions.describe(transactionalId);
+        if (typeof found === 'number') return failed(transactionalId, found);
+        if (found === null) return failed(transactionalId, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
+        // Who may describe a transaction may not be one who is to know all topics.
+        const isSeen = (topic: string): boolean =>
+          mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
+        const seen = [...found.partitions].filter(([topic]) => isSeen(topic));
+        return {
+          errorCode: ErrorCode.NONE,
+          transactionalId,
+          transactionState: found.status,
+          transactionTimeoutMs: found.timeoutMs,
+          transactionStartTimeMs: found.startedAt,
+          producerId: found.producerId,
+          producerEpoch: found.producerEpoch,
+          topics: seen.map(([topic, partitions]) => ({ topic, partitions: [...partitions] })),
+        };
+      }),
+    );
+    return { transactionStates };
+  },
+);
+
+function failed(transactionalId: string, errorCode: ErrorCode): Described {
+  const nothing = { transactionState: '', transactionTimeoutMs: 0, transactionStartTimeMs: -1, topics: [] };
+  return { errorCode, transactionalId, ...nothing, producerId: -1, producerEpoch: -1 };
+}

@@ -1,0 +1,64 @@
+/**
+ * InitProducerId v0-5: a fresh producer id with epoch 0 for idempotent producers (KIP-98, KIP-360); with a
+ * transactional id what the transaction coordinator says.
+ */
+import type { ProducerIds, TransactionCoordinator } from '@tidelog/coordinator';
+import type { Millis } from '@tidelog/core';
+import { handler, type RequestContext } from '@tidelog/net';
+import { ErrorCode, InitProducerId, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import { clusterResource, type Authorizer } from '@tidelog/security';
+import { knownError } from './add-partitions-to-txn.ts';
+import { mayOnTransaction } from './transaction-authorization.ts';
+
+type Request = RequestOf<typeof InitProducerId>;
+type Response = ResponseInputOf<typeof InitProducerId>;
+
+export interface InitProducerIdDeps {
+  readonly producerIds: ProducerIds;
+  readonly authorizer: Authorizer;
+  readonly transactions: TransactionCoordinator;
+}
+
+export const initProducerId = handler(InitProducerId, [0, 5], handleInitProducerId);
+
+const fencedSince = 4;
+/** Long enough for a controller to fail over under a client's request.timeout.ms. */
+const maxWaitMs: Millis = 5000;
+
+async function handleInitProducerId(
+  deps: InitProducerIdDeps,
+  request: Request,
+  context: RequestContext,
+): Promise<Response> {
+  const { producerIds, authorizer } = deps;
+  if (request.transactionalId !== null) return initTransactional(deps, request, context);
+  const isAllowed =
+    authorizer.authorize(context, 'IDEMPOTENT_WRITE', clusterResource, 'filter') ||
+    authorizer.authorizeAny(context, 'WRITE', 'TOPIC');
+  if (!isAllowed) return failed(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  // Both or neither (KIP-360); an idempotent producer that names its old id gets a fresh one all the same.
+  if ((request.producerId === -1) !== (request.producerEpoch === -1)) return failed(ErrorCode.INVALID_REQUEST);
+  const producerId = await producerIds.generate(maxWaitMs);
+  if (producerId === undefined) return failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  return { errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
+}
+
+/** Fences the producer that had the transactional id before, and ends what it left open. */
+async function initTransactional(
+  { transactions, authorizer }: InitProducerIdDeps,
+  request: Request,
+  context: RequestContext,
+): Promise<Response> {
+  const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request;
+  if (transactionalId === null || transactionalId === '') return failed(ErrorCode.INVALID_REQUEST);
+  if (!mayOnTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
+    return failed(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+  }
+  if ((producerId === -1) !== (producerEpoch === -1)) return failed(ErrorCode.INVALID_REQUEST);
+  const answer = await transactions.init({ transactionalId, timeoutMs, producerId, producerEpoch });
+  return { ...answer, errorCode: knownError(answer.errorCode, context.apiVersion >= fencedSince) };
+}
+
+function failed(errorCode: ErrorCode): Response {
+  return { errorCode, producerId: -1, producerEpoch: -1 };
+}

@@ -1,0 +1,19 @@
+/** The dependencies shared by the handlers of the transaction APIs. */
+import type { GroupCoordinator, PartitionMarkers, TransactionCoordinator, TransactionGate } from '@tidelog/coordinator';
+import type { World } from '@tidelog/core';
+import type { Authorizer } from '@tidelog/security';
+import type { Replicas } from '../../replication/replicas.ts';
+import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
+
+export interface TransactionDeps {
+  readonly world: Pick<World, 'clock' | 'timers'>;
+  readonly transactions: TransactionCoordinator;
+  readonly groups: GroupCoordinator;
+  readonly gate: TransactionGate;
+  readonly markers: PartitionMarkers;
+  readonly replicas: Replicas;
+  readonly topicCreation: TopicCreation;
+  /** __consumer_offsets, in case that nobody has used a group yet. */
+  readonly offsetsTopic: TopicSpec;
+  readonly authorizer: Authorizer;
+}

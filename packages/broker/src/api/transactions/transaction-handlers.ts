@@ -1,0 +1,22 @@
+/** The handlers of transactions, bound to the coordinator and the logs; the broker adds them to its list. */
+import { bind, type BoundHandler } from '@tidelog/net';
+import { addOffsetsToTxn } from './add-offsets-to-txn.ts';
+import { addPartitionsToTxn } from './add-partitions-to-txn.ts';
+import { describeTransactions } from './describe-transactions.ts';
+import { endTxn } from './end-txn.ts';
+import { listTransactions } from './list-transactions.ts';
+import type { TransactionDeps } from './transaction-deps.ts';
+import { txnOffsetCommit } from './txn-offset-commit.ts';
+import { writeTxnMarkers } from './write-txn-markers.ts';
+
+export function transactionHandlers(deps: TransactionDeps): BoundHandler[] {
+  return [
+    bind(addPartitionsToTxn, deps),
+    bind(addOffsetsToTxn, deps),
+    bind(endTxn, deps),
+    bind(writeTxnMarkers, deps),
+    bind(txnOffsetCommit, deps),
+    bind(describeTransactions, deps),
+    bind(listTransactions, deps),
+  ];
+}

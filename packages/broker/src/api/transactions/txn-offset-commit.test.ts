@@ -1,0 +1,139 @@
+/** A zombie of a group commits no offsets in a transaction, although its producer is not fenced (KIP-447). */
+import { newPartition } from '@tidelog/metadata';
+import {
+  AddOffsetsToTxn,
+  ConsumerGroupHeartbeat,
+  EndTxn,
+  ErrorCode,
+  errorName,
+  InitProducerId,
+  isRetriable,
+  JoinGroup,
+  OffsetFetch,
+  SyncGroup,
+  TxnOffsetCommit,
+} from '@tidelog/protocol';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { pause } from '../../testing/client.ts';
+import { LoneBroker } from '../../testing/lone-broker.ts';
+
+const groupId = 'g';
+const transactionalId = 'id';
+const topicIds = {
+  kept: 'KKKKKKKKKKKKKKKKKKKKKQ',
+  gained: 'GGGGGGGGGGGGGGGGGGGGGQ',
+  __consumer_offsets: 'OOOOOOOOOOOOOOOOOOOOOA',
+  __transaction_state: 'SSSSSSSSSSSSSSSSSSSSSA',
+};
+type Topic = keyof typeof topicIds;
+
+let lone: LoneBroker;
+let producer: { readonly transactionalId: string; readonly producerId: number; readonly producerEpoch: number };
+
+beforeEach(async () => {
+  lone = await LoneBroker.start();
+  lone.commit({ type: 'featureLevel', name: 'group.version', featureLevel: 1 });
+  for (const [name, topicId] of Object.entries(topicIds)) {
+    lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  }
+  const { producerId, producerEpoch } = await served(() => {
+    return lone.request(InitProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
+  });
+  producer = { transactionalId, producerId, producerEpoch };
+  await served(() => lone.request(AddOffsetsToTxn, { ...producer, groupId }));
+});
+
+afterEach(() => lone.stop());
+
+/** Asks until the coordinator is there. */
+async function served<T extends { readonly errorCode: number }>(ask: () => Promise<T>): Promise<T> {
+  let answer = await ask();
+  for (; isRetriable(answer.errorCode); answer = await ask()) await pause(1);
+  expect(errorName(answer.errorCode)).toBe('NONE');
+  return answer;
+}
+
+interface Member {
+  readonly memberId: string;
+  readonly generationIdOrMemberEpoch: number;
+}
+
+/** Answers with the name of the error. */
+async function commit(
+  member: Member,
+  { name, offset, apiVersion }: { name: Topic; offset: number; apiVersion: number },
+): Promise<string> {
+  const partitions = [{ partitionIndex: 0, committedOffset: offset, committedMetadata: '' }];
+  const topics = [apiVersion >= 6 ? { topicId: topicIds[name], partitions } : { name, partitions }];
+  const response = await lone.request(TxnOffsetCommit, { ...producer, ...member, groupId, topics }, { apiVersion });
+  return errorName(response.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+}
+
+/** Commits the transaction: this is the offset of the topic then. */
+async function expectInTheEnd(name: Topic, committedOffset: number): Promise<void> {
+  expect(await lone.request(EndTxn, { ...producer, committed: true })).toMatchObject({ errorCode: ErrorCode.NONE });
+  const groups = [{ groupId, topics: [{ topicId: topicIds[name], partitionIndexes: [0] }] }];
+  const fetched = async (): Promise<unknown> =>
+    (await lone.request(OffsetFetch, { groups, requireStable: true })).groups[0]?.topics[0]?.partitions[0];
+  await expect.poll(fetched, { timeout: 20_000, interval: 2 }).toMatchObject({ errorCode: 0, committedOffset });
+}
+
+/** The only member of a classic group joins, or joins again, which makes a new generation. */
+async function join(knownAs = ''): Promise<Member> {
+  const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
+  const request = { groupId, memberId: knownAs, sessionTimeoutMs: 60_000, protocolType: 'other', protocols };
+  // The last version in which the first request is enough.
+  const { memberId, generationId } = await served(() => lone.request(JoinGroup, request, { apiVersion: 3 }));
+  await lone.request(SyncGroup, { groupId, memberId, generationId, assignments: [] });
+  return { memberId, generationIdOrMemberEpoch: generationId };
+}
+
+/** The only member of a group of the consumer protocol subscribes, and is given its partitions in a new epoch. */
+async function subscribe(subscribedTopicNames: Topic[], before?: Member): Promise<Member> {
+  const member = { groupId, memberId: 'm', memberEpoch: before?.generationIdOrMemberEpoch ?? 0 };
+  const joining = before === undefined && { rebalanceTimeoutMs: 60_000, topicPartitions: [] };
+  const request = { ...member, ...joining, subscribedTopicNames };
+  const { memberEpoch, assignment } = await served(() => lone.request(ConsumerGroupHeartbeat, request));
+  expect(assignment?.topicPartitions).toHaveLength(subscribedTopicNames.length);
+  return { memberId: 'm', generationIdOrMemberEpoch: memberEpoch };
+}
+
+test.each([3, 5, 6])('v%i: a classic member commits only in the present generation', async (apiVersion) => {
+  const former = await join();
+  const present = await join(former.memberId);
+  const at = { name: 'kept', apiVersion } as const;
+  expect(await commit(present, { ...at, offset: 5 })).toBe('NONE');
+  expect(await commit(former, { ...at, offset: 9 })).toBe('ILLEGAL_GENERATION');
+  expect(await commit({ ...present, memberId: 'gone' }, { ...at, offset: 9 })).toBe('UNKNOWN_MEMBER_ID');
+  await expectInTheEnd('kept', 5);
+});
+
+test.each([
+  [3, 'ILLEGAL_GENERATION'],
+  [5, 'ILLEGAL_GENERATION'],
+  [6, 'STALE_MEMBER_EPOCH'],
+])('v%i: a member epoch in which the partition was not its own is refused with %s', async (apiVersion, refusal) => {
+  const former = await subscribe(['kept']);
+  const present = await subscribe(['kept', 'gained'], former);
+  const future = { ...present, generationIdOrMemberEpoch: present.generationIdOrMemberEpoch + 1 };
+  const at = { name: 'gained', apiVersion } as const;
+  expect(await commit(present, { ...at, offset: 5 })).toBe('NONE');
+  expect(await commit(former, { ...at, offset: 9 })).toBe(refusal);
+  expect(await commit(future, { ...at, offset: 9 })).toBe(refusal);
+  await expectInTheEnd('gained', 5);
+});
+
+test('a member whose epoch is behind commits a partition that was its own already', async () => {
+  const former = await subscribe(['kept']);
+  await subscribe(['kept', 'gained'], former);
+  expect(await commit(former, { name: 'kept', offset: 5, apiVersion: 6 })).toBe('NONE');
+  await expectInTheEnd('kept', 5);
+});
+
+test('a topic that was created again gets no offsets of the deleted one (KIP-1319)', async () => {
+  const [name, topicId] = ['kept', 'NNNNNNNNNNNNNNNNNNNNNQ'] as const;
+  lone.commit({ type: 'removeTopic', topicId: topicIds[name] });
+  lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  const noMember = { memberId: '', generationIdOrMemberEpoch: -1 };
+  expect(await commit(noMember, { name, offset: 5, apiVersion: 6 })).toBe('UNKNOWN_TOPIC_ID');
+});

@@ -1,0 +1,106 @@
+/**
+ * TxnOffsetCommit v0-6: offsets that count when the transaction is committed. From v5 on the group becomes part of the
+ * transaction here; before, the client has added it and that is verified (KIP-890).
+ */
+import { admissionError, commitFailure, offsetsTopic, type CommitResponse } from '@tidelog/coordinator';
+import type { Millis } from '@tidelog/core';
+import type { VerificationGuard } from '@tidelog/log';
+import { handler } from '@tidelog/net';
+import { ErrorCode, TxnOffsetCommit, type RequestOf } from '@tidelog/protocol';
+import { mayOnGroup } from '../groups/group-authorization.ts';
+import { checkOffsetTopics } from '../groups/offset-commit.ts';
+import { mayOnTransaction } from './transaction-authorization.ts';
+import type { TransactionDeps } from './transaction-deps.ts';
+
+type Request = RequestOf<typeof TxnOffsetCommit>;
+
+const abortableSince = 4;
+const addsSince = 5;
+const topicIdsSince = 6;
+const loadWaitMs: Millis = 1000;
+const loadLookMs: Millis = 5;
+
+export const txnOffsetCommit = handler(
+  TxnOffsetCommit,
+  [0, 6],
+  async (deps: TransactionDeps, request: Request, context) => {
+    const { authorizer, groups } = deps;
+    const { transactionalId, groupId, producerId, producerEpoch } = request;
+    const { apiVersion } = context;
+    if (!mayOnTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
+      return commitFailure(request.topics, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    }
+    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+      return commitFailure(request.topics, ErrorCode.GROUP_AUTHORIZATION_FAILED);
+    }
+    const byId = apiVersion >= topicIdsSince;
+    const { topics, refused } = checkOffsetTopics({ coordinator: groups, authorizer }, { request, context, byId });
+    if (topics.length === 0) return { topics: refused };
+    await untilServed(deps, groupId);
+    const admitted = await admit(deps, request, apiVersion);
+    if (admitted.error !== ErrorCode.NONE) {
+      return { topics: [...commitFailure(topics, admitted.error).topics, ...refused] };
+    }
+    const { verificationGuard } = admitted;
+    const response = await groups.ask<CommitResponse>(groupId, {
+      input: (to) => ({
+        type: 'commitOffsets',
+        to,
+        apiVersion,
+        groupId,
+        memberId: request.memberId,
+        groupInstanceId: request.groupInstanceId,
+        generationIdOrMemberEpoch: request.generationIdOrMemberEpoch,
+        retentionTimeMs: -1,
+        topics,
+        producer: { producerId, producerEpoch, ...(verificationGuard !== undefined && { verificationGuard }) },
+      }),
+      failed: (error) => commitFailure(topics, error),
+    });
+    const answered = byId
+      ? response.topics
+      : response.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(olderCodes) }));
+    return { topics: [...answered, ...refused] };
+  },
+);
+
+/**
+ * Who was sent here comes early when the group's partition has just been made or has just moved. Some clients take
+ * NOT_COORDINATOR for an end here, so this waits a moment for what is about to be.
+ */
+async function untilServed({ world, groups }: TransactionDeps, groupId: string): Promise<void> {
+  for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadLookMs) {
+    const partition = groups.partitionOf(groupId);
+    if (partition !== undefined && groups.serves(partition)) return;
+    await new Promise<void>((resolve) => void world.timers.after(loadLookMs, resolve));
+  }
+}
+
+/** As for a batch of a producer: the log takes offsets of a transaction only with the guard that was checked. */
+async function admit(
+  { gate, groups, replicas }: TransactionDeps,
+  { transactionalId, groupId, producerId, producerEpoch }: Request,
+  apiVersion: number,
+): Promise<{ readonly error: ErrorCode; readonly verificationGuard?: VerificationGuard }> {
+  const partition = groups.partitionOf(groupId);
+  if (partition === undefined) return { error: ErrorCode.COORDINATOR_NOT_AVAILABLE };
+  const replica = replicas.get(offsetsTopic, partition);
+  if (replica?.role !== 'leader' || replica.log === undefined) return { error: ErrorCode.NOT_COORDINATOR };
+  const verifyOnly = apiVersion < addsSince;
+  const batch = { producerId, producerEpoch, baseSequence: 0, supportsEpochBump: !verifyOnly };
+  const verificationGuard = replica.log.startVerification(batch);
+  if (verificationGuard === undefined) return { error: ErrorCode.NONE };
+  const topics = [{ name: offsetsTopic, partitions: [partition] }];
+  const error = await gate.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
+  if (error === ErrorCode.NONE) return { error, verificationGuard };
+  const known = admissionError(error, { knowsAbortable: apiVersion >= abortableSince });
+  // What a producer of records is told with NOT_ENOUGH_REPLICAS, one of offsets hears as this.
+  return { error: known === ErrorCode.NOT_ENOUGH_REPLICAS ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : known };
+}
+
+/** Older clients know no member epochs. */
+function olderCodes(partition: CommitResponse['topics'][number]['partitions'][number]): typeof partition {
+  const { errorCode } = partition;
+  const isNewer = errorCode === ErrorCode.STALE_MEMBER_EPOCH || errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
+  return isNewer ? { ...partition, errorCode: ErrorCode.ILLEGAL_GENERATION } : partition;
+}

@@ -1,0 +1,91 @@
+import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
+import {
+  AddPartitionsToTxn,
+  EndTxn,
+  ErrorCode,
+  InitProducerId,
+  OffsetFetch,
+  TxnOffsetCommit,
+  WriteTxnMarkers,
+  type ResponseOf,
+} from '@tidelog/protocol';
+import { afterEach, expect, test } from 'vitest';
+import { pause } from '../../testing/client.ts';
+import { LoneBroker } from '../../testing/lone-broker.ts';
+
+const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
+let lone: LoneBroker;
+
+afterEach(() => lone.stop());
+
+function topic(name: string, id: string): AnyMetadataRecord[] {
+  return [{ type: 'topic', name, topicId: id }, newPartition({ topicId: id, partitionId: 0, replicas: [1] })];
+}
+
+async function begin(transactionalId: string): Promise<ResponseOf<typeof InitProducerId>> {
+  const begun = { transactionalId, transactionTimeoutMs: 60_000 };
+  const ask = async (): Promise<ResponseOf<typeof InitProducerId>> => await lone.request(InitProducerId, begun);
+  let producer = await ask();
+  // Until its coordinator is there.
+  for (; producer.errorCode !== ErrorCode.NONE; producer = await ask()) await pause(1);
+  return producer;
+}
+
+test('a marker is answered when the offsets of its transaction count (KAFKA-17507)', async () => {
+  lone = await LoneBroker.start();
+  lone.commit(
+    ...topic('t', topicId),
+    ...topic('__consumer_offsets', 'OOOOOOOOOOOOOOOOOOOOOA'),
+    ...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'),
+  );
+  const transactionalId = 'id';
+  const { producerId, producerEpoch } = await begin(transactionalId);
+  const partitions = [{ partitionIndex: 0, committedOffset: 8, committedMetadata: '' }];
+  const committed = await lone.request(TxnOffsetCommit, {
+    transactionalId,
+    groupId: 'g',
+    producerId,
+    producerEpoch,
+    topics: [{ topicId, partitions }],
+  });
+  expect(committed.topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.NONE }]);
+  const marker = { producerId, producerEpoch: producerEpoch + 1, transactionResult: true, coordinatorEpoch: 0 };
+  const topics = [{ name: '__consumer_offsets', partitionIndexes: [0] }];
+  await lone.request(WriteTxnMarkers, { markers: [{ ...marker, topics, transactionVersion: 2 }] });
+  const asked = { groupId: 'g', topics: [{ topicId, partitionIndexes: [0] }] };
+  const { groups } = await lone.request(OffsetFetch, { groups: [asked], requireStable: true });
+  expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.NONE, committedOffset: 8 }]);
+});
+
+test('a transaction takes no partition that its coordinator has not heard of: it would get no marker', async () => {
+  lone = await LoneBroker.start();
+  lone.commit(...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'));
+  const { producerId, producerEpoch } = await begin('id');
+  const transaction = { transactionalId: 'id', producerId, producerEpoch, verifyOnly: false };
+  const add = async (): Promise<number | undefined> => {
+    const asked = { ...transaction, topics: [{ name: 't', partitions: [0] }] };
+    const { resultsByTransaction } = await lone.request(AddPartitionsToTxn, { transactions: [asked] });
+    return resultsByTransaction[0]?.topicResults[0]?.resultsByPartition[0]?.partitionErrorCode;
+  };
+  expect(await add()).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  lone.commit(...topic('t', topicId));
+  expect(await add()).toBe(ErrorCode.NONE);
+});
+
+test('a transaction that was begun by a newer request and ended by an older one does not hang', async () => {
+  lone = await LoneBroker.start();
+  lone.commit(
+    ...topic('t', topicId),
+    ...topic('__consumer_offsets', 'OOOOOOOOOOOOOOOOOOOOOA'),
+    ...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'),
+  );
+  const { producerId, producerEpoch } = await begin('id');
+  const producer = { transactionalId: 'id', producerId, producerEpoch };
+  const partitions = [{ partitionIndex: 0, committedOffset: 8, committedMetadata: '' }];
+  await lone.request(TxnOffsetCommit, { ...producer, groupId: 'g', topics: [{ topicId, partitions }] });
+  const end = async (): Promise<number> =>
+    (await lone.request(EndTxn, { ...producer, committed: true }, { apiVersion: 4 })).errorCode;
+  expect(await end()).toBe(ErrorCode.NONE);
+  // CONCURRENT_TRANSACTIONS until its markers are written.
+  await expect.poll(end, { timeout: 10_000 }).toBe(ErrorCode.NONE);
+});

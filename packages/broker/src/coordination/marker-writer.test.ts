@@ -1,0 +1,152 @@
+import { MarkerWriter, type MarkerJob, type MarkerWriterDeps, type TransactionMarker } from '@tidelog/coordinator';
+import { createNodeWorld, silentLogger } from '@tidelog/core';
+import type { PeerConnections } from '@tidelog/net';
+import { ErrorCode, WriteTxnMarkers, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { pause } from '../testing/client.ts';
+import { TestController } from '../testing/test-controller.ts';
+
+/** Another broker, which speaks one version of the request; how often it was asked is counted. */
+class Peer implements PeerConnections {
+  asked = 0;
+  onAsked: () => void = () => undefined;
+  readonly #version: number;
+
+  constructor(version: number) {
+    this.#version = version;
+  }
+
+  open(): ReturnType<PeerConnections['open']> {
+    const send = async <A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> => {
+      await Promise.resolve();
+      const { markers } = WriteTxnMarkers.request.decode(api.request.encode(request, this.#version), this.#version);
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: ErrorCode.NONE }] }];
+      this.onAsked();
+      this.asked++;
+      return { markers: markers.map(({ producerId }) => ({ producerId, topics })) } as unknown as ResponseOf<A>;
+    };
+    return { send, close: () => undefined };
+  }
+}
+
+const world = createNodeWorld();
+const topicId = 'TTTTTTTTTTTTTTTTTTTTTA';
+
+/** For partition 0 of `t`, which broker 1 leads. */
+function writerOf(
+  peers: PeerConnections,
+  here: MarkerWriterDeps['here'],
+  controller = new TestController(),
+): MarkerWriter {
+  controller.createTopic({ name: 't', topicId, replicas: [[1, 2]] });
+  const image = (): TestController['image'] => controller.image;
+  return new MarkerWriter({ world, logger: silentLogger, peers, image, timeoutMs: 1000, here });
+}
+
+function jobOf({ isCancelled, onWritten }: Pick<MarkerJob, 'isCancelled' | 'onWritten'>): MarkerJob {
+  const ending = {
+    producerId: 7,
+    producerEpoch: 1,
+    previousProducerId: 7,
+    nextProducerId: -1,
+    timeoutMs: 60_000,
+    status: 'PrepareCommit',
+    partitions: new Map([['t', [0]]]),
+    startedAt: 1,
+    lateAt: Infinity,
+    updatedAt: 1,
+    clientVersion: 2,
+  } as const;
+  const { partitions } = ending;
+  return { transactionalId: 'id', ending, partitions, isCommit: true, coordinatorEpoch: 3, isCancelled, onWritten };
+}
+
+/** Writes the marker of a transaction, and tells whether that counted once the broker had answered. */
+async function counts(peer: Peer, isCancelled: () => boolean): Promise<boolean> {
+  const writer = writerOf(peer, { nodeId: 2, markers: { write: () => [Promise.reject(new Error('led elsewhere'))] } });
+  let isWritten = false;
+  writer.write(jobOf({ isCancelled, onWritten: () => void (isWritten = true) }));
+  while (peer.asked === 0) await pause(1);
+  await pause(1);
+  writer.close();
+  return isWritten;
+}
+
+test('an older broker is told in its own version (KAFKA-20322)', async () => {
+  expect(await counts(new Peer(1), () => false)).toBe(true);
+});
+
+test('an answer to a coordinator that was replaced does not count (KAFKA-16352, KAFKA-18137)', async () => {
+  const peer = new Peer(2);
+  let isOver = false;
+  peer.onAsked = () => void (isOver = true);
+  expect(await counts(peer, () => isOver)).toBe(false);
+});
+
+test("a partition that is led here gets its marker without the network, behind the producer's answer", async () => {
+  const seen: string[] = [];
+  const peer = new Peer(2);
+  await new Promise<void>((resolve) => {
+    const write = ({ producerId, producerEpoch }: TransactionMarker): Promise<ErrorCode>[] => {
+      seen.push(`marker ${producerId}@${producerEpoch}`);
+      return [Promise.resolve<ErrorCode>(ErrorCode.NONE)];
+    };
+    const writer = writerOf(peer, { nodeId: 1, markers: { write } });
+    // As the coordinator does it: the decision is committed, its markers are asked for, and the answer is released.
+    world.timers.endOfTurn(() => {
+      writer.write(jobOf({ isCancelled: () => false, onWritten: resolve }));
+      void Promise.resolve().then(() => world.timers.endOfTurn(() => seen.push('answer')));
+    });
+  });
+  expect(seen).toEqual(['answer', 'marker 7@1']);
+  expect(peer.asked).toBe(0);
+});
+
+test('a marker follows a leader that has moved', async () => {
+  const controller = new TestController();
+  const peer = new Peer(2);
+  const write = (): Promise<ErrorCode>[] => {
+    controller.elect(topicId, 0, { leader: 2 });
+    return [Promise.resolve<ErrorCode>(ErrorCode.NOT_LEADER_OR_FOLLOWER)];
+  };
+  const writer = writerOf(peer, { nodeId: 1, markers: { write } }, controller);
+  await new Promise<void>((onWritten) => writer.write(jobOf({ isCancelled: () => false, onWritten })));
+  expect(peer.asked).toBe(1);
+});
+
+/** Broker 1 answers nothing. One marker is under way to it, and another waits behind that. */
+async function besideSilentBroker(clientVersion: 0 | 2) {
+  const controller = new TestController();
+  controller.registerBroker(1, 10);
+  const done: string[] = [];
+  const send = ({ name }: Api): Promise<never> => new Promise(() => void done.push(name));
+  const peers = { open: () => ({ send, close: () => void done.push('close') }) };
+  const write = (): Promise<ErrorCode>[] => [Promise.resolve<ErrorCode>(ErrorCode.NONE)];
+  const writer = writerOf(peers, { nodeId: 2, markers: { write } }, controller);
+  const job = jobOf({ isCancelled: () => false, onWritten: () => undefined });
+  writer.write({ ...job, ending: { ...job.ending, clientVersion } });
+  await expect.poll(() => done.splice(0)).toEqual(['WriteTxnMarkers']);
+  const second = new Promise<void>((onWritten) => writer.write({ ...job, onWritten }));
+  for (let turn = 0; turn < 3; turn++) await new Promise<void>((resolve) => world.timers.endOfTurn(resolve));
+  return { controller, writer, done, second };
+}
+
+test.each([
+  { clientVersion: 2, fenced: true, does: 'close' },
+  { clientVersion: 2, fenced: false, does: 'ApiVersions' },
+  { clientVersion: 0, fenced: true, does: 'ApiVersions' },
+] as const)('a silent broker, fenced $fenced, with a marker of version $clientVersion: $does', async (row) => {
+  const { controller, writer, done } = await besideSilentBroker(row.clientVersion);
+  controller.fence(1, row.fenced);
+  writer.onBrokerChanged(1);
+  expect(done).toEqual([row.does]);
+});
+
+test('markers that wait for a silent broker go to its successor when it is fenced', async () => {
+  const { controller, writer, done, second } = await besideSilentBroker(0);
+  controller.fence(1, true);
+  controller.elect(topicId, 0, { leader: 2 });
+  writer.onBrokerChanged(1);
+  await second;
+  expect(done).not.toContain('WriteTxnMarkers');
+});

@@ -1,0 +1,47 @@
+/** A shard that writes nothing for a long time. */
+import {
+  defaultConsumerGroupTimings,
+  defaultGroupConfig,
+  GroupCore,
+  Re2TopicPatterns,
+  Shard,
+} from '@tidelog/coordinator';
+import { Deadlines, must, silentLogger } from '@tidelog/core';
+import { expect, onTestFinished, test } from 'vitest';
+import { TestCluster } from '../testing/test-cluster.ts';
+
+test('groups that came and went without a record are not kept by the way back', async () => {
+  const cluster = await TestCluster.start({ brokers: 1 });
+  cluster.controller.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOA', replicas: [[1]] });
+  const { world, replicas } = cluster.broker(1);
+  const replica = must(replicas.get('__consumer_offsets', 0));
+  const core = new GroupCore({
+    config: { ...defaultGroupConfig, offsetsRetentionCheckIntervalMs: 1 },
+    timingsOf: () => defaultConsumerGroupTimings,
+    patterns: new Re2TopicPatterns(),
+    image: () => replicas.image,
+  });
+  const shard = new Shard({
+    world,
+    replica,
+    core,
+    logger: silentLogger,
+    deadlines: new Deadlines(world),
+    leaderEpoch: replica.leaderEpoch,
+    timings: { commitTimeoutMs: 5000, loadBufferBytes: 65_536, codec: 'none' },
+    onLost: () => undefined,
+  });
+  onTestFinished(async () => {
+    shard.close();
+    await cluster.stop();
+  });
+  await shard.load();
+  // A join without protocols founds its group, and is refused.
+  const member = { memberId: '', groupInstanceId: null, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000 };
+  const request = { groupId: 'g', ...member, protocolType: 'consumer', protocols: [], reason: null };
+  const to = { id: 1, respond: (): void => undefined, fail: (): void => undefined };
+  shard.submit({ type: 'join', request, client: { clientId: 'c', clientHost: '/h' }, apiVersion: 9, uuid: 'u', to });
+  expect(core.groups.size).toBe(1);
+  await expect.poll(() => core.groups.size, { timeout: 20_000, interval: 2 }).toBe(0);
+  expect(core.timeline.isClean).toBe(true);
+});

@@ -1,0 +1,60 @@
+import { ShardWriter, Timeline, type Decision } from '@tidelog/coordinator';
+import { Deadlines } from '@tidelog/core';
+import { expect, test } from 'vitest';
+import { TestCluster } from '../testing/test-cluster.ts';
+
+const decision: Decision = {
+  records: [{ key: Buffer.from('k'), value: Buffer.from('v') }],
+  producer: undefined,
+  waiters: [],
+  from: 0,
+  to: 0,
+  mayWait: false,
+};
+
+test('what may wait is written with what comes next, or when its time is over', async () => {
+  const cluster = await TestCluster.start({ brokers: 1 });
+  cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
+  const { world, replicas } = cluster.broker(1);
+  const replica = replicas.get('t', 0);
+  if (replica === undefined) throw new Error('there is no replica');
+  const waits: (() => void)[] = [];
+  const timers = {
+    endOfTurn: (callback: () => void) => world.timers.endOfTurn(callback),
+    after: (_: number, callback: () => void) => {
+      waits.push(callback);
+      return { cancel: () => undefined };
+    },
+  };
+  const writer = new ShardWriter({
+    world: { ...world, timers },
+    deadlines: new Deadlines(world),
+    replica,
+    leaderEpoch: replica.leaderEpoch,
+    timeline: new Timeline(),
+    codec: 'none',
+    commitTimeoutMs: 1000,
+    onReverted: () => undefined,
+    onLost: () => undefined,
+  });
+  const committed = (): Promise<void> => {
+    return new Promise((resolve) =>
+      writer.add({ ...decision, waiters: [{ isPatient: true, settle: () => resolve() }] }),
+    );
+  };
+  writer.add({ ...decision, mayWait: true });
+  writer.add({ ...decision, mayWait: true });
+  await new Promise<void>((resolve) => timers.endOfTurn(resolve));
+  expect([replica.logEndOffset, waits.length]).toEqual([0, 1]);
+  await committed();
+  const read = await replica.read({ offset: 0, maxBytes: 1e6, minOneBatch: true, upTo: 'logEnd' });
+  // The records of the first batch.
+  expect(read.kind === 'data' && read.records.contiguous(57, 4).readInt32BE(0)).toBe(3);
+  waits[0]?.();
+  writer.add({ ...decision, mayWait: true });
+  waits[1]?.();
+  await committed();
+  expect(replica.logEndOffset).toBe(5);
+  expect(waits).toHaveLength(2);
+  await cluster.stop();
+});

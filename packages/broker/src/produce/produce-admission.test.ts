@@ -1,0 +1,26 @@
+import type { TransactionGate } from '@tidelog/coordinator';
+import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { batchOf } from '../testing/records.ts';
+import { TestCluster } from '../testing/test-cluster.ts';
+import { admitTransaction } from './produce-admission.ts';
+
+test('a batch that comes just before its leader is sent back, also where it comes alone', async () => {
+  const cluster = await TestCluster.start({ brokers: 1 });
+  cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
+  const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
+  let isHere = false;
+  const admission = admitTransaction({
+    gate: { admit: () => Promise.reject(new Error('there is nothing to ask')) } as unknown as TransactionGate,
+    transactionalId: 'id',
+    produced: [{ name: 't', topicId: '', batches: [{ index: 0, records, header: readBatchHeader(records) }] }],
+    apiVersion: 12,
+    nameOf: () => 't',
+    replicaOf: () => (isHere ? cluster.broker(1).replicas.get('t', 0) : undefined),
+  });
+  expect(admission?.done).toBeUndefined();
+  expect(admission?.of(records)).toBeUndefined();
+  isHere = true;
+  expect(admission?.of(records)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  await cluster.stop();
+});

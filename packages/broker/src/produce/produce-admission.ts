@@ -1,0 +1,77 @@
+/**
+ * For a produce request of a transaction: asks the coordinator about the partitions in which it begins with this
+ * request. The connection's next request waits for that too, so that the batches of a producer stay in order.
+ */
+import { admissionError, type TransactionGate } from '@tidelog/coordinator';
+import type { VerificationGuard } from '@tidelog/log';
+import { ErrorCode } from '@tidelog/protocol';
+import type { Replica } from '../replication/replica.ts';
+import type { ProducedBatch, ProducedTopic } from './produced-topics.ts';
+
+type Records = ProducedBatch['records'];
+
+export interface ProduceAdmission {
+  /** Resolves when the coordinator has answered; undefined when it is not asked. */
+  readonly done: Promise<void> | undefined;
+  /** What the log wants to see with these records; an error refuses them; undefined for partitions it is not about. */
+  of(records: Records): VerificationGuard | ErrorCode | undefined;
+}
+
+export interface AdmissionRequest {
+  readonly gate: TransactionGate;
+  readonly transactionalId: string | null;
+  readonly produced: readonly ProducedTopic[];
+  readonly apiVersion: number;
+  readonly nameOf: (topic: ProducedTopic) => string | undefined;
+  readonly replicaOf: (topic: string, partition: number) => Replica | undefined;
+}
+
+/** From this version on the leader adds the partition, and the client does not (KIP-890). */
+const addsSince = 12;
+const abortableSince = 11;
+
+/** Undefined when the transaction is open already in all partitions, or there is none. */
+export function admitTransaction(asked: AdmissionRequest): ProduceAdmission | undefined {
+  const { gate, transactionalId, produced, apiVersion, nameOf, replicaOf } = asked;
+  if (transactionalId === null) return undefined;
+  const verifyOnly = apiVersion < addsSince;
+  const guards = new Map<Records, VerificationGuard>();
+  /** Nobody was asked about these; this broker may lead them by the time that it is their turn. */
+  const ledElsewhere = new Map<Records, () => Replica | undefined>();
+  const topics: { name: string; partitions: number[] }[] = [];
+  let producer = { producerId: -1, producerEpoch: -1 };
+  for (const topic of produced) {
+    const name = nameOf(topic) ?? '';
+    const partitions: number[] = [];
+    for (const { index, records, header } of topic.batches) {
+      if (header?.isTransactional !== true) continue;
+      const replica = replicaOf(name, index);
+      if (replica?.role !== 'leader') {
+        ledElsewhere.set(records, () => replicaOf(name, index));
+        continue;
+      }
+      const { producerId, producerEpoch, baseSequence } = header;
+      const batch = { producerId, producerEpoch, baseSequence, supportsEpochBump: !verifyOnly };
+      const guard = replica.log?.startVerification(batch);
+      if (guard === undefined) continue;
+      guards.set(records, guard);
+      partitions.push(index);
+      producer = { producerId, producerEpoch };
+    }
+    if (partitions.length > 0) topics.push({ name, partitions });
+  }
+  if (topics.length === 0 && ledElsewhere.size === 0) return undefined;
+  let error: ErrorCode = ErrorCode.NONE;
+  const ask = async (): Promise<void> => {
+    const { producerId, producerEpoch } = producer;
+    const code = await gate.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
+    error = admissionError(code, { knowsAbortable: apiVersion >= abortableSince });
+  };
+  return {
+    done: topics.length === 0 ? undefined : ask(),
+    of: (records) => {
+      if (ledElsewhere.get(records)?.()?.role === 'leader') return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+      return error !== ErrorCode.NONE && guards.has(records) ? error : guards.get(records);
+    },
+  };
+}

@@ -1,0 +1,284 @@
+/**
+ * Produce v3-13: appends to the partitions that this broker leads. Two stages (KIP-98's order guarantee on one
+ * connection): every append is decided in request order, before the next request is looked at; the response leaves when
+ * the acks are had. Checks of the request are here, checks of the batch are the log's, acks and min.insync.replicas the
+ * partition core's. Refuses transactional batches without a transactional id.
+ */
+import type { TransactionGate } from '@tidelog/coordinator';
+import type { Chunks } from '@tidelog/core';
+import { handler, noResponse, RefusedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
+import {
+  ErrorCode,
+  errorName,
+  Produce,
+  type BatchHeader,
+  type Decompressed,
+  type EncodeOf,
+  type RequestOf,
+} from '@tidelog/protocol';
+import type { Authorizer, ClientQuotas } from '@tidelog/security';
+import { adminClientId, isInternalTopic } from '../internal-topics.ts';
+import { LeaderHints } from '../leader-hints.ts';
+import type { Acks } from '../replication/replica.ts';
+import type { Replicas } from '../replication/replicas.ts';
+import type { TopicMetrics } from '../topic-metrics.ts';
+import { PendingProduce, type PartitionResponse } from './pending-produce.ts';
+import { admitTransaction, type ProduceAdmission } from './produce-admission.ts';
+import { producedTopics, type ProducedTopic } from './produced-topics.ts';
+
+export interface ProduceDeps {
+  readonly replicas: Replicas;
+  readonly authorizer: Authorizer;
+  readonly quotas: ClientQuotas;
+  readonly metrics: TopicMetrics;
+  readonly gate: TransactionGate;
+}
+
+type ProduceRequest = RequestOf<typeof Produce>;
+type ProduceResponse = EncodeOf<(typeof Produce)['response']>;
+
+export const produce = handler(Produce, [3, 13], handleProduce, { pipelined: true });
+
+const zstdSince = 7;
+const topicIdsSince = 13;
+const leaderHintsSince = 10;
+
+/**
+ * What the compressed batches of a request may become together, of which the first may be as large as any: so many
+ * bytes in any case, and so many times their own size. Honest records shrink to a tenth, a bomb to a thirty thousandth.
+ */
+const decompressedBytesMin = 32 * 1024 * 1024;
+const decompressedGrowthMax = 32;
+
+function handleProduce(
+  deps: ProduceDeps,
+  request: ProduceRequest,
+  context: RequestContext,
+): ProduceResponse | NoResponse | Promise<ProduceResponse | NoResponse> {
+  const { quotas } = deps;
+  if (quotas.isSet('producer_byte_rate')) {
+    context.throttle(quotas.charge('producer_byte_rate', context, recordsBytesOf(request)));
+  }
+  const pending = new PendingProduce(deps.replicas.deadlines);
+  const finish = (topics: TopicResponses[]): ProduceResponse | NoResponse | Promise<ProduceResponse> => {
+    if (request.acks === 0) return closeOnFailure(topics);
+    if (pending.isDone) return respond(deps, topics, context);
+    const acknowledged = pending.wait(request.acks === -1 ? request.timeoutMs : Infinity);
+    return acknowledged.then(() => respond(deps, topics, context));
+  };
+  // Compressed batches take their time to be validated.
+  const topics = context.inSteps(appendAll(deps, { pending, request, context, produced: producedTopics(request) }));
+  return topics instanceof Promise ? topics.then(finish) : finish(topics);
+}
+
+interface ProduceTurn {
+  readonly pending: PendingProduce;
+  readonly request: ProduceRequest;
+  readonly produced: readonly ProducedTopic[];
+  readonly context: RequestContext;
+}
+
+/** One partition with each step. */
+function* appendAll(
+  deps: ProduceDeps,
+  turn: ProduceTurn,
+): Generator<Promise<void> | undefined, TopicResponses[], undefined> {
+  const { request, context, pending } = turn;
+  const refusal = checkRequest(deps, turn);
+  const admission = refusal === undefined ? admissionOf(deps, turn) : undefined;
+  if (admission !== undefined) yield admission.done;
+  const decompressed = { bytes: 0, maxBytes: decompressedBytesMin + decompressedGrowthMax * recordsBytesOf(request) };
+  const topics: TopicResponses[] = [];
+  for (const topic of turn.produced) {
+    const name = nameOf(deps, topic, context.apiVersion);
+    const error = refusal ?? (name === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : checkTopic(deps, name, context));
+    const partitionResponses: PartitionResponse[] = [];
+    for (const { index, records, header } of topic.batches) {
+      const response = pending.add(index);
+      if (error !== ErrorCode.NONE) refuse(response, error);
+      // Deleted between two steps: the name may be another topic's by now.
+      else if (nameOf(deps, topic, context.apiVersion) === undefined) refuse(response, ErrorCode.UNKNOWN_TOPIC_ID);
+      else append(deps, { turn, response, topic: name ?? '', records, header, decompressed, admission });
+      if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
+      partitionResponses.push(response);
+      yield undefined;
+    }
+    topics.push({ name: name ?? topic.name, topicId: topic.topicId, partitionResponses });
+  }
+  return topics;
+}
+
+function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ProduceAdmission | undefined {
+  const { apiVersion } = context;
+  return admitTransaction({
+    gate: deps.gate,
+    transactionalId: request.transactionalId,
+    produced,
+    apiVersion,
+    // The coordinator hears only of topics that take the records: it has a marker written to each of them.
+    nameOf: (topic) => {
+      const name = nameOf(deps, topic, apiVersion);
+      return name !== undefined && checkTopic(deps, name, context) === ErrorCode.NONE ? name : undefined;
+    },
+    replicaOf: (topic, partition) => deps.replicas.get(topic, partition),
+  });
+}
+
+function recordsBytesOf({ topicData }: ProduceRequest): number {
+  let bytes = 0;
+  for (const { partitionData } of topicData) for (const { records } of partitionData) bytes += records?.byteLength ?? 0;
+  return bytes;
+}
+
+interface TopicResponses {
+  readonly name: string;
+  readonly topicId: string;
+  readonly partitionResponses: PartitionResponse[];
+}
+
+/** A failure with acks=0 has no response to go in: the closed connection tells it. */
+function closeOnFailure(topics: readonly TopicResponses[]): NoResponse {
+  for (const { name, partitionResponses } of topics) {
+    const failed = partitionResponses.find((response) => response.errorCode !== ErrorCode.NONE);
+    if (failed === undefined) continue;
+    const detail = `produce with acks=0 to ${name}-${failed.index} failed: ${errorName(failed.errorCode)}`;
+    throw new RefusedRequestError('unanswerable', detail);
+  }
+  return noResponse;
+}
+
+/** What refuses every partition of a request. */
+function checkRequest(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ErrorCode | undefined {
+  if (request.acks < -1 || request.acks > 1) return ErrorCode.INVALID_REQUIRED_ACKS;
+  let producer: { readonly id: number; readonly epoch: number } | undefined;
+  for (const { batches } of produced) {
+    for (const { header } of batches) {
+      if (header?.isTransactional !== true) continue;
+      if (producer !== undefined && (producer.id !== header.producerId || producer.epoch !== header.producerEpoch)) {
+        return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+      }
+      producer = { id: header.producerId, epoch: header.producerEpoch };
+    }
+  }
+  if (producer === undefined) return undefined;
+  const { transactionalId } = request;
+  if (transactionalId === null) return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+  const resource = { type: 'TRANSACTIONAL_ID', name: transactionalId } as const;
+  return deps.authorizer.authorize(context, 'WRITE', resource)
+    ? undefined
+    : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+}
+
+function nameOf({ replicas }: ProduceDeps, topic: ProducedTopic, version: number): string | undefined {
+  return version >= topicIdsSince ? replicas.image.topics.getById(topic.topicId)?.name : topic.name;
+}
+
+function checkTopic({ authorizer }: ProduceDeps, topic: string, context: RequestContext): ErrorCode {
+  if (!authorizer.allowsAll && !authorizer.authorize(context, 'WRITE', { type: 'TOPIC', name: topic })) {
+    return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  }
+  const isRefused = isInternalTopic(topic) && context.clientId !== adminClientId;
+  return isRefused ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE;
+}
+
+interface PartitionAppend {
+  readonly turn: ProduceTurn;
+  readonly response: PartitionResponse;
+  readonly topic: string;
+  readonly records: Chunks | null;
+  readonly header: BatchHeader | undefined;
+  readonly decompressed: Decompressed;
+  readonly admission: ProduceAdmission | undefined;
+}
+
+function append(deps: ProduceDeps, asked: PartitionAppend): void {
+  const { turn, response, topic, records, header, decompressed, admission } = asked;
+  const { pending, request, context } = turn;
+  const { replicas, metrics } = deps;
+  const replica = replicas.get(topic, response.index);
+  if (replica === undefined) return refuse(response, replicas.errorOf(topic, response.index));
+  const counts = metrics.of(topic);
+  counts.totalProduceRequests++;
+  const problem = problemOf(asked, context.apiVersion);
+  if (problem !== undefined || records === null) {
+    return refuse(response, problem?.error ?? ErrorCode.INVALID_RECORD, problem?.detail);
+  }
+  const verificationGuard = admission?.of(records);
+  if (typeof verificationGuard === 'number') {
+    replica.onRefused(verificationGuard);
+    return refuse(response, verificationGuard, whyNotAdmitted(verificationGuard));
+  }
+  const acks = request.acks as Acks;
+  const waiter = acks === 0 ? undefined : pending.waiterOf(response);
+  const outcome = replica.append(records, { acks, origin: 'client', header, decompressed, verificationGuard, waiter });
+  if (outcome.kind === 'refused') {
+    waiter?.withdraw();
+    refuse(response, outcome.error, outcome.detail);
+    response.recordErrors = pending.toTell(outcome.recordErrors).map(({ batchIndex, message }) => ({
+      batchIndex,
+      batchIndexErrorMessage: message,
+    }));
+    return;
+  }
+  response.baseOffset = outcome.firstOffset;
+  response.logAppendTimeMs = outcome.logAppendTimeMs;
+  response.logStartOffset = replica.logStartOffset;
+  if (outcome.kind === 'duplicate') return;
+  counts.messagesIn += outcome.lastOffset - outcome.firstOffset + 1;
+  counts.bytesIn += outcome.sizeInBytes;
+}
+
+function whyNotAdmitted(error: ErrorCode): string | undefined {
+  if (error === ErrorCode.NOT_LEADER_OR_FOLLOWER) return undefined;
+  return error === ErrorCode.NOT_ENOUGH_REPLICAS
+    ? "the transaction's coordinator cannot say yet whether this partition is in it: it is away, loading or busy"
+    : "the transaction's coordinator does not have this partition in it";
+}
+
+interface Problem {
+  readonly error: ErrorCode;
+  readonly detail: string;
+}
+
+/** What a partition of a request must be: exactly one whole batch of magic 2, in a codec that the version may use. */
+function problemOf({ records, header }: PartitionAppend, version: number): Problem | undefined {
+  if (records === null || header === undefined) return invalid('there is no record batch');
+  if (header.magic !== 2) return invalid(`a record batch has magic ${header.magic}, 2 is needed`);
+  if (header.sizeInBytes > records.byteLength) return invalid('the record batch is cut off');
+  if (header.sizeInBytes < records.byteLength) return invalid('there is more than one record batch for a partition');
+  if (header.codec === 'zstd' && version < zstdSince) {
+    return { error: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, detail: 'zstd needs Produce version 7 or newer' };
+  }
+  return undefined;
+}
+
+function invalid(detail: string): Problem {
+  return { error: ErrorCode.INVALID_RECORD, detail };
+}
+
+function refuse(response: PartitionResponse, error: ErrorCode, detail?: string): void {
+  response.errorCode = error;
+  response.errorMessage = detail ?? null;
+}
+
+function countFailure({ metrics, replicas }: ProduceDeps, topic: string, records: Chunks | null, error: number): void {
+  if (replicas.image.topics.get(topic) === undefined) return;
+  const counts = metrics.of(topic);
+  counts.failedProduceRequests++;
+  counts.bytesRejected += records?.byteLength ?? 0;
+  if (error === ErrorCode.CORRUPT_MESSAGE) counts.invalidMessageCrcRecords++;
+}
+
+function respond({ replicas }: ProduceDeps, responses: TopicResponses[], context: RequestContext): ProduceResponse {
+  if (context.apiVersion < leaderHintsSince) return { responses };
+  let hints: LeaderHints | undefined;
+  for (const { name, partitionResponses } of responses) {
+    for (const response of partitionResponses) {
+      if (response.errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) continue;
+      hints ??= new LeaderHints(replicas.image, context.listenerName);
+      const leader = hints.of(name, response.index);
+      if (leader !== undefined) response.currentLeader = leader;
+    }
+  }
+  return hints === undefined ? { responses } : { responses, nodeEndpoints: hints.nodes };
+}

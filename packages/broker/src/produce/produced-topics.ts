@@ -1,0 +1,30 @@
+/** What a produce request brings, with the header of each partition's batch: read here, once, for all that need it. */
+import type { Chunks, Uuid } from '@tidelog/core';
+import { readBatchHeader, type BatchHeader, type Produce, type RequestOf } from '@tidelog/protocol';
+import { refuseTooMany } from '../api/request-limits.ts';
+
+export interface ProducedBatch {
+  readonly index: number;
+  readonly records: Chunks | null;
+  /** Not checked yet; undefined where the bytes are too few for one. */
+  readonly header: BatchHeader | undefined;
+}
+
+export interface ProducedTopic {
+  readonly name: string;
+  readonly topicId: Uuid;
+  readonly batches: readonly ProducedBatch[];
+}
+
+export function producedTopics({ topicData }: RequestOf<typeof Produce>): ProducedTopic[] {
+  let count = 0;
+  for (const { partitionData } of topicData) count += partitionData.length;
+  refuseTooMany(count, 'partitions to produce to');
+  return topicData.map(({ name, topicId, partitionData }) => ({
+    name,
+    topicId,
+    batches: partitionData.map(({ index, records }) => {
+      return { index, records, header: records === null ? undefined : readBatchHeader(records, 0) };
+    }),
+  }));
+}

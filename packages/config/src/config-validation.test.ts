@@ -1,0 +1,94 @@
+import { expect, test } from 'vitest';
+import {
+  validateClientMetricsConfig,
+  validateDynamicBrokerConfig,
+  validateGroupConfig,
+  validateTopicConfig,
+} from './config-validation.ts';
+
+function texts(object: Record<string, string>): ReadonlyMap<string, string> {
+  return new Map(Object.entries(object));
+}
+
+test('a topic config is parsed, or refused for its first offence', () => {
+  expect(validateTopicConfig(texts({ 'retention.ms': '5' })).get('retention.ms')).toBe(5);
+  expect(() => validateTopicConfig(texts({ 'retention.m': '5' }))).toThrow(
+    'Unknown topic config name: retention.m (did you mean retention.ms?)',
+  );
+  expect(() => validateTopicConfig(texts({ 'max.compaction.lag.ms': '5', 'min.compaction.lag.ms': '6' }))).toThrow(
+    'conflict topic config setting min.compaction.lag.ms (6) > max.compaction.lag.ms (5)',
+  );
+  expect(() => validateTopicConfig(texts({ 'remote.storage.enable': 'true' }))).toThrow(/Tiered Storage/);
+});
+
+test('blanks in a list cost no more than other letters, for the controller and every broker that reads it', () => {
+  const name = 'retention.waits.for.groups';
+  // Minutes, where the time grows with the square.
+  const group = `a${' '.repeat(500_000)}b`;
+  expect(validateTopicConfig(texts({ [name]: `${group} , c` })).get(name)).toEqual([group, 'c']);
+});
+
+test('broker configs change only as their update mode says', () => {
+  const one = { clusterDefault: false };
+  const all = { clusterDefault: true };
+  expect(validateDynamicBrokerConfig(texts({ 'log.cleaner.backoff.ms': '9' }), all).size).toBe(1);
+  const location = 'listener.name.x.ssl.keystore.location';
+  expect(validateDynamicBrokerConfig(texts({ [location]: '/k' }), one).size).toBe(1);
+  expect(() => validateDynamicBrokerConfig(texts({ [location]: '/k' }), all)).toThrow(/name a broker/);
+  expect(() => validateDynamicBrokerConfig(texts({ 'ssl.keystore.location': '/k' }), one)).toThrow(/one listener/);
+  const fixed = ['node.id', 'listener.name.x.plain.sasl.jaas.config', 'listener.name.x.sasl.enabled.mechanisms'];
+  for (const name of fixed) {
+    expect(() => validateDynamicBrokerConfig(texts({ [name]: '2' }), one)).toThrow(/Cannot update .* dynamically/);
+  }
+  expect(validateDynamicBrokerConfig(texts({ 'listener.name.x.max.connections': '9' }), one).size).toBe(1);
+  expect(() => validateDynamicBrokerConfig(texts({ 'log.cleaner.backof.ms': '9' }), one)).toThrow(/did you mean/);
+});
+
+test('limits of single addresses that no broker could read are not taken', () => {
+  const set = (text: string) => () =>
+    validateDynamicBrokerConfig(texts({ 'max.connections.per.ip.overrides': text }), { clusterDefault: true });
+  for (const text of ['localhost:5', '10.0.0.7', '10.0.0.256:5', ':::5:5']) expect(set(text)).toThrow(/no address/);
+  for (const text of ['', '10.0.0.7:50, ::1:5', 'fe80::1%eth0:5']) expect(set(text)).not.toThrow();
+});
+
+test('what protects something and is not enforced cannot be set, but to what it is anyway', () => {
+  const name = 'max.decompressed.message.bytes';
+  expect(() => validateTopicConfig(texts({ [name]: '1000' }))).toThrow(/whole batches that are limited/);
+  expect(() => validateDynamicBrokerConfig(texts({ [name]: '1000' }), { clusterDefault: true })).toThrow(/limited/);
+  expect(validateTopicConfig(texts({ [name]: '2147483639' })).size).toBe(1);
+});
+
+test('a class that names principals is not taken while a broker runs, since nothing would call it', () => {
+  const builder = texts({ 'principal.builder.class': 'com.example.Principals' });
+  expect(() => validateDynamicBrokerConfig(builder, { clusterDefault: false })).toThrow(/restart the broker/);
+});
+
+test('a group stays within the bounds of the broker', () => {
+  const none = (): ReadonlyMap<string, string> => texts({});
+  const configs = { topic: none, broker: none, clusterDefault: none, group: none, clientMetrics: none };
+  const bounds = { configs, brokerId: -1, staticConfig: texts({}) };
+  expect(validateGroupConfig(texts({ 'consumer.session.timeout.ms': '50000' }), bounds).size).toBe(1);
+  expect(() => validateGroupConfig(texts({ 'consumer.session.timeout.ms': '70000' }), bounds)).toThrow(
+    'consumer.session.timeout.ms must be less than or equal to group.consumer.max.session.timeout.ms (60000)',
+  );
+  expect(() => validateGroupConfig(texts({ 'share.session.timeout.ms': '6000' }), bounds)).toThrow(
+    /greater than or equal to group.share.min.session.timeout.ms/,
+  );
+  expect(() => validateGroupConfig(texts({ 'consumer.heartbeat.interval.ms': '45000' }))).toThrow(
+    /must be greater than/,
+  );
+});
+
+test('client metrics are pushed at most ten times a second and at least once an hour', () => {
+  expect(() => validateClientMetricsConfig(texts({ 'interval.ms': '99' }))).toThrow(/between 100 and 3600000/);
+  expect(validateClientMetricsConfig(texts({ 'interval.ms': '100' })).get('interval.ms')).toBe(100);
+});
+
+test.each([
+  ['log.cleaner.io.max.bytes.per.second', '0'],
+  ['log.cleaner.io.buffer.load.factor', '0'],
+  ['log.cleaner.io.buffer.load.factor', '-1'],
+  ['log.cleaner.io.buffer.load.factor', '90'],
+])('%s=%s is refused: the cleaner could not work with it', (name, text) => {
+  expect(() => validateDynamicBrokerConfig(texts({ [name]: text }), { clusterDefault: true })).toThrow(/Value must/);
+});

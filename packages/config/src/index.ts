@@ -1,0 +1,42 @@
+/** Configuration key tables, parsing and validation. */
+export type { ConfigDefinition, ConfigType } from './config-definition.ts';
+export { ConfigResourceType, type ConfigTexts } from './config-resource.ts';
+export { brokerDefinition, configDefinitions, type ConfigTable } from './config-tables.ts';
+export {
+  validateClientMetricsConfig,
+  validateDynamicBrokerConfig,
+  validateGroupConfig,
+  validateTopicConfig,
+} from './config-validation.ts';
+export { ConfigError } from './config-value.ts';
+export {
+  ConfigSource,
+  effectiveBrokerConfig,
+  effectiveBrokerValue,
+  effectiveClientMetricsConfig,
+  effectiveGroupConfig,
+  effectiveTopicConfig,
+  type ConfigContext,
+  type EffectiveConfig,
+  type EffectiveConfigs,
+} from './effective-config.ts';
+export { limitsByAddress } from './limits-by-address.ts';
+export { logConfigOf, topicConfigValues } from './log-config.ts';
+export { amountsToKeep, cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
+export { Checks, SettingsError } from './node/checks.ts';
+export { completed } from './node/completed-settings.ts';
+export { ConfigReader } from './node/config-reader.ts';
+export {
+  parseEndpoints,
+  parseHostPorts,
+  parsePort,
+  parseVoters,
+  splitList,
+  type Endpoint,
+  type Voter,
+} from './node/endpoints.ts';
+export { allowEveryoneKey, authorizerKeys, superUsersKey } from './node/extra-keys.ts';
+export { withImageSecrets } from './node/image-secrets.ts';
+export { collectProperties, type Properties } from './node/properties.ts';
+export { refuseUnprotected } from './node/protection.ts';
+export { isSecretKey } from './secret-keys.ts';

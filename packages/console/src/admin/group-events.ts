@@ -1,0 +1,87 @@
+/**
+ * Rebalances of all groups, as their coordinators write them to __consumer_offsets: the last hour once somebody asks,
+ * and then what comes, until nobody has asked for a while.
+ */
+import type { Consumer, Kafka } from '@tidelog/client';
+import { decodeGroupRecord } from '@tidelog/coordinator';
+import type { Timer } from '@tidelog/core';
+import { answersAt, latest, nameOf, offsetsAt, topicNow } from '@tidelog/operations';
+import type { ClusterEvent } from '../api/events.ts';
+import { Rebalances } from '../events/core/rebalances.ts';
+import { followRecords } from './records.ts';
+
+const topic = '__consumer_offsets';
+const lookBackMs = 3_600_000;
+/** Of a partition: most of what is in it are offsets. */
+const mostLookedBack = 20_000;
+const mostEvents = 2000;
+const patienceMs = 900_000;
+
+export class GroupEvents {
+  readonly #kafka: Kafka;
+  readonly #rebalances = new Rebalances();
+  readonly #events: ClusterEvent[] = [];
+  /** Where to go on, by partition. */
+  readonly #next = new Map<number, number>();
+  #consumer: Promise<Consumer> | undefined;
+  #patience: Timer | undefined;
+
+  constructor(kafka: Kafka) {
+    this.#kafka = kafka;
+  }
+
+  /** The oldest first; what is being looked for is there the next time. */
+  read(): readonly ClusterEvent[] {
+    this.#patience?.cancel();
+    this.#patience = this.#kafka.cluster.world.timers.after(patienceMs, () => void this.close());
+    this.#consumer ??= this.#follow();
+    // Without groups there is no such topic yet.
+    this.#consumer.catch(() => (this.#consumer = undefined));
+    return this.#events;
+  }
+
+  async close(): Promise<void> {
+    this.#patience?.cancel();
+    const consumer = this.#consumer;
+    this.#consumer = undefined;
+    await consumer?.then(
+      (one) => one.close(),
+      () => undefined,
+    );
+  }
+
+  async #follow(): Promise<Consumer> {
+    const { cluster } = this.#kafka;
+    const { partitions } = await topicNow(cluster, topic);
+    const all = partitions.map(({ partition }) => ({ topic, partition }));
+    const [since, ends] = await Promise.all([
+      answersAt(cluster, all, Date.now() - lookBackMs),
+      offsetsAt(cluster, all, latest),
+    ]);
+    const starts = new Map(
+      all.map((one) => {
+        const end = ends.get(nameOf(one)) ?? 0;
+        // A search that has failed does not say that nothing is so young: then only the number of records limits.
+        const found = since.get(nameOf(one)) ?? 0;
+        const first = found < 0 ? end : Math.max(found, end - mostLookedBack);
+        return [one.partition, this.#next.get(one.partition) ?? first];
+      }),
+    );
+    const consumer = followRecords(this.#kafka, topic, starts);
+    // Whoever asks next goes on behind what could not be read.
+    this.#read(consumer).catch(() => this.close());
+    return consumer;
+  }
+
+  async #read(consumer: Consumer): Promise<void> {
+    for await (const { partition, messages } of consumer.batches({ maxMessages: 500 })) {
+      for (const { offset, timestamp: time, key, value } of messages) {
+        this.#next.set(partition, offset + 1);
+        const record = key === null ? undefined : decodeGroupRecord(key, value);
+        const event = record && this.#rebalances.onRecord(record);
+        if (event !== undefined) this.#events.push({ ...event, id: `group-${partition}-${offset}`, time });
+      }
+      if (this.#events.length > mostEvents) this.#events.splice(0, this.#events.length - mostEvents);
+    }
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * A topic as it is written, by server-sent events, for as long as the reader stays:
+ *
+ *   start      from now on it is followed
+ *   message    a record
+ *   skipped    so many were left out: a reader that is slower than the writers goes on with the newest
+ *   problem    why it ends
+ *
+ * Their ids say how far each partition was read, so a reader that comes back with the last one misses nothing. No more
+ * is read from the log than the socket takes.
+ */
+import { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { KafkaError, type Consumer, type Kafka, type Message } from '@tidelog/client';
+import { latest, nameOf, offsetsAt, topicNow } from '@tidelog/operations';
+import type { FastifyReply } from 'fastify';
+import type { Problem } from '../api/problem.ts';
+import type { LiveChoice } from '../api/records.ts';
+import { placesIn, placesText } from './core/places.ts';
+import { sendProblem } from './problems.ts';
+import { recordView } from './record-view.ts';
+import { filterOf, followRecords } from './records.ts';
+
+export interface LiveWanted extends LiveChoice {
+  readonly topic: string;
+  /** The id of the last event that the reader had. */
+  readonly lastId: string;
+  /** Why the reader may not go on: the topic is read as the node, which no change of ACLs stops. */
+  readonly refusal: () => Problem | undefined;
+}
+
+/** Each may have a few megabytes in memory. */
+const mostReaders = 20;
+/** So that a reader knows that the broker lives, and the broker that the reader does. */
+const beatMs = 10_000;
+/** Who is further behind in a partition reads on from its newest records. */
+const mostBehind = 2000;
+const newestRecords = 100;
+/** More than that nobody looks at, and the broker has better things to do. */
+const mostPerMs = 2;
+const pieceLength = 256 * 1024;
+
+export class LiveRecords {
+  readonly #kafka: Kafka;
+  #readers = 0;
+
+  constructor(kafka: Kafka) {
+    this.#kafka = kafka;
+  }
+
+  async send(wanted: LiveWanted, reply: FastifyReply): Promise<FastifyReply> {
+    if (this.#readers >= mostReaders) {
+      const detail = `${mostReaders} live views are open at this broker: close one, or use another broker's console`;
+      return sendProblem(reply, { title: 'TOO_MANY_READERS', status: 503, detail });
+    }
+    const { raw } = reply;
+    if (raw.destroyed) return reply;
+    this.#readers++;
+    raw.once('close', () => this.#readers--);
+    const places = await this.#placesOf(wanted);
+    if (raw.destroyed) return reply;
+    const consumer = followRecords(this.#kafka, wanted.topic, places);
+    const beat = setInterval(() => raw.writableNeedDrain || raw.write(':\n\n'), beatMs);
+    raw.once('close', () => {
+      clearInterval(beat);
+      void consumer.close();
+    });
+    reply.type('text/event-stream').header('cache-control', 'no-store');
+    return reply.send(Readable.from(eventsOf(consumer, wanted, places)));
+  }
+
+  async #placesOf({ topic, partition: chosen, lastId }: LiveWanted): Promise<Map<number, number>> {
+    const { partitions } = await topicNow(this.#kafka.cluster, topic);
+    const named = partitions
+      .filter(({ partition }) => chosen === undefined || partition === chosen)
+      .map(({ partition }) => ({ topic, partition }));
+    const ends = await offsetsAt(this.#kafka.cluster, named, latest);
+    const last = placesIn(lastId);
+    return new Map(
+      named.map((one) => {
+        const end = ends.get(nameOf(one));
+        const place = last.get(one.partition) ?? end ?? 0;
+        return [one.partition, Math.min(place, end ?? place)];
+      }),
+    );
+  }
+}
+
+async function* eventsOf(consumer: Consumer, wanted: LiveWanted, places: Map<number, number>): AsyncGenerator<string> {
+  const fits = filterOf(wanted);
+  yield eventText('start', {}, placesText(places));
+  try {
+    for await (const { partition, messages } of consumer.batches({ maxMessages: 200 })) {
+      const refusal = wanted.refusal();
+      if (refusal !== undefined) {
+        yield eventText('problem', refusal);
+        return;
+      }
+      const found = fits === undefined ? messages : messages.filter(fits);
+      const next = (messages.at(-1)?.offset ?? -1) + 1;
+      places.set(partition, next);
+      yield* piecesOf(found, placesText(places));
+      const newest = newestOf(consumer, partition);
+      if (newest !== undefined && newest > next) {
+        consumer.seek(wanted.topic, partition, newest);
+        places.set(partition, newest);
+        yield eventText('skipped', newest - next, placesText(places));
+      }
+      await sleep(found.length / mostPerMs);
+    }
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error;
+    yield eventText('problem', { title: error.code, status: 503, detail: error.message });
+  }
+}
+
+/** Where to go on for whoever is too far behind; undefined where that is not so. */
+function newestOf(consumer: Consumer, partition: number): number | undefined {
+  const { processed = 0, lag = 0 } = consumer.lag().find((one) => one.partition === partition) ?? {};
+  return lag > mostBehind ? processed + lag - newestRecords : undefined;
+}
+
+function* piecesOf(messages: readonly Message[], lastId: string | undefined): Generator<string> {
+  let piece = '';
+  for (const [i, message] of messages.entries()) {
+    const isLast = i === messages.length - 1;
+    piece += eventText('message', recordView(message), isLast ? lastId : undefined);
+    if (!isLast && piece.length < pieceLength) continue;
+    yield piece;
+    piece = '';
+  }
+}
+
+function eventText(kind: 'start' | 'message' | 'skipped' | 'problem', data: unknown, id?: string): string {
+  // That is what an event is when it does not say it.
+  const name = kind === 'message' ? '' : `event: ${kind}\n`;
+  return `${name}${id === undefined ? '' : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`;
+}

@@ -1,0 +1,44 @@
+import { Kafka } from '@tidelog/client';
+import { allowAll } from '@tidelog/security';
+import { fastify } from 'fastify';
+import { expect, test } from 'vitest';
+import { EventHistory } from '../events/event-history.ts';
+import { addOpenApi } from './openapi.ts';
+import { addRoutes } from './routes.ts';
+
+interface Described {
+  readonly openapi?: string;
+  readonly paths?: Readonly<Record<string, Readonly<Record<string, object>>>>;
+}
+
+test('the document has every route, with what it does, takes and gives', async () => {
+  // Nobody is asked for a description.
+  await using kafka = new Kafka('localhost:1');
+  const app = fastify({ ajv: { customOptions: { allowUnionTypes: true } } });
+  const served: string[] = [];
+  app.addHook('onRoute', ({ method, url }) => void served.push(`${String(method)} ${url}`));
+  let document = (): object => ({});
+  await app.register(async (api) => {
+    await addOpenApi(api);
+    document = () => api.swagger();
+    const identity = { authorizer: allowAll, principal: 'User:ANONYMOUS' };
+    addRoutes(api, { kafka, identity, history: new EventHistory(), findings: () => [], drained: () => new Set() });
+  });
+  await app.ready();
+  const { openapi, paths = {} } = document() as Described;
+  expect(openapi).toBe('3.1.0');
+  const described = Object.entries(paths).flatMap(([path, methods]) => {
+    return Object.entries(methods).map(([method, words]) => [`${method.toUpperCase()} ${path}`, words] as const);
+  });
+  const routes = served
+    .filter((route) => !route.startsWith('HEAD'))
+    .map((route) => route.replaceAll(/:(\w+)/g, '{$1}'));
+  expect(described.map(([name]) => name).toSorted()).toEqual(routes.toSorted());
+  for (const [name, words] of described) {
+    expect([name, words]).toEqual([
+      name,
+      expect.objectContaining({ summary: expect.any(String), responses: expect.anything() }),
+    ]);
+  }
+  await app.close();
+});

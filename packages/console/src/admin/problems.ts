@@ -1,0 +1,30 @@
+/** Every answer that is no success says what happened and what to do (RFC 9457). */
+import { KafkaError, type KafkaErrorCode } from '@tidelog/client';
+import type { Logger } from '@tidelog/core';
+import type { FastifyError, FastifyReply } from 'fastify';
+import type { Problem } from '../api/problem.ts';
+
+const statusOf: Readonly<Partial<Record<KafkaErrorCode, number>>> = {
+  UNKNOWN_TOPIC_OR_PARTITION: 404,
+  GROUP_ID_NOT_FOUND: 404,
+  TOPIC_ALREADY_EXISTS: 409,
+  NON_EMPTY_GROUP: 409,
+  TOPIC_AUTHORIZATION_FAILED: 403,
+  GROUP_AUTHORIZATION_FAILED: 403,
+  CLUSTER_AUTHORIZATION_FAILED: 403,
+};
+
+export function sendProblem(reply: FastifyReply, problem: Problem): FastifyReply {
+  return reply.code(problem.status).type('application/problem+json').send(JSON.stringify(problem));
+}
+
+export function problemOf(error: FastifyError | KafkaError, logger: Logger): Problem {
+  if (error instanceof KafkaError) {
+    const status = statusOf[error.code] ?? (error.retriable ? 503 : 400);
+    return { title: error.code, status, detail: error.message };
+  }
+  const { statusCode, code, message } = error;
+  if (statusCode !== undefined && statusCode < 500) return { title: code, status: statusCode, detail: message };
+  logger.error({ err: error }, 'the admin API could not answer');
+  return { title: 'INTERNAL', status: 500, detail: 'That is a defect: the log of the broker has the reason' };
+}

@@ -1,0 +1,44 @@
+/** Records: read, followed and written. */
+import { topicNow } from '@tidelog/operations';
+import type { FastifyInstance } from 'fastify';
+import { LiveChoice, NewRecord, RecordChoice, RecordPage, RecordView, WrittenRecord } from '../api/records.ts';
+import { LiveRecords } from './live-records.ts';
+import { readRecords } from './records.ts';
+import { describe, type AdminContext } from './route.ts';
+
+interface OfTopic {
+  Params: { topic: string };
+}
+
+export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
+  app.get<OfTopic & { Querystring: RecordChoice }>(
+    '/topics/:topic/records',
+    describe({ summary: 'Records of a topic', needs: 'READ TOPIC', query: RecordChoice, gives: RecordPage }),
+    ({ params, query }) => readRecords(kafka, { ...query, ...params }),
+  );
+  const live = new LiveRecords(kafka);
+  app.get<OfTopic & { Querystring: LiveChoice }>(
+    '/topics/:topic/live',
+    describe({
+      summary: 'Records as they are written, by server-sent events, for as long as somebody reads',
+      needs: 'READ TOPIC',
+      query: LiveChoice,
+      gives: RecordView,
+      contentType: 'text/event-stream',
+    }),
+    ({ params, query, headers, ip }, reply) => {
+      const refusal = () => viewerOf({ ip }).refuse({ operation: 'READ', on: 'TOPIC' }, params.topic);
+      return live.send({ ...query, ...params, refusal, lastId: String(headers['last-event-id'] ?? '') }, reply);
+    },
+  );
+  const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
+  app.post<OfTopic & { Body: NewRecord }>(
+    '/topics/:topic/records',
+    describe({ summary: 'Writes a record', needs: 'WRITE TOPIC', body: NewRecord, gives: WrittenRecord, status: 201 }),
+    async ({ params, body }, reply) => {
+      await topicNow(kafka.cluster, params.topic);
+      const { partition, offset } = await producer.send(params.topic, body);
+      return reply.code(201).send({ partition, offset } satisfies WrittenRecord);
+    },
+  );
+}

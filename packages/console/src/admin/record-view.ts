@@ -1,0 +1,30 @@
+/** A record as it is shown: text where it is text, else its bytes; a long key or value is cut. */
+import { isUtf8 } from 'node:buffer';
+import type { Message } from '@tidelog/client';
+import type { Payload, RecordView } from '../api/records.ts';
+
+/** What is shown of a key, value or header. */
+const shownBytes = 64 * 1024;
+/** Nobody writes these in a text, and many a binary format has them where its bytes happen to be UTF-8. */
+// oxlint-disable-next-line no-control-regex
+const controlCharacters = /[\u0000-\u0008\u000e-\u001f]/;
+
+export function recordView({ partition, offset, timestamp, key, value, headers }: Message): RecordView {
+  const shown = headers.map((header) => [header.key.toString(), payloadOf(header.value)] as const);
+  return { partition, offset, timestamp, key: payloadOf(key), value: payloadOf(value), headers: shown };
+}
+
+function payloadOf(bytes: Buffer | null): Payload | null {
+  if (bytes === null) return null;
+  const size = bytes.length;
+  const start = bytes.subarray(0, shownBytes);
+  // A cut may go through a character, which is at most four bytes long.
+  const mostCut = size > shownBytes ? 3 : 0;
+  for (let cut = 0; cut <= mostCut; cut++) {
+    const bytesOfText = start.subarray(0, start.length - cut);
+    if (!isUtf8(bytesOfText)) continue;
+    const text = bytesOfText.toString();
+    if (!controlCharacters.test(text)) return { size, text };
+  }
+  return { size, base64: start.toString('base64') };
+}

@@ -1,0 +1,169 @@
+/**
+ * Records for people to look at: a bounded number from a place on or the newest, all or those that fit, and a live view
+ * that goes on. They are read as any consumer reads them, without a group.
+ */
+import { KafkaError, type Consumer, type Kafka, type Message } from '@tidelog/client';
+import { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf, topicNow } from '@tidelog/operations';
+import type { LiveChoice, RecordChoice, RecordPage, RecordView } from '../api/records.ts';
+import { recordView } from './record-view.ts';
+
+export interface RecordsWanted extends RecordChoice {
+  readonly topic: string;
+}
+
+/** A page is full when its records have so many bytes, however few they are. */
+const pageBytes = 8 * 1024 * 1024;
+/** Over all partitions, of which only the newest records are shown. */
+const mostRecords = 2000;
+/** How far a search goes, over all partitions. */
+const mostSearched = 50_000;
+const mostBytesSearched = 128 * 1024 * 1024;
+const patienceMs = 10_000;
+
+export async function readRecords(kafka: Kafka, wanted: RecordsWanted): Promise<RecordPage> {
+  const { topic, limit } = wanted;
+  const isNewest = startsAtEnd(wanted);
+  const fits = filterOf(wanted);
+  const ranges = await rangesOf(kafka, wanted, fits !== undefined);
+  const due = ranges.filter(({ from, end }) => from < end);
+  const { found, searched, isCutShort } = await search(kafka, { topic, due, fits, limit, isNewest });
+  const sorted = found.toSorted((a, b) => {
+    const later = a.timestamp - b.timestamp || a.offset - b.offset;
+    return isNewest ? -later : later;
+  });
+  const isAll = !isCutShort && found.length <= limit && ranges.every((range) => range.isWhole);
+  return { records: sorted.slice(0, limit), searched, isAll };
+}
+
+/** What is written from now on, until the consumer is closed. */
+export function followRecords(kafka: Kafka, topic: string, starts: ReadonlyMap<number, number>): Consumer {
+  return readFrom(kafka, topic, starts, { stopAtEnd: false });
+}
+
+interface Search {
+  readonly topic: string;
+  readonly due: readonly Range[];
+  readonly fits: ((message: Message) => boolean) | undefined;
+  readonly limit: number;
+  readonly isNewest: boolean;
+}
+
+interface Found {
+  readonly found: readonly RecordView[];
+  readonly searched: number;
+  readonly isCutShort: boolean;
+}
+
+async function search(kafka: Kafka, { topic, due, fits, limit, isNewest }: Search): Promise<Found> {
+  if (due.length === 0) return { found: [], searched: 0, isCutShort: false };
+  const found = new Map(due.map(({ partition }) => [partition, [] as RecordView[]]));
+  const left = new Map(due.map(({ partition, count }) => [partition, count]));
+  const ends = new Map(due.map(({ partition, end }) => [partition, end]));
+  let searched = 0;
+  let shownBytes = 0;
+  let bytes = 0;
+  let isCutShort = false;
+  await using consumer = readFrom(kafka, topic, new Map(due.map((one) => [one.partition, one.from])), {
+    stopAtEnd: true,
+  });
+  // What is there by then is shown; the rest waits for a leader.
+  const patience = setTimeout(() => {
+    isCutShort = true;
+    void consumer.close();
+  }, patienceMs);
+  for await (const { partition, messages } of consumer.batches({ maxMessages: 500 })) {
+    const ofPartition = found.get(partition) ?? [];
+    for (const message of messages) {
+      const rest = left.get(partition) ?? 0;
+      if (rest === 0) break;
+      left.set(partition, rest - 1);
+      searched++;
+      const size = (message.key?.length ?? 0) + (message.value?.length ?? 0);
+      bytes += size;
+      if (fits?.(message) === false) continue;
+      shownBytes += size;
+      ofPartition.push(recordView(message));
+      if (ofPartition.length <= limit) continue;
+      // Of the newest the first one goes, of the others there are enough.
+      if (isNewest) ofPartition.shift();
+      else left.set(partition, 0);
+    }
+    isCutShort ||= shownBytes > pageBytes || bytes > mostBytesSearched;
+    if (isCutShort || [...left.values()].every((count) => count === 0)) break;
+    if (left.get(partition) === 0) consumer.seek(topic, partition, ends.get(partition) ?? 0);
+  }
+  clearTimeout(patience);
+  return { found: [...found.values()].flat(), searched, isCutShort };
+}
+
+function startsAtEnd({ from = 'newest', offset, time }: RecordChoice): boolean {
+  return from === 'newest' && offset === undefined && time === undefined;
+}
+
+export function filterOf({ key, text }: LiveChoice): ((message: Message) => boolean) | undefined {
+  if (key === undefined && text === undefined) return undefined;
+  const wanted = text?.toLowerCase() ?? '';
+  const contains = (bytes: Buffer | null): boolean => bytes?.toString().toLowerCase().includes(wanted) === true;
+  return (message) => {
+    if (key !== undefined && message.key?.toString() !== key) return false;
+    return wanted === '' || [message.value, message.key, ...message.headers.map(({ value }) => value)].some(contains);
+  };
+}
+
+interface Range {
+  readonly partition: number;
+  readonly from: number;
+  readonly end: number;
+  /** How many are looked at. */
+  readonly count: number;
+  /** Nothing is left out of what was asked for. */
+  readonly isWhole: boolean;
+}
+
+async function rangesOf(kafka: Kafka, wanted: RecordsWanted, isSearch: boolean): Promise<Range[]> {
+  const { topic, partition: chosen, offset, time, limit } = wanted;
+  const { cluster } = kafka;
+  const { partitions } = await topicNow(cluster, topic);
+  const all = partitions.filter(({ partition }) => chosen === undefined || partition === chosen);
+  const named = all.map(({ partition }) => ({ topic, partition }));
+  const [starts, ends, atTime] = await Promise.all([
+    offsetsAt(cluster, named, earliest),
+    offsetsAt(cluster, named, latest),
+    time === undefined ? undefined : answersAt(cluster, named, timestampOf(time)),
+  ]);
+  const share = (most: number): number => Math.ceil(most / Math.max(1, all.length));
+  const count = isSearch ? share(mostSearched) : Math.min(limit, share(mostRecords));
+  return named.map((one) => {
+    const [start, end] = [starts.get(nameOf(one)), ends.get(nameOf(one))];
+    // Without a leader: the other partitions are shown.
+    if (start === undefined || end === undefined) return { ...one, from: 0, end: 0, count: 0, isWhole: false };
+    const found = offset ?? (atTime === undefined ? start : atTime.get(nameOf(one)));
+    if (found === undefined) {
+      const text = `The leader of ${nameOf(one)} could not search it by time: try again, or begin at an offset`;
+      throw new KafkaError('LEADER_NOT_AVAILABLE', text, { retriable: true });
+    }
+    // No record is that young: the end.
+    const first = found < 0 ? end : found;
+    const from = Math.min(end, Math.max(start, startsAtEnd(wanted) ? end - count : first));
+    const isWhole = startsAtEnd(wanted) ? from === start : end - from <= count;
+    return { partition: one.partition, from, end, count, isWhole };
+  });
+}
+
+function readFrom(
+  kafka: Kafka,
+  topic: string,
+  starts: ReadonlyMap<number, number>,
+  { stopAtEnd }: { readonly stopAtEnd: boolean },
+): Consumer {
+  const consumer = kafka.consumer({
+    topics: [topic],
+    partitions: [...starts.keys()],
+    stopAtEnd,
+    maxBufferedBytes: pageBytes,
+    onAssigned: (assigned) => {
+      for (const partition of assigned.get(topic) ?? []) consumer.seek(topic, partition, starts.get(partition) ?? 0);
+    },
+  });
+  return consumer;
+}

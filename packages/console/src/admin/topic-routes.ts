@@ -1,0 +1,76 @@
+/** Topics and their settings. */
+import { createTopic, readTopic, readTopics, topicNow } from '@tidelog/operations';
+import {
+  ConfigChanges,
+  ConfigView,
+  NewTopic,
+  PartitionCount,
+  TopicSummary,
+  TopicView,
+} from '@tidelog/operations/views';
+import type { FastifyInstance } from 'fastify';
+import { Type } from 'typebox';
+import { readConfigs } from './configs.ts';
+import { describe, nothingBack, type AdminContext } from './route.ts';
+
+interface OfTopic {
+  Params: { topic: string };
+}
+
+export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
+  const { cluster, admin } = kafka;
+  app.get(
+    '/topics',
+    describe({ summary: 'All topics', needs: 'nothing', gives: Type.Array(TopicSummary) }),
+    (request) => readTopics(cluster, viewerOf(request)),
+  );
+  app.post<{ Body: NewTopic }>(
+    '/topics',
+    describe({ summary: 'Makes a topic', needs: 'CREATE TOPIC', body: NewTopic, gives: TopicView, status: 201 }),
+    async ({ body }, reply) => {
+      await createTopic(cluster, body);
+      return reply.code(201).send(await readTopic(cluster, body.name));
+    },
+  );
+  app.get<OfTopic>(
+    '/topics/:topic',
+    describe({ summary: 'A topic with its partitions', needs: 'DESCRIBE TOPIC', gives: TopicView }),
+    ({ params }) => readTopic(cluster, params.topic),
+  );
+  app.delete<OfTopic>(
+    '/topics/:topic',
+    describe({ summary: 'Deletes a topic with all its records', needs: 'DELETE TOPIC', gives: nothingBack }),
+    async ({ params }) => {
+      await admin.deleteTopics([params.topic]);
+      return {};
+    },
+  );
+  app.post<OfTopic & { Body: PartitionCount }>(
+    '/topics/:topic/partitions',
+    describe({ summary: 'Adds partitions', needs: 'ALTER TOPIC', body: PartitionCount, gives: TopicView }),
+    async ({ params, body }) => {
+      await admin.createPartitions({ [params.topic]: body.count });
+      return await readTopic(cluster, params.topic);
+    },
+  );
+  const configs = Type.Array(ConfigView);
+  app.get<OfTopic>(
+    '/topics/:topic/configs',
+    describe({ summary: 'The settings of a topic', needs: 'DESCRIBE_CONFIGS TOPIC', gives: configs }),
+    ({ params }) => readConfigs(cluster, params),
+  );
+  app.patch<OfTopic & { Body: ConfigChanges }>(
+    '/topics/:topic/configs',
+    describe({
+      summary: 'Changes settings of a topic',
+      needs: 'ALTER_CONFIGS TOPIC',
+      body: ConfigChanges,
+      gives: configs,
+    }),
+    async ({ params, body }) => {
+      await topicNow(cluster, params.topic);
+      await admin.alterConfig(params, body);
+      return await readConfigs(cluster, params);
+    },
+  );
+}

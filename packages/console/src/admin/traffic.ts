@@ -1,0 +1,212 @@
+/**
+ * How much is written and read, from where the logs end, how large they are and what groups commit, every few seconds
+ * for as long as somebody looks and a while longer. Nobody who never opens the console pays for it.
+ */
+import type { Cluster } from '@tidelog/client';
+import type { Timer } from '@tidelog/core';
+import {
+  earliest,
+  latest,
+  nameOf,
+  offsetsAt,
+  ownSight,
+  readGroups,
+  readLogDirs,
+  type LagReader,
+  type Sight,
+  type TopicPartition,
+} from '@tidelog/operations';
+import type { GroupHistory, TrafficView } from '@tidelog/operations/views';
+import { GroupLooks } from './core/group-looks.ts';
+
+const usualIntervalMs = 5000;
+const shownLooks = 180;
+/** With very many partitions a look takes a while, and the brokers have more to do. */
+const restFactor = 20;
+/** Where the answer came late because a broker was away, the next one will not. */
+const mostRestMs = 15_000;
+/** Of a single topic. */
+const shownOfTopic = 60;
+
+interface Look {
+  readonly time: number;
+  /** Where each partition ended, by name. */
+  readonly ends: ReadonlyMap<string, number>;
+  readonly sizes: ReadonlyMap<string, number>;
+}
+
+/** A second. */
+interface Rate {
+  records: number;
+  bytes: number;
+  recordsRead: number;
+  bytesRead: number;
+}
+
+const noRate: Readonly<Rate> = { records: 0, bytes: 0, recordsRead: 0, bytesRead: 0 };
+/** Groups commit every five seconds, which would be seen as peaks. */
+const looksPerRead = 3;
+
+interface Rates {
+  readonly time: number;
+  /** Of the topics that were written to or read. */
+  readonly topics: ReadonlyMap<string, Rate>;
+}
+
+export class Traffic {
+  readonly #reader: LagReader;
+  readonly #cluster: Cluster;
+  readonly #groups = new GroupLooks(shownLooks);
+  readonly #intervalMs: number;
+  #before: Look | undefined;
+  #rates: Rates[] = [];
+  #askedAt = 0;
+  #isLooking = false;
+  #isClosed = false;
+  #timer: Timer | undefined;
+
+  constructor(reader: LagReader, intervalMs = usualIntervalMs) {
+    this.#reader = reader;
+    this.#cluster = reader.kafka.cluster;
+    this.#intervalMs = intervalMs;
+  }
+
+  groupHistory(groupId: string, viewer: Sight): GroupHistory {
+    this.#lookOn();
+    return this.#groups.of(groupId, viewer);
+  }
+
+  read(viewer: Sight): TrafficView {
+    this.#lookOn();
+    const seen = new Map<string, number[]>();
+    const sums = this.#rates.map(({ topics }, at) => {
+      const sum = { ...noRate };
+      for (const [name, rate] of topics) {
+        if (!viewer.sees('TOPIC', name)) continue;
+        sum.records += rate.records;
+        sum.bytes += rate.bytes;
+        sum.recordsRead += rate.recordsRead;
+        sum.bytesRead += rate.bytesRead;
+        if (rate.records === 0) continue;
+        let recent = seen.get(name);
+        if (recent === undefined) seen.set(name, (recent = Array.from(this.#rates, () => 0)));
+        recent[at] = rate.records;
+      }
+      return sum;
+    });
+    return {
+      intervalMs: this.#intervalMs,
+      times: this.#rates.map(({ time }) => time),
+      records: sums.map(({ records }) => records),
+      bytes: sums.map(({ bytes }) => bytes),
+      recordsRead: smooth(sums.map(({ recordsRead }) => recordsRead)),
+      bytesRead: smooth(sums.map(({ bytesRead }) => bytesRead)),
+      topics: Array.from(seen, ([name, recent]) => ({ name, recent: recent.slice(-shownOfTopic) })),
+    };
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    this.#isClosed = true;
+  }
+
+  /** From now on, until nobody has asked for a while. */
+  #lookOn(): void {
+    this.#askedAt = Date.now();
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    void this.#goOn();
+  }
+
+  /** What cannot be asked now is a gap. */
+  async #goOn(): Promise<void> {
+    const startedAt = performance.now();
+    await this.#look().catch(() => undefined);
+    const tookMs = performance.now() - startedAt;
+    const restMs = Math.max(this.#intervalMs, Math.min(mostRestMs, restFactor * tookMs));
+    this.#timer = undefined;
+    if (this.#isClosed) return;
+    // What nobody asks for while all of it is replaced is not looked at any more.
+    if (Date.now() - this.#askedAt < shownLooks * this.#intervalMs) {
+      this.#timer = this.#cluster.world.timers.after(restMs, () => void this.#goOn());
+      return;
+    }
+    this.#isLooking = false;
+    this.#before = undefined;
+    this.#rates = [];
+    this.#groups.forget();
+  }
+
+  async #look(): Promise<void> {
+    // Without them it is still known what is written.
+    const groups = await readGroups(this.#reader, ownSight).catch(() => []);
+    const partitions = [...this.#cluster.metadata.image.topics.values()].flatMap((topic) =>
+      topic.partitions.map(({ partition }) => ({ topic: topic.name, partition })),
+    );
+    const [ends, disks] = await Promise.all([offsetsAt(this.#cluster, partitions, latest), readLogDirs(this.#cluster)]);
+    const sizes = new Map<string, number>();
+    for (const disk of disks.values()) {
+      for (const [name, size] of disk.sizes) sizes.set(name, Math.max(size, sizes.get(name) ?? 0));
+    }
+    const now = { time: Date.now(), ends, sizes };
+    const before = this.#before;
+    this.#before = now;
+    const read = this.#groups.add(now.time, groups);
+    if (before === undefined) return;
+    const seconds = (now.time - before.time) / 1000;
+    const topics = new Map<string, Rate>();
+    const rateOf = (topic: string): Rate => {
+      const rate = topics.get(topic) ?? { ...noRate };
+      topics.set(topic, rate);
+      return rate;
+    };
+    for (const partition of partitions) {
+      const name = nameOf(partition);
+      const written = growth(before.ends, now.ends, name);
+      if (written === 0) continue;
+      const rate = rateOf(partition.topic);
+      rate.records += written / seconds;
+      rate.bytes += growth(before.sizes, now.sizes, name) / seconds;
+    }
+    const recordSizes = await this.#recordSizes(
+      partitions.filter(({ topic }) => read.has(topic)),
+      now,
+    );
+    for (const [topic, records] of read) {
+      const rate = rateOf(topic);
+      rate.recordsRead = records / seconds;
+      rate.bytesRead = rate.recordsRead * (recordSizes.get(topic) ?? 0);
+    }
+    this.#rates.push({ time: now.time, topics });
+    if (this.#rates.length > shownLooks) this.#rates.shift();
+  }
+
+  /** The mean size of the records that a topic has, in bytes. */
+  async #recordSizes(partitions: readonly TopicPartition[], { ends, sizes }: Look): Promise<Map<string, number>> {
+    const starts = await offsetsAt(this.#cluster, partitions, earliest);
+    const sumOf = (all: readonly TopicPartition[], valueOf: (name: string) => number): number =>
+      all.reduce((sum, one) => sum + valueOf(nameOf(one)), 0);
+    return new Map(
+      Array.from(
+        Map.groupBy(partitions, ({ topic }) => topic),
+        ([topic, all]) => {
+          const records = sumOf(all, (name) => (ends.get(name) ?? 0) - (starts.get(name) ?? 0));
+          return [topic, records === 0 ? 0 : sumOf(all, (name) => sizes.get(name) ?? 0) / records];
+        },
+      ),
+    );
+  }
+}
+
+function smooth(values: readonly number[]): readonly number[] {
+  return values.map((_, at) => {
+    const last = values.slice(Math.max(0, at + 1 - looksPerRead), at + 1);
+    return last.reduce((sum, value) => sum + value, 0) / last.length;
+  });
+}
+
+/** A partition that was not there before, or not asked, has grown by nothing; one that was cleaned too. */
+function growth(before: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>, name: string): number {
+  const end = now.get(name) ?? 0;
+  return Math.max(0, end - (before.get(name) ?? end));
+}

@@ -1,0 +1,220 @@
+/**
+ * What happened between two images of the metadata, told for people: one event for all partitions that the same thing
+ * happened to, with the reason as far as the metadata has it.
+ */
+import { ConfigResourceType, isSecretKey, type ConfigTexts } from '@tidelog/config';
+import {
+  LeaderRecoveryState,
+  resourceOfKey,
+  type BrokerImage,
+  type MetadataChange,
+  type MetadataDelta,
+  type MetadataImage,
+  type PartitionImage,
+} from '@tidelog/metadata';
+import type { ClusterEvent } from '../../api/events.ts';
+
+type Event = Omit<ClusterEvent, 'id' | 'time'>;
+
+/** Of an event about thousands of partitions these many are named. */
+const shownDetails = 20;
+
+export function metadataEvents(change: MetadataChange): ClusterEvent[] {
+  const events = [...brokerEvents(change), ...topicEvents(change), ...partitionEvents(change), ...configEvents(change)];
+  return events.map((event, i) => ({ ...event, id: `${change.image.offset}-${i}`, time: change.time }));
+}
+
+function* brokerEvents({ delta }: MetadataChange): Generator<Event> {
+  for (const [nodeId, now] of delta.changes.brokers) {
+    const event = brokerEvent(nodeId, delta.image.cluster.broker(nodeId), now);
+    if (event !== undefined) yield { kind: 'broker', nodeId, details: [], ...event };
+  }
+}
+
+interface BrokerEvent {
+  readonly tone: Event['tone'];
+  readonly title: string;
+  readonly reason?: string;
+}
+
+function brokerEvent(
+  nodeId: number,
+  before: BrokerImage | undefined,
+  now: BrokerImage | undefined,
+): BrokerEvent | undefined {
+  const broker = `Broker ${nodeId}`;
+  if (now === undefined) return { tone: 'quiet', title: `${broker} was taken out of the cluster` };
+  const served = before !== undefined && !before.fenced;
+  if (!served && !now.fenced) return { tone: 'good', title: `${broker} serves` };
+  if (served && now.fenced) {
+    if (before.inControlledShutdown) return { tone: 'quiet', title: `${broker} stopped`, reason: 'In good order.' };
+    const restarted = before.incarnationId !== now.incarnationId;
+    const reason = restarted
+      ? 'It was started again, and serves once it has caught up with the metadata.'
+      : 'The controller heard nothing from it: it was killed, hangs, or cannot be reached.';
+    return { tone: 'bad', title: `${broker} is away`, reason };
+  }
+  if (now.inControlledShutdown && before?.inControlledShutdown === false && served) {
+    return { tone: 'quiet', title: `${broker} is being stopped`, reason: 'Others lead its partitions first.' };
+  }
+  return undefined;
+}
+
+function* topicEvents({ delta }: MetadataChange): Generator<Event> {
+  for (const { name } of delta.changes.topics.deleted.values()) {
+    yield { kind: 'topic', tone: 'quiet', title: `Topic ${name} was deleted`, topic: name, details: [] };
+  }
+  for (const { name, isNew, base, partitionChanges } of delta.changes.topics.changed.values()) {
+    const added = [...partitionChanges.keys()].filter((index) => base?.partitions.get(index) === undefined).length;
+    if (added === 0) continue;
+    const partitions = `${added} ${added === 1 ? 'partition' : 'partitions'}`;
+    const title = isNew ? `Topic ${name} was made, with ${partitions}` : `Topic ${name} has ${partitions} more`;
+    yield { kind: 'topic', tone: 'quiet', title, topic: name, details: [] };
+  }
+}
+
+interface Moved {
+  readonly topic: string;
+  readonly detail: string;
+}
+
+/** By title and reason: what happened to many partitions at once is told once. */
+class PartitionGroups {
+  readonly #groups = new Map<string, { readonly event: Omit<Event, 'details' | 'title'>; readonly moved: Moved[] }>();
+
+  add(what: string, event: Omit<Event, 'details' | 'title'>, moved: Moved): void {
+    const group = this.#groups.get(what);
+    if (group === undefined) this.#groups.set(what, { event, moved: [moved] });
+    else group.moved.push(moved);
+  }
+
+  *events(): Generator<Event> {
+    for (const [what, { event, moved }] of this.#groups) {
+      const topics = new Set(moved.map(({ topic }) => topic));
+      const [topic] = topics;
+      const partitions = moved.length === 1 ? 'One partition' : `${moved.length} partitions`;
+      const title = `${partitions}${topics.size === 1 ? ` of ${topic}` : ''} ${what}`;
+      const details = moved.slice(0, shownDetails).map(({ detail }) => detail);
+      yield { ...event, title, details, ...(topics.size === 1 && { topic }) };
+    }
+  }
+}
+
+function* partitionEvents(change: MetadataChange): Generator<Event> {
+  const groups = new PartitionGroups();
+  for (const { name: topic, base, partitionChanges } of change.delta.changes.topics.changed.values()) {
+    for (const [index, now] of partitionChanges) {
+      const before = base?.partitions.get(index);
+      if (before === undefined) continue;
+      const partition = `${topic}-${index}`;
+      if (now.leader !== before.leader) addLeader(groups, change, { topic, partition, before, now });
+      addReplicas(groups, change, { topic, partition, before, now });
+    }
+  }
+  yield* groups.events();
+}
+
+interface PartitionChange {
+  readonly topic: string;
+  readonly partition: string;
+  readonly before: PartitionImage;
+  readonly now: PartitionImage;
+}
+
+function addLeader(
+  groups: PartitionGroups,
+  change: MetadataChange,
+  { topic, partition, before, now }: PartitionChange,
+) {
+  const detail = `${partition}: ${nameOf(before.leader)} \u2192 ${nameOf(now.leader)}`;
+  if (now.leader < 0) {
+    const reason = `No replica that has all records serves: start broker ${before.isr.join(' or ')} again.`;
+    return groups.add('can be neither read nor written', { kind: 'leader', tone: 'bad', reason }, { topic, detail });
+  }
+  if (now.leaderRecoveryState === LeaderRecoveryState.RECOVERING) {
+    const reason = 'No replica in sync was there, and unclean.leader.election.enable lets another one lead.';
+    return groups.add('may have lost records', { kind: 'leader', tone: 'bad', reason }, { topic, detail });
+  }
+  const reason = whyAnotherLeads(change, before, now);
+  groups.add('got another leader', { kind: 'leader', tone: 'quiet', reason }, { topic, detail });
+}
+
+function whyAnotherLeads({ image }: MetadataChange, before: PartitionImage, now: PartitionImage): string {
+  if (before.leader < 0) return `Broker ${now.leader} is back, and has all records.`;
+  const away = whyAway(image, before.leader);
+  if (away !== undefined) return away;
+  if (now.leader === now.replicas[0]) return 'It is the first of their replicas, which leads when it can.';
+  if (!now.replicas.includes(before.leader)) return `Broker ${before.leader} has no copy any more.`;
+  return `Broker ${before.leader} gave it up, or somebody asked for it.`;
+}
+
+/** Undefined while it serves. */
+function whyAway({ cluster }: MetadataImage, nodeId: number): string | undefined {
+  const broker = cluster.broker(nodeId);
+  if (broker?.inControlledShutdown === true) return `Broker ${nodeId} is being stopped.`;
+  return broker === undefined || broker.fenced ? `Broker ${nodeId} is away.` : undefined;
+}
+
+function addReplicas(groups: PartitionGroups, { image }: MetadataChange, one: PartitionChange): void {
+  const { topic, partition, before, now } = one;
+  const detail = `${partition}: ${before.isr.join(', ') || 'none'} \u2192 ${now.isr.join(', ') || 'none'}`;
+  for (const nodeId of before.isr) {
+    if (now.isr.includes(nodeId)) continue;
+    if (!now.replicas.includes(nodeId)) continue;
+    const slow = 'It has not kept up for replica.lag.time.max.ms, or its disk failed: its log says which.';
+    const reason = whyAway(image, nodeId) ?? slow;
+    const tone = now.isr.length < 2 && now.replicas.length > 1 ? 'bad' : 'warn';
+    groups.add(
+      `lost broker ${nodeId} from the replicas in sync`,
+      { kind: 'replica', tone, reason, nodeId },
+      { topic, detail },
+    );
+  }
+  for (const nodeId of now.isr) {
+    if (before.isr.includes(nodeId)) continue;
+    const event = { kind: 'replica', tone: 'good', reason: 'It has copied what it had missed.', nodeId } as const;
+    groups.add(`got broker ${nodeId} back in sync`, event, { topic, detail });
+  }
+  if (before.addingReplicas.length === 0 && now.addingReplicas.length > 0) {
+    const moving = `${partition}: to broker ${now.addingReplicas.join(', ')}`;
+    groups.add('started to move', { kind: 'replica', tone: 'quiet' }, { topic, detail: moving });
+  }
+}
+
+const nameOf = (nodeId: number): string => (nodeId < 0 ? 'none' : String(nodeId));
+
+function* configEvents({ delta }: MetadataChange): Generator<Event> {
+  for (const [key, now] of delta.changes.configs) {
+    const before = delta.image.configs.byResource.get(key);
+    const { resourceType, resourceName } = resourceOfKey(key);
+    const isTopic = resourceType === ConfigResourceType.TOPIC;
+    // A topic that is made or deleted takes its settings along.
+    if (isTopic && (isNewTopic(delta, resourceName) || (now === undefined && isDeleted(delta, resourceName)))) continue;
+    const details = differences(resourceType, before, now);
+    if (details.length === 0) continue;
+    const whose =
+      { [ConfigResourceType.TOPIC]: 'topic', [ConfigResourceType.GROUP]: 'group' }[resourceType] ?? 'broker';
+    const named = resourceName === '' ? 'all brokers' : `${whose} ${resourceName}`;
+    const title = `Settings of ${named} were changed`;
+    const subject = isTopic ? { topic: resourceName } : whose === 'group' ? { group: resourceName } : {};
+    yield { kind: 'config', tone: 'quiet', title, details, ...subject };
+  }
+}
+
+function isNewTopic({ changes }: MetadataDelta, name: string): boolean {
+  for (const topic of changes.topics.changed.values()) if (topic.name === name) return topic.isNew;
+  return false;
+}
+
+function isDeleted({ changes }: MetadataDelta, name: string): boolean {
+  for (const topic of changes.topics.deleted.values()) if (topic.name === name) return true;
+  return false;
+}
+
+function differences(resourceType: number, before: ConfigTexts = new Map(), now: ConfigTexts = new Map()): string[] {
+  const changed = [...new Set([...before.keys(), ...now.keys()])].filter((name) => before.get(name) !== now.get(name));
+  return changed.slice(0, shownDetails).map((name) => {
+    if (isSecretKey(resourceType, name)) return `${name} (hidden)`;
+    return `${name}: ${before.get(name) ?? 'not set'} \u2192 ${now.get(name) ?? 'not set'}`;
+  });
+}

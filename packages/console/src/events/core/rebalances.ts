@@ -1,0 +1,102 @@
+/**
+ * What the coordinators write about groups, told for people: when partitions were shared out anew, and who came or went
+ * before it. Groups of either protocol; a group that was not seen before has no reason to tell.
+ */
+import type { GroupRecord } from '@tidelog/coordinator';
+import type { ClusterEvent } from '../../api/events.ts';
+
+type Event = Omit<ClusterEvent, 'id' | 'time'>;
+
+interface Known {
+  /** Client ids by member. */
+  readonly members: Map<string, string>;
+  readonly joined: string[];
+  readonly left: string[];
+  generation: number;
+  isSeen: boolean;
+}
+
+/** The one that has been quiet for longest is forgotten first. */
+const mostGroups = 10_000;
+
+export class Rebalances {
+  readonly #groups = new Map<string, Known>();
+
+  onRecord(record: GroupRecord): Event | undefined {
+    const { groupId } = record;
+    switch (record.type) {
+      case 'classicGroup': {
+        if (record.value === null) return this.#gone(groupId);
+        const { generation, members } = record.value;
+        const known = this.#known(groupId);
+        if (known.generation === generation) return undefined;
+        known.generation = generation;
+        replaceMembers(known, new Map(members.map(({ memberId, clientId }) => [memberId, clientId])));
+        return this.#sharedOut(groupId, known);
+      }
+      case 'member': {
+        const known = this.#known(groupId);
+        const members = new Map(known.members);
+        if (record.value === null) members.delete(record.memberId);
+        else members.set(record.memberId, record.value.clientId);
+        replaceMembers(known, members);
+        return undefined;
+      }
+      case 'targetEpoch':
+        return record.value === null ? undefined : this.#sharedOut(groupId, this.#known(groupId));
+      case 'groupEpoch':
+        return record.value === null ? this.#gone(groupId) : undefined;
+      default:
+        return undefined;
+    }
+  }
+
+  #known(groupId: string): Known {
+    const known = this.#groups.get(groupId) ?? {
+      members: new Map(),
+      joined: [],
+      left: [],
+      generation: -1,
+      isSeen: false,
+    };
+    this.#groups.delete(groupId);
+    this.#groups.set(groupId, known);
+    if (this.#groups.size > mostGroups) this.#groups.delete(this.#groups.keys().next().value ?? '');
+    return known;
+  }
+
+  #gone(group: string): Event {
+    this.#groups.delete(group);
+    const reason =
+      'Somebody deleted it, or it had no members and its offsets were as old as offsets.retention.minutes.';
+    return { kind: 'group', tone: 'quiet', title: `Group ${group} is gone`, reason, group, details: [] };
+  }
+
+  #sharedOut(group: string, known: Known): Event {
+    const count = known.members.size;
+    const title =
+      count === 0
+        ? `Nobody reads in group ${group} any more`
+        : `Group ${group} shared its partitions among ${count === 1 ? 'one member' : `${count} members`}`;
+    const changes = [sentence(known.joined, 'joined'), sentence(known.left, 'left')].filter((text) => text !== '');
+    const same = 'The members are the same: what they subscribe to or its partitions changed, or one joined again.';
+    const reason = changes.length > 0 ? changes.join(' ') : known.isSeen ? same : undefined;
+    known.isSeen = true;
+    known.joined.length = 0;
+    known.left.length = 0;
+    return { kind: 'group', tone: 'quiet', title, group, details: [], ...(reason !== undefined && { reason }) };
+  }
+}
+
+function replaceMembers(known: Known, members: ReadonlyMap<string, string>): void {
+  for (const [id, client] of members) if (!known.members.has(id)) known.joined.push(client);
+  for (const [id, client] of known.members) if (!members.has(id)) known.left.push(client);
+  known.members.clear();
+  for (const [id, client] of members) known.members.set(id, client);
+}
+
+function sentence(clients: readonly string[], what: string): string {
+  const [first, ...others] = clients;
+  if (first === undefined) return '';
+  return others.length === 0 ? `${first} ${what}.` : `${first} and ${others.length} more ${what}.`;
+}

@@ -1,0 +1,301 @@
+import { Chunks } from '@tidelog/core';
+import {
+  ConsumerProtocolAssignment,
+  ConsumerProtocolSubscription,
+  ErrorCode,
+  GroupMetadataKey,
+} from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { ClassicMembers, fetchOffset } from '../../../testing/classic-members.ts';
+import { ConsumerMembers } from '../../../testing/consumer-members.ts';
+import { GroupHarness, type GroupHarnessOptions } from '../../../testing/group-harness.ts';
+
+function subscription(owned: readonly number[] = []): Buffer {
+  const ownedPartitions = owned.length === 0 ? [] : [{ topic: 't', partitions: [...owned] }];
+  const body = ConsumerProtocolSubscription.encode({ topics: ['t'], userData: null, ownedPartitions }, 1);
+  return Buffer.concat([Buffer.from([0, 1]), body.toBuffer()]);
+}
+
+function assignment(...partitions: number[]): Buffer {
+  const body = ConsumerProtocolAssignment.encode(
+    { assignedPartitions: [{ topic: 't', partitions }], userData: null },
+    1,
+  );
+  return Buffer.concat([Buffer.from([0, 1]), body.toBuffer()]);
+}
+
+class Mixed {
+  readonly harness: GroupHarness;
+  readonly classic: ClassicMembers;
+  readonly consumer: ConsumerMembers;
+
+  /** Two classic members, stable, with three partitions each. */
+  constructor(options: GroupHarnessOptions = {}) {
+    this.harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 }, ...options });
+    this.harness.createTopic('t', 6);
+    this.classic = new ClassicMembers(this.harness);
+    this.consumer = new ConsumerMembers(this.harness);
+    for (const name of ['a', 'b']) this.classic.join(name, { metadata: subscription() });
+    this.harness.wait(6000);
+    for (const name of ['a', 'b']) this.classic.told(name);
+    this.classic.sync('a', { a: assignment(0, 1, 2), b: assignment(3, 4, 5) });
+    this.classic.sync('b');
+  }
+
+  /** What a classic member has now, by its sync. */
+  partitionsOf(name: string): number[] | string {
+    const told = this.classic.sync(name);
+    const response = this.classic.syncing.get(name)?.response;
+    if (response === undefined || response.errorCode !== 0) return told;
+    const decoded = ConsumerProtocolAssignment.decode(Chunks.of(response.assignment), 1, 2);
+    return decoded.assignedPartitions.flatMap(({ partitions }) => partitions);
+  }
+
+  get kind(): string {
+    return this.harness.core.groups.get('g')?.kind ?? 'none';
+  }
+}
+
+test('a consumer of the new protocol takes its share from classic members, which never stop', () => {
+  const group = new Mixed();
+  group.classic.commit('a', 5);
+  expect(group.consumer.join('n')).toBe('epoch 2, has 0');
+  expect(group.kind).toBe('consumer');
+  for (const [name, owned] of [
+    ['a', [0, 1, 2]],
+    ['b', [3, 4, 5]],
+  ] as const) {
+    expect(group.classic.heartbeat(name)).toBe('REBALANCE_IN_PROGRESS');
+    group.classic.join(name, { metadata: subscription(owned) });
+    const kept = group.partitionsOf(name);
+    expect(kept).toHaveLength(2);
+    expect(group.classic.heartbeat(name)).toBe('REBALANCE_IN_PROGRESS');
+    group.classic.join(name, { metadata: subscription(kept as number[]) });
+    expect(group.partitionsOf(name)).toEqual(kept);
+    expect(group.classic.heartbeat(name)).toBe('NONE');
+  }
+  expect(group.consumer.beat('n')).toBe('epoch 2, has 2');
+  expect(group.consumer.state).toBe('Stable');
+  expect(group.classic.commit('a', 6)).toBe('NONE');
+  expect(fetchOffset(group.harness, { groupId: 'g' })).toBe(6);
+  group.harness.failOver();
+  expect(group.classic.heartbeat('a')).toBe('NONE');
+  expect(group.consumer.beat('n')).toBe('epoch 2');
+});
+
+test('the group is classic again when the last consumer of the new protocol is gone', () => {
+  const group = new Mixed();
+  group.consumer.join('n');
+  expect(group.consumer.leave('n')).toBe('NONE');
+  expect(group.kind).toBe('classic');
+  expect(group.classic.state).toBe('PreparingRebalance');
+  group.classic.join('a', { metadata: subscription() });
+  group.classic.join('b', { metadata: subscription() });
+  expect(group.classic.told('a')).toMatch(/^generation 4 of range/);
+  group.harness.failOver();
+  expect(group.kind).toBe('classic');
+});
+
+test('the policy decides', () => {
+  const disabled = new Mixed({ config: { migrationPolicy: 'disabled' } });
+  expect(disabled.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
+  expect(disabled.classic.heartbeat('a')).toBe('NONE');
+  const upgrade = new Mixed({ config: { migrationPolicy: 'upgrade' } });
+  upgrade.consumer.join('n');
+  upgrade.consumer.leave('n');
+  expect(upgrade.kind).toBe('consumer');
+});
+
+test('a group whose members are no consumers stays what it is', () => {
+  const harness = new GroupHarness();
+  harness.createTopic('t', 2);
+  const workers = new ClassicMembers(harness);
+  workers.join('w', { protocolType: 'connect' });
+  harness.wait(3000);
+  workers.told('w');
+  workers.sync('w');
+  expect(new ConsumerMembers(harness).join('n')).toBe('GROUP_ID_NOT_FOUND');
+  expect(workers.heartbeat('w')).toBe('NONE');
+});
+
+test('classic members join a consumer group by its rules', () => {
+  const harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 } });
+  harness.createTopic('t', 6);
+  const consumer = new ConsumerMembers(harness);
+  const classic = new ClassicMembers(harness);
+  consumer.join('n');
+  expect(classic.join('c', { metadata: 'nonsense' })).toBe('INCONSISTENT_GROUP_PROTOCOL');
+  expect(classic.join('c', { metadata: subscription(), apiVersion: 5 })).toBe('MEMBER_ID_REQUIRED');
+  expect(classic.join('c', { metadata: subscription(), apiVersion: 5 })).toMatch(/^generation 2/);
+  consumer.beat('n');
+  consumer.beat('n');
+  expect(classic.heartbeat('c')).toBe('REBALANCE_IN_PROGRESS');
+  classic.join('c', { metadata: subscription() });
+  expect(classic.sync('c')).toContain('gets');
+  expect(consumer.state).toBe('Stable');
+  expect(classic.leave('c')).toBe('NONE');
+  consumer.settle(3);
+  expect(consumer.counts()).toEqual({ n: 6 });
+});
+
+test('a downgrade that cannot be written leaves nothing that acts on the group later', () => {
+  const group = new Mixed();
+  group.consumer.join('n');
+  const stays = new Map(group.consumer.consumers);
+  group.harness.holds = true;
+  expect(group.consumer.leave('n')).toBe('waits');
+  group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  group.harness.holds = false;
+  expect(group.kind).toBe('consumer');
+  for (const [name, consumer] of stays) group.consumer.consumers.set(name, consumer);
+  const { length } = group.harness.log;
+  for (let i = 0; i < 8; i++) {
+    for (const name of ['a', 'b']) group.classic.heartbeat(name);
+    group.consumer.beat('n');
+    group.harness.wait(9000);
+  }
+  expect(group.kind).toBe('consumer');
+  expect(group.harness.log.slice(length).map(({ key }) => key.readInt16BE(0))).not.toContain(
+    GroupMetadataKey.recordType,
+  );
+});
+
+test('an upgrade that cannot be written leaves the classic group as it was', () => {
+  const group = new Mixed();
+  group.harness.holds = true;
+  expect(group.consumer.join('n')).toBe('waits');
+  group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  group.harness.holds = false;
+  expect([group.kind, group.classic.state, group.classic.heartbeat('a')]).toEqual(['classic', 'Stable', 'NONE']);
+  group.harness.wait(9999);
+  group.classic.heartbeat('a');
+  group.harness.wait(1);
+  expect([group.classic.state, group.classic.heartbeat('b')]).toEqual(['PreparingRebalance', 'UNKNOWN_MEMBER_ID']);
+});
+
+test('a classic member that beats and never rejoins does not keep what others wait for', () => {
+  const group = new Mixed();
+  group.consumer.join('n');
+  for (let i = 0; i < 7; i++) {
+    expect(group.classic.heartbeat('a')).toBe('REBALANCE_IN_PROGRESS');
+    group.classic.heartbeat('b');
+    group.consumer.beat('n');
+    group.harness.wait(9000);
+  }
+  expect(group.classic.heartbeat('a')).toBe('UNKNOWN_MEMBER_ID');
+  group.consumer.settle(2);
+  expect(group.consumer.counts()).toEqual({ n: 6 });
+});
+
+test('a classic member has its rebalance timeout to sync, and then as long as it likes', () => {
+  const group = new Mixed();
+  group.consumer.join('n');
+  for (const name of ['a', 'b']) {
+    group.classic.join(name, { metadata: subscription() });
+    group.classic.join(name, { metadata: subscription() });
+  }
+  group.partitionsOf('a');
+  for (let i = 0; i < 7; i++) {
+    expect(group.classic.heartbeat('a')).toBe('NONE');
+    expect(group.classic.heartbeat('b')).toBe('NONE');
+    group.consumer.beat('n');
+    group.harness.wait(9000);
+  }
+  expect(group.classic.heartbeat('b')).toBe('UNKNOWN_MEMBER_ID');
+  expect(group.classic.heartbeat('a')).toBe('REBALANCE_IN_PROGRESS');
+});
+
+test('a static member that speaks the new protocol takes the place of its classic self at once', () => {
+  const group = new Mixed();
+  group.consumer.join('n');
+  group.classic.join('s', { metadata: subscription(), instanceId: 'i' });
+  expect(group.consumer.join('successor', { topics: ['t'], instanceId: 'i' })).toMatch(/^epoch/);
+  expect(group.classic.heartbeat('s')).toBe('UNKNOWN_MEMBER_ID');
+  expect(group.consumer.join('another', { topics: ['t'], instanceId: 'i' })).toBe('UNRELEASED_INSTANCE_ID');
+});
+
+test('the group is classic again when the last consumer of the new protocol comes back as a classic one', () => {
+  const group = new Mixed();
+  group.consumer.join('n', { topics: ['t'], instanceId: 'i' });
+  expect(group.classic.join('s', { metadata: subscription(), instanceId: 'i' })).toBe('REBALANCE_IN_PROGRESS');
+  expect(group.kind).toBe('classic');
+  for (const name of ['a', 'b']) group.classic.join(name, { metadata: subscription() });
+  expect(group.classic.join('s', { metadata: subscription(), instanceId: 'i' })).toMatch(/^generation/);
+  expect(group.classic.told('a')).toMatch(/^generation/);
+});
+
+test('a group with more members than the other protocol may have stays what it is', () => {
+  const small = new Mixed({ config: { consumerMaxSize: 1 } });
+  expect(small.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
+  const large = new Mixed({ config: { maxSize: 2 } });
+  large.consumer.join('n');
+  large.classic.join('c', { metadata: subscription() });
+  large.consumer.leave('n');
+  expect(large.kind).toBe('consumer');
+});
+
+test('a classic member that was given an id and never joined keeps no consumer of the new protocol out', () => {
+  const bench = new GroupHarness();
+  bench.createTopic('t', 6);
+  const classic = new ClassicMembers(bench);
+  expect(classic.join('a', { metadata: subscription(), apiVersion: 9 })).toBe('MEMBER_ID_REQUIRED');
+  expect(new ConsumerMembers(bench).join('n')).toBe('epoch 1, has 6');
+  expect(classic.join('a', { metadata: subscription(), apiVersion: 9 })).toBe('generation 1 of range, after ');
+});
+
+/** Two static classic members, stable, with three partitions each. */
+function staticGroup(): { harness: GroupHarness; classic: ClassicMembers; consumer: ConsumerMembers } {
+  const harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 } });
+  harness.createTopic('t', 6);
+  const classic = new ClassicMembers(harness);
+  for (const name of ['a', 'b']) classic.join(name, { metadata: subscription(), instanceId: name });
+  harness.wait(6000);
+  for (const name of ['a', 'b']) classic.told(name);
+  classic.sync('a', { a: assignment(0, 1, 2), b: assignment(3, 4, 5) });
+  classic.sync('b');
+  return { harness, classic, consumer: new ConsumerMembers(harness) };
+}
+
+test('a static member that upgrades a group at rest disturbs no other member', () => {
+  const { classic, consumer } = staticGroup();
+  expect(consumer.join('successor', { topics: ['t'], instanceId: 'a' })).toBe('epoch 1, has 3');
+  expect(classic.heartbeat('b')).toBe('NONE');
+});
+
+test('partitions that the classic leader had not assigned yet get an owner when a static member upgrades', () => {
+  const { harness, consumer } = staticGroup();
+  harness.growTopic('t', 8);
+  expect(consumer.join('successor', { topics: ['t'], instanceId: 'a' })).toBe('epoch 2, has 4');
+});
+
+test('a member that waited for a rebalance gets its share when a static member upgrades', () => {
+  const { classic, consumer } = staticGroup();
+  expect(classic.join('c', { metadata: subscription(), instanceId: 'c' })).toBe('waits');
+  consumer.join('successor', { topics: ['t'], instanceId: 'a' });
+  consumer.settle(2);
+  expect(consumer.counts()).toEqual({ successor: 2 });
+});
+
+test.each(['topic', 'rack'])('a %s in a subscription that is too long as UTF-8 gets into no record', (where) => {
+  const text = 'x'.repeat(20_000);
+  const said = where === 'topic' ? { topics: [text] } : { topics: ['t'], rackId: text };
+  const body = ConsumerProtocolSubscription.encode(said, 3).toBuffer();
+  const metadata = Buffer.concat([Buffer.from([0, 3]), body]);
+  metadata.fill(0xff, metadata.indexOf(text), metadata.indexOf(text) + text.length);
+  const bridged = new Mixed();
+  bridged.consumer.join('n');
+  expect(bridged.classic.join('c', { metadata })).toBe('INCONSISTENT_GROUP_PROTOCOL');
+  const classic = new Mixed();
+  classic.classic.join('c', { metadata });
+  expect(classic.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
+});
+
+test('one request removes the last consumer of the new protocol, and classic members that it names behind it', () => {
+  const group = new Mixed();
+  group.consumer.join('n');
+  const { memberId: classicId } = group.classic.idOf('a');
+  const members = ['n', classicId].map((memberId) => ({ memberId, groupInstanceId: null, reason: null }));
+  const { response } = group.harness.ask((to) => ({ type: 'leave', groupId: 'g', members, to }));
+  expect(response).toMatchObject({ members: [{ errorCode: ErrorCode.NONE }, { errorCode: ErrorCode.NONE }] });
+  expect([group.kind, group.classic.heartbeat('a')]).toEqual(['classic', 'UNKNOWN_MEMBER_ID']);
+});

@@ -1,0 +1,155 @@
+/**
+ * Committed offsets of all groups of a shard, and those that open transactions have not committed yet. Offsets are
+ * immutable values in nested maps, small enough that a million of them is tens of megabytes.
+ */
+import type { Timeline } from '../../../runtime/core/timeline.ts';
+import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
+
+export type TopicOffsets = ReadonlyMap<number, CommittedOffset>;
+export type GroupOffsets = ReadonlyMap<string, TopicOffsets>;
+
+type Topics<Offset = CommittedOffset> = Map<string, Map<number, Offset>>;
+
+/** Of an open transaction. */
+interface PendingOffset {
+  readonly value: CommittedOffset;
+  /** The later one in the log has the higher number. */
+  readonly order: number;
+}
+
+export class OffsetStore {
+  readonly #timeline: Timeline;
+  readonly #groups = new Map<string, Topics>();
+  /** By producer id, then group. */
+  readonly #pending = new Map<number, Map<string, Topics<PendingOffset>>>();
+  #order = 0;
+  /** The offsets there are, in all groups. */
+  size = 0;
+  /** Offsets that were committed, by group, for who watches how groups get on. */
+  readonly #commits = new Map<string, number>();
+  /** The last group of a replay: most records belong to the same group as the one before. */
+  #recent: { groupId: string; topics: Topics } | undefined;
+
+  constructor(timeline: Timeline) {
+    this.#timeline = timeline;
+  }
+
+  get(groupId: string, topic: string, partition: number): CommittedOffset | undefined {
+    return this.#groups.get(groupId)?.get(topic)?.get(partition);
+  }
+
+  /** Topics may have no partition left. */
+  ofGroup(groupId: string): GroupOffsets | undefined {
+    return this.#groups.get(groupId);
+  }
+
+  hasAny(groupId: string): boolean {
+    for (const partitions of this.#groups.get(groupId)?.values() ?? []) if (partitions.size > 0) return true;
+    return false;
+  }
+
+  /** How many offsets of the group were committed since the shard began to load. */
+  commitsOf(groupId: string): number {
+    return this.#commits.get(groupId) ?? 0;
+  }
+
+  groups(): Iterable<[string, GroupOffsets]> {
+    return this.#groups;
+  }
+
+  /** Of the groups with offsets, committed or not; some more than once. */
+  *groupIds(): Generator<string> {
+    for (const groupId of this.#groups.keys()) if (this.hasAny(groupId)) yield groupId;
+    for (const groups of this.#pending.values()) yield* groups.keys();
+  }
+
+  replay(record: OffsetRecord, producerId = -1): void {
+    if (producerId >= 0) return this.#replayPending(producerId, record);
+    this.#put(record, Infinity);
+  }
+
+  /** Whether an open transaction has an offset for the partition: a stable read must wait for its end. */
+  isUnstable(groupId: string, topic: string, partition: number): boolean {
+    for (const groups of this.#pending.values()) {
+      if (groups.get(groupId)?.get(topic)?.has(partition) === true) return true;
+    }
+    return false;
+  }
+
+  hasPending(groupId: string): boolean {
+    for (const groups of this.#pending.values()) if (groups.has(groupId)) return true;
+    return false;
+  }
+
+  /** By topic and partition, what open transactions have yet to commit for the group. */
+  pendingOf(groupId: string): ReadonlyMap<string, ReadonlyMap<number, unknown>>[] {
+    return Array.from(this.#pending.values()).flatMap((groups) => groups.get(groupId) ?? []);
+  }
+
+  /** The transaction ended in this partition of the log: its offsets count from now on, or never did. */
+  endTransaction(producerId: number, isCommit: boolean): void {
+    const groups = this.#pending.get(producerId);
+    if (groups === undefined) return;
+    this.#timeline.delete(this.#pending, producerId);
+    if (!isCommit) return;
+    for (const [groupId, topics] of groups) {
+      for (const [topic, partitions] of topics) {
+        for (const [partition, { value, order }] of partitions) this.#put({ groupId, topic, partition, value }, order);
+      }
+    }
+  }
+
+  /** Forgets a group's topics without offsets, and the group with the last: what goes leaves nothing behind. */
+  forget(groupId: string): void {
+    const topics = this.#groups.get(groupId);
+    if (topics === undefined) return;
+    for (const [topic, partitions] of topics) if (partitions.size === 0) this.#timeline.delete(topics, topic);
+    if (topics.size > 0) return;
+    this.#timeline.delete(this.#groups, groupId);
+    this.#timeline.onRevert(() => (this.#recent = undefined));
+    this.#commits.delete(groupId);
+    this.#recent = undefined;
+  }
+
+  /** Of two offsets the one counts that came later, even if the transaction with the other one commits after it. */
+  #put({ groupId, topic, partition, value }: Omit<OffsetRecord, 'type'>, order: number): void {
+    for (const groups of this.#pending.values()) {
+      const pending = groups.get(groupId)?.get(topic);
+      if (pending === undefined || (pending.get(partition)?.order ?? Infinity) >= order) continue;
+      this.#timeline.delete(pending, partition);
+    }
+    const partitions = this.#partitionsOf(groupId, topic);
+    const had = partitions.has(partition);
+    if (value === null) this.#timeline.delete(partitions, partition);
+    else {
+      this.#timeline.set(partitions, partition, value);
+      this.#commits.set(groupId, this.commitsOf(groupId) + 1);
+    }
+    const change = (value === null ? 0 : 1) - (had ? 1 : 0);
+    if (change !== 0) this.#timeline.assign(this, 'size', this.size + change);
+  }
+
+  #partitionsOf(groupId: string, topic: string): Map<number, CommittedOffset> {
+    let topics: Topics | undefined;
+    if (this.#recent?.groupId === groupId) topics = this.#recent.topics;
+    else {
+      topics = this.#groups.get(groupId);
+      if (topics === undefined) this.#groups.set(groupId, (topics = new Map()));
+      this.#recent = { groupId, topics };
+    }
+    let partitions = topics.get(topic);
+    if (partitions === undefined) topics.set(topic, (partitions = new Map()));
+    return partitions;
+  }
+
+  #replayPending(producerId: number, { groupId, topic, partition, value }: Omit<OffsetRecord, 'type'>): void {
+    if (value === null) return;
+    let groups = this.#pending.get(producerId);
+    if (groups === undefined) this.#timeline.set(this.#pending, producerId, (groups = new Map()));
+    let topics = groups.get(groupId);
+    if (topics === undefined) this.#timeline.set(groups, groupId, (topics = new Map()));
+    let partitions = topics.get(topic);
+    if (partitions === undefined) this.#timeline.set(topics, topic, (partitions = new Map()));
+    this.#timeline.set(partitions, partition, { value, order: this.#order++ });
+  }
+}

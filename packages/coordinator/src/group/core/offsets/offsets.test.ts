@@ -1,0 +1,397 @@
+import { Chunks } from '@tidelog/core';
+import { ConsumerProtocolSubscription, ErrorCode, OffsetCommitValue } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { Turn } from '../../../runtime/core/turn.ts';
+import { ClassicMembers, commitOffset, fetchOffset } from '../../../testing/classic-members.ts';
+import { ConsumerMembers } from '../../../testing/consumer-members.ts';
+import { codeOf, GroupHarness, idOf } from '../../../testing/group-harness.ts';
+import { encodeGroupRecord } from '../group-record-codec.ts';
+import { OffsetRecordReader } from './offset-record-codec.ts';
+
+const simple = { groupId: 's', memberId: '', generationId: -1 };
+const dayMs = 86_400_000;
+
+function harness(): GroupHarness {
+  const made = new GroupHarness();
+  made.createTopic('t', 2);
+  return made;
+}
+
+test('offsets without a group are kept, listed and found after a fail-over', () => {
+  const groups = harness();
+  expect(commitOffset(groups, { ...simple, offset: 5 })).toBe('NONE');
+  groups.failOver();
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
+  expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(-1);
+  const listed = groups.ask<{ groupId: string }[]>((to) => ({ type: 'list', to })).response;
+  expect(listed?.map(({ groupId }) => groupId)).toEqual(['s']);
+});
+
+test('a read waits for the commit before it, and never sees one that failed', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.holds = true;
+  expect(commitOffset(groups, { ...simple, offset: 6 })).toBe('waits');
+  expect(fetchOffset(groups, { groupId: 's' })).toBe('waits');
+  groups.fail(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+  groups.holds = false;
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
+});
+
+test('a generation nobody has heard of is an error that depends on the version', () => {
+  const groups = harness();
+  const member = { groupId: 'g', memberId: 'm', generationId: 3, offset: 1 };
+  expect(commitOffset(groups, { ...member, apiVersion: 8 })).toBe('ILLEGAL_GENERATION');
+  expect(commitOffset(groups, { ...member, apiVersion: 9 })).toBe('GROUP_ID_NOT_FOUND');
+});
+
+test('metadata beyond offset.metadata.max.bytes is refused, in bytes', () => {
+  const groups = harness();
+  expect(commitOffset(groups, { ...simple, offset: 1, metadata: 'x'.repeat(4096) })).toBe('NONE');
+  expect(commitOffset(groups, { ...simple, offset: 1, metadata: 'é'.repeat(2049) })).toBe('OFFSET_METADATA_TOO_LARGE');
+});
+
+test('offsets go with their topic, and a new topic of the name begins without any', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.deleteTopic(idOf('t'));
+  groups.createTopic('t', 2, idOf('t-again'));
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
+  commitOffset(groups, { ...simple, offset: 1 });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(1);
+});
+
+test('a late offset of a deleted topic does not count for its successor', () => {
+  const groups = harness();
+  groups.deleteTopic(idOf('t'));
+  groups.createTopic('t', 2, idOf('t-again'));
+  commitOffset(groups, { ...simple, offset: 9, topicId: idOf('t') });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
+});
+
+test('offsets of simple groups expire after the retention, and the group with them', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.wait(7 * dayMs - 1000);
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
+  groups.wait(700_000);
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
+  expect(groups.core.groups.size).toBe(0);
+  expect(groups.replayed().offsets.size).toBe(0);
+});
+
+test('a wall clock that has jumped ahead by days makes no offset expire', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.clockLeadMs = 8 * dayMs;
+  groups.wait(8 * dayMs);
+  expect(groups.core.offsets.size).toBe(1);
+  groups.clockLeadMs = 0;
+  groups.wait(700_000);
+  expect(groups.core.offsets.size).toBe(0);
+});
+
+test('offsets of a topic that went while the shard was loading, or whose deletion was refused, go later', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.holds = true;
+  groups.deleteTopic(idOf('t'));
+  groups.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  groups.holds = false;
+  groups.createTopic('t', 2, idOf('t-again'));
+  commitOffset(groups, { ...simple, offset: 7, partition: 1 });
+  expect(groups.core.offsets.size).toBe(2);
+  groups.failOver();
+  groups.wait(5000);
+  expect(groups.core.offsets.size).toBe(1);
+  expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(7);
+});
+
+test('a round of expiry takes many small steps, and ends', () => {
+  const groups = new GroupHarness({ config: { offsetsRetentionMs: 60_000 } });
+  groups.createTopic('t', 1);
+  for (let i = 0; i < 10_000; i++) commitOffset(groups, { ...simple, groupId: `s${i}`, offset: 5 });
+  groups.wait(500_000);
+  const before = groups.log.length;
+  let largest = 0;
+  while (groups.core.offsets.size > 0) {
+    const { length } = groups.log;
+    groups.wait(Math.max(0, groups.core.nextDeadline() - groups.now));
+    largest = Math.max(largest, groups.log.length - length);
+  }
+  expect(groups.log.length - before).toBe(10_000);
+  expect(largest).toBeLessThanOrEqual(2000);
+  groups.wait(10);
+  expect(groups.core.groups.size).toBe(0);
+  expect(groups.core.nextDeadline() - groups.now).toBeGreaterThan(500_000);
+});
+
+test('the retention of a group with members begins when the last one leaves', () => {
+  const groups = harness();
+  const group = new ClassicMembers(groups);
+  group.join('a', { sessionTimeoutMs: 1_800_000 });
+  groups.wait(3000);
+  group.told('a');
+  group.sync('a');
+  group.commit('a', 4);
+  for (let day = 0; day < 10; day++) {
+    for (let i = 0; i < 96; i++) {
+      groups.wait(dayMs / 96);
+      group.heartbeat('a');
+    }
+  }
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(4);
+  group.leave('a');
+  groups.wait(6 * dayMs);
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(4);
+  groups.wait(2 * dayMs);
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(-1);
+  expect(groups.core.groups.size).toBe(0);
+});
+
+test('so does that of a group of the consumer protocol, also after a fail-over', () => {
+  const groups = harness();
+  const group = new ConsumerMembers(groups);
+  group.join('a');
+  commitOffset(groups, { groupId: 'g', memberId: 'a', generationId: 1, offset: 4 });
+  for (let i = 0; i < 10 * 2880; i++) {
+    groups.wait(30_000);
+    group.beat('a');
+  }
+  group.leave('a');
+  groups.failOver();
+  groups.wait(6 * dayMs);
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(4);
+  groups.wait(2 * dayMs);
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(-1);
+  expect(groups.core.groups.size).toBe(0);
+});
+
+test('groups are deleted when they are empty, for good', () => {
+  const groups = harness();
+  const group = new ClassicMembers(groups);
+  group.join('a');
+  groups.wait(3000);
+  group.told('a');
+  group.sync('a');
+  group.commit('a', 4);
+  const remove = (groupId: string): string =>
+    codeOf({ errorCode: groups.ask<number>((to) => ({ type: 'deleteGroup', groupId, to })).response ?? -1 });
+  expect(remove('g')).toBe('NON_EMPTY_GROUP');
+  expect(remove('nobody')).toBe('GROUP_ID_NOT_FOUND');
+  group.leave('a');
+  expect(remove('g')).toBe('NONE');
+  groups.failOver();
+  expect(group.state).toBe('none');
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(-1);
+});
+
+test('offsets of topics that a group does not read go also when members announce more than they send', () => {
+  const groups = harness();
+  groups.createTopic('former', 1);
+  const group = new ClassicMembers(groups);
+  const version = Buffer.from([0, 1]);
+  // A subscription of version 1 that ends before the owned partitions, which version 1 has.
+  const metadata = Buffer.concat([version, ConsumerProtocolSubscription.encode({ topics: ['t'] }, 0).toBuffer()]);
+  group.join('a', { metadata });
+  groups.wait(3000);
+  group.told('a');
+  group.sync('a');
+  const partitions = [{ partitionIndex: 0 }];
+  const request = { groupId: 'g', topics: ['t', 'former'].map((name) => ({ name, partitions })) };
+  const { response } = groups.ask((to) => ({ type: 'deleteOffsets', request, to }));
+  expect(response).toEqual({
+    errorCode: ErrorCode.NONE,
+    topics: [
+      { name: 't', partitions: [{ partitionIndex: 0, errorCode: ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC }] },
+      { name: 'former', partitions: [{ partitionIndex: 0, errorCode: ErrorCode.NONE }] },
+    ],
+  });
+});
+
+const producer = { producerId: 7, producerEpoch: 0 };
+
+test('offsets of an open transaction hold up stable reads, and count when it commits', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  commitOffset(groups, { ...simple, offset: 8, producer });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
+  expect(groups.core.offsets.isUnstable('s', 't', 0)).toBe(true);
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(8);
+  commitOffset(groups, { ...simple, offset: 8, producer });
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: false });
+  expect(groups.core.offsets.isUnstable('s', 't', 0)).toBe(false);
+  // A plain commit that comes later counts, whenever the transaction ends: so it is in the log after a compaction.
+  commitOffset(groups, { ...simple, offset: 8, producer });
+  commitOffset(groups, { ...simple, offset: 20 });
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(20);
+});
+
+test('of two transactions the offset counts that was written last, not that whose transaction ended last', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 8, producer });
+  commitOffset(groups, { ...simple, offset: 20, producer: { producerId: 9, producerEpoch: 0 } });
+  groups.tell({ type: 'transactionEnded', producerId: 9, isCommit: true });
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(20);
+});
+
+test('what a transaction has yet to commit goes with the group, and with a deleted offset', () => {
+  const groups = harness();
+  const commitPending = (): void => {
+    commitOffset(groups, { ...simple, offset: 5 });
+    for (const partition of [0, 1]) commitOffset(groups, { ...simple, partition, offset: 8, producer });
+  };
+  commitPending();
+  groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to }));
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  expect(groups.core.offsets.size).toBe(0);
+  commitPending();
+  const request = { groupId: 's', topics: [{ name: 't', partitions: [{ partitionIndex: 1 }] }] };
+  groups.ask((to) => ({ type: 'deleteOffsets', request, to }));
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(-1);
+});
+
+test('an empty group is kept for the offsets of an open transaction (KAFKA-19163)', () => {
+  const groups = harness();
+  const group = new ClassicMembers(groups);
+  group.join('a');
+  groups.wait(3000);
+  group.told('a');
+  group.leave('a');
+  commitOffset(groups, { ...simple, groupId: 'g', offset: 8, producer });
+  groups.wait(8 * dayMs);
+  expect(groups.core.groups.size).toBe(1);
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: false });
+  groups.wait(dayMs);
+  expect(groups.core.groups.size).toBe(0);
+});
+
+test('a rebalance that completes holds up commits, but not those of a transaction', () => {
+  const groups = harness();
+  const group = new ClassicMembers(groups);
+  group.join('a');
+  groups.wait(3000);
+  group.told('a');
+  expect([group.state, group.commit('a', 4)]).toEqual(['CompletingRebalance', 'REBALANCE_IN_PROGRESS']);
+  const { memberId, generationId } = group.idOf('a');
+  expect(commitOffset(groups, { groupId: 'g', memberId, generationId, offset: 4, producer })).toBe('NONE');
+});
+
+test('a transaction commits for a consumer group without naming a member (KAFKA-18060)', () => {
+  const groups = harness();
+  new ConsumerMembers(groups).join('a');
+  expect(commitOffset(groups, { ...simple, groupId: 'g', offset: 4, producer })).toBe('NONE');
+});
+
+test('records read by hand are those that the codec reads', () => {
+  const reader = new OffsetRecordReader();
+  const value = { offset: 2 ** 40, leaderEpoch: 3, metadata: '', commitTimestamp: 1.7e12, topicId: idOf('t') };
+  const variants = [
+    { ...value, expireTimestamp: -1 },
+    { ...value, expireTimestamp: -1, metadata: 'm'.repeat(200) },
+    { ...value, expireTimestamp: -1, metadata: 'grüße' },
+    { ...value, expireTimestamp: -1, topicId: 'AAAAAAAAAAAAAAAAAAAAAA' },
+  ];
+  for (const committed of variants) {
+    const record = { type: 'offset', groupId: 'group', topic: 'topic', partition: 3, value: committed } as const;
+    const { key, value: bytes } = encodeGroupRecord(record);
+    expect(reader.read(key, bytes)).toEqual(record);
+    expect(reader.read(key, null)).toEqual({ ...record, value: null });
+  }
+  const { key } = encodeGroupRecord({ type: 'offset', groupId: 'g', topic: 't', partition: 0, value: null });
+  for (const version of [0, 1, 2, 3]) {
+    const fields = { offset: 5, leaderEpoch: 1, metadata: 'x', commitTimestamp: 9, expireTimestamp: 10 };
+    const body = OffsetCommitValue.encode(fields, version).toBuffer();
+    const bytes = Buffer.concat([Buffer.from([0, version]), body]);
+    const decoded = OffsetCommitValue.decode(Chunks.of(body), version);
+    expect(reader.read(key, bytes).value).toMatchObject({ offset: 5, expireTimestamp: decoded.expireTimestamp });
+  }
+});
+
+test.each([Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER])(
+  'the offset %d is the same after a fail-over',
+  (offset) => {
+    const groups = harness();
+    commitOffset(groups, { ...simple, offset });
+    groups.failOver();
+    expect(fetchOffset(groups, { groupId: 's' })).toBe(offset);
+  },
+);
+
+test('a partition that a commit names again and again is one record, with the last offset', () => {
+  const groups = harness();
+  const partitions = Array.from({ length: 100 }, (_, committedOffset) => {
+    return { partitionIndex: 0, committedOffset, committedLeaderEpoch: -1, committedMetadata: null };
+  });
+  const topic = { name: 't', topicId: idOf('t'), partitions };
+  const nobody = { groupId: 's', memberId: '', groupInstanceId: null, generationIdOrMemberEpoch: -1 };
+  const request = { ...nobody, apiVersion: 9, retentionTimeMs: -1, topics: [topic, topic] };
+  groups.ask((to) => ({ type: 'commitOffsets', to, ...request }));
+  expect(groups.log.length).toBe(1);
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(99);
+});
+
+test('a group that only ever stored offsets is described after a fail-over as before', () => {
+  const groups = harness();
+  const described = (): unknown => groups.ask((to) => ({ type: 'describeClassic', groupId: 's', to })).response;
+  commitOffset(groups, { ...simple, offset: 5 });
+  const before = described();
+  groups.failOver();
+  expect(described()).toEqual(before);
+});
+
+test('a group that was loaded with nothing but offsets of an open transaction can be deleted', () => {
+  const former = harness();
+  commitOffset(former, { ...simple, offset: 8, producer });
+  const groups = harness();
+  for (const [offset, record] of former.log.entries()) groups.core.load({ ...record, offset, producerId: 7 });
+  groups.core.loaded(new Turn(groups.now, groups.now));
+  expect(groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to })).response).toBe(ErrorCode.NONE);
+  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
+});
+
+test('a join under a forgotten id does not cut short the retention of an empty consumer group', () => {
+  const groups = new GroupHarness({ config: { offsetsRetentionMs: 30_000, offsetsRetentionCheckIntervalMs: 1000 } });
+  groups.createTopic('t', 2);
+  const group = new ConsumerMembers(groups);
+  group.join('a');
+  commitOffset(groups, { groupId: 'g', memberId: 'a', generationId: 1, offset: 4 });
+  groups.wait(40_000);
+  group.leave('a');
+  expect(new ClassicMembers(groups).join('c', { memberId: 'forgotten' })).toBe('UNKNOWN_MEMBER_ID');
+  groups.wait(2000);
+  expect(fetchOffset(groups, { groupId: 'g' })).toBe(4);
+});
+
+test('nothing is left of deleted groups and topics, also in a shard that always has a commit on its way', () => {
+  const groups = harness();
+  groups.createTopic('former', 1);
+  commitOffset(groups, { ...simple, groupId: 'deleted', offset: 5 });
+  commitOffset(groups, { ...simple, topic: 'former', offset: 5 });
+  groups.ask((to) => ({ type: 'deleteGroup', groupId: 'deleted', to }));
+  groups.deleteTopic(idOf('former'));
+  groups.holds = true;
+  commitOffset(groups, { ...simple, offset: 6 });
+  groups.wait(5000);
+  groups.commit();
+  const kept = Array.from(groups.core.offsets.groups(), ([groupId, topics]) => [groupId, ...topics.keys()]);
+  expect(kept).toEqual([['s', 't']]);
+});
+
+test('a group that was forgotten has its offsets again when its deletion is refused', () => {
+  const groups = harness();
+  commitOffset(groups, { ...simple, offset: 5 });
+  groups.holds = true;
+  groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to }));
+  groups.wait(5000);
+  commitOffset(groups, { ...simple, offset: 6 });
+  groups.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  groups.holds = false;
+  commitOffset(groups, { ...simple, partition: 1, offset: 7 });
+  expect([0, 1].map((partition) => fetchOffset(groups, { groupId: 's', partition }))).toEqual([5, 7]);
+});

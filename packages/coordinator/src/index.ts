@@ -1,0 +1,39 @@
+/** The group coordinator, the transaction coordinator and their runtime. */
+export { coordinatorOf, offsetsTopic, transactionTopic } from './coordinator-topics.ts';
+export type { ClientIdentity } from './group/core/classic/classic-join.ts';
+export type { LeaveResponse } from './group/core/classic/classic-membership.ts';
+export { joinError, syncError, type JoinResponse, type SyncResponse } from './group/core/classic/classic-responses.ts';
+export type { DescribedConsumerGroup } from './group/core/consumer/consumer-groups.ts';
+export { assignmentIn } from './group/core/consumer/consumer-protocol-bytes.ts';
+export { heartbeatError, type ConsumerHeartbeatResponse } from './group/core/consumer/consumer-responses.ts';
+export { defaultConsumerGroupTimings, defaultGroupConfig, type MigrationPolicy } from './group/core/group-config.ts';
+export { GroupCore } from './group/core/group-core.ts';
+export type { Group } from './group/core/group-host.ts';
+export type { CommitTopic, FetchGroup, FetchInput, GroupInput } from './group/core/group-inputs.ts';
+export { decodeGroupRecord } from './group/core/group-record-codec.ts';
+export type { GroupRecord } from './group/core/group-records.ts';
+export type { DescribedGroup } from './group/core/group-views.ts';
+export {
+  commitFailure,
+  type CommitResponse,
+  type FetchResponseGroup,
+  type OffsetDeleteResponse,
+} from './group/core/offsets/offset-requests.ts';
+export type { GroupOffsets } from './group/core/offsets/offset-store.ts';
+export { GroupCoordinator, type GroupCoordinatorConfig } from './group/group-coordinator.ts';
+export { Re2TopicPatterns } from './group/topic-patterns.ts';
+export { compilePattern } from './pattern.ts';
+export type { EncodedRecord } from './runtime/core/shard-core.ts';
+export { Timeline } from './runtime/core/timeline.ts';
+export { Turn, type Requester, type TransactionalProducer } from './runtime/core/turn.ts';
+export type { LeadershipListener } from './runtime/leadership-listener.ts';
+export type { CommittedAppend } from './runtime/local-replicas.ts';
+export { ShardWriter, type Decision } from './runtime/shard-writer.ts';
+export { Shard, shardBroke } from './runtime/shard.ts';
+export { transactionStatuses, type TransactionStatus } from './transaction/core/transaction.ts';
+export { TransactionsCore } from './transaction/core/transactions-core.ts';
+export { MarkerWriter, type MarkerJob, type MarkerWriterDeps } from './transaction/marker-writer.ts';
+export { PartitionMarkers, type TransactionMarker } from './transaction/partition-markers.ts';
+export { ProducerIds } from './transaction/producer-ids.ts';
+export { TransactionCoordinator, type TransactionCoordinatorConfig } from './transaction/transaction-coordinator.ts';
+export { admissionError, TransactionGate } from './transaction/transaction-gate.ts';

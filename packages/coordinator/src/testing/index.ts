@@ -1,0 +1,3 @@
+/** Test helpers for other packages. */
+export { commitOffset } from './classic-members.ts';
+export { GroupHarness } from './group-harness.ts';

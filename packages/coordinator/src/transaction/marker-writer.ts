@@ -1,0 +1,238 @@
+/**
+ * Writes the markers of decided transactions into their partitions. Where this broker leads it needs no network; other
+ * leaders get one request at a time, with all markers that have gathered for them meanwhile. A partition whose leader
+ * has moved is tried again until its marker is written, the topic is deleted, or another coordinator has taken over.
+ */
+import type { Logger, Millis, Timers, World } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { PeerConnection, PeerConnections } from '@tidelog/net';
+import {
+  ApiVersions,
+  ErrorCode,
+  errorName,
+  WriteTxnMarkers,
+  type RequestInputOf,
+  type ResponseOf,
+} from '@tidelog/protocol';
+import type { Ending } from './core/transaction-inputs.ts';
+import type { PartitionMarkers, PartitionPlace, TransactionMarker } from './partition-markers.ts';
+
+export interface MarkerWriterDeps {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly peers: PeerConnections;
+  readonly image: () => MetadataImage;
+  readonly here: { readonly nodeId: number; readonly markers: Pick<PartitionMarkers, 'write'> };
+  /** request.timeout.ms */
+  readonly timeoutMs: Millis;
+}
+
+export interface MarkerJob extends Ending {
+  /** The leader epoch of the transaction's partition of __transaction_state: an older coordinator is fenced by it. */
+  readonly coordinatorEpoch: number;
+  readonly isCancelled: () => boolean;
+  readonly onWritten: () => void;
+}
+
+interface Marker extends PartitionPlace {
+  readonly job: MarkerJob;
+  /** How many of the job's markers are missing; shared by all of them. */
+  readonly left: { count: number };
+}
+
+interface Outbox {
+  readonly connection: PeerConnection;
+  waiting: Marker[];
+  isSending: boolean;
+  /** Sent, and not answered yet. */
+  underWay: readonly Marker[];
+}
+
+type Request = RequestInputOf<typeof WriteTxnMarkers>;
+
+const retryMs: Millis = 20;
+/** So many markers in one request, so that none is too large. */
+const markersPerRequest = 2000;
+
+export class MarkerWriter {
+  readonly #deps: MarkerWriterDeps;
+  readonly #outboxes = new Map<number, Outbox>();
+  #decided: MarkerJob[] = [];
+  #isClosed = false;
+
+  constructor(deps: MarkerWriterDeps) {
+    this.#deps = deps;
+  }
+
+  write(job: MarkerJob): void {
+    this.#decided.push(job);
+    if (this.#decided.length === 1) void this.#writeAfterAnswers();
+  }
+
+  /**
+   * A machine that dies resets no connection, and all markers for it would wait for request.timeout.ms. But what is
+   * given up may still arrive, and without an epoch for each transaction it would end the producer's next one
+   * (KIP-890). Such markers stay under way; a request behind them makes a machine that has started again reset.
+   */
+  onBrokerChanged(brokerId: number): void {
+    const outbox = this.#outboxes.get(brokerId);
+    if (outbox === undefined) return;
+    const { image, timeoutMs } = this.#deps;
+    const { connection, underWay, waiting } = outbox;
+    const isFenced = image().cluster.broker(brokerId)?.fenced ?? true;
+    if (isFenced) this.#routeLater(waiting.splice(0));
+    if (isFenced && underWay.every(({ job }) => job.ending.clientVersion >= 2)) connection.close();
+    else if (underWay.length > 0) connection.send(ApiVersions, {}, { version: 0, timeoutMs }).catch(() => undefined);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { connection } of this.#outboxes.values()) connection.close();
+  }
+
+  /** The producers are answered first: their answers are made when this turn ends, and then sent. */
+  async #writeAfterAnswers(): Promise<void> {
+    const { timers } = this.#deps.world;
+    await endOfTurn(timers);
+    await endOfTurn(timers);
+    const jobs = this.#decided;
+    this.#decided = [];
+    for (const job of jobs) {
+      const markers: Marker[] = [];
+      const left = { count: 0 };
+      for (const [topic, partitions] of job.partitions) {
+        for (const partition of partitions) markers.push({ job, topic, partition, left });
+      }
+      left.count = markers.length;
+      this.#route(job, markers);
+    }
+  }
+
+  #route(job: MarkerJob, markers: readonly Marker[]): void {
+    if (this.#isClosed || job.isCancelled()) return;
+    const { image, here } = this.#deps;
+    const { topics } = image();
+    const ledHere: Marker[] = [];
+    for (const marker of markers) {
+      const leader = topics.get(marker.topic)?.partitions.get(marker.partition)?.leader;
+      // A topic that is gone has nothing to end.
+      if (leader === undefined) this.#written(marker);
+      else if (leader === here.nodeId) ledHere.push(marker);
+      else if (leader < 0) this.#routeLater([marker]);
+      else this.#post(leader, marker);
+    }
+    if (ledHere.length > 0) this.#writeHere(job, ledHere);
+  }
+
+  #routeLater(markers: readonly Marker[]): void {
+    if (markers.length === 0) return;
+    this.#deps.world.timers.after(retryMs, () => {
+      for (const [job, of] of Map.groupBy(markers, (marker) => marker.job)) this.#route(job, of);
+    });
+  }
+
+  #writeHere(job: MarkerJob, markers: readonly Marker[]): void {
+    const answers = this.#deps.here.markers.write(markerOf(job), markers);
+    for (const [index, marker] of markers.entries()) {
+      void answers[index]?.then((error) => !this.#isOver(marker, error) && this.#routeLater([marker]));
+    }
+  }
+
+  #post(leader: number, marker: Marker): void {
+    let outbox = this.#outboxes.get(leader);
+    if (outbox === undefined) {
+      const connection = this.#deps.peers.open(leader, 'transaction-markers');
+      outbox = { connection, waiting: [], underWay: [], isSending: false };
+      this.#outboxes.set(leader, outbox);
+    }
+    outbox.waiting.push(marker);
+    if (outbox.isSending) return;
+    outbox.isSending = true;
+    const target = outbox;
+    this.#deps.world.timers.endOfTurn(() => void this.#send(target));
+  }
+
+  async #send(outbox: Outbox): Promise<void> {
+    while (outbox.waiting.length > 0 && !this.#isClosed) {
+      const markers = outbox.waiting.splice(0, markersPerRequest).filter(({ job }) => !job.isCancelled());
+      if (markers.length === 0) continue;
+      outbox.underWay = markers;
+      try {
+        const { timeoutMs } = this.#deps;
+        const response = await outbox.connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs });
+        this.#onAnswered(markers, response);
+      } catch (error) {
+        this.#deps.logger.debug({ error: String(error), markers: markers.length }, 'markers are sent again');
+        this.#routeLater(markers);
+      }
+    }
+    outbox.underWay = [];
+    outbox.isSending = false;
+  }
+
+  #onAnswered(markers: readonly Marker[], response: ResponseOf<typeof WriteTxnMarkers>): void {
+    const errors = new Map<string, ErrorCode>();
+    for (const { producerId, topics } of response.markers) {
+      for (const { name, partitions } of topics) {
+        for (const { partitionIndex, errorCode } of partitions) {
+          errors.set(`${producerId} ${partitionIndex} ${name}`, errorCode as ErrorCode);
+        }
+      }
+    }
+    const errorOf = ({ job, topic, partition }: Marker): ErrorCode => {
+      return errors.get(`${job.ending.producerId} ${partition} ${topic}`) ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+    };
+    this.#routeLater(markers.filter((marker) => !this.#isOver(marker, errorOf(marker))));
+  }
+
+  /** False when the marker has to be written again. */
+  #isOver(marker: Marker, error: ErrorCode): boolean {
+    if (error === ErrorCode.NONE) {
+      this.#written(marker);
+      return true;
+    }
+    if (!isFinal(error)) return false;
+    const { job, topic, partition } = marker;
+    const { transactionalId } = job;
+    const text = 'a marker was refused: another coordinator or a newer transaction has taken over';
+    this.#deps.logger.warn({ transactionalId, topic, partition, error: errorName(error) }, text);
+    return true;
+  }
+
+  #written({ job, left }: Marker): void {
+    if (--left.count === 0 && !job.isCancelled()) job.onWritten();
+  }
+}
+
+function isFinal(error: ErrorCode): boolean {
+  return error === ErrorCode.INVALID_PRODUCER_EPOCH || error === ErrorCode.TRANSACTION_COORDINATOR_FENCED;
+}
+
+function endOfTurn(timers: Timers): Promise<void> {
+  return new Promise((resolve) => timers.endOfTurn(resolve));
+}
+
+function markerOf({ ending, isCommit, coordinatorEpoch }: MarkerJob): TransactionMarker {
+  return {
+    producerId: ending.producerId,
+    producerEpoch: ending.producerEpoch,
+    transactionResult: isCommit,
+    coordinatorEpoch,
+    transactionVersion: ending.clientVersion,
+  };
+}
+
+function requestOf(markers: readonly Marker[]): Request {
+  const byJob = Map.groupBy(markers, ({ job }) => job);
+  return {
+    markers: Array.from(byJob, ([job, of]) => ({
+      ...markerOf(job),
+      topics: Array.from(
+        Map.groupBy(of, ({ topic }) => topic),
+        ([name, partitions]) => {
+          return { name, partitionIndexes: partitions.map(({ partition }) => partition) };
+        },
+      ),
+    })),
+  };
+}

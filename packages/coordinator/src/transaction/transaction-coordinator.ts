@@ -1,0 +1,189 @@
+/**
+ * The transaction coordinator of this broker: the shards of __transaction_state that it leads, the producer ids they
+ * need, and the markers that end what they have decided.
+ */
+import type { Logger, Metrics, Millis, World } from '@tidelog/core';
+import type { PeerConnections } from '@tidelog/net';
+import { ErrorCode } from '@tidelog/protocol';
+import { transactionTopic } from '../coordinator-topics.ts';
+import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
+import type { Requester } from '../runtime/core/turn.ts';
+import type { LocalReplicas } from '../runtime/local-replicas.ts';
+import type {
+  AddPartitionsInput,
+  EndInput,
+  InitInput,
+  ListedTransaction,
+  ProducerAnswer,
+  ProducerIdentity,
+  TransactionInput,
+} from './core/transaction-inputs.ts';
+import type { TransactionRecord } from './core/transaction-record-codec.ts';
+import type { Transaction } from './core/transaction.ts';
+import { TransactionsCore, type TransactionsConfig } from './core/transactions-core.ts';
+import { MarkerWriter, type MarkerWriterDeps } from './marker-writer.ts';
+import type { ProducerIds } from './producer-ids.ts';
+import { exposeTransactions } from './transaction-metrics.ts';
+
+export interface TransactionCoordinatorConfig extends TransactionsConfig {
+  /** add.partitions.to.txn.retry.backoff.ms */
+  readonly retryMs: Millis;
+  /** add.partitions.to.txn.retry.backoff.max.ms */
+  readonly retryMaxMs: Millis;
+  /** transaction.state.log.load.buffer.size */
+  readonly loadBufferBytes: number;
+  /** request.timeout.ms */
+  readonly requestTimeoutMs: Millis;
+}
+
+export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here'> {
+  readonly world: World;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+  readonly replicas: LocalReplicas;
+  readonly peers: PeerConnections;
+  readonly producerIds: ProducerIds;
+  readonly config: TransactionCoordinatorConfig;
+  /** How far the wall clock is ahead of the time by which things grow old. */
+  readonly clockLeadMs: () => Millis;
+}
+
+type Asked<Input> = Omit<Input, 'type' | 'to' | 'freshProducerId'>;
+
+/** Long enough for a controller to fail over under a client's request.timeout.ms. */
+const producerIdWaitMs: Millis = 5000;
+
+export class TransactionCoordinator {
+  readonly #deps: TransactionCoordinatorDeps;
+  readonly #runtime: CoordinatorRuntime<TransactionInput, TransactionRecord, TransactionsCore>;
+  readonly #markers: MarkerWriter;
+
+  constructor(deps: TransactionCoordinatorDeps) {
+    const { world, logger, metrics, replicas, peers, config, here } = deps;
+    this.#deps = deps;
+    const timeoutMs = config.requestTimeoutMs;
+    this.#markers = new MarkerWriter({ world, logger, peers, timeoutMs, here, image: () => replicas.image });
+    this.#runtime = new CoordinatorRuntime({
+      world,
+      logger,
+      replicas,
+      topic: transactionTopic,
+      timings: { commitTimeoutMs: timeoutMs, loadBufferBytes: config.loadBufferBytes, codec: 'none' },
+      makeCore: (partition, leaderEpoch) => this.#makeCore(partition, leaderEpoch),
+    });
+    const { clock } = world;
+    const { maxTimeoutMs } = config;
+    exposeTransactions({ metrics, clock, cores: () => this.#runtime.cores(), replicas, maxTimeoutMs });
+  }
+
+  /** Whether the ids of a partition of __transaction_state are served here now. */
+  serves(partition: number): boolean {
+    return this.#runtime.serves(partition);
+  }
+
+  init(asked: Asked<InitInput>): Promise<ProducerAnswer> {
+    return this.#withProducerId(asked.transactionalId, (to, freshProducerId) => {
+      return { ...asked, type: 'init', to, freshProducerId };
+    });
+  }
+
+  end(asked: Asked<EndInput>): Promise<ProducerAnswer> {
+    return this.#withProducerId(asked.transactionalId, (to, freshProducerId) => {
+      return { ...asked, type: 'end', to, freshProducerId };
+    });
+  }
+
+  addPartitions(asked: Asked<AddPartitionsInput>): Promise<ErrorCode> {
+    return this.#runtime.call<ErrorCode>(asked.transactionalId, {
+      input: (to) => ({ ...asked, type: 'addPartitions', to }),
+      failed: (errorCode) => errorCode,
+    });
+  }
+
+  /**
+   * For the leader of partitions, which asks about the first batches of a transaction. A partition that this broker has
+   * not heard of yet has to wait: it would be taken for one of a deleted topic, and get no marker.
+   */
+  admit(admission: Admission): Promise<ErrorCode> {
+    const { topics } = this.#deps.replicas.image;
+    const isKnown = admission.topics.every(({ name, partitions }) =>
+      partitions.every((partition) => topics.get(name)?.partitions.has(partition)),
+    );
+    if (!isKnown) return Promise.resolve(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    return this.addPartitions({ ...admission, clientVersion: admission.verifyOnly ? 0 : 2 });
+  }
+
+  /** Null when there is no such id; an error code when this is not its coordinator. */
+  describe(transactionalId: string): Promise<Transaction | ErrorCode | null> {
+    return this.#runtime.call<Transaction | ErrorCode | null>(transactionalId, {
+      input: (to) => ({ type: 'describe', to, transactionalId }),
+      failed: (errorCode) => errorCode,
+    });
+  }
+
+  /** All that this broker coordinates, and whether some of it could not be asked yet. */
+  async list(): Promise<{ readonly transactions: readonly ListedTransaction[]; readonly error: ErrorCode }> {
+    let error: ErrorCode = ErrorCode.NONE;
+    const lists = await Promise.all(
+      Array.from(this.#runtime.partitions(), (partition) =>
+        this.#runtime.callPartition<readonly ListedTransaction[]>(partition, {
+          input: (to) => ({ type: 'list', to }),
+          failed: (code) => {
+            if (code !== ErrorCode.NOT_COORDINATOR) error = code;
+            return [];
+          },
+        }),
+      ),
+    );
+    return { transactions: lists.flat(), error };
+  }
+
+  onBrokerChanged(brokerId: number): void {
+    this.#markers.onBrokerChanged(brokerId);
+  }
+
+  close(): void {
+    this.#runtime.close();
+    this.#markers.close();
+  }
+
+  #makeCore(partition: number, coordinatorEpoch: number): TransactionsCore {
+    const core: TransactionsCore = new TransactionsCore({
+      config: this.#deps.config,
+      clockLeadMs: this.#deps.clockLeadMs,
+      writeMarkers: (ending) => {
+        const { transactionalId, ending: transaction } = ending;
+        this.#markers.write({
+          ...ending,
+          coordinatorEpoch,
+          isCancelled: () => !this.#runtime.isServedBy(partition, core),
+          onWritten: () =>
+            this.#runtime.tell(partition, { type: 'markersWritten', transactionalId, ending: transaction }),
+        });
+      },
+    });
+    return core;
+  }
+
+  /** Most requests need no new producer id: one is taken when the core says so. */
+  async #withProducerId(
+    transactionalId: string,
+    input: (to: Requester, freshProducerId: number | undefined) => TransactionInput,
+  ): Promise<ProducerAnswer> {
+    const ask = (freshProducerId: number | undefined): Promise<ProducerAnswer> =>
+      this.#runtime.call<ProducerAnswer>(transactionalId, {
+        input: (to) => input(to, freshProducerId),
+        failed: (errorCode) => ({ errorCode, producerId: -1, producerEpoch: -1 }),
+      });
+    const answer = await ask(undefined);
+    if (answer.needsProducerId !== true) return answer;
+    const freshProducerId = await this.#deps.producerIds.generate(producerIdWaitMs);
+    if (freshProducerId !== undefined) return await ask(freshProducerId);
+    return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, producerId: -1, producerEpoch: -1 };
+  }
+}
+
+export interface Admission extends ProducerIdentity {
+  readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[];
+  readonly verifyOnly: boolean;
+}

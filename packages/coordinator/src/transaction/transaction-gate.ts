@@ -1,0 +1,151 @@
+/**
+ * Lets nothing of a transaction into a log that its coordinator does not know of (KIP-890): before the first batch
+ * for a partition the leader asks. For older clients, which have added the partition themselves, it has that
+ * verified; for newer ones it adds the partition. Otherwise a late batch would begin a transaction that nobody ends.
+ */
+import type { Millis, Uuid, World } from '@tidelog/core';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { PeerConnection, PeerConnections } from '@tidelog/net';
+import { AddPartitionsToTxn, ErrorCode, Metadata } from '@tidelog/protocol';
+import { coordinatorOf, transactionTopic } from '../coordinator-topics.ts';
+import type { Admission, TransactionCoordinator } from './transaction-coordinator.ts';
+
+export interface TransactionGateDeps {
+  readonly world: World;
+  readonly peers: PeerConnections;
+  readonly image: () => MetadataImage;
+  /** What this broker coordinates itself is asked without the network. */
+  readonly here: { readonly nodeId: number; readonly coordinator: Pick<TransactionCoordinator, 'admit'> };
+  /** request.timeout.ms */
+  readonly timeoutMs: Millis;
+  /** transaction.partition.verification.enable */
+  readonly verifies: () => boolean;
+  /** add.partitions.to.txn.retry.backoff.ms */
+  readonly retryMs: Millis;
+  /** add.partitions.to.txn.retry.backoff.max.ms: for so long it is tried again. */
+  readonly retryMaxMs: Millis;
+}
+
+/** Another broker, as a coordinator. */
+interface Peer {
+  readonly connection: PeerConnection;
+  /** Topics whose creation it has read in the metadata. */
+  readonly heardOf: Set<Uuid>;
+}
+
+const passing: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+  ErrorCode.CONCURRENT_TRANSACTIONS,
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+]);
+
+export class TransactionGate {
+  readonly #deps: TransactionGateDeps;
+  readonly #peers = new Map<number, Peer>();
+
+  constructor(deps: TransactionGateDeps) {
+    this.#deps = deps;
+  }
+
+  /** NONE when the partitions are in the transaction. Never rejects. */
+  async admit(admission: Admission): Promise<ErrorCode> {
+    const { world, verifies, retryMs, retryMaxMs } = this.#deps;
+    if (admission.verifyOnly && !verifies()) return ErrorCode.NONE;
+    const { clock, timers } = world;
+    const until = clock.monotonic() + retryMaxMs;
+    for (;;) {
+      const error = await this.#ask(admission);
+      if (!passing.has(error) || clock.monotonic() >= until) return error;
+      await new Promise<void>((resolve) => void timers.after(retryMs, resolve));
+    }
+  }
+
+  /** A machine that dies resets no connection: what a fenced coordinator was asked is asked of the next one. */
+  onBrokerChanged(brokerId: number): void {
+    const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
+    if (isFenced) this.#peers.get(brokerId)?.connection.close();
+  }
+
+  close(): void {
+    for (const { connection } of this.#peers.values()) connection.close();
+  }
+
+  #ask(admission: Admission): Promise<ErrorCode> | ErrorCode {
+    const { image, here } = this.#deps;
+    const nodeId = coordinatorOf(image(), transactionTopic, admission.transactionalId);
+    if (nodeId === undefined) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    return nodeId === here.nodeId ? here.coordinator.admit(admission) : this.#askPeer(nodeId, admission);
+  }
+
+  async #askPeer(nodeId: number, { topics, ...producer }: Admission): Promise<ErrorCode> {
+    const peer = this.#peerOf(nodeId);
+    const transaction = {
+      ...producer,
+      topics: topics.map(({ name, partitions }) => ({ name, partitions: [...partitions] })),
+    };
+    try {
+      const unsure = this.#unsureOf(peer, topics);
+      if (unsure.length > 0 && !(await this.#hasHeardOf(peer, unsure))) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+      const request = { transactions: [transaction] };
+      const response = await peer.connection.send(AddPartitionsToTxn, request, { timeoutMs: this.#deps.timeoutMs });
+      if (response.errorCode !== ErrorCode.NONE) return response.errorCode as ErrorCode;
+      const results = response.resultsByTransaction[0]?.topicResults ?? [];
+      const codes = results.flatMap(({ resultsByPartition }) =>
+        resultsByPartition.map((one) => one.partitionErrorCode),
+      );
+      return (codes.find((code) => code !== ErrorCode.NONE) ?? ErrorCode.NONE) as ErrorCode;
+    } catch {
+      // Not heard, or not answered: the client tries again.
+      return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    }
+  }
+
+  #unsureOf({ heardOf }: Peer, topics: Admission['topics']): Uuid[] {
+    const known = this.#deps.image().topics;
+    return topics.flatMap(({ name }) => known.get(name)?.id ?? []).filter((id) => !heardOf.has(id));
+  }
+
+  /**
+   * Transactions name topics without their ids. A coordinator that still knows a deleted topic of the same name would
+   * admit the partition, read of the deletion, and write no marker. So it is asked for the id first.
+   */
+  async #hasHeardOf({ connection, heardOf }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
+    const { image, timeoutMs } = this.#deps;
+    const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
+    const { topics } = await connection.send(Metadata, request, { timeoutMs });
+    // A topic that this broker may not describe is refused with another code, and only when it is known.
+    if (topics.some(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_ID)) return false;
+    // The ids of deleted topics must not pile up.
+    if (heardOf.size > image().topics.size) heardOf.clear();
+    for (const topicId of topicIds) heardOf.add(topicId);
+    return true;
+  }
+
+  #peerOf(nodeId: number): Peer {
+    let peer = this.#peers.get(nodeId);
+    if (peer === undefined) {
+      peer = { connection: this.#deps.peers.open(nodeId, 'transactions'), heardOf: new Set() };
+      this.#peers.set(nodeId, peer);
+    }
+    return peer;
+  }
+}
+
+/** What a refusal means to the client that sent the batch or the offsets. */
+export function admissionError(error: ErrorCode, { knowsAbortable }: { readonly knowsAbortable: boolean }): ErrorCode {
+  switch (error) {
+    case ErrorCode.PRODUCER_FENCED:
+      return ErrorCode.INVALID_PRODUCER_EPOCH;
+    case ErrorCode.TRANSACTION_ABORTABLE:
+      return knowsAbortable ? error : ErrorCode.INVALID_TXN_STATE;
+    case ErrorCode.CONCURRENT_TRANSACTIONS:
+    case ErrorCode.NOT_COORDINATOR:
+    case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
+    case ErrorCode.COORDINATOR_NOT_AVAILABLE:
+      // The code for "not now" that every producer knows.
+      return ErrorCode.NOT_ENOUGH_REPLICAS;
+    default:
+      return error;
+  }
+}

@@ -1,0 +1,43 @@
+/** The cluster as a drain sees it: who has which replicas, which moves go on, and how far the copies are. */
+import type { Kafka } from '@tidelog/client';
+import { readLogDirs } from '../cluster/log-dirs.ts';
+import { nameOf } from '../cluster/offsets.ts';
+import type { DrainBroker, PartitionState } from './core/drain-plan.ts';
+import type { DrainLook } from './core/drain-progress.ts';
+
+export interface Look extends DrainLook {
+  readonly partitions: readonly PartitionState[];
+  readonly brokers: readonly DrainBroker[];
+}
+
+export async function lookAt({ admin, cluster }: Kafka): Promise<Look> {
+  // Before the metadata: a move that ends in between is seen as one that goes on, and not as one to begin.
+  const moves = await admin.listPartitionReassignments();
+  await cluster.metadata.refreshAll();
+  const { image } = cluster.metadata;
+  const directories = await readLogDirs(cluster);
+  const partitions = [...image.topics.values()].flatMap((topic) =>
+    topic.partitions.map(({ partition, leaderId, inSyncReplicas, replicas }): PartitionState => {
+      const place = { topic: topic.name, partition };
+      const move = moves[topic.name]?.[partition];
+      const leaving = move?.removingReplicas ?? [];
+      const staying = (move?.replicas ?? replicas).filter((id) => !leaving.includes(id));
+      const adding = move?.addingReplicas ?? [];
+      return { ...place, leaderId, inSyncReplicas, replicas: staying, adding, leaving };
+    }),
+  );
+  const sizeOn = (partition: PartitionState, id: number): number =>
+    directories.get(id)?.sizes.get(nameOf(partition)) ?? 0;
+  const sizeOf = (partition: PartitionState): number =>
+    Math.max(...[partition.leaderId, ...partition.inSyncReplicas].map((id) => sizeOn(partition, id)));
+  return {
+    partitions,
+    brokers: Array.from(image.brokers.values(), ({ nodeId: id, rack }) => {
+      return { id, rack, isCordoned: directories.get(id)?.isCordoned === true };
+    }),
+    serving: new Set(image.brokers.keys()),
+    disks: new Map(Array.from(directories, ([id, { disk }]) => [id, disk])),
+    sizeOf,
+    missingOn: (partition, id) => Math.max(0, sizeOf(partition) - sizeOn(partition, id)),
+  };
+}

@@ -1,0 +1,31 @@
+/** JSON Schemas and types of the cluster views that the admin API and the CLI return. */
+export {
+  ClusterView,
+  DrainView,
+  LogDirectory,
+  QuorumView,
+  TrafficView,
+  type BrokerView,
+  type PartitionList,
+  type QuorumMember,
+  type RefusedVote,
+} from './cluster.ts';
+export {
+  GroupHistory,
+  GroupSummary,
+  GroupView,
+  MovedOffset,
+  OffsetReset,
+  type GroupMemberView,
+  type GroupOffset,
+} from './groups.ts';
+export { count, oneOf, orNull, textOrNull, time, type Shape } from './shape.ts';
+export {
+  ConfigChanges,
+  ConfigView,
+  NewTopic,
+  PartitionCount,
+  TopicSummary,
+  TopicView,
+  type PartitionView,
+} from './topics.ts';

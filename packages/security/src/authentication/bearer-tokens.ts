@@ -1,0 +1,141 @@
+/**
+ * Which tokens of OAUTHBEARER are good: signed by a key of the issuer's (a JWKS at a URL or in a file), for this
+ * cluster and in time. Everything that cannot be checked is refused. Only signatures that need the issuer's private key
+ * count, so that neither `alg=none` nor a public key taken for a shared secret opens anything.
+ */
+import { fileURLToPath } from 'node:url';
+import { ConfigError, type ConfigReader } from '@tidelog/config';
+import type { Disk, World } from '@tidelog/core';
+import type { JSONWebKeySet, JWTVerifyGetKey, JWTVerifyOptions } from 'jose';
+import type { CheckToken } from '../sasl/server-mechanisms.ts';
+
+const algorithms = [
+  'RS256',
+  'RS384',
+  'RS512',
+  'PS256',
+  'PS384',
+  'PS512',
+  'ES256',
+  'ES384',
+  'ES512',
+  'EdDSA',
+  'Ed25519',
+];
+/** A file is not read again for every token with a key that nobody knows. */
+const readAgainMs = 1000;
+
+const keys = {
+  jwks: 'sasl.oauthbearer.jwks.endpoint.url',
+  refreshMs: 'sasl.oauthbearer.jwks.endpoint.refresh.ms',
+  audience: 'sasl.oauthbearer.expected.audience',
+  issuer: 'sasl.oauthbearer.expected.issuer',
+  anyAudience: 'sasl.oauthbearer.allow.unverified.audience',
+  anyIssuer: 'sasl.oauthbearer.allow.unverified.issuer',
+  skew: 'sasl.oauthbearer.clock.skew.seconds',
+  user: 'sasl.oauthbearer.sub.claim.name',
+} as const;
+
+/** Throws a ConfigError when a listener could not check its tokens. */
+export function checkTokenSettings(reader: ConfigReader, listener: string): void {
+  const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
+  const jwks = of(keys.jwks);
+  const url = reader.optionalString(jwks);
+  if (url === undefined) {
+    throw new ConfigError(
+      jwks,
+      `${jwks} must be set: tokens whose signature nobody checks would open ${listener} to all`,
+    );
+  }
+  if (!URL.canParse(url) || !/^(https?|file):$/.test(new URL(url).protocol)) {
+    throw new ConfigError(jwks, `${jwks} is neither http(s)://... nor file:///...`);
+  }
+  const needs = (key: string, isSet: boolean, orElse: string): void => {
+    if (isSet || reader.boolean(of(orElse))) return;
+    throw new ConfigError(
+      of(key),
+      `${of(key)} must be set, or tokens for others would be taken (${orElse}=true: do so)`,
+    );
+  };
+  needs(keys.audience, reader.list(of(keys.audience)).length > 0, keys.anyAudience);
+  needs(keys.issuer, reader.optionalString(of(keys.issuer)) !== undefined, keys.anyIssuer);
+}
+
+export function tokenCheck(reader: ConfigReader, listener: string, world: World): CheckToken {
+  const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
+  const audience = reader.list(of(keys.audience));
+  const issuer = reader.optionalString(of(keys.issuer));
+  const userClaim = reader.string(of(keys.user));
+  const options: JWTVerifyOptions = {
+    algorithms,
+    clockTolerance: reader.number(of(keys.skew)),
+    requiredClaims: ['exp', userClaim],
+    ...(audience.length > 0 && { audience: [...audience] }),
+    ...(issuer !== undefined && { issuer }),
+  };
+  const keysOf = { url: new URL(reader.string(of(keys.jwks))), refreshMs: reader.number(of(keys.refreshMs)) };
+  let getKey: Promise<JWTVerifyGetKey> | undefined;
+  return async (token) => {
+    const { jwtVerify } = await import('jose');
+    try {
+      getKey ??= keySource(keysOf, world);
+      const currentDate = new Date(world.clock.wall());
+      const { payload } = await jwtVerify(token, await getKey, { ...options, currentDate });
+      const user = payload[userClaim];
+      if (typeof user !== 'string' || user === '') return { refused: `the token's ${userClaim} is not a name` };
+      return { user, expiresAt: (payload.exp ?? 0) * 1000 };
+    } catch (error) {
+      return { refused: reasonOf(error) };
+    }
+  };
+}
+
+interface KeysOf {
+  readonly url: URL;
+  readonly refreshMs: number;
+}
+
+async function keySource({ url, refreshMs }: KeysOf, world: World): Promise<JWTVerifyGetKey> {
+  const { createRemoteJWKSet, createLocalJWKSet } = await import('jose');
+  if (url.protocol !== 'file:') return createRemoteJWKSet(url, { cacheMaxAge: refreshMs });
+  const path = fileURLToPath(url);
+  let known: { readonly getKey: JWTVerifyGetKey; readonly readAt: number } | undefined;
+  const read = (olderMs: number): JWTVerifyGetKey => {
+    const now = world.clock.monotonic();
+    if (known === undefined || now - known.readAt >= olderMs) {
+      known = { getKey: createLocalJWKSet(readKeys(world.disk, path)), readAt: now };
+    }
+    return known.getKey;
+  };
+  return async (header, token) => {
+    try {
+      return await read(refreshMs)(header, token);
+    } catch (error) {
+      if (codeOf(error) !== 'ERR_JWKS_NO_MATCHING_KEY') throw error;
+      return await read(readAgainMs)(header, token);
+    }
+  };
+}
+
+function readKeys(disk: Pick<Disk, 'readFile'>, path: string): JSONWebKeySet {
+  return JSON.parse(disk.readFile(path).toString()) as JSONWebKeySet;
+}
+
+function codeOf(error: unknown): string {
+  return (error as { readonly code?: string } | null)?.code ?? '';
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  ERR_JWT_EXPIRED: 'the token has expired',
+  ERR_JWS_SIGNATURE_VERIFICATION_FAILED: "the token's signature is wrong",
+  ERR_JWKS_NO_MATCHING_KEY: "the token is signed by a key that is not among the issuer's",
+  ERR_JOSE_ALG_NOT_ALLOWED: 'the token is not signed in a way that can be trusted (its alg)',
+};
+
+function reasonOf(error: unknown): string {
+  const known = reasons[codeOf(error)];
+  if (known !== undefined) return known;
+  const { claim } = error as { readonly claim?: string };
+  const text = error instanceof Error ? error.message : String(error);
+  return claim === undefined ? `the token cannot be checked: ${text}` : `the token's ${claim} is not the expected one`;
+}

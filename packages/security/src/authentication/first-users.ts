@@ -1,0 +1,61 @@
+/**
+ * Users that a cluster begins with (kafka-storage format --add-scram): who can log in before anybody could make a user.
+ * Formatting leaves them beside the metadata log, and the first controller that leads makes them records of it.
+ */
+import type { Disk } from '@tidelog/core';
+import type { UserScramCredentialRecord } from '@tidelog/metadata';
+import { scramNumbers, storedIterations, type ScramMechanism } from '../sasl/core/scram-messages.ts';
+import { scramCredential } from '../sasl/scram-hashes.ts';
+
+const file = 'first-users.json';
+const keys = ['salt', 'storedKey', 'serverKey'] as const;
+
+type FirstUser = Omit<UserScramCredentialRecord, 'type'>;
+
+/** `SCRAM-SHA-256=[name=alice,password=secret]`, as Kafka has it. Throws without telling the password. */
+export async function parseFirstUser(text: string, newSalt: () => Buffer): Promise<FirstUser> {
+  const [, mechanism, options = ''] = /^(SCRAM-SHA-(?:256|512))=\[(.*)\]$/s.exec(text.trim()) ?? [];
+  const parts = options.split(/,(?=(?:name|password|salt|iterations|saltedpassword)=)/);
+  const values = new Map(parts.map((part) => [part.slice(0, part.indexOf('=')), plainValue(part)]));
+  const name = values.get('name');
+  const password = values.get('password');
+  if (mechanism === undefined || !name || !password) {
+    throw new Error('--add-scram takes SCRAM-SHA-512=[name=alice,password=...], or SCRAM-SHA-256');
+  }
+  const { min, max } = storedIterations;
+  const iterations = Number(values.get('iterations') ?? min);
+  if (!(iterations >= min && iterations <= max)) throw new Error(`--add-scram: iterations are ${min} to ${max}`);
+  const given = values.get('salt');
+  const salt = given === undefined ? newSalt() : Buffer.from(given, 'base64');
+  const credential = await scramCredential(mechanism as ScramMechanism, password, { salt, iterations });
+  return { name, mechanism: scramNumbers[mechanism as ScramMechanism], ...credential };
+}
+
+export function writeFirstUsers(disk: Disk, metadataLogDir: string, users: readonly FirstUser[]): void {
+  if (users.length === 0) return;
+  const texts = users.map((user) => {
+    return { ...user, ...Object.fromEntries(keys.map((key) => [key, user[key].toString('base64')])) };
+  });
+  disk.makeDirectory(metadataLogDir);
+  disk.replaceFile(`${metadataLogDir}/${file}`, Buffer.from(JSON.stringify(texts)));
+}
+
+export function removeFirstUsers(disk: Disk, metadataLogDir: string): void {
+  disk.remove(`${metadataLogDir}/${file}`);
+}
+
+/** None where nobody was named. */
+export function readFirstUsers(disk: Disk, metadataLogDir: string): UserScramCredentialRecord[] {
+  const path = `${metadataLogDir}/${file}`;
+  if (disk.stat(path) === undefined) return [];
+  const texts = JSON.parse(disk.readFile(path).toString()) as Record<keyof FirstUser, string>[];
+  return texts.map((text) => {
+    const bytes = Object.fromEntries(keys.map((key) => [key, Buffer.from(text[key], 'base64')]));
+    return { type: 'userScramCredential', ...text, ...bytes } as unknown as UserScramCredentialRecord;
+  });
+}
+
+function plainValue(part: string): string {
+  const value = part.slice(part.indexOf('=') + 1);
+  return /^".*"$/s.test(value) ? value.slice(1, -1) : value;
+}

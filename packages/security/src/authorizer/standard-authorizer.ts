@@ -1,0 +1,100 @@
+/**
+ * The authorizer that Kafka calls StandardAuthorizer: `super.users` may do everything, all others what the access
+ * control entries in the metadata log allow them. Until those are known only super users pass: it is by them that the
+ * nodes of a cluster reach each other before there is any metadata.
+ */
+import { ConfigError } from '@tidelog/config';
+import type { Logger, World } from '@tidelog/core';
+import type { AclImage, MetadataDelta, MetadataImage, MetadataPublisher } from '@tidelog/metadata';
+import { AclOperationCode, AclPatternType, AclPermissionType, aclWord } from '@tidelog/protocol';
+import { AuditLog } from './audit-log.ts';
+import type { AuthorizationContext, Authorizer, Operation, Purpose, Resource, ResourceType } from './authorizer.ts';
+import { AclRules } from './core/acl-rules.ts';
+import { canonicalHost } from './core/canonical-host.ts';
+
+export interface StandardAuthorizerOptions {
+  readonly world: Pick<World, 'clock'>;
+  readonly logger: Logger;
+  /** super.users, each as `User:alice`. */
+  readonly superUsers: readonly string[];
+  /** allow.everyone.if.no.acl.found */
+  readonly allowEveryoneIfNoAclFound: boolean;
+}
+
+export class StandardAuthorizer implements Authorizer, MetadataPublisher {
+  readonly name = 'authorizer';
+  readonly allowsAll = false;
+  readonly #superUsers: ReadonlySet<string>;
+  readonly #rules: AclRules;
+  readonly #audit: AuditLog;
+  #isLoaded = false;
+
+  constructor(options: StandardAuthorizerOptions) {
+    this.#superUsers = new Set(options.superUsers);
+    this.#rules = new AclRules(options);
+    this.#audit = new AuditLog(options.world, options.logger);
+  }
+
+  onMetadata(_image: MetadataImage, delta: MetadataDelta): void {
+    for (const [id, acl] of delta.changes.acls) this.#rules.set(id, acl);
+    this.#isLoaded = true;
+  }
+
+  authorize(
+    context: AuthorizationContext,
+    operation: Operation,
+    resource: Resource,
+    purpose: Purpose = 'access',
+  ): boolean {
+    const { principal, remoteAddress } = context;
+    const isSuperUser = this.#superUsers.has(principal);
+    const decision =
+      isSuperUser || !this.#isLoaded
+        ? undefined
+        : this.#rules.decide({ principal, host: canonicalHost(remoteAddress) }, operation, resource);
+    const isAllowed = decision?.isAllowed ?? isSuperUser;
+    if (purpose === 'access' && (!isAllowed || this.#audit.hearsAllowed)) {
+      this.#audit.write({
+        principal,
+        host: remoteAddress,
+        listener: context.listenerName,
+        operation,
+        resource: `${resource.type}:${resource.name}`,
+        isAllowed,
+        rule: decision === undefined ? (isSuperUser ? 'super.users' : notLoaded) : ruleOf(decision),
+      });
+    }
+    return isAllowed;
+  }
+
+  authorizeAny({ principal, remoteAddress }: AuthorizationContext, operation: Operation, type: ResourceType): boolean {
+    if (this.#superUsers.has(principal)) return true;
+    return this.#isLoaded && this.#rules.decideAny({ principal, host: canonicalHost(remoteAddress) }, operation, type);
+  }
+}
+
+const notLoaded = 'the ACLs are not loaded yet: until then only super.users pass';
+
+function ruleOf({ isAllowed, acl }: { readonly isAllowed: boolean; readonly acl: AclImage | undefined }): string {
+  if (acl !== undefined) return describeAcl(acl);
+  return isAllowed ? 'allow.everyone.if.no.acl.found, and no ACL is about this resource' : 'no ACL allows it';
+}
+
+/** `ALLOW User:alice READ from * on PREFIXED orders` */
+function describeAcl({ permissionType, principal, operation, host, patternType, resourceName }: AclImage): string {
+  const permission = aclWord(AclPermissionType, permissionType) ?? permissionType;
+  const what = aclWord(AclOperationCode, operation) ?? operation;
+  const pattern = aclWord(AclPatternType, patternType) ?? patternType;
+  return `${permission} ${principal} ${what} from ${host} on ${pattern} ${resourceName}`;
+}
+
+/** What `super.users` names, separated by semicolons because a certificate's name has commas. */
+export function superUsersOf(text: string): string[] {
+  const users = text
+    .split(';')
+    .map((user) => user.trim())
+    .filter((user) => user !== '');
+  const wrong = users.find((user) => !/^[^:]+:./.test(user));
+  if (wrong === undefined) return users;
+  throw new ConfigError('super.users', `super.users: "${wrong}" is no principal: write User:${wrong}`);
+}

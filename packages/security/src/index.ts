@@ -1,0 +1,31 @@
+/** TLS, SASL authentication, authorization and quotas. */
+export { tokenCheck } from './authentication/bearer-tokens.ts';
+export type { FirstImage } from './authentication/first-image.ts';
+export { parseFirstUser, readFirstUsers, removeFirstUsers, writeFirstUsers } from './authentication/first-users.ts';
+export { NodeSasl } from './authentication/node-sasl.ts';
+export { saslSettingsOf, tokenSecretOf } from './authentication/sasl-settings.ts';
+export { answerDescribeAcls, refuseAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
+export { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from './authorizer/authorizer-settings.ts';
+export {
+  allowAll,
+  authorizedOperations,
+  clusterResource,
+  type AuthorizationContext,
+  type Authorizer,
+  type Operation,
+  type Purpose,
+  type Resource,
+  type ResourceType,
+} from './authorizer/authorizer.ts';
+export { aclMatcher } from './authorizer/core/acl-filter.ts';
+export { mayHandleTokens, partsOf, principalOf, userType } from './authorizer/principal.ts';
+export { StandardAuthorizer } from './authorizer/standard-authorizer.ts';
+export { NodeSecurity } from './node-security.ts';
+export { ClientQuotas, type ClientQuotasOptions } from './quotas/client-quotas.ts';
+export type { HttpEndpoint, SecurityConfig } from './security-config.ts';
+export { securityProtocolsOf, type SecurityProtocols } from './security-protocols.ts';
+export { withCertificateChecks } from './tls/certificate-changes.ts';
+export { tlsOfProperties } from './tls/client-tls.ts';
+export { httpsOptions, listen, type HttpListener } from './tls/https.ts';
+export { ListenerCertificates } from './tls/listener-certificates.ts';
+export { createAuthority, issueCertificate } from './tls/certificate-authority.ts';

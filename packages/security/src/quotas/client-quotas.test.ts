@@ -1,0 +1,108 @@
+import { noMetrics, type MetricOptions, type Metrics, type Millis, type Reading } from '@tidelog/core';
+import { emptyMetadataImage, MetadataDelta, type MetadataImage, type QuotaEntity } from '@tidelog/metadata';
+import { expect, test } from 'vitest';
+import { ClientQuotas } from './client-quotas.ts';
+
+class Bench {
+  now: Millis = 1000;
+  readonly quotas: ClientQuotas;
+  readonly #gauges = new Map<string, () => Reading>();
+  #image: MetadataImage = emptyMetadataImage;
+
+  constructor() {
+    const metrics: Metrics = {
+      ...noMetrics,
+      gaugeOf: ({ name }: MetricOptions, read) => void this.#gauges.set(name, read),
+    };
+    const clock = { monotonic: () => this.now, wall: () => 0 };
+    const windows = { windows: 11, windowMs: 1000 };
+    this.quotas = new ClientQuotas({ clock, metrics, windows, controllerWindows: windows });
+  }
+
+  /** `set('user=alice,client-id=*', 'producer_byte_rate', 100)`; without a value the quota goes. */
+  set(entity: string, key: string, value?: number): void {
+    const parts = entity.split(',').map((part): QuotaEntity => {
+      const [entityType = '', name = ''] = part.split('=');
+      return { entityType, entityName: name === '*' ? null : name };
+    });
+    const delta = new MetadataDelta(this.#image);
+    delta.replay({ type: 'clientQuota', entity: parts, key, value: value ?? 0, remove: value === undefined });
+    this.#image = delta.apply({ offset: 0, epoch: 0 });
+    this.quotas.onMetadata(this.#image, delta);
+  }
+
+  gauge(name: string): Reading {
+    const reading = this.#gauges.get(`kafka_server_quota_${name}`)?.() ?? [];
+    return typeof reading === 'number' ? reading : Array.from(reading);
+  }
+}
+
+const alice = { principal: 'User:alice', clientId: 'app' };
+
+test('a client that had more than its quota has to be silent until it is within it; others do not', () => {
+  const bench = new Bench();
+  const { quotas } = bench;
+  expect(quotas.charge('producer_byte_rate', alice, 1e9)).toBe(0);
+  bench.set('user=alice', 'producer_byte_rate', 1000);
+  expect(quotas.charge('producer_byte_rate', alice, 250)).toBe(250);
+  expect(quotas.charge('producer_byte_rate', { ...alice, clientId: 'other' }, 500)).toBe(750);
+  expect(quotas.charge('consumer_byte_rate', alice, 1e9)).toBe(0);
+  expect(quotas.charge('producer_byte_rate', { principal: 'User:bob', clientId: 'app' }, 1e9)).toBe(0);
+  bench.now += 750;
+  expect(quotas.owedMs('producer_byte_rate', alice)).toBe(0);
+  quotas.charge('producer_byte_rate', alice, 1e9);
+  bench.set('user=alice', 'producer_byte_rate', 2000);
+  expect(quotas.owedMs('producer_byte_rate', alice)).toBe(0);
+  bench.set('user=alice', 'producer_byte_rate');
+  expect(quotas.isSet('producer_byte_rate')).toBe(false);
+});
+
+test('the time of requests counts in percent, and nobody has to be silent for longer than a window', () => {
+  const bench = new Bench();
+  bench.set('client-id=*', 'request_percentage', 10);
+  expect(bench.quotas.isTimed).toBe(true);
+  expect(bench.quotas.requestWaitMs(alice, 1100)).toBe(0);
+  expect(bench.quotas.requestWaitMs(alice, 20)).toBe(200);
+  expect(bench.quotas.requestWaitMs(alice, 5000)).toBe(1000);
+});
+
+test('connections are counted by address, however it is written', () => {
+  const bench = new Bench();
+  const waitMs = (address: string): Millis => bench.quotas.connectionWaitMs(address, 3000);
+  expect(waitMs('::1')).toBe(0);
+  bench.set('ip=0:0:0:0:0:0:0:1', 'connection_creation_rate', 1);
+  expect(waitMs('::1')).toBe(0);
+  expect(waitMs('::1')).toBe(1000);
+  expect(waitMs('10.0.0.1')).toBe(0);
+  expect([2000, 3000, 4000].map(() => waitMs('::1'))).toEqual([2000, 3000, 4000]);
+  // That would have been too long: none of these counts.
+  expect([waitMs('::1'), waitMs('::1')]).toEqual([4000, 4000]);
+});
+
+test('metrics say what clients with a quota take, and for how long they are held back', () => {
+  const bench = new Bench();
+  bench.set('user=*', 'consumer_byte_rate', 100);
+  bench.quotas.charge('consumer_byte_rate', alice, 20);
+  bench.quotas.charge('consumer_byte_rate', alice, 130);
+  bench.quotas.noteExempt(20);
+  const labels = { resource: 'Fetch', user: 'alice', clientId: '' };
+  expect(bench.gauge('byte_rate')).toEqual([[labels, 150]]);
+  expect(bench.gauge('throttle_time')).toEqual([[labels, (200 + 1500) / 2]]);
+  expect(bench.gauge('exempt_request_time')).toBe(2);
+  bench.now += 20_000;
+  expect(bench.gauge('byte_rate')).toEqual([]);
+});
+
+test('a client that always gives another name is measured without taking memory without a bound', () => {
+  const bench = new Bench();
+  bench.set('client-id=*', 'producer_byte_rate', 100);
+  for (let n = 0; n < 10_001; n++) {
+    bench.quotas.charge('producer_byte_rate', { ...alice, clientId: `${n}${'x'.repeat(500)}` }, 100);
+  }
+  const owedMs = (n: number): Millis =>
+    bench.quotas.owedMs('producer_byte_rate', { ...alice, clientId: `${n}${'x'.repeat(200)}` });
+  expect([owedMs(0), owedMs(10_000)]).toEqual([0, 1000]);
+  const shown = bench.gauge('byte_rate') as [Record<string, string>, number][];
+  expect(shown.length).toBe(1000);
+  expect(shown.at(-1)?.[0]['clientId']?.length).toBe(200);
+});

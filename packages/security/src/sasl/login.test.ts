@@ -1,0 +1,353 @@
+/** Logins over real sockets: our clients that do as they should, and raw ones that do not. */
+import { Chunks, silentLogger } from '@tidelog/core';
+import {
+  authenticated,
+  Connection,
+  NetworkBudgets,
+  NetworkError,
+  type ClientMechanism,
+  type SaslOptions,
+} from '@tidelog/net';
+import { framed, requestFrame, startListener, until, world, type RawClient, type Running } from '@tidelog/net/testing';
+import { ErrorCode, Heartbeat, SaslAuthenticate, SaslHandshake, type Api, type ResponseOf } from '@tidelog/protocol';
+import { afterEach, expect, test } from 'vitest';
+import { bearerLogin, plainLogin, scramLogin } from './client-mechanisms.ts';
+import { plainMessage } from './core/plain.ts';
+import { TokenSecret } from './delegation-tokens.ts';
+import { scramCredential } from './scram-hashes.ts';
+import { bearerMechanism, plainMechanism, scramMechanism, type ScramTokens } from './server-mechanisms.ts';
+
+const alice = { username: 'alice', password: 'secret' };
+const credential = await scramCredential('SCRAM-SHA-512', 'secret', { salt: Buffer.alloc(16, 1), iterations: 4096 });
+const users = new Map([
+  ['alice', 'secret'],
+  ['bob', 'hush'],
+]);
+const scramUsers = {
+  credentialOf: (user: string) => (user === 'alice' ? credential : undefined),
+  secret: Buffer.from('s'),
+};
+
+const secret = new TokenSecret('of the cluster');
+const tokenOfDora = { tokenId: 'token' };
+const tokens: ScramTokens = async (id) => {
+  if (id !== tokenOfDora.tokenId) return undefined;
+  const credential = await secret.credentialOf(tokenOfDora, 'SCRAM-SHA-512');
+  return { credential, owner: 'User:dora', expiresAt: world.clock.wall() + 60_000 };
+};
+
+const sasl: SaslOptions = {
+  mechanisms: [
+    plainMechanism((user) => users.get(user)),
+    scramMechanism('SCRAM-SHA-512', { users: scramUsers, tokens, random: world.random }),
+    bearerMechanism(async (token) => {
+      if (token !== 'good') return { refused: 'the token is not good' };
+      return { user: 'carol', expiresAt: world.clock.wall() + 60_000 };
+    }),
+  ],
+  maxReauthMs: () => 0,
+  maxReceiveBytes: 65_536,
+  failedDelayMs: 20,
+};
+
+const toClose: { close(): unknown }[] = [];
+afterEach(async () => {
+  for (const one of toClose.splice(0)) await one.close();
+});
+
+async function start(options: Partial<SaslOptions> = {}, more: Parameters<typeof startListener>[0] = {}) {
+  const running = await startListener({ sasl: { ...sasl, ...options }, ...more });
+  toClose.push({ close: () => running.listener.stop({ graceMs: 0 }) });
+  return running;
+}
+
+/** A listener whose time can be moved on. */
+async function startWithClock(options: Partial<SaslOptions>) {
+  let aheadMs = 0;
+  const monotonic = (): number => world.clock.monotonic() + aheadMs;
+  const clock = { monotonic, wall: () => world.clock.wall() };
+  const running = await start(options, { world: { ...world, clock } });
+  return { running, later: (ms: number) => void (aheadMs += ms) };
+}
+
+function connection({ listener }: Running, mechanism: ClientMechanism | undefined): Connection {
+  const to = { host: '127.0.0.1', port: listener.port, clientId: 'test' };
+  const opened = new Connection({
+    ...to,
+    world,
+    logger: silentLogger,
+    security: { sasl: mechanism },
+    requestTimeoutMs: 5000,
+  });
+  toClose.push(opened);
+  return opened;
+}
+
+const beat = { groupId: 'now', generationId: 0, memberId: 'm' };
+
+async function errorOf(promise: Promise<unknown>): Promise<NetworkError> {
+  const error = await promise.then(
+    () => undefined,
+    (reason: unknown) => reason,
+  );
+  if (error instanceof NetworkError) return error;
+  throw new Error(`no NetworkError but ${String(error)}`);
+}
+
+/** Sends one request and gives its response; undefined when the connection closed instead. */
+async function ask<A extends Api>(
+  client: RawClient,
+  api: A,
+  version: number,
+  request: Parameters<typeof requestFrame<A>>[2],
+): Promise<ResponseOf<A> | undefined> {
+  const count = client.frames.length;
+  client.send(requestFrame(api, version, request));
+  await until(() => client.frames.length > count || client.closed || client.ended, `an answer to ${api.name}`);
+  const frame = client.frames[count];
+  const headerBytes = api.responseHeaderVersion(version) === 0 ? 4 : 5;
+  return frame && (api.response.decode(Chunks.of(frame), version, headerBytes) as ResponseOf<A>);
+}
+
+const handshake = (client: RawClient, mechanism: string) => ask(client, SaslHandshake, 1, { mechanism });
+const token = (client: RawClient, authBytes: Buffer) => ask(client, SaslAuthenticate, 2, { authBytes });
+
+async function logIn(client: RawClient, user = 'alice'): Promise<ResponseOf<typeof SaslAuthenticate> | undefined> {
+  await handshake(client, 'PLAIN');
+  return token(client, plainMessage(user, users.get(user) ?? ''));
+}
+
+test('who has a delegation token acts as its owner, until the token expires', async () => {
+  const running = await start();
+  const byToken = (id: string, password: string): Promise<unknown> => {
+    const credentials = { username: id, password, isToken: true };
+    return connection(running, scramLogin('SCRAM-SHA-512', credentials, world.random)).send(Heartbeat, beat);
+  };
+  const hmac = secret.hmacOf(tokenOfDora).toString('base64');
+  await byToken('token', hmac);
+  expect(running.bench.contexts.at(-1)).toMatchObject({ principal: 'User:dora', isByToken: true });
+  for (const [id = '', shown = ''] of [
+    ['another', hmac],
+    ['token', 'guessed'],
+    ['alice', 'secret'],
+  ]) {
+    expect(await errorOf(byToken(id, shown))).toMatchObject({ code: 'login' });
+  }
+  expect(running.log.complaints[0]).toContain('there is no such delegation token');
+});
+
+test('a client logs in by each mechanism, and its requests carry its name', async () => {
+  const running = await start();
+  const mechanisms: [ClientMechanism, string][] = [
+    [plainLogin(alice), 'User:alice'],
+    [scramLogin('SCRAM-SHA-512', alice, world.random), 'User:alice'],
+    [bearerLogin(async () => ({ value: 'good', extensions: { traceId: '1' } })), 'User:carol'],
+  ];
+  for (const [mechanism, principal] of mechanisms) {
+    await connection(running, mechanism).send(Heartbeat, beat);
+    expect(running.bench.contexts.at(-1)?.principal).toBe(principal);
+  }
+  expect(running.log.complaints).toEqual([]);
+});
+
+test('a login that fails is told once, with what to do, and nothing is served', async () => {
+  const running = await start();
+  const wrong = { username: 'alice', password: 'Secret' };
+  const stranger = { username: 'mallory', password: 'secret' };
+  for (const mechanism of [
+    plainLogin(wrong),
+    plainLogin(stranger),
+    scramLogin('SCRAM-SHA-512', wrong, world.random),
+    scramLogin('SCRAM-SHA-512', stranger, world.random),
+    bearerLogin(async () => ({ value: 'forged' })),
+  ]) {
+    const error = await errorOf(connection(running, mechanism).send(Heartbeat, beat));
+    expect(error).toMatchObject({ code: 'login', cause: { code: ErrorCode.SASL_AUTHENTICATION_FAILED } });
+    expect(error.message).toContain('check the user and the password or token');
+  }
+  expect(running.bench.started).toEqual([]);
+  expect(running.log.complaints[0]).toBe('login refused: the password is wrong');
+});
+
+test('a login that fails is answered late, and the connection ends', async () => {
+  const running = await start({ failedDelayMs: 150 });
+  const client = running.connect();
+  await handshake(client, 'PLAIN');
+  const askedAt = world.clock.monotonic();
+  await token(client, plainMessage('alice', 'wrong'));
+  expect(world.clock.monotonic() - askedAt).toBeGreaterThanOrEqual(149);
+  await until(() => client.ended);
+});
+
+test('a mechanism that is not offered is refused with those that are', async () => {
+  const error = await errorOf(
+    connection(await start(), { ...plainLogin(alice), name: 'GSSAPI' }).send(Heartbeat, beat),
+  );
+  expect(error.cause).toMatchObject({ code: ErrorCode.UNSUPPORTED_SASL_MECHANISM });
+  expect(error.message).toContain('PLAIN, SCRAM-SHA-512, OAUTHBEARER');
+});
+
+test('SASL where none is asked for is refused, and the other way round', async () => {
+  const plaintext = await startListener();
+  toClose.push({ close: () => plaintext.listener.stop({ graceMs: 0 }) });
+  const error = await errorOf(connection(plaintext, plainLogin(alice)).send(Heartbeat, beat));
+  expect(error.message).toContain('does not ask for SASL');
+  const running = await start();
+  const refusal = await errorOf(connection(running, undefined).send(Heartbeat, beat));
+  expect(refusal.message).toContain('closed the connection at the first request: it may ask for a login');
+  expect(running.log.complaints[0]).toContain('the client has not logged in: its security.protocol has no SASL');
+});
+
+test('before the login only its own requests and ApiVersions are served, one at a time', async () => {
+  const running = await start();
+  const client = running.connect();
+  client.apiVersions(3, 1);
+  await until(() => client.frames.length === 1);
+  const pipelined = running.connect();
+  pipelined.send(
+    requestFrame(SaslHandshake, 1, { mechanism: 'PLAIN' }),
+    requestFrame(SaslAuthenticate, 2, { authBytes: plainMessage('alice', 'wrong') }),
+    requestFrame(Heartbeat, 0, beat),
+  );
+  await until(() => pipelined.closed || pipelined.ended);
+  client.heartbeat('now');
+  await until(() => client.closed);
+  expect(running.bench.started).toEqual([]);
+  expect(running.log.complaints.at(-1)).toContain('the client has not logged in');
+});
+
+test('an old client sends the messages of its mechanism bare, and is answered so (handshake v0)', async () => {
+  const running = await start();
+  const client = running.connect();
+  expect(await ask(client, SaslHandshake, 0, { mechanism: 'PLAIN' })).toMatchObject({ errorCode: 0 });
+  const { bytes } = client;
+  client.send(framed(plainMessage('alice', 'secret')));
+  await until(() => client.bytes === bytes + 4, 'the length of an empty answer');
+  client.heartbeat('now');
+  await until(() => client.frames.length === 3);
+  expect(running.bench.contexts[0]?.principal).toBe('User:alice');
+  const wrong = running.connect();
+  await ask(wrong, SaslHandshake, 0, { mechanism: 'PLAIN' });
+  wrong.send(framed(plainMessage('alice', 'x')));
+  await until(() => wrong.ended);
+  expect(wrong.frames).toHaveLength(1);
+});
+
+test('a message without a handshake ends the connection', async () => {
+  const running = await start();
+  const early = running.connect();
+  expect(await token(early, plainMessage('alice', 'secret'))).toMatchObject({
+    errorCode: ErrorCode.ILLEGAL_SASL_STATE,
+  });
+  await until(() => early.ended);
+  expect(running.log.complaints[0]).toContain('SaslHandshake comes first');
+});
+
+test('a second handshake within a login ends the connection', async () => {
+  const running = await start();
+  const twice = running.connect();
+  await handshake(twice, 'PLAIN');
+  expect(await handshake(twice, 'PLAIN')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE });
+  await until(() => twice.ended);
+  expect(running.log.complaints[0]).toContain('the client begins another login before the first one has ended');
+});
+
+test('a request before the login may be no longer than sasl.server.max.receive.size', async () => {
+  const running = await start();
+  const client = running.connect();
+  client.send(requestFrame(SaslAuthenticate, 2, { authBytes: Buffer.alloc(65_536) }));
+  await until(() => client.closed);
+  expect(running.log.complaints[0]).toContain('above the limit of 65536 bytes');
+  const loggedIn = running.connect();
+  await logIn(loggedIn);
+  loggedIn.heartbeat(`now${'x'.repeat(30_000)}`);
+  loggedIn.produce('x'.repeat(32_000));
+  await until(() => loggedIn.frames.length === 4);
+});
+
+test('who logs in again goes on as the same user, or not at all (KIP-368)', async () => {
+  const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
+  const client = running.connect();
+  expect(await logIn(client)).toMatchObject({ errorCode: 0, sessionLifetimeMs: 60_000 });
+  later(50_000);
+  expect(await logIn(client)).toMatchObject({ errorCode: 0 });
+  later(50_000);
+  client.heartbeat('now');
+  await until(() => client.frames.length === 5);
+  expect(await logIn(client, 'bob')).toMatchObject({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED });
+  await until(() => client.ended);
+  expect(running.log.complaints).toEqual([
+    'login refused: the connection belongs to User:alice and cannot go over to User:bob',
+  ]);
+});
+
+test('a session that has ended serves nothing but a new login', async () => {
+  const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
+  const client = running.connect();
+  await logIn(client);
+  later(60_000);
+  client.heartbeat('now');
+  await until(() => client.closed);
+  expect(running.log.complaints[0]).toContain('the session has ended, and the client has not logged in again');
+});
+
+test('our client logs in again before its session ends', async () => {
+  const running = await start({ maxReauthMs: () => 1200 });
+  let logins = 0;
+  const counted: ClientMechanism = {
+    name: 'PLAIN',
+    *login() {
+      logins++;
+      yield plainMessage('alice', 'secret');
+    },
+  };
+  const link = connection(running, counted);
+  await link.send(Heartbeat, beat);
+  await until(() => logins === 2, 'the second login');
+  await link.send(Heartbeat, beat);
+  expect(running.listener.connectionCount).toBe(1);
+});
+
+test('connections that do not log in are bounded in number and time, the oldest going first', async () => {
+  const limits = { pendingLoginsMaxPerIp: 2, loginTimeoutMs: 300 };
+  const running = await start({}, { budgets: new NetworkBudgets(world, limits) });
+  const honest = running.connect();
+  await logIn(honest);
+  const silent = [running.connect()];
+  await until(() => running.listener.connectionCount === 2);
+  silent.push(running.connect(), running.connect());
+  await until(() => silent.filter(({ closed }) => closed).length === 1);
+  expect(silent[0]?.closed).toBe(true);
+  await until(() => silent.every(({ closed }) => closed));
+  honest.heartbeat('now');
+  await until(() => honest.frames.length === 3);
+});
+
+test('what strangers have begun to send is bounded in all, apart from what users send (CVE-2022-34917)', async () => {
+  const budgets = new NetworkBudgets(world, { strangersFramesMaxBytes: 200_000 });
+  const running = await start({}, { budgets });
+  const honest = running.connect();
+  await logIn(honest);
+  const half = Buffer.concat([Buffer.from('0000fff000240002', 'hex'), Buffer.alloc(50_000)]);
+  honest.send(half);
+  await until(() => budgets.partialFrames.bytes > 50_000);
+  const strangers = Array.from({ length: 20 }, () => running.connect());
+  for (const stranger of strangers) stranger.send(half);
+  await until(() => strangers.filter(({ closed }) => closed).length === 17, 'the first ones dropped');
+  expect(budgets.strangersFrames.bytes).toBeLessThanOrEqual(200_000);
+  expect(honest.closed).toBe(false);
+  expect(running.log.complaints[0]).toContain('unfinished requests hold over 200000 bytes');
+});
+
+test('who began with a password and logs in again by a delegation token counts as its holder', async () => {
+  const respond = (message: Buffer) => ({ ...authenticated('alice'), isByToken: message.toString() === 'token' });
+  const { later, running } = await startWithClock({ mechanisms: [{ name: 'EITHER', begin: () => ({ respond }) }] });
+  const client = running.connect();
+  for (const shown of ['password', 'token']) {
+    await handshake(client, 'EITHER');
+    await token(client, Buffer.from(shown));
+    await ask(client, Heartbeat, 0, beat);
+    expect(running.bench.contexts.at(-1)?.isByToken).toBe(shown === 'token');
+    later(2000);
+  }
+});

@@ -1,0 +1,84 @@
+/**
+ * IncrementalAlterConfigs or AlterConfigs that sets other certificates for a listener of this broker: they are tried
+ * here before the controller hears of them, as in Kafka. What cannot be used is refused, with the reason, and not
+ * written down.
+ */
+import { ConfigError, ConfigResourceType, type ConfigTexts } from '@tidelog/config';
+import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
+import {
+  AlterConfigs,
+  ErrorCode,
+  IncrementalAlterConfigs,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
+import { clusterResource, type Authorizer } from '../authorizer/authorizer.ts';
+
+export interface CertificateChecks {
+  readonly nodeId: number;
+  readonly authorizer: Authorizer;
+  /** What is set for this broker now. */
+  readonly current: () => ConfigTexts;
+  /** Rejects with a ConfigError where these could not take its place. */
+  readonly check: (texts: ConfigTexts) => Promise<void>;
+}
+
+type Request = RequestOf<typeof IncrementalAlterConfigs> | RequestOf<typeof AlterConfigs>;
+type Response = ResponseInputOf<typeof IncrementalAlterConfigs>;
+type Resource = Request['resources'][number];
+
+const certificateKey = /^listener\.name\.[^.]+\.ssl\./;
+const set = 0;
+
+export function withCertificateChecks(handlers: readonly BoundHandler[], checks: CertificateChecks): BoundHandler[] {
+  // AlterConfigs replaces all that is set.
+  const anew: CertificateChecks = { ...checks, current: () => new Map() };
+  return handlers.map((one) => {
+    if (one.api.key === AlterConfigs.key) return bind(handler(AlterConfigs, [0, 2], checked(one, anew)), undefined);
+    if (one.api.key !== IncrementalAlterConfigs.key) return one;
+    return bind(handler(IncrementalAlterConfigs, [0, 1], checked(one, checks)), undefined);
+  });
+}
+
+function checked(others: BoundHandler, checks: CertificateChecks) {
+  return async (_: undefined, request: Request, context: RequestContext): Promise<Response> => {
+    const asked: readonly Resource[] = request.resources;
+    const isMeant = (resource: Resource): boolean => isOwnCertificate(resource, checks.nodeId);
+    // Who may not change it learns nothing of this machine's files, but from the controller that it may not.
+    const mayChange = asked.some(isMeant) && checks.authorizer.authorize(context, 'ALTER_CONFIGS', clusterResource);
+    const objections = new Map<Resource, string>();
+    for (const resource of mayChange ? asked.filter(isMeant) : []) {
+      const objection = await objectionTo(resource, checks);
+      if (objection !== undefined) objections.set(resource, objection);
+    }
+    const responses = Array.from(objections, ([{ resourceType, resourceName }, errorMessage]) => {
+      return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage, resourceType, resourceName };
+    });
+    const resources = asked.filter((resource) => !objections.has(resource));
+    if (resources.length === 0) return { responses };
+    const answer = (await others.handle({ ...request, resources } as never, context)) as Response;
+    return { ...answer, responses: [...responses, ...answer.responses] };
+  };
+}
+
+function isOwnCertificate({ resourceType, resourceName, configs }: Resource, nodeId: number): boolean {
+  const isOwn = resourceType === ConfigResourceType.BROKER && resourceName === String(nodeId);
+  return isOwn && configs.some(({ name }) => certificateKey.test(name));
+}
+
+async function objectionTo({ configs }: Resource, { current, check }: CertificateChecks): Promise<string | undefined> {
+  const texts = new Map(current());
+  for (const config of configs) {
+    const { name, value } = config;
+    const isSet = !('configOperation' in config) || config.configOperation === set;
+    if (isSet && value !== null) texts.set(name, value);
+    else texts.delete(name);
+  }
+  try {
+    await check(texts);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ConfigError) return error.message;
+    throw error;
+  }
+}

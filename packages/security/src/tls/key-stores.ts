@@ -1,0 +1,120 @@
+/**
+ * Who this side is and whom it trusts, from what the `ssl.keystore.*` and `ssl.truststore.*` keys name: PEM in a file
+ * or in the settings, or PKCS#12. Java's own format (JKS) is refused with the way to convert it.
+ */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { ConfigError } from '@tidelog/config';
+import { pemBlocks } from './pem.ts';
+import { readPkcs12, type KeyStoreContent } from './pkcs12.ts';
+import type { SslTexts } from './ssl-texts.ts';
+
+/** Node's names. */
+export interface Stores {
+  readonly key?: string;
+  readonly cert?: string;
+  /** Left out: the authorities that everybody trusts. */
+  readonly ca?: string[];
+}
+
+export type ReadFile = (path: string) => Buffer;
+
+const files = {
+  keystore: { location: 'ssl.keystore.location', type: 'ssl.keystore.type', password: 'ssl.keystore.password' },
+  truststore: { location: 'ssl.truststore.location', type: 'ssl.truststore.type', password: 'ssl.truststore.password' },
+} as const;
+
+export async function readStores(ssl: SslTexts, readFile: ReadFile): Promise<Stores> {
+  const own = await readKeyStore(ssl, readFile);
+  const trusted = await readTrustStore(ssl, readFile);
+  return {
+    ...(own?.key !== undefined && { key: own.key, cert: own.certificates.join('') }),
+    ...(trusted && { ca: [...trusted.certificates] }),
+  };
+}
+
+/** The files that are read, to be watched. */
+export function storeFiles(ssl: SslTexts): string[] {
+  return [files.keystore, files.truststore].map(({ location }) => ssl.of(location)).filter((path) => path !== '');
+}
+
+async function readKeyStore(ssl: SslTexts, readFile: ReadFile): Promise<KeyStoreContent | undefined> {
+  const inline = ssl.of('ssl.keystore.key');
+  const key = inline === '' ? 'ssl.keystore.location' : 'ssl.keystore.key';
+  const refuse = (why: string): never => refused(ssl, key, why);
+  const text = inline === '' ? undefined : `${inline}\n${ssl.of('ssl.keystore.certificate.chain')}`;
+  const content = text === undefined ? await readFileOf(files.keystore, ssl, readFile) : contentOfPem(text);
+  if (content === undefined) return undefined;
+  if (content.key === undefined) return refuse('there is no private key in it');
+  if (content.certificates.length === 0) return refuse('there is no certificate with the private key');
+  // Decrypted here: whether the password fits is told at the start, and the key is read only once.
+  const passphrase = ssl.of('ssl.key.password') || ssl.of('ssl.keystore.password');
+  try {
+    const secret = createPrivateKey({ key: content.key, ...(passphrase !== '' && { passphrase }) });
+    const [certificate = ''] = content.certificates;
+    if (!new X509Certificate(certificate).checkPrivateKey(secret)) {
+      return refuse('the first certificate does not belong to the private key');
+    }
+    return { ...content, key: secret.export({ type: 'pkcs8', format: 'pem' }) };
+  } catch (error) {
+    if (error instanceof ConfigError) throw error;
+    return refuse(`the private key cannot be read (ssl.key.password?): ${textOf(error)}`);
+  }
+}
+
+async function readTrustStore(ssl: SslTexts, readFile: ReadFile): Promise<KeyStoreContent | undefined> {
+  const inline = ssl.of('ssl.truststore.certificates');
+  const content = inline === '' ? await readFileOf(files.truststore, ssl, readFile) : contentOfPem(inline);
+  if (content?.certificates.length !== 0) return content;
+  const key = inline === '' ? 'ssl.truststore.location' : 'ssl.truststore.certificates';
+  return refused(ssl, key, 'there is no certificate in it');
+}
+
+const javaKeyStore = 0xfe_ed_fe_ed;
+
+async function readFileOf(
+  keys: (typeof files)[keyof typeof files],
+  ssl: SslTexts,
+  readFile: ReadFile,
+): Promise<KeyStoreContent | undefined> {
+  const path = ssl.of(keys.location);
+  if (path === '') return undefined;
+  const refuse = (why: string): never => refused(ssl, keys.location, `${path} ${why}`);
+  let bytes: Buffer;
+  try {
+    bytes = readFile(path);
+  } catch (error) {
+    return refuse(`cannot be read: ${textOf(error)}`);
+  }
+  if (bytes.length > 4 && bytes.readUInt32BE(0) === javaKeyStore) {
+    return refuse(
+      'is in a format that only Java reads (JKS). Convert it, and name the new file: keytool -importkeystore ' +
+        `-srckeystore ${path} -destkeystore ${path.replace(/\.jks$/, '')}.p12 -deststoretype PKCS12`,
+    );
+  }
+  const blocks = contentOfPem(bytes.toString('latin1'));
+  const isPem = blocks.key !== undefined || blocks.certificates.length > 0;
+  if (isPem !== (ssl.of(keys.type).toUpperCase() === 'PEM')) {
+    return refuse(isPem ? `is PEM: set ${keys.type}=PEM` : `is not PEM, which ${keys.type} says`);
+  }
+  if (isPem) return blocks;
+  try {
+    return await readPkcs12(bytes, ssl.of(keys.password));
+  } catch (error) {
+    return refuse(`cannot be read as PKCS#12 (${keys.password}?): ${textOf(error)}`);
+  }
+}
+
+function contentOfPem(text: string): KeyStoreContent {
+  const blocks = pemBlocks(text);
+  const key = blocks.find(({ label }) => label.endsWith('PRIVATE KEY'))?.text;
+  return { key, certificates: blocks.filter(({ label }) => label === 'CERTIFICATE').map(({ text }) => text) };
+}
+
+function refused(ssl: SslTexts, key: string, why: string): never {
+  const name = ssl.nameOf(key);
+  throw new ConfigError(name, `${name}: ${why}`);
+}
+
+function textOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

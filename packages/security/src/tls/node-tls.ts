@@ -1,0 +1,73 @@
+/** TLS of a node: the certificates for each listener's name that is reached by it, here or at other nodes. */
+import { withImageSecrets, type ConfigTexts, type Properties } from '@tidelog/config';
+import type { ConnectionSecurity, ListenerTls } from '@tidelog/net';
+import type { SecurityConfig } from '../security-config.ts';
+import { usesTls } from '../security-protocols.ts';
+import { watchCertificates, type CertificateWatch, type CertificateWatchOptions } from './certificate-watch.ts';
+import { ListenerCertificates } from './listener-certificates.ts';
+
+export interface NodeTlsOptions extends CertificateWatchOptions {
+  readonly config: SecurityConfig;
+}
+
+export class NodeTls {
+  readonly #certificates = new Map<string, ListenerCertificates>();
+  readonly #options: NodeTlsOptions;
+  readonly #static: Properties;
+  /** What was set for this broker while it ran. */
+  #dynamic: ConfigTexts = new Map();
+  #watch: CertificateWatch | undefined;
+
+  private constructor(options: NodeTlsOptions) {
+    const { config, world } = options;
+    this.#options = options;
+    this.#static = withImageSecrets(config.reader.texts, (path) => world.disk.readFile(path));
+  }
+
+  /** Rejects with a ConfigError when something cannot be used. */
+  static async open(options: NodeTlsOptions): Promise<NodeTls> {
+    const tls = new NodeTls(options);
+    const { securityProtocols, brokerListeners, controllerListeners, ...config } = options.config;
+    const own = [...brokerListeners, ...controllerListeners].map(({ listenerName }) => listenerName);
+    const used = new Set([...own, config.interBrokerListenerName, ...config.controllerListenerNames]);
+    for (const name of used) if (usesTls(securityProtocols.get(name))) await tls.#read(name, own.includes(name));
+    if (config.httpListener?.isSecure === true) await tls.#read('http', true);
+    if (config.adminListener?.isSecure === true) await tls.#read('admin', true);
+    tls.#watch = watchCertificates(tls.#certificates, options);
+    return tls;
+  }
+
+  inbound(listenerName: string): ListenerTls | undefined {
+    return this.#certificates.get(listenerName)?.inbound;
+  }
+
+  outbound(listenerName: string): ConnectionSecurity['tls'] {
+    const certificates = this.#certificates.get(listenerName);
+    return certificates && (() => certificates.outbound);
+  }
+
+  /** The dynamic settings of this broker are these now. */
+  onSettings(texts: ConfigTexts): void {
+    if (texts === this.#dynamic) return;
+    this.#dynamic = texts;
+    this.#watch?.look();
+  }
+
+  /** Rejects with a ConfigError where these could not be the dynamic settings of this broker. */
+  async check(texts: ConfigTexts): Promise<void> {
+    for (const [name, certificates] of this.#certificates) {
+      const isMeant = [...texts.keys()].some((key) => key.startsWith(`listener.name.${name.toLowerCase()}.ssl.`));
+      if (isMeant) await certificates.check(new Map([...this.#static, ...texts]));
+    }
+  }
+
+  close(): void {
+    this.#watch?.stop();
+  }
+
+  async #read(listenerName: string, isListening: boolean): Promise<void> {
+    const { disk } = this.#options.world;
+    const texts = (): Properties => new Map([...this.#static, ...this.#dynamic]);
+    this.#certificates.set(listenerName, await ListenerCertificates.read({ texts, listenerName, isListening, disk }));
+  }
+}

@@ -1,0 +1,73 @@
+/** The `ssl.*` keys as options of Node's, for either end of a connection. */
+import type { ConnectionOptions, SecureVersion, TlsOptions } from 'node:tls';
+import { ConfigError } from '@tidelog/config';
+import { nodeTls } from '@tidelog/core';
+import { openSslName } from './core/cipher-names.ts';
+import type { Stores } from './key-stores.ts';
+import type { SslTexts } from './ssl-texts.ts';
+
+/** Half a handshake is given up after so long. */
+const handshakeTimeoutMs = 10_000;
+
+export function serverTlsOptions(ssl: SslTexts, stores: Stores): TlsOptions {
+  const clientAuth = ssl.of('ssl.client.auth');
+  return {
+    ...stores,
+    ...algorithms(ssl),
+    requestCert: clientAuth !== 'none',
+    rejectUnauthorized: clientAuth === 'required',
+    handshakeTimeout: handshakeTimeoutMs,
+  };
+}
+
+export function clientTlsOptions(ssl: SslTexts, stores: Stores): ConnectionOptions {
+  const checksNames = ssl.of('ssl.endpoint.identification.algorithm') !== '';
+  return { ...stores, ...algorithms(ssl), ...(!checksNames && { checkServerIdentity: () => undefined }) };
+}
+
+const versions: readonly SecureVersion[] = ['TLSv1.2', 'TLSv1.3'];
+
+/** Node's own choice, but AES with 128 bits comes first: it costs a quarter less than with 256, and is no weakness. */
+const preferred = 'TLS_AES_128_GCM_SHA256';
+function defaultCiphers(): string[] {
+  return [
+    preferred,
+    ...nodeTls()
+      .DEFAULT_CIPHERS.split(':')
+      .filter((cipher) => cipher !== preferred),
+  ];
+}
+
+function algorithms(ssl: SslTexts): Pick<TlsOptions, 'minVersion' | 'maxVersion' | 'ciphers'> {
+  const enabled = listOf(ssl, 'ssl.enabled.protocols');
+  const strange = enabled.filter((version) => !versions.some((safe) => safe === version));
+  if (strange.length > 0) refuse(ssl, 'ssl.enabled.protocols', `has ${strange.join(', ')}, which is not safe`);
+  const suites = listOf(ssl, 'ssl.cipher.suites').map(openSslName);
+  const known = nodeTls().getCiphers();
+  const unknown = suites.filter((suite) => !known.includes(suite.toLowerCase()));
+  if (unknown.length > 0) refuse(ssl, 'ssl.cipher.suites', `has ${unknown.join(', ')}, which OpenSSL does not know`);
+  const ciphers = suites.length > 0 ? suites : defaultCiphers();
+  // A version whose ciphers are all left out would come with its default ones.
+  const allowed = versions.filter((version) => enabled.includes(version) && ciphers.some(isOf(version)));
+  const [minVersion] = allowed;
+  const maxVersion = allowed.at(-1);
+  if (minVersion === undefined || maxVersion === undefined) {
+    return refuse(ssl, 'ssl.enabled.protocols', 'has no version with a cipher of ssl.cipher.suites');
+  }
+  return { minVersion, maxVersion, ciphers: ciphers.join(':') };
+}
+
+const isOf = (version: SecureVersion) => (cipher: string) => cipher.startsWith('TLS_') === (version === 'TLSv1.3');
+
+function listOf(ssl: SslTexts, key: string): string[] {
+  return ssl
+    .of(key)
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '');
+}
+
+function refuse(ssl: SslTexts, key: string, why: string): never {
+  const name = ssl.nameOf(key);
+  throw new ConfigError(name, `${name} ${why}`);
+}

@@ -1,0 +1,119 @@
+/** Every token that must not open anything, and the one that may. */
+import { generateKeyPairSync } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { createNodeWorld } from '@tidelog/core';
+import { tokenCheck } from '@tidelog/security';
+import type { TokenVerdict } from '@tidelog/security/sasl';
+import { exportJWK, SignJWT, UnsecuredJWT } from 'jose';
+import { afterAll, expect, test } from 'vitest';
+import { nodeConfigOf } from './node-config.ts';
+
+const issuer = 'https://issuer.example';
+const own = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+const foreign = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+const directory = mkdtempSync(join(tmpdir(), 'tidelog-jwks-'));
+const file = join(directory, 'jwks.json');
+const jwks = JSON.stringify({ keys: [{ ...(await exportJWK(own.publicKey)), kid: 'own', alg: 'ES256' }] });
+writeFileSync(file, jwks);
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const settings = {
+  listeners: 'CLIENT://localhost:9092',
+  'listener.security.protocol.map': 'CLIENT:SASL_PLAINTEXT',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  'sasl.enabled.mechanisms': 'PLAIN,OAUTHBEARER',
+  'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(file).href,
+  'sasl.oauthbearer.expected.audience': 'kafka',
+  'sasl.oauthbearer.expected.issuer': issuer,
+};
+type Settings = Readonly<Record<string, string>>;
+
+function check(token: string, changes: Settings = {}): Promise<TokenVerdict> {
+  const { reader } = nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
+  return tokenCheck(reader, 'CLIENT', createNodeWorld())(token);
+}
+
+interface Claims {
+  readonly audience?: string;
+  readonly issuer?: string;
+  readonly subject?: string;
+  readonly inSeconds?: number;
+}
+
+function claims<T extends UnsecuredJWT | SignJWT>(token: T, { inSeconds = 300, ...others }: Claims): T {
+  const seconds = Math.floor(Date.now() / 1000);
+  return token
+    .setAudience(others.audience ?? 'kafka')
+    .setIssuer(others.issuer ?? issuer)
+    .setSubject(others.subject ?? 'alice')
+    .setExpirationTime(seconds + inSeconds) as T;
+}
+
+const signed = (wanted: Claims = {}, key = own.privateKey, kid = 'own'): Promise<string> =>
+  claims(new SignJWT({}), wanted).setProtectedHeader({ alg: 'ES256', kid }).sign(key);
+
+test('a token of the issuer, for this cluster and in time, is good until it expires', async () => {
+  const verdict = await check(await signed());
+  expect(verdict).toMatchObject({ user: 'alice' });
+  const inMs = ('expiresAt' in verdict ? verdict.expiresAt : 0) - Date.now();
+  expect(inMs).toBeGreaterThan(0);
+  expect(inMs).toBeLessThanOrEqual(300_000);
+  expect(await check(await signed({ inSeconds: -10 }))).toMatchObject({ user: 'alice' });
+});
+
+test('a token that is expired, for others, of others or nameless is refused', async () => {
+  const refusal = async (wanted: Claims): Promise<unknown> => await check(await signed(wanted));
+  expect(await refusal({ inSeconds: -60 })).toEqual({ refused: 'the token has expired' });
+  expect(await refusal({ audience: 'mail' })).toEqual({ refused: "the token's aud is not the expected one" });
+  expect(await refusal({ issuer: 'https://x' })).toEqual({ refused: "the token's iss is not the expected one" });
+  expect(await refusal({ subject: '' })).toEqual({ refused: "the token's sub is not a name" });
+});
+
+test('alg=none, a key taken for a shared secret, and the signature of another key are refused', async () => {
+  const untrusted = { refused: 'the token is not signed in a way that can be trusted (its alg)' };
+  expect(await check(claims(new UnsecuredJWT({}), {}).encode())).toHaveProperty('refused');
+  const publicKey = Buffer.from(own.publicKey.export({ type: 'spki', format: 'pem' }));
+  const confused = claims(new SignJWT({}), {}).setProtectedHeader({ alg: 'HS256', kid: 'own' });
+  expect(await check(await confused.sign(publicKey))).toEqual(untrusted);
+  expect(await check(await signed({}, foreign.privateKey))).toEqual({ refused: "the token's signature is wrong" });
+  const stranger = await signed({}, foreign.privateKey, 'other');
+  expect(await check(stranger)).toEqual({ refused: "the token is signed by a key that is not among the issuer's" });
+  for (const junk of ['', 'a.b.c', 'good']) expect(await check(junk)).toHaveProperty('refused');
+});
+
+test('keys come by HTTP too, and without them nobody gets in', async () => {
+  const server = createServer((_request, response) => response.end(jwks));
+  await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
+  const address = server.address();
+  const port = address !== null && typeof address === 'object' ? address.port : 0;
+  const url = { 'sasl.oauthbearer.jwks.endpoint.url': `http://127.0.0.1:${port}/keys` };
+  expect(await check(await signed(), url)).toMatchObject({ user: 'alice' });
+  await new Promise((closed) => void server.close(closed));
+  server.closeAllConnections();
+  expect(await check(await signed(), url)).toHaveProperty('refused');
+});
+
+test('a listener whose tokens could not be checked does not open', () => {
+  const objection = (changes: Settings): unknown => {
+    try {
+      return nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
+    } catch (error) {
+      return (error as Error).message;
+    }
+  };
+  expect(objection({ 'sasl.oauthbearer.jwks.endpoint.url': '' })).toContain('whose signature nobody checks');
+  expect(objection({ 'sasl.oauthbearer.expected.audience': '' })).toContain('tokens for others would be taken');
+  expect(objection({ 'sasl.oauthbearer.expected.issuer': '' })).toContain('tokens for others would be taken');
+  const any = { 'sasl.oauthbearer.expected.issuer': '', 'sasl.oauthbearer.allow.unverified.issuer': 'true' };
+  expect(objection(any)).toHaveProperty('sasl');
+});
+
+test("the audience of a listener's mechanism replaces that of the node", async () => {
+  const narrower = { 'listener.name.client.oauthbearer.sasl.oauthbearer.expected.audience': 'shop' };
+  expect(await check(await signed(), narrower)).toEqual({ refused: "the token's aud is not the expected one" });
+  expect(await check(await signed({ audience: 'shop' }), narrower)).toMatchObject({ user: 'alice' });
+});

@@ -1,0 +1,164 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ConfigError, SettingsError } from '@tidelog/config';
+import { createNodeWorld } from '@tidelog/core';
+import type { ClientMechanism, ServerMechanism } from '@tidelog/net';
+import { NodeSasl } from '@tidelog/security';
+import { expect, onTestFinished, test } from 'vitest';
+import { nodeConfigOf } from './node-config.ts';
+
+const world = createNodeWorld();
+
+/** As in the documentation of Kafka, with another mechanism at each listener. */
+const secured = {
+  'process.roles': 'broker,controller',
+  'node.id': '1',
+  'controller.quorum.voters': '1@localhost:9093',
+  listeners: 'BROKER://localhost:9092,CLIENT://localhost:9094,CONTROLLER://localhost:9093',
+  'controller.listener.names': 'CONTROLLER',
+  'inter.broker.listener.name': 'BROKER',
+  'listener.security.protocol.map': 'BROKER:SASL_PLAINTEXT,CLIENT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  'sasl.mechanism.controller.protocol': 'SCRAM-SHA-512',
+  'listener.name.broker.plain.sasl.jaas.config':
+    'org.apache.kafka.common.security.plain.PlainLoginModule required ' +
+    'username="admin" password="hush" user_admin="hush";',
+  'listener.name.controller.scram-sha-512.sasl.jaas.config':
+    'org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="hush";',
+  'listener.name.client.sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+};
+
+async function open(settings: Readonly<Record<string, string>>): Promise<NodeSasl> {
+  const { reader, sasl } = nodeConfigOf(new Map(Object.entries(settings)));
+  return await NodeSasl.open({ world, reader, settings: sasl });
+}
+
+async function objection(settings: Readonly<Record<string, string>>): Promise<string> {
+  const error: unknown = await open(settings).catch((reason: unknown) => reason);
+  if (error instanceof SettingsError || error instanceof ConfigError) return error.message;
+  throw new Error('nothing was refused');
+}
+
+/** The last step that a mechanism of the server answers with to one of a client. */
+async function meet(client: ClientMechanism | undefined, mechanisms: readonly ServerMechanism[] = []): Promise<string> {
+  const exchange = mechanisms.find(({ name }) => name === client?.name)?.begin();
+  const steps = client?.login({ host: 'localhost', port: 9092 });
+  let answer = Buffer.alloc(0);
+  for (;;) {
+    const sent = await steps?.next(answer);
+    if (sent?.value === undefined) return 'content';
+    const step = await exchange?.respond(Buffer.from(sent.value));
+    if (step === undefined || step.kind === 'failed') return step?.detail ?? 'not offered';
+    answer = Buffer.from(step.bytes);
+  }
+}
+
+function fileOf(content: string): string {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelog-sasl-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'file'), content);
+  return join(directory, 'file');
+}
+
+test("nodes log in at each other by the JAAS lines of Kafka's documentation", async () => {
+  const sasl = await open(secured);
+  expect(sasl.inbound('CLIENT')?.mechanisms.map(({ name }) => name)).toEqual(['SCRAM-SHA-512']);
+  for (const listener of ['BROKER', 'CONTROLLER']) {
+    expect(await meet(sasl.outbound(listener), sasl.inbound(listener)?.mechanisms)).toBe('content');
+  }
+  expect(await meet(sasl.outbound('CONTROLLER'), sasl.inbound('CLIENT')?.mechanisms)).toContain('no such user');
+  expect(sasl.outbound('CLIENT')).toBeUndefined();
+});
+
+test('a file of users is enough for PLAIN and SCRAM, a JAAS file of old settings too', async () => {
+  const { 'listener.name.broker.plain.sasl.jaas.config': _, ...others } = secured;
+  const { 'listener.name.controller.scram-sha-512.sasl.jaas.config': __, ...bare } = others;
+  const simple = await open({ ...bare, 'sasl.users.file': fileOf('admin=hush\nbob=b'), 'sasl.node.user': 'admin' });
+  expect(await meet(simple.outbound('BROKER'), simple.inbound('BROKER')?.mechanisms)).toBe('content');
+  expect(await meet(simple.outbound('CONTROLLER'), simple.inbound('CLIENT')?.mechanisms)).toBe('content');
+  const jaas = `KafkaServer {
+    org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";
+    org.apache.kafka.common.security.scram.ScramLoginModule required username="a" password="b";
+  };`;
+  const old = await open({ ...bare, 'sasl.jaas.file': fileOf(jaas) });
+  expect(await meet(old.outbound('BROKER'), old.inbound('BROKER')?.mechanisms)).toBe('content');
+  expect(await meet(old.outbound('CONTROLLER'), old.inbound('CONTROLLER')?.mechanisms)).toBe('content');
+});
+
+test('what cannot be enforced is refused with what to do', async () => {
+  const jaas = 'listener.name.broker.plain.sasl.jaas.config';
+  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not offered');
+  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('lacks PLAIN');
+  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'PLAIN,DIGEST-MD5' })).toContain('no DIGEST-MD5');
+  expect(await objection({ ...secured, [jaas]: 'org.example.OwnModule required;' })).toContain('PlainLoginModule');
+  expect(await objection({ ...secured, [jaas]: 'PlainLoginModule required user_a="hush";' })).toMatch(
+    /must have a username and a password(?!.*hush)/,
+  );
+  expect(await objection({ ...secured, [jaas]: 'PlainLoginModule password="hush"' })).toMatch(
+    /cannot be read as JAAS(?!.*hush)/,
+  );
+  expect(await objection({ ...secured, 'sasl.users.file': '/nowhere/users' })).toContain(
+    '/nowhere/users cannot be read',
+  );
+  const handler = 'listener.name.broker.plain.sasl.server.callback.handler.class';
+  expect(await objection({ ...secured, [handler]: 'org.example.Own' })).toContain('cannot run here');
+});
+
+test("a mechanism's connections.max.reauth.ms comes before the listener's, and that before the node's", async () => {
+  const sasl = await open({
+    ...secured,
+    'connections.max.reauth.ms': '3000',
+    'listener.name.broker.connections.max.reauth.ms': '2000',
+    'listener.name.broker.scram-sha-512.connections.max.reauth.ms': '1000',
+  });
+  expect(sasl.inbound('BROKER')?.maxReauthMs('SCRAM-SHA-512')).toBe(1000);
+  expect(sasl.inbound('BROKER')?.maxReauthMs('PLAIN')).toBe(2000);
+  expect(sasl.inbound('CLIENT')?.maxReauthMs('SCRAM-SHA-512')).toBe(3000);
+});
+
+const bearer = 'listener.name.broker.oauthbearer.sasl.oauthbearer';
+const byTokens = {
+  ...secured,
+  'listener.name.broker.sasl.enabled.mechanisms': 'OAUTHBEARER',
+  'sasl.mechanism.inter.broker.protocol': 'OAUTHBEARER',
+  [`${bearer}.jwks.endpoint.url`]: 'https://issuer.example/keys',
+  [`${bearer}.expected.audience`]: 'kafka',
+  [`${bearer}.expected.issuer`]: 'https://issuer.example',
+  [`${bearer}.token.endpoint.url`]: 'https://issuer.example/token',
+  [`${bearer}.client.credentials.client.id`]: 'node',
+  [`${bearer}.client.credentials.client.secret`]: 'hush',
+};
+
+test('all that tokens need may be set under the name of the mechanism', async () => {
+  expect((await open(byTokens)).outbound('BROKER')?.name).toBe('OAUTHBEARER');
+});
+
+test.each([
+  ['sasl.oauthbearer.jwt.validator.class', byTokens],
+  [`${bearer}.jwt.validator.class`, byTokens],
+  ['principal.builder.class', {}],
+  ['listener.name.ssl.principal.builder.class', { listeners: 'SSL://localhost:9092' }],
+  ['listener.name.ssl.ssl.engine.factory.class', { listeners: 'SSL://localhost:9092' }],
+])('a foreign class in %s is refused', async (key, settings) => {
+  expect(await objection({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*cannot run here`));
+});
+
+test("Kafka's own classes may be named", async () => {
+  const classes = {
+    'sasl.oauthbearer.jwt.validator.class': 'org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator',
+    'principal.builder.class': 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',
+  };
+  expect(await open({ ...byTokens, ...classes })).toBeInstanceOf(NodeSasl);
+});
+
+test("a stranger cannot check a guess at the node's password by the salt of a user that there is not", async () => {
+  const saltAt = async (node: NodeSasl): Promise<string | undefined> => {
+    const step = await node.inbound('CLIENT')?.mechanisms[0]?.begin().respond(Buffer.from('n,,n=nobody,r=abc'));
+    return step?.kind === 'challenge' ? /,s=([^,]+)/.exec(step.bytes.toString())?.[1] : undefined;
+  };
+  const [node, guessedRight] = [await open(secured), await open(secured)];
+  expect(await saltAt(node)).toBe(await saltAt(node));
+  expect(await saltAt(guessedRight)).not.toBe(await saltAt(node));
+});

@@ -1,0 +1,93 @@
+/** What Apache Kafka's own tools say of a cluster of three while its brokers come and go. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { hasKafka, java } from './support/java.ts';
+import { patiently } from './support/patience.ts';
+import { runProgram } from './support/shell.ts';
+import { TidelogCluster } from './support/tidelog-process.ts';
+
+let cluster: TidelogCluster;
+
+beforeAll(async () => {
+  cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+});
+
+afterAll(async () => {
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+async function createTopic(name: string, partitions: number): Promise<void> {
+  const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
+  const what = ['--topic', name, '--partitions', String(partitions), '--replication-factor', '3'];
+  const args = ['--conditions=source', main, 'topics', 'create', '--bootstrap-server', cluster.bootstrap, ...what];
+  await runProgram({ program: process.execPath, args });
+}
+
+describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
+  const quorum = async (...what: string[]): Promise<string> =>
+    await runProgram(
+      java('org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-server', cluster.bootstrap, ...what),
+    );
+
+  test('describe --status tells the leader, and another one when it was killed', async () => {
+    const leaderOf = (text: string): number => Number(/^LeaderId:\s+(\d+)/m.exec(text)?.[1]);
+    const before = await quorum('describe', '--status');
+    expect(before).toMatch(/^ClusterId:\s+conformance-cluster-01w/m);
+    expect(before).toMatch(/^CurrentVoters:.*"id": 1.*"id": 2.*"id": 3/m);
+    const leader = cluster.node(leaderOf(before));
+    await leader.signal('SIGKILL');
+    const others = [1, 2, 3].filter((id) => id !== leader.nodeId);
+    const asked = async (): Promise<number> => leaderOf(await quorum('describe', '--status'));
+    await expect.poll(asked, patiently).toBeOneOf(others);
+    leader.spawn();
+    await leader.ready();
+  });
+
+  test('describe --replication lists three voters that keep up', async () => {
+    const described = async (): Promise<unknown> => {
+      const lines = (await quorum('describe', '--replication')).trim().split('\n').slice(1);
+      const voters = lines.map((line) => line.trim().split(/\s+/));
+      return {
+        ids: voters.map(([id = '']) => id).toSorted(),
+        keepUp: voters.every(([, , , lag]) => Number(lag) < 10),
+        statuses: voters.map((columns) => columns.at(-1) ?? '').toSorted(),
+      };
+    };
+    // The one that was restarted last may still be on its way.
+    await expect.poll(described, patiently).toEqual({
+      ids: ['1', '2', '3'],
+      keepUp: true,
+      statuses: ['Follower', 'Follower', 'Leader'],
+    });
+  });
+
+  test('topics --describe shows the replicas in sync, and one fewer while a broker is down', async () => {
+    await createTopic('described', 3);
+    const describeTopic = async (): Promise<string[]> => {
+      const command = java(
+        'org.apache.kafka.tools.TopicCommand',
+        '--bootstrap-server',
+        cluster.bootstrap,
+        '--describe',
+        '--topic',
+        'described',
+      );
+      const text = await runProgram(command);
+      return [...text.matchAll(/Isr: ([\d,]*)/g)].map(([, isr = '']) =>
+        isr
+          .split(',')
+          .toSorted((a, b) => Number(a) - Number(b))
+          .join(','),
+      );
+    };
+    // Whom the tool asks may learn of it a moment later than the others.
+    const all = ['1,2,3', '1,2,3', '1,2,3'];
+    await expect.poll(describeTopic, patiently).toEqual(all);
+    const node = cluster.node(2);
+    await node.signal('SIGTERM');
+    await expect.poll(describeTopic, patiently).toEqual(['1,3', '1,3', '1,3']);
+    node.spawn();
+    await node.ready();
+    await expect.poll(describeTopic, patiently).toEqual(all);
+  });
+});

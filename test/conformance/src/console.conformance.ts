@@ -1,0 +1,158 @@
+/**
+ * The console in a real browser, as a newcomer uses it: a topic, a record, a group. axe-core looks at every page, and
+ * nothing that is shown is taken for markup.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { Kafka } from '@tidelog/client';
+import { createCluster, findChromium, freePorts, type TestCluster } from '@tidelog/testing';
+import { chromium, type Browser, type Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { buildConsole } from '../../../scripts/console.ts';
+import { scaled } from './support/scale.ts';
+
+const program = findChromium();
+if (typeof program !== 'string') {
+  console.log(`console tests skipped: ${program.missing}`);
+  if (process.env['CI'] === 'true') throw new Error(program.missing);
+}
+
+/** Without them it talks to its maker's hosts as soon as it starts. */
+const quietly = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run'];
+const builtPage = resolve(import.meta.dirname, '../../../packages/console/dist/page');
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+
+describe.skipIf(typeof program !== 'string')('the console', () => {
+  let cluster: TestCluster;
+  let browser: Browser;
+  let page: Page;
+  let address: string;
+  const complaints: string[] = [];
+
+  beforeAll(async () => {
+    await buildConsole(builtPage);
+    const [port = 0] = await freePorts(1);
+    address = `http://localhost:${port}/`;
+    cluster = await createCluster({ settings: { 'admin.listeners': address.slice(0, -1) } });
+    browser = await chromium.launch({ executablePath: program as string, args: quietly });
+    page = await browser.newPage({ viewport: { width: 360, height: 740 } });
+    // For what hangs: a busy machine is no defect.
+    page.setDefaultTimeout(300_000);
+    page.on('console', (message) => {
+      // A broker that is busy may say so; the page shows it and asks again.
+      const isAnswer = message.text().startsWith('Failed to load resource');
+      if (message.type() === 'error' && !isAnswer) complaints.push(message.text());
+    });
+    page.on('pageerror', (error) => complaints.push(error.message));
+    page.on('dialog', (dialog) => complaints.push(`a script of a record ran: ${dialog.message()}`));
+  });
+
+  afterAll(async () => {
+    await browser?.close();
+    await cluster?.[Symbol.asyncDispose]();
+  });
+
+  test('what the first visit loads is less than 200 KB', () => {
+    const sizes = readdirSync(builtPage).map((name) => gzipSync(readFileSync(join(builtPage, name))).length);
+    expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(200_000);
+  });
+
+  test('makes a topic, writes a record and shows it as what it is, on a small screen', async () => {
+    // It opens a moment after the broker is ready.
+    const isThere = (): Promise<boolean> =>
+      fetch(address).then(
+        ({ ok }) => ok,
+        () => false,
+      );
+    await expect.poll(isThere, { timeout: 60_000 }).toBe(true);
+    await page.goto(address);
+    await page.getByText('Ready for the first topic').waitFor();
+    await page.getByRole('link', { name: 'Topics' }).click();
+    await page.getByRole('button', { name: 'New topic' }).click();
+    await page.getByLabel('Name').fill('orders');
+    await page.getByRole('button', { name: 'Create', exact: true }).click();
+    await page.getByRole('button', { name: 'Write a record' }).click();
+    await page.getByLabel('Value', { exact: true }).fill('{"item": "<img src=x onerror=alert(1)>"}');
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await page.getByText('at offset 0').waitFor();
+    await page.getByRole('button', { name: 'Record 0@0' }).click();
+    await page.getByText('item: "<img src=x onerror=alert(1)>"').waitFor();
+    expect(await page.locator('main img').count()).toBe(0);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    expect(complaints).toEqual([]);
+  });
+
+  test('shows live what is written, and goes on by itself when its broker was away', async () => {
+    await using kafka = new Kafka(cluster.bootstrap);
+    const producer = kafka.producer();
+    await page.getByRole('switch', { name: 'Live' }).check();
+    await page.getByText('Live: what is written').waitFor();
+    await producer.send('orders', { value: 'seen at once' });
+    await page.getByText('seen at once').waitFor();
+    await cluster.stop(1);
+    await page.getByText('Interrupted').waitFor();
+    await cluster.restart(1);
+    await producer.send('orders', { value: 'seen afterwards' });
+    await page.getByText('seen afterwards').waitFor();
+    expect(await page.getByText('seen at once').count()).toBe(1);
+    expect(complaints).toEqual([]);
+  });
+
+  test('is used with the keyboard alone, from the search to a setting and to the end of a topic', async () => {
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await page.goto(`${address}#/`);
+    const press = async (...keys: readonly string[]): Promise<void> => {
+      for (const key of keys) await page.keyboard.press(key);
+    };
+    await page.getByText('The one partition is in sync').waitFor();
+    await press('/');
+    await page.locator('.window input:focus').waitFor();
+    await page.keyboard.type('orde');
+    await page.getByRole('option', { name: 'orders' }).waitFor();
+    await press('Enter');
+    await page.getByRole('link', { name: 'Settings' }).focus();
+    await press('Enter');
+    await page.getByRole('button', { name: /^retention.ms/ }).focus();
+    await press('Enter');
+    await page.getByRole('textbox', { name: 'retention.ms' }).fill('3600000');
+    await press('Enter');
+    await page.getByText('1 set here').waitFor();
+    await page.getByRole('button', { name: 'Delete topic' }).focus();
+    await press('Enter');
+    await page.locator('.window input:focus').waitFor();
+    await page.keyboard.type('orders');
+    await press('Enter');
+    await page.getByText('No topics yet').waitFor();
+    expect(complaints).toEqual([]);
+  });
+
+  test('axe-core finds nothing on any page', async () => {
+    await using kafka = new Kafka(cluster.bootstrap);
+    await kafka.admin.createTopics({ menu: { partitions: 2 } });
+    await kafka.producer().send('menu', { key: 'k', value: '{"a": [1]}', headers: { trace: '1' } });
+    await kafka.admin.resetOffsets('billing', { menu: 'earliest' });
+    const paths = ['', 'topics', 'topics/menu', 'topics/menu/partitions', 'topics/menu/groups'];
+    const others = ['topics/menu/settings', 'groups', 'groups/billing', 'brokers', 'brokers/1', 'events'];
+    for (const colorScheme of scaled(['light'] as const, ['light', 'dark'] as const)) {
+      await page.emulateMedia({ colorScheme });
+      for (const path of [...paths, ...others]) {
+        await page.goto(`${address}#/${path}`);
+        await page.locator('main h1').first().waitFor();
+        const loading = page.locator('[aria-label=Loading]');
+        await expect.poll(() => loading.count(), { timeout: 300_000 }).toBe(0);
+        await page.evaluate(axe);
+        const { violations } = await page.evaluate<{ violations: readonly Violation[] }>('axe.run()');
+        const found = violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
+        expect([path, colorScheme, found]).toEqual([path, colorScheme, []]);
+      }
+    }
+    expect(complaints).toEqual([]);
+  });
+});
+
+interface Violation {
+  readonly id: string;
+  readonly nodes: readonly { readonly html: string }[];
+}

@@ -1,0 +1,98 @@
+/** `tidelog dev`, which is `npm start`, as a person meets it: ports that are taken, data that is there, sudden ends. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freePorts } from '@tidelog/testing';
+import { patiently } from './support/patience.ts';
+
+const main = resolve(import.meta.dirname, '../../../packages/cli/src/main.ts');
+const directory = mkdtempSync(join(tmpdir(), 'tidelog-dev-'));
+const data = join(directory, 'data');
+let port: number;
+
+interface Dev {
+  readonly child: ChildProcess;
+  /** Everything printed so far. */
+  readonly output: () => string;
+  readonly ended: Promise<number | null>;
+}
+
+beforeAll(async () => {
+  port = (await freePorts(1))[0] ?? 0;
+});
+
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+function dev(...args: readonly string[]): Dev {
+  // Without HTTP, whose port others on this machine may want at the same moment.
+  const silent = ['--override', 'http.listeners=', '--override', 'admin.listeners='];
+  const command = ['--conditions=source', main, 'dev', '--data', data, ...silent, ...args];
+  const child = spawn(process.execPath, command, { stdio: ['ignore', 'pipe', 'pipe'] });
+  let text = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
+  return { child, output: () => text, ended: new Promise((done) => void child.once('close', done)) };
+}
+
+function isFree(): Promise<boolean> {
+  const server = createServer();
+  return new Promise((done) => {
+    server.once('error', () => done(false));
+    server.listen(port, '127.0.0.1', () => void server.close(() => done(true)));
+  });
+}
+
+test('a start that finds a running cluster says where it is, and a killed one leaves no broker behind', async () => {
+  const running = dev('--brokers', '1', '--port', String(port));
+  await expect.poll(running.output, patiently).toContain(`1 broker ready. Bootstrap: localhost:${port}`);
+  const second = dev();
+  expect(await second.ended).toBe(1);
+  expect(second.output()).toContain('a cluster runs on');
+  expect(second.output()).toContain(`its bootstrap servers are localhost:${port}`);
+  running.child.kill('SIGKILL');
+  await expect.poll(isFree, patiently).toBe(true);
+});
+
+test('data of another number of brokers is refused, with what to type instead', async () => {
+  const other = dev('--brokers', '3');
+  expect(await other.ended).toBe(1);
+  expect(other.output()).toContain('has the data of a cluster of 1 broker, which 3 cannot serve');
+  expect(other.output()).toContain(`dev --data ${data}`);
+});
+
+test('a port that was asked for and is taken is refused with the process that has it', async () => {
+  const server = createServer();
+  await new Promise<void>((done) => void server.listen(port, '127.0.0.1', done));
+  const asked = dev('--port', String(port));
+  expect(await asked.ended).toBe(1);
+  expect(asked.output()).toContain(`port ${port} is taken by`);
+  expect(asked.output()).toContain(`(process ${process.pid})`);
+  await new Promise((done) => void server.close(done));
+});
+
+test('SIGTERM ends it without another word, and without an error', async () => {
+  const running = dev('--port', String(port));
+  await expect.poll(running.output, patiently).toContain('Ctrl-C stops it cleanly.');
+  const said = running.output();
+  running.child.kill('SIGTERM');
+  expect(await running.ended).toBe(0);
+  expect(running.output()).toBe(said);
+});
+
+test('a broker that ends before it serves is told of while the others run', async () => {
+  const broken = join(directory, 'broken');
+  mkdirSync(join(broken, 'broker-2'), { recursive: true });
+  writeFileSync(
+    join(broken, 'broker-2/meta.properties'),
+    'version=1\nnode.id=7\ncluster.id=another\ndirectory.id=AAAAAAAAAAAAAAAAAAAB0A\n',
+  );
+  const running = dev('--data', broken, '--brokers', '3', '--port', String(port));
+  try {
+    await expect.poll(running.output, patiently).toContain('Broker 2 has ended with code 1; its log is in');
+  } finally {
+    running.child.kill('SIGTERM');
+    await running.ended;
+  }
+});

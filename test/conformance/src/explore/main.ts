@@ -1,0 +1,102 @@
+/**
+ * `npm run explore`: looks for what nobody has found yet. The simulator, the models of the unit tests, the fuzzing and
+ * the chaos take turns with fresh seeds until the time is over. Each failure is printed with the line that replays it;
+ * ends with 1 when there was one.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { readFlags } from '@tidelog/testing';
+
+const help = `npm run explore                           half an hour of fresh seeds
+npm run explore -- --minutes 120          so long
+npm run explore -- --only simulate,fuzz   some of: simulate, models, fuzz, chaos
+
+They take turns: simulate gets half of the time. What fails is printed with the line that replays it, and its whole
+output is kept in a file. A seed that found a mistake in Tidelog stays: in test/simulation/src/seeds.json, or as a
+test of its own.`;
+
+const flags = readFlags(help, {
+  minutes: { type: 'string', default: '30' },
+  only: { type: 'string', default: 'simulate,models,fuzz,chaos' },
+});
+
+interface Explorer {
+  readonly name: string;
+  /** Of a round. */
+  readonly minutes: number;
+  /** The arguments of npm run, or of vitest for the models. */
+  readonly command: (options: { readonly seed: number; readonly minutes: number }) => readonly string[];
+}
+
+const modelTests = [
+  'packages/raft/src/core/raft-core.test.ts',
+  'packages/log/src/partition/log-model.test.ts',
+  'packages/log/src/compaction/compaction-model.test.ts',
+  'packages/broker/src/replication/core/invariants.test.ts',
+  'packages/broker/src/coordinator/group/core/group-random.test.ts',
+  'packages/broker/src/coordinator/group/core/classic/classic-random.test.ts',
+];
+
+const run = (task: string, ...args: readonly string[]): string[] => ['node', 'scripts/run.mjs', task, ...args];
+
+const explorers: readonly Explorer[] = [
+  {
+    name: 'simulate',
+    minutes: 5,
+    command: ({ seed, minutes }) => run('simulate', '--seed', `${seed}`, '--minutes', `${minutes}`, '--keep'),
+  },
+  { name: 'models', minutes: 1, command: () => ['node_modules/.bin/vitest', 'run', ...modelTests] },
+  {
+    name: 'fuzz',
+    minutes: 2,
+    command: ({ seed, minutes }) => run('fuzz', '--seed', `${seed}`, '--minutes', `${minutes}`),
+  },
+  {
+    name: 'chaos',
+    minutes: 2,
+    command: ({ seed, minutes }) => run('chaos', '--seed', `${seed}`, '--minutes', `${minutes}`, '--quiet'),
+  },
+];
+
+const chosen = flags.only.split(',').map((name) => {
+  const found = explorers.find((explorer) => explorer.name === name.trim());
+  if (found === undefined) throw new Error(`no "${name}"; one of: ${explorers.map((one) => one.name).join(', ')}`);
+  return found;
+});
+const logs = mkdtempSync(join(tmpdir(), 'tidelog-explore-'));
+const findings: string[] = [];
+const endsAt = Date.now() + Number(flags.minutes) * 60_000;
+const leftMinutes = (): number => (endsAt - Date.now()) / 60_000;
+
+for (let turn = 0; leftMinutes() > 0; turn++) {
+  const explorer = chosen[turn % chosen.length];
+  if (explorer !== undefined) explore(explorer, turn);
+}
+console.log(findings.length === 0 ? '\nexplore: nothing found' : `\nexplore: found\n${findings.join('\n')}`);
+process.exitCode = findings.length === 0 ? 0 : 1;
+
+function explore({ name, minutes, command }: Explorer, turn: number): void {
+  const seed = Math.floor(Math.random() * 0x7fff_0000);
+  const limit = Math.max(0.2, Math.min(minutes, leftMinutes())).toFixed(1);
+  const [program = '', ...args] = command({ seed, minutes: Number(limit) });
+  const { status, stdout, stderr } = spawnSync(program, args, {
+    encoding: 'utf8',
+    maxBuffer: 1024 ** 3,
+    env: { ...process.env, TIDELOG_SEED: `${seed}`, TIDELOG_SEEDS: '100' },
+  });
+  const output = stripVTControlCharacters(`${stdout}\n${stderr}`);
+  const summary = output.split('\n').findLast((line) => /^(simulate: |socket: |chaos recovery| +Tests )/.test(line));
+  console.log(`${name} from seed ${seed}, ${limit} min: ${summary?.trim() ?? ''}`);
+  if (status === 0) return;
+  const log = join(logs, `${turn}-${name}.log`);
+  writeFileSync(log, output);
+  const failures = output.split('\n').filter((line) => /FAILED|^\w[\w ]*: .*(lost|twice)|Error: seed/.test(line));
+  for (const line of failures.slice(0, 5)) console.log(`  ${line.trim()}`);
+  const replays = new Set(Array.from(output.matchAll(/npm run \w+ -- .*--seed .*/g), ([line]) => line));
+  const models = `TIDELOG_SEED=${seed} TIDELOG_SEEDS=100 npx vitest run ${modelTests.join(' ')}`;
+  const lines = name === 'models' ? [models] : replays.size > 0 ? [...replays] : [`${program} ${args.join(' ')}`];
+  findings.push(...lines.map((line) => `  ${line}   # ${log}`));
+}

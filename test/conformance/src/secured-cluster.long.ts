@@ -1,0 +1,304 @@
+/**
+ * Three nodes from a server.properties as Apache Kafka's documentation has them: key stores of keytool, users from
+ * `storage format`, SASL_SSL between all nodes and for clients, an authorizer. kcat, kafkajs, Java's client and our own
+ * log in by each mechanism, and Kafka's tools for users, ACLs, quotas and delegation tokens work.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Kafka, type SaslLogin } from '@tidelog/client';
+import { findKcat, findLibrdkafka, freePorts } from '@tidelog/testing';
+import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { hasKafka, java } from './support/java.ts';
+import { runProgram } from './support/shell.ts';
+import { clusterId, TidelogProcess, type Settings } from './support/tidelog-process.ts';
+import {
+  openTokenEndpoint,
+  signedToken,
+  tokenAudience,
+  tokenIssuer,
+  type TokenEndpoint,
+} from './support/token-issuer.ts';
+
+const kcat = findKcat();
+const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
+type Mechanism = (typeof mechanisms)[number];
+const security = 'org.apache.kafka.common.security';
+const plain = `${security}.plain.PlainLoginModule required`;
+const scram = `${security}.scram.ScramLoginModule required`;
+const bearer = `${security}.oauthbearer.OAuthBearerLoginModule required`;
+const validator = `${security}.oauthbearer.OAuthBearerValidatorCallbackHandler`;
+const login = (user: string): string => `username="${user}" password="${user}-secret"`;
+/** On lines of their own, as the documentation has them. */
+const plainUsers = ['admin', 'alice'].map((user) => `\\\n    user_${user}="${user}-secret"`).join(' ');
+const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
+const storePassword = 'test1234';
+
+describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafka documents it', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelog-secured-'));
+  const file = (name: string): string => join(directory, name);
+  let endpoint: TokenEndpoint;
+  let nodes: readonly TidelogProcess[] = [];
+  let bootstrap = '';
+
+  beforeAll(async () => {
+    endpoint = await openTokenEndpoint();
+    await makeStores(directory);
+    nodes = await makeNodes(directory, endpoint);
+    bootstrap = nodes.map((node) => node.bootstrap).join(',');
+    for (const node of nodes) node.spawn();
+    await Promise.all(nodes.map((node) => node.ready()));
+  });
+
+  afterAll(async () => {
+    await Promise.all(nodes.map((node) => node.signal('SIGKILL')));
+    await endpoint?.[Symbol.asyncDispose]();
+    rmSync(directory, { recursive: true, force: true });
+  });
+
+  /** Of Kafka's programs, as `user`. */
+  const clientProperties = (mechanism: Mechanism, user: string, jaas?: string): string => {
+    const module = { PLAIN: plain, 'SCRAM-SHA-256': scram, 'SCRAM-SHA-512': scram, OAUTHBEARER: bearer }[mechanism];
+    const path = file(`${mechanism}-${user}.properties`);
+    const lines = [
+      'security.protocol=SASL_SSL',
+      `sasl.mechanism=${mechanism}`,
+      `ssl.truststore.location=${file('client.truststore.jks')}`,
+      `ssl.truststore.password=${storePassword}`,
+      ...(mechanism === 'OAUTHBEARER'
+        ? [
+            `sasl.jaas.config=${module};`,
+            `sasl.login.callback.handler.class=${security}.oauthbearer.OAuthBearerLoginCallbackHandler`,
+            `sasl.oauthbearer.token.endpoint.url=${endpoint.tokensUrl}`,
+            `sasl.oauthbearer.client.credentials.client.id=${user}`,
+            'sasl.oauthbearer.client.credentials.client.secret=any',
+          ]
+        : [`sasl.jaas.config=${jaas ?? `${module} ${login(user)}`};`]),
+    ];
+    writeFileSync(path, lines.join('\n'));
+    return path;
+  };
+  /** One of Kafka's programs. */
+  const tool = (name: string, { as, stdin }: { as: string; stdin?: string }, ...args: string[]): Promise<string> => {
+    const { program, args: flags } = java(`org.apache.kafka.tools.${name}`, '--bootstrap-server', bootstrap);
+    const allowed = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${endpoint.tokensUrl}`;
+    const run = { program, args: [allowed, ...flags, '--command-config', as, ...args] };
+    return runProgram(stdin === undefined ? run : { ...run, stdin });
+  };
+  const asAdmin = (name: string, ...args: string[]): Promise<string> =>
+    tool(name, { as: clientProperties('SCRAM-SHA-512', 'admin') }, ...args);
+  const ours = (sasl: SaslLogin): Kafka =>
+    new Kafka({ brokers: bootstrap, tls: { ca: readFileSync(file('authority.pem')) }, sasl });
+
+  test('whom kafka-configs makes and kafka-acls allows writes by each mechanism with each client', async () => {
+    const alice = ['--entity-type', 'users', '--entity-name', 'alice'];
+    const password = 'SCRAM-SHA-256=[password=alice-secret],SCRAM-SHA-512=[iterations=8192,password=alice-secret]';
+    await asAdmin('ConfigCommand', ...alice, '--alter', '--add-config', password);
+    expect(await asAdmin('ConfigCommand', ...alice, '--describe')).toContain('iterations=8192');
+    await asAdmin('TopicCommand', '--create', '--topic', 'doors', '--partitions', '3', '--replication-factor', '3');
+    const plainly = { mechanism: 'PLAIN', username: 'alice', password: 'alice-secret' } as const;
+    await expect(writeByOurs(plainly)).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
+    const byToken = { mechanism: 'OAUTHBEARER', token: () => signedToken('alice') } as const;
+    const allow = ['--add', '--allow-principal', 'User:alice', '--topic', 'doors'];
+    await asAdmin('AclCommand', ...allow, '--producer');
+    await asAdmin('AclCommand', ...allow, '--consumer', '--group', 'readers');
+    expect(await asAdmin('AclCommand', '--list', '--topic', 'doors')).toMatch(/User:alice.*operation=WRITE/);
+
+    for (const mechanism of mechanisms) {
+      await writeByKcat(mechanism);
+      await writeByKafkaJs(mechanism);
+      await writeByJava(mechanism);
+      await writeByOurs(mechanism === 'OAUTHBEARER' ? byToken : { ...plainly, mechanism });
+    }
+    const seen: string[] = [];
+    await using kafka = ours(byToken);
+    for await (const { value } of kafka.consumer({ group: 'readers', topics: ['doors'], stopAtEnd: true })) {
+      seen.push(String(value));
+    }
+    const writers = ['java', 'kafkajs', 'kcat', 'ours'];
+    expect(seen.toSorted()).toEqual(writers.flatMap((writer) => mechanisms.map((by) => `${writer} ${by}`)).toSorted());
+
+    const remove = ['--remove', '--force', '--allow-principal', 'User:alice', '--topic', 'doors', '--producer'];
+    await asAdmin('AclCommand', ...remove);
+    await expect(writeByKcat('PLAIN')).rejects.toThrow(/authorization failed/i);
+  });
+
+  test('kafka-configs sets a quota of a user, shows it and takes it away', async () => {
+    const alice = ['--entity-type', 'users', '--entity-name', 'alice'];
+    await asAdmin('ConfigCommand', ...alice, '--alter', '--add-config', 'producer_byte_rate=1048576');
+    expect(await asAdmin('ConfigCommand', ...alice, '--describe')).toContain('producer_byte_rate=1048576.0');
+    await asAdmin('ConfigCommand', ...alice, '--alter', '--delete-config', 'producer_byte_rate');
+    expect(await asAdmin('ConfigCommand', ...alice, '--describe')).not.toContain('producer_byte_rate');
+  });
+
+  test('kafka-delegation-tokens makes a token, by which Java and our client log in as its owner', async () => {
+    const tokens = (...what: string[]): Promise<string> => asAdmin('DelegationTokenCommand', ...what);
+    const made = await tokens('--create', '--max-life-time-period', '-1', '--renewer-principal', 'User:alice');
+    const [id = '', hmac = ''] = /^(\S{22})\s+(\S{88})\s.*User:admin/m.exec(made)?.slice(1) ?? [];
+    for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
+      await using kafka = ours({ mechanism, username: id, password: hmac, isToken: true });
+      expect(await kafka.admin.listTopics()).toContain('doors');
+      const jaas = `${scram} username="${id}" password="${hmac}" tokenauth="true"`;
+      const as = clientProperties(mechanism, 'token', jaas);
+      expect(await tool('TopicCommand', { as }, '--list')).toContain('doors');
+    }
+    expect(await tokens('--describe')).toContain(hmac);
+    expect(await tokens('--renew', '--renew-time-period', '-1', '--hmac', hmac)).toContain('renew');
+    await tokens('--expire', '--expiry-time-period', '-1', '--hmac', hmac);
+    expect(await tokens('--describe')).not.toContain(hmac);
+  });
+
+  test("the log says so when a client does not trust the nodes' certificate", async () => {
+    const foreign = ['-X', 'security.protocol=SASL_SSL', '-X', 'sasl.mechanisms=PLAIN', '-X', 'sasl.username=alice'];
+    const ask = ['-b', nodes[0]?.bootstrap ?? '', '-L', '-m', '5', ...foreign, '-X', 'sasl.password=alice-secret'];
+    await expect(runProgram({ program: 'kcat', args: ask })).rejects.toThrow(/certificate verify failed/i);
+    expect(nodes[0]?.output()).toContain("it does not trust this node's certificate");
+  });
+
+  async function writeByKcat(mechanism: Mechanism): Promise<void> {
+    const options = {
+      'bootstrap.servers': bootstrap,
+      'security.protocol': 'SASL_SSL',
+      'ssl.ca.location': file('authority.pem'),
+      'sasl.mechanisms': mechanism,
+    };
+    if (mechanism === 'OAUTHBEARER') return await writeByLibrdkafka({ ...options, ...oidc(endpoint) });
+    const input = file('kcat-input');
+    writeFileSync(input, `kcat ${mechanism}\n`);
+    const login = { 'sasl.username': 'alice', 'sasl.password': 'alice-secret', 'message.timeout.ms': 30_000 };
+    const args = Object.entries({ ...options, ...login }).flatMap((entry) => ['-X', entry.join('=')]);
+    await runProgram({ program: 'kcat', args: ['-P', '-t', 'doors', ...args], stdin: input });
+  }
+
+  async function writeByKafkaJs(mechanism: Mechanism): Promise<void> {
+    const sasl =
+      mechanism === 'OAUTHBEARER'
+        ? { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: signedToken('alice') }) }
+        : { mechanism: mechanism.toLowerCase(), username: 'alice', password: 'alice-secret' };
+    const kafka = new KafkaJs({
+      brokers: bootstrap.split(','),
+      ssl: { ca: readFileSync(file('authority.pem'), 'utf8') },
+      sasl: sasl as SASLOptions,
+      logLevel: logLevel.NOTHING,
+    });
+    const producer = kafka.producer();
+    await producer.connect();
+    await producer.send({ topic: 'doors', messages: [{ value: `kafkajs ${mechanism}` }] });
+    await producer.disconnect();
+  }
+
+  async function writeByJava(mechanism: Mechanism): Promise<void> {
+    const input = file('java-input');
+    writeFileSync(input, `java ${mechanism}\n`);
+    await tool('ConsoleProducer', { as: clientProperties(mechanism, 'alice'), stdin: input }, '--topic', 'doors');
+  }
+
+  async function writeByOurs(sasl: SaslLogin): Promise<void> {
+    await using kafka = ours(sasl);
+    await kafka.producer().send('doors', { value: `ours ${sasl.mechanism}` });
+  }
+});
+
+/** As librdkafka calls it. */
+const oidc = ({ tokensUrl }: TokenEndpoint): Record<string, string> => ({
+  'sasl.oauthbearer.method': 'oidc',
+  'sasl.oauthbearer.token.endpoint.url': tokensUrl,
+  'sasl.oauthbearer.client.id': 'alice',
+  'sasl.oauthbearer.client.secret': 'any',
+});
+
+/** The library that kcat consists of: Debian builds kcat without what fetches tokens. */
+async function writeByLibrdkafka(options: Readonly<Record<string, string>>): Promise<void> {
+  const modules = findLibrdkafka();
+  if (typeof modules !== 'string') throw new Error(modules.missing);
+  const program = [
+    'import json, sys',
+    'from confluent_kafka import Producer',
+    'producer = Producer(json.loads(sys.argv[1]))',
+    "producer.produce('doors', 'kcat OAUTHBEARER')",
+    'sys.exit(producer.flush(60))',
+  ].join('\n');
+  const args = ['-c', program, JSON.stringify(options)];
+  await runProgram({ program: 'python3', args, environment: { PYTHONPATH: modules } });
+}
+
+const keytool = (...args: string[]): Promise<string> =>
+  runProgram({ program: 'keytool', args: [...args, '-storepass', storePassword, '-noprompt'] });
+
+/** An authority, a key store for the nodes that it has signed, and trust stores, all named as in the documentation. */
+async function makeStores(directory: string): Promise<void> {
+  const [authority = '', server = '', ca = '', request = '', signed = ''] = [
+    'authority.jks',
+    'server.keystore.jks',
+    'authority.pem',
+    'server.csr',
+    'server.pem',
+  ].map((name) => join(directory, name));
+  const make = ['-genkeypair', '-keyalg', 'EC', '-validity', '30'];
+  const names = ['-ext', 'SAN=DNS:localhost,IP:127.0.0.1'];
+  await keytool(...make, '-keystore', authority, '-alias', 'caroot', '-dname', 'CN=authority', '-ext', 'bc:c');
+  await keytool('-exportcert', '-rfc', '-keystore', authority, '-alias', 'caroot', '-file', ca);
+  await keytool(...make, '-keystore', server, '-alias', 'localhost', '-dname', 'CN=localhost', ...names);
+  await keytool('-certreq', '-keystore', server, '-alias', 'localhost', '-file', request);
+  const sign = ['-gencert', '-rfc', '-keystore', authority, '-alias', 'caroot', '-infile', request, '-outfile', signed];
+  await keytool(...sign, ...names);
+  for (const store of [server, join(directory, 'server.truststore.jks'), join(directory, 'client.truststore.jks')]) {
+    await keytool('-importcert', '-keystore', store, '-alias', 'CARoot', '-file', ca);
+  }
+  await keytool('-importcert', '-keystore', server, '-alias', 'localhost', '-file', signed);
+}
+
+/** The same on all nodes. */
+const protection = (directory: string, keysUrl: string): Settings => ({
+  'ssl.keystore.location': join(directory, 'server.keystore.jks'),
+  'ssl.keystore.password': storePassword,
+  'ssl.key.password': storePassword,
+  'ssl.truststore.location': join(directory, 'server.truststore.jks'),
+  'ssl.truststore.password': storePassword,
+  'sasl.enabled.mechanisms': mechanisms.join(','),
+  'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512',
+  'sasl.mechanism.controller.protocol': 'PLAIN',
+  'listener.name.controller.plain.sasl.jaas.config': `${plain} ${login('admin')} user_admin="admin-secret";`,
+  'listener.name.sasl_ssl.plain.sasl.jaas.config': `${plain} ${login('admin')} ${plainUsers};`,
+  'listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config': `${scram} ${login('admin')};`,
+  'listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config': `${scram} ${login('admin')};`,
+  'listener.name.sasl_ssl.oauthbearer.sasl.jaas.config': `${bearer};`,
+  'listener.name.sasl_ssl.oauthbearer.sasl.server.callback.handler.class': validator,
+  'sasl.oauthbearer.jwks.endpoint.url': keysUrl,
+  'sasl.oauthbearer.expected.audience': tokenAudience,
+  'sasl.oauthbearer.expected.issuer': tokenIssuer,
+  'delegation.token.secret.key': 'of the cluster',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:admin',
+});
+
+/** Formatted, and not started. */
+async function makeNodes(directory: string, { keysUrl }: TokenEndpoint): Promise<TidelogProcess[]> {
+  const ports = await freePorts(9);
+  const ids = [1, 2, 3];
+  const portsOf = (id: number): number[] => ports.slice((id - 1) * 3);
+  return await Promise.all(
+    ids.map(async (nodeId) => {
+      const [port = 0, controllerPort = 0, httpPort = 0] = portsOf(nodeId);
+      const node = new TidelogProcess({ nodeId, port, httpPort, directory: join(directory, `node-${nodeId}`) });
+      mkdirSync(node.directory);
+      node.configure({
+        'process.roles': 'broker,controller',
+        'node.id': nodeId,
+        'controller.quorum.voters': ids.map((id) => `${id}@127.0.0.1:${portsOf(id)[1]}`).join(','),
+        listeners: `SASL_SSL://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+        'controller.listener.names': 'CONTROLLER',
+        'listener.security.protocol.map': 'CONTROLLER:SASL_SSL,SASL_SSL:SASL_SSL',
+        'security.inter.broker.protocol': 'SASL_SSL',
+        'log.dirs': node.dataDirectory,
+        'http.listeners': `http://127.0.0.1:${httpPort}`,
+        ...protection(directory, keysUrl),
+      });
+      const format = ['storage', 'format', '-t', clusterId, '-c', join(node.directory, 'server.properties')];
+      const admin = ['--add-scram', 'SCRAM-SHA-512=[name="admin",password="admin-secret"]'];
+      await runProgram({ program: process.execPath, args: ['--conditions=source', main, ...format, ...admin] });
+      return node;
+    }),
+  );
+}

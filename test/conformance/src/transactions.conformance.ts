@@ -1,0 +1,97 @@
+/**
+ * Transactions of real clients against three broker processes: Apache Kafka's own producer, which lets the brokers add
+ * partitions and gets a new epoch for each transaction, kafkajs, which does it all by itself as older clients do, and
+ * Kafka's own tool, which ends what a producer has left open.
+ */
+import { join } from 'node:path';
+import { Kafka as Tidelog } from '@tidelog/client';
+import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { hasKafka, java } from './support/java.ts';
+import { runProgram } from './support/shell.ts';
+import { TidelogCluster } from './support/tidelog-process.ts';
+
+let cluster: TidelogCluster;
+let kafka: KafkaClient;
+let reader: Tidelog;
+
+beforeAll(async () => {
+  cluster = await TidelogCluster.start({ brokers: 3 });
+  const { Kafka, logLevel } = kafkajs;
+  const retry = { retries: 60, initialRetryTime: 50, maxRetryTime: 1000 };
+  kafka = new Kafka({ brokers: cluster.bootstrap.split(','), logLevel: logLevel.NOTHING, retry });
+  reader = new Tidelog(cluster.bootstrap);
+});
+afterAll(async () => {
+  await reader?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+async function createTopic(topic: string): Promise<void> {
+  const admin = kafka.admin();
+  await admin.connect();
+  await admin.createTopics({ topics: [{ topic, numPartitions: 3, replicationFactor: 3 }], waitForLeaders: true });
+  await admin.disconnect();
+}
+
+async function valuesIn(topic: string, isolation: 'read_committed' | 'read_uncommitted'): Promise<string[]> {
+  const values: string[] = [];
+  for await (const { messages } of reader.consumer({ topics: [topic], isolation, stopAtEnd: true }).batches()) {
+    for (const { value } of messages) values.push(value?.toString() ?? '');
+  }
+  return values.sort();
+}
+
+const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
+
+function tidelog(...args: string[]): Promise<string> {
+  const all = ['--conditions=source', main, ...args, '--bootstrap-server', cluster.bootstrap];
+  return runProgram({ program: process.execPath, args: all });
+}
+
+test.skipIf(!hasKafka)('what Java commits in many small transactions is there once', async () => {
+  const records = 5000;
+  await createTopic('java');
+  const size = ['--num-records', String(records), '--record-size', '50', '--throughput', '-1'];
+  const transaction = ['--transactional-id', 'perf', '--transaction-duration-ms', '20'];
+  const to = ['--bootstrap-server', cluster.bootstrap, '--topic', 'java'];
+  await runProgram(java('org.apache.kafka.tools.ProducerPerformance', ...to, ...size, ...transaction));
+  expect(await valuesIn('java', 'read_committed')).toHaveLength(records);
+});
+
+test.skipIf(!hasKafka)(
+  'kafkajs: records and offsets count when the transaction is committed, and never when it is aborted',
+  async () => {
+    await createTopic('out');
+    const producer = kafka.producer({ transactionalId: 'kafkajs', maxInFlightRequests: 1, idempotent: true });
+    await producer.connect();
+    const admin = kafka.admin();
+    await admin.connect();
+    const committed = async (): Promise<string | undefined> => {
+      return (await admin.fetchOffsets({ groupId: 'copier', topics: ['out'] }))[0]?.partitions[0]?.offset;
+    };
+    for (const [round, ends] of ['commit', 'abort', 'commit', 'abort'].entries()) {
+      const transaction = await producer.transaction();
+      const messages = [0, 1, 2].map((each) => ({ value: `${ends} ${round} ${each}`, partition: each }));
+      await transaction.send({ topic: 'out', messages });
+      const partitions = [{ partition: 0, offset: String(10 + round) }];
+      await transaction.sendOffsets({ consumerGroupId: 'copier', topics: [{ topic: 'out', partitions }] });
+      if (ends === 'commit') await transaction.commit();
+      else await transaction.abort();
+      await expect.poll(committed, { timeout: 20_000 }).toBe(String(10 + round - (round % 2)));
+    }
+    const at = ['--bootstrap-server', cluster.bootstrap];
+    expect(await tidelog('transactions', 'list')).toMatch(/kafkajs .* CompleteAbort/);
+    const open = await producer.transaction();
+    await open.send({ topic: 'out', messages: [{ value: 'open', partition: 0 }] });
+    expect(await tidelog('transactions', 'describe', 'kafkajs')).toMatch(/Ongoing, begun .*\n.*\n *out +0/);
+    const terminate = ['forceTerminateTransaction', '--transactionalId', 'kafkajs'];
+    await runProgram(java('org.apache.kafka.tools.TransactionsCommand', ...at, ...terminate));
+    await expect(open.commit()).rejects.toThrow();
+    const seen = await valuesIn('out', 'read_committed');
+    expect(seen).toEqual([0, 2].flatMap((round) => [0, 1, 2].map((each) => `commit ${round} ${each}`)));
+    expect(await valuesIn('out', 'read_uncommitted')).toHaveLength(13);
+    await producer.disconnect();
+    await admin.disconnect();
+  },
+);
