@@ -21,7 +21,7 @@ tests:
       - { eval_time: 15m, alertname: TidelogBrokerDown }
       - { eval_time: 15m, alertname: TidelogNoActiveController }
       - { eval_time: 15m, alertname: TidelogOfflinePartitions }
-      - { eval_time: 15m, alertname: TidelogWritesRefused }
+      - { eval_time: 15m, alertname: TidelogWritesRejected }
       - { eval_time: 15m, alertname: TidelogReplicasBehind }
       - { eval_time: 15m, alertname: TidelogBrokerFenced }
       - { eval_time: 15m, alertname: TidelogGroupBehind }
@@ -48,7 +48,7 @@ tests:
               do: Start it again, and read the end of its log. Until then a second one that fails may stop writes.
       - { eval_time: 15m, alertname: TidelogNoActiveController }
       - { eval_time: 15m, alertname: TidelogOfflinePartitions }
-      - { eval_time: 15m, alertname: TidelogWritesRefused }
+      - { eval_time: 15m, alertname: TidelogWritesRejected }
       - { eval_time: 15m, alertname: TidelogReplicasBehind }
       - { eval_time: 15m, alertname: TidelogBrokerFenced }
 
@@ -80,7 +80,7 @@ tests:
           - exp_labels: { severity: warning, instance: a, path: /data }
             exp_annotations:
               summary: 5% are free on /data of a
-              do: Lower retention.bytes or retention.ms of large topics, or move partitions away, before writes are refused.
+              do: Lower retention.bytes or retention.ms of large topics, or move partitions away, before writes are rejected.
       - { eval_time: 18m, alertname: TidelogDiskFillsUp }
       - eval_time: 18m
         alertname: TidelogDiskFull

@@ -24,12 +24,12 @@ groups:
         annotations:
           summary: '{{ $value }} partitions can be neither read nor written'
           do: Start the brokers that have their replicas (tidelog topics describe --unavailable-partitions).
-      - alert: TidelogWritesRefused
+      - alert: TidelogWritesRejected
         expr: sum(kafka_server_replicamanager_underminisrpartitioncount) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value }} partitions have fewer replicas in sync than min.insync.replicas, and refuse acks=all'
+          summary: '{{ $value }} partitions have fewer replicas in sync than min.insync.replicas, and reject acks=all'
           do: Bring back the brokers that are down or behind; lowering min.insync.replicas gives up what it protects.
       - alert: TidelogReplicasBehind
         expr: >-
@@ -69,7 +69,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value | humanizePercentage }} are free on {{ $labels.path }} of {{ $labels.instance }}'
-          do: Lower retention.bytes or retention.ms of large topics, or move partitions away, before writes are refused.
+          do: Lower retention.bytes or retention.ms of large topics, or move partitions away, before writes are rejected.
       - alert: TidelogGroupBehind
         expr: max by (group, topic) (tidelog_group_lag_seconds) > 600
         for: 5m

@@ -14,10 +14,10 @@ test('in CI a skipped test fails, unless there is a reason for it', () => {
       'skipped: a full disk: nothing lost (only root may mount a small tmpfs)',
     ],
     skipped: 2,
-    refused: 1,
+    rejected: 1,
   });
 });
 
 test('elsewhere it is only named', () => {
-  expect(judgeSkipped(results, { isCi: false })).toMatchObject({ skipped: 2, refused: 0 });
+  expect(judgeSkipped(results, { isCi: false })).toMatchObject({ skipped: 2, rejected: 0 });
 });

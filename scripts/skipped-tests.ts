@@ -17,7 +17,7 @@ export interface SkippedTests {
   readonly lines: readonly string[];
   readonly skipped: number;
   /** How many of them count as failed. */
-  readonly refused: number;
+  readonly rejected: number;
 }
 
 export function judgeSkipped(results: readonly TestResult[], { isCi }: { readonly isCi: boolean }): SkippedTests {
@@ -27,9 +27,9 @@ export function judgeSkipped(results: readonly TestResult[], { isCi }: { readonl
     return {
       name,
       reason: reason ?? (isCi ? 'which CI does not allow' : undefined),
-      refused: isCi && reason === undefined,
+      rejected: isCi && reason === undefined,
     };
   });
   const lines = judged.map(({ name, reason }) => `skipped: ${name}${reason === undefined ? '' : ` (${reason})`}`);
-  return { lines, skipped: names.length, refused: judged.filter(({ refused }) => refused).length };
+  return { lines, skipped: names.length, rejected: judged.filter(({ rejected }) => rejected).length };
 }

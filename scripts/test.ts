@@ -111,9 +111,9 @@ async function runVitest(step: Step): Promise<Counts> {
   try {
     const { numPassedTests, numFailedTests, testResults } = readReport(report);
     const results = testResults.flatMap(({ assertionResults }) => assertionResults);
-    const { lines, skipped, refused } = judgeSkipped(results, { isCi: process.env['CI'] === 'true' });
+    const { lines, skipped, rejected } = judgeSkipped(results, { isCi: process.env['CI'] === 'true' });
     for (const line of lines) console.log(line);
-    return { passed: numPassedTests, failed: Math.max(numFailedTests, ok ? 0 : 1) + refused, skipped };
+    return { passed: numPassedTests, failed: Math.max(numFailedTests, ok ? 0 : 1) + rejected, skipped };
   } catch {
     return { passed: 0, failed: 1, skipped: 0 };
   } finally {

@@ -39,7 +39,7 @@ export const dashboards: readonly Dashboard[] = [
       },
       {
         title: 'Under min.insync.replicas',
-        about: 'Writes with acks=all are refused.',
+        about: 'Writes with acks=all are rejected.',
         badFrom: 1,
         of: { partitions: 'sum(kafka_server_replicamanager_underminisrpartitioncount)' },
       },
@@ -80,7 +80,7 @@ export const dashboards: readonly Dashboard[] = [
       {
         title: 'Free disk space',
         unit: 'percentunit',
-        about: 'Writes are refused when it is gone.',
+        about: 'Writes are rejected when it is gone.',
         of: { '{{instance}} {{path}}': 'tidelog_log_directory_free_bytes / tidelog_log_directory_size_bytes' },
       },
       {
@@ -128,10 +128,11 @@ export const dashboards: readonly Dashboard[] = [
         of: { '{{topic}}': ofTopic('bytesout') },
       },
       {
-        title: 'Writes refused',
+        title: 'Writes rejected',
         about: 'The log of the broker, or of the producer, says why.',
         of: {
-          refused: 'sum(rate(kafka_server_brokertopicmetrics_failedproducerequests_total{topic=""}[$__rate_interval]))',
+          rejected:
+            'sum(rate(kafka_server_brokertopicmetrics_failedproducerequests_total{topic=""}[$__rate_interval]))',
         },
       },
       {
@@ -310,11 +311,11 @@ export const dashboards: readonly Dashboard[] = [
         },
       },
       {
-        title: 'Connections made and refused',
+        title: 'Connections made and rejected',
         about: 'Many new ones: clients that do not keep theirs.',
         of: {
           made: 'sum(rate(kafka_server_socket_server_metrics_connection_creation_total[$__rate_interval]))',
-          refused: 'sum(rate(kafka_network_acceptor_refusedconnections_total[$__rate_interval])) or vector(0)',
+          rejected: 'sum(rate(kafka_network_acceptor_refusedconnections_total[$__rate_interval])) or vector(0)',
         },
       },
     ],

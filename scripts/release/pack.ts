@@ -61,7 +61,7 @@ async function stageLibrary(
     // Of a server: metrics over HTTP and JSON logs, which a library neither has nor loads.
     external: ['fastify', 'pino', 'prom-client'],
     plugins: [builtins],
-    banner: { js: refusalOfOldNode(name) },
+    banner: { js: rejectionOfOldNode(name) },
     // From where native libraries would be loaded: a project may have other versions of them than these.
     define: { 'import.meta.url': '"file:///"' },
     minifyWhitespace: true,
@@ -73,7 +73,7 @@ async function stageLibrary(
 }
 
 /** npm only warns where a version is too old; what is missing would fail later, and say less. */
-function refusalOfOldNode(name: string): string {
+function rejectionOfOldNode(name: string): string {
   const [major, minor] = oldestNode.slice('node'.length).split('.');
   return `{
     const [major, minor] = process.versions.node.split('.').map(Number);

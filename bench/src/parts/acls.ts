@@ -1,4 +1,4 @@
-/** What authorisation costs: produce with 10,000 access control lists, against a broker without an authorizer. */
+/** What authorization costs: produce with 10,000 access control lists, against a broker without an authorizer. */
 import { must } from '@tidelog/core';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType, CreateAcls } from '@tidelog/protocol';
 import { BrokerProcess, tidelog } from '../support/broker-process.ts';
@@ -61,7 +61,7 @@ async function start(broker: BrokerProcess, entries: typeof acls): Promise<Conte
   await firstAcknowledgedRecord(connection, 'warm');
   for (let at = 0; at < entries.length; at += atOnce) {
     const { results } = await connection.send(CreateAcls, { creations: entries.slice(at, at + atOnce) });
-    if (results.some(({ errorCode }) => errorCode !== 0)) throw new Error('lists were refused');
+    if (results.some(({ errorCode }) => errorCode !== 0)) throw new Error('lists were rejected');
   }
   return { broker, connection, usesTls: false };
 }

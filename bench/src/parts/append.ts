@@ -82,7 +82,7 @@ async function throughLog(log: PartitionLog, batch: Buffer, turns: number): Prom
     for (const copy of turn) {
       const context = { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() } as const;
       const outcome = log.append(Chunks.of(copy), context);
-      if (outcome.kind !== 'accepted') throw new Error(outcome.kind === 'refused' ? outcome.detail : outcome.kind);
+      if (outcome.kind !== 'accepted') throw new Error(outcome.kind === 'rejected' ? outcome.detail : outcome.kind);
     }
     do await endOfTurn();
     while (log.nextOffset > log.logEndOffset);

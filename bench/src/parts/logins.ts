@@ -45,7 +45,7 @@ export const logins: Part = {
         await pause(everyMs);
       }
       const { count, failed } = await told;
-      if (failed > 0) throw new Error(`${failed} logins were refused`);
+      if (failed > 0) throw new Error(`${failed} logins were rejected`);
       if (round < 0) continue;
       waits.push(...own);
       paces.push(count / seconds);

@@ -78,10 +78,10 @@ async function writeToAll(connection: Connection, topic: { name: string; partiti
     const partitionData = open.map((index) => ({ index, records: Chunks.of(oneRecord()) }));
     const topicData = [{ name: topic.name, partitionData }];
     const { responses } = await connection.send(Produce, { acks: 1, timeoutMs: 30_000, topicData }, { version: 9 });
-    const refused = (responses[0]?.partitionResponses ?? []).filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
-    open = refused.map(({ index }) => index);
+    const rejected = (responses[0]?.partitionResponses ?? []).filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
+    open = rejected.map(({ index }) => index);
     if (performance.now() > deadline) {
-      throw new Error(`${open.length} partitions refuse: ${errorName(refused[0]?.errorCode ?? 0)}`);
+      throw new Error(`${open.length} partitions reject: ${errorName(rejected[0]?.errorCode ?? 0)}`);
     }
     if (open.length > 0) await new Promise((done) => void setTimeout(done, 100));
   }

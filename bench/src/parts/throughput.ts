@@ -137,7 +137,7 @@ async function onBroker(bench: Bench, shape: BenchShape, kind: LoadOrder['kind']
   const end = await logEndOffset(bench.connection, topic);
   const expected = shape.requests * produceRequest(topic, shape).records;
   if (end !== expected)
-    throw new Error(`${bench.broker.name}: ${topic} ends at ${end}, not at ${expected}: requests were refused`);
+    throw new Error(`${bench.broker.name}: ${topic} ends at ${end}, not at ${expected}: requests were rejected`);
   const result =
     kind === 'produce' ? produced : await sample(bench, { shape, pid: bench.broker.pid, order: { ...order, kind } });
   await bench.connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });

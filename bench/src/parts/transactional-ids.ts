@@ -27,7 +27,7 @@ export const transactionalIds: Part = {
     await firstAcknowledgedRecord(connection, 'warm');
     await firstTransaction(broker.port);
     const before = residentBytes(broker.pid);
-    await inLanes({ count, lanes: 200 }, (i) => initialise(connection, idOf(i)));
+    await inLanes({ count, lanes: 200 }, (i) => initialize(connection, idOf(i)));
     connection.close();
     await pause(5000);
     const grown = (residentBytes(broker.pid) - before) / (1 << 20);
@@ -54,7 +54,7 @@ async function firstTransaction(port: number): Promise<void> {
     .transaction((transaction) => transaction.send('warm', { value: null }));
 }
 
-async function initialise(connection: Connection, transactionalId: string): Promise<void> {
+async function initialize(connection: Connection, transactionalId: string): Promise<void> {
   const { errorCode } = await connection.send(InitProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
   if (errorCode !== ErrorCode.NONE) throw new Error(`${transactionalId}: ${errorName(errorCode)}`);
 }

@@ -58,7 +58,7 @@ async function run(order: LoadOrder): Promise<LoadResult> {
   if (order.keepsConnection === true) kept.set(order.port, socket);
   else socket.destroy();
   const bytes = requests * produce.batchBytes;
-  // A fetch that brought nothing, or a refusal, would be quick: what came back must hold what was asked for.
+  // A fetch that brought nothing, or a rejection, would be quick: what came back must hold what was asked for.
   if (order.kind === 'fetch' && received < bytes) throw new Error(`fetched ${received} of ${bytes} bytes`);
   return { seconds, records: requests * produce.records, bytes };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { assign } from './classic-assignors.ts';
 
-test('range gives neighbours to neighbours and covers every partition once', () => {
+test('range gives neighbors to neighbors and covers every partition once', () => {
   const candidates = ['c', 'a', 'b'].map((memberId) => ({ memberId, owned: [] }));
   const assigned = assign('range', candidates, 7);
   expect([...assigned]).toEqual([

@@ -54,7 +54,7 @@ export class ClassicMember implements GroupMember {
 
   async beat(): Promise<void> {
     const errorCode = await this.#heartbeat();
-    if (errorCode !== ErrorCode.NONE) throw new Error(`a heartbeat was refused: ${errorName(errorCode)}`);
+    if (errorCode !== ErrorCode.NONE) throw new Error(`a heartbeat was rejected: ${errorName(errorCode)}`);
   }
 
   async leave(): Promise<void> {
@@ -176,7 +176,7 @@ export class ClassicMember implements GroupMember {
         await this.#nap.sleep(retryMs);
         return;
       default:
-        throw new Error(`the group ${this.#options.groupId} refuses a member: ${errorName(errorCode)}`);
+        throw new Error(`the group ${this.#options.groupId} rejects a member: ${errorName(errorCode)}`);
     }
   }
 }

@@ -36,7 +36,7 @@ export class ConsumerMember implements GroupMember {
 
   async beat(): Promise<void> {
     const { errorCode } = await this.#heartbeat();
-    if (errorCode !== ErrorCode.NONE) throw new Error(`a heartbeat was refused: ${errorName(errorCode)}`);
+    if (errorCode !== ErrorCode.NONE) throw new Error(`a heartbeat was rejected: ${errorName(errorCode)}`);
   }
 
   async leave(): Promise<void> {
@@ -82,7 +82,7 @@ export class ConsumerMember implements GroupMember {
       case ErrorCode.COORDINATOR_NOT_AVAILABLE:
         return retryMs;
       default:
-        throw new Error(`the group ${this.#options.groupId} refuses a member: ${errorName(errorCode)}`);
+        throw new Error(`the group ${this.#options.groupId} rejects a member: ${errorName(errorCode)}`);
     }
     this.#epoch = memberEpoch;
     if (assignment !== null) this.#take(assignment.topicPartitions.flatMap(({ partitions }) => partitions));

@@ -46,7 +46,7 @@ async function send(producer: Connection, topic: string): Promise<void> {
   const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
   const answer = await producer.send(Produce, { acks: -1, timeoutMs: 30_000, topicData }, { version: 9 });
   const code = answer.responses[0]?.partitionResponses[0]?.errorCode;
-  if (code !== ErrorCode.NONE) throw new Error(`a record was refused: ${errorName(code ?? -1)}`);
+  if (code !== ErrorCode.NONE) throw new Error(`a record was rejected: ${errorName(code ?? -1)}`);
 }
 
 /** When the record at the offset was there. */

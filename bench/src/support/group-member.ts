@@ -18,9 +18,9 @@ export interface GroupMember {
   readonly settledIn: number | undefined;
   /** How many partitions it had to give up so far. */
   readonly givenUp: number;
-  /** Joins, and stays a member until it leaves or stops; rejects when the coordinator refuses for good. */
+  /** Joins, and stays a member until it leaves or stops; rejects when the coordinator rejects for good. */
   run(): Promise<void>;
-  /** One heartbeat of a member at rest; rejects when it is refused. */
+  /** One heartbeat of a member at rest; rejects when it is rejected. */
   beat(): Promise<void>;
   /** Stops, and says so to the coordinator. */
   leave(): Promise<void>;

@@ -35,7 +35,7 @@ export interface Commit {
   readonly member?: { readonly memberId: string; readonly generation: number };
 }
 
-/** Commits, and throws when any of it was refused. */
+/** Commits, and throws when any of it was rejected. */
 export async function commitOffsets(connection: Connection, { group, topic, offsets, member }: Commit): Promise<void> {
   const partitions = Array.from(offsets, ([partitionIndex, committedOffset]) => {
     return { partitionIndex, committedOffset, committedMetadata: '' };
@@ -48,7 +48,7 @@ export async function commitOffsets(connection: Connection, { group, topic, offs
   };
   const response = await connection.send(OffsetCommit, request, { version: 8 });
   for (const { errorCode } of response.topics.flatMap((one) => one.partitions)) {
-    if (errorCode !== ErrorCode.NONE) throw new Error(`a commit of ${group} was refused: ${errorName(errorCode)}`);
+    if (errorCode !== ErrorCode.NONE) throw new Error(`a commit of ${group} was rejected: ${errorName(errorCode)}`);
   }
 }
 

@@ -56,7 +56,7 @@ export async function roundOfTurns(contenders: readonly Contender[], round: Roun
   const expected = round.shape.requests * produceRequest(topic, round.shape).records;
   for (const { broker, connection } of contenders) {
     const end = await logEndOffset(connection, topic);
-    if (end !== expected) throw new Error(`${broker.name} refused requests: ${topic} ends at ${end}, not ${expected}`);
+    if (end !== expected) throw new Error(`${broker.name} rejected requests: ${topic} ends at ${end}, not ${expected}`);
     await connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });
   }
   await pause(500);

@@ -7,7 +7,7 @@ import type {
   PartitionMarkers,
   ProducerIds,
   TransactionCoordinator,
-  TransactionGate,
+  TransactionVerifier,
 } from '@tidelog/coordinator';
 import type { Logger, Metrics, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
@@ -49,7 +49,7 @@ export interface BrokerParts {
   readonly producerIds: ProducerIds;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
-  readonly gate: TransactionGate;
+  readonly gate: TransactionVerifier;
   readonly markers: PartitionMarkers;
 }
 

@@ -18,7 +18,7 @@ import {
   PartitionMarkers,
   ProducerIds,
   TransactionCoordinator,
-  TransactionGate,
+  TransactionVerifier,
 } from '@tidelog/coordinator';
 import { zeroUuid, type Logger, type Metrics, type Timer, type Uuid, type World } from '@tidelog/core';
 import type { DirectoryStatus, LogStore } from '@tidelog/log';
@@ -30,8 +30,8 @@ import { brokerHandlers } from './broker-handlers.ts';
 import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
-import { Comeback, lateReplicas, type LateReplica } from './lifecycle/core/comeback.ts';
 import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
+import { lateReplicas, RestartReadiness, type LateReplica } from './lifecycle/core/restart-readiness.ts';
 import { Replicas } from './replication/replicas.ts';
 import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
@@ -64,7 +64,7 @@ export type BrokerStart = Omit<BrokerIdentity, 'nodeId' | 'clusterId'>;
 const topicCreationWaitMs = 2000;
 
 export class Broker {
-  /** Resolves when the controller has unfenced this broker; rejects when it refuses it for good. */
+  /** Resolves when the controller has unfenced this broker; rejects when it rejects it for good. */
   readonly ready: Promise<void>;
   readonly replicas: Replicas;
   readonly groups: GroupCoordinator;
@@ -73,7 +73,7 @@ export class Broker {
   readonly lags: GroupLags;
   readonly #retention: GroupRetention;
   readonly #producerIds: ProducerIds;
-  readonly #gate: TransactionGate;
+  readonly #gate: TransactionVerifier;
   readonly #markers: PartitionMarkers;
   readonly #options: BrokerOptions;
   readonly #topicCreation: TopicCreation;
@@ -81,7 +81,7 @@ export class Broker {
   readonly #timers: Timer[] = [];
   #lifecycle: BrokerLifecycle | undefined;
   #onStopped: (() => void) | undefined;
-  readonly #comeback = new Comeback();
+  readonly #comeback = new RestartReadiness();
   #closed = false;
 
   constructor(options: BrokerOptions) {
@@ -139,7 +139,7 @@ export class Broker {
     const here = { nodeId, coordinator: this.transactions };
     const verifies = (): boolean => store.producerRules.transactionVerification;
     const image = (): MetadataImage => replicas.image;
-    this.#gate = new TransactionGate({ ...transactions, world, peers, timeoutMs, here, image, verifies });
+    this.#gate = new TransactionVerifier({ ...transactions, world, peers, timeoutMs, here, image, verifies });
     this.#topicCreation = new TopicCreation({
       world,
       logger,

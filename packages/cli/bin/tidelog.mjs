@@ -9,7 +9,7 @@ import process, { env, version } from 'node:process';
 
 const bundle = new URL('../dist/bundle/main.js', import.meta.url);
 if (existsSync(bundle)) {
-  refuseOldNode();
+  rejectOldNode();
   silenceExperiments();
   const cache = env.NODE_COMPILE_CACHE ?? join(env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'tidelog');
   const { status } = module.enableCompileCache(cache);
@@ -27,7 +27,7 @@ if (existsSync(bundle)) {
   await import(new URL('../../../scripts/run.mjs', import.meta.url).href);
 }
 
-function refuseOldNode() {
+function rejectOldNode() {
   const [major, minor] = version.slice(1).split('.').map(Number);
   if (major > 22 || (major === 22 && minor >= 15)) return;
   console.error(`tidelog needs Node 22.15 or newer; this is ${version}`);

@@ -10,7 +10,7 @@ test('reads addresses as people write them', () => {
   expect(parseBrokers(['a.example:1'])).toEqual([{ host: 'a.example', port: 1 }]);
 });
 
-test('refuses what is no address, and says how to write one', () => {
+test('rejects what is no address, and says how to write one', () => {
   for (const text of ['http://a:9092', 'a:b', 'a:0', 'a:70000', '::1'])
     expect(() => parseBrokers(text)).toThrow('write it as host:port');
   expect(() => parseBrokers(' , ')).toThrow('No broker to start with');

@@ -5,7 +5,7 @@ import { ErrorCode, Fetch, OffsetFetch, OffsetForLeaderEpoch, type Api, type Res
 import { expect, test } from 'vitest';
 import { parseBrokers } from './bootstrap.ts';
 import { Cluster } from './cluster/cluster.ts';
-import type { Exchange } from './cluster/exchange.ts';
+import type { RequestEvent } from './cluster/request-event.ts';
 import { Consumer } from './consumer/consumer.ts';
 import { Kafka } from './kafka.ts';
 import { shareCluster } from './testing/shared-cluster.ts';
@@ -16,12 +16,12 @@ const ten = Array.from({ length: 10 }, (_, i) => ({ value: String(i) }));
 
 /** Says of the first questions for a group's offsets that they came from an earlier epoch of the member. */
 class ForgetfulCluster extends Cluster {
-  refusals = 3;
+  rejections = 3;
 
   override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
     const answer = await super.send<A>(...args);
-    if (args[1].name !== OffsetFetch.name || this.refusals === 0) return answer;
-    this.refusals--;
+    if (args[1].name !== OffsetFetch.name || this.rejections === 0) return answer;
+    this.rejections--;
     const { groups } = answer as ResponseOf<typeof OffsetFetch>;
     const stale = groups.map((group) => ({ ...group, errorCode: ErrorCode.STALE_MEMBER_EPOCH, topics: [] }));
     return Object.assign(answer as object, { groups: stale }) as ResponseOf<A>;
@@ -39,7 +39,7 @@ test('a member whose epoch is out of date when it asks where to begin asks again
   await using consumer = new Consumer(cluster, options, () => undefined);
   const seen: string[] = [];
   for await (const { value } of consumer) seen.push(String(value));
-  expect([cluster.refusals, seen]).toEqual([0, ['8', '9']]);
+  expect([cluster.rejections, seen]).toEqual([0, ['8', '9']]);
 });
 
 /** Its leaders were just elected: in their first answers they do not know yet how far all replicas are. */
@@ -70,12 +70,12 @@ test('a consumer that stops at the end reads all there is, also from a leader th
 
 /** Its brokers have not heard of a topic, for as long as they are asked where its log ends. */
 class DeafCluster extends Cluster {
-  refusals = 5;
+  rejections = 5;
 
   override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
     const answer = await super.send<A>(...args);
-    if (args[1].name !== OffsetForLeaderEpoch.name || this.refusals === 0) return answer;
-    this.refusals--;
+    if (args[1].name !== OffsetForLeaderEpoch.name || this.rejections === 0) return answer;
+    this.rejections--;
     const { topics } = answer as ResponseOf<typeof OffsetForLeaderEpoch>;
     for (const one of topics.flatMap(({ partitions }) => partitions)) {
       Object.assign(one, { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
@@ -88,7 +88,7 @@ test('a consumer whose position cannot be checked looks where its partition is b
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ unchecked: {} });
   const asked: string[] = [];
-  const watcher = { onSent: ({ api }: Exchange): void => void asked.push(api.name) };
+  const watcher = { onSent: ({ api }: RequestEvent): void => void asked.push(api.name) };
   const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'deaf', watcher };
   await using cluster = new DeafCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
   await using consumer = new Consumer(cluster, { topics: ['unchecked'] }, () => undefined);
@@ -98,7 +98,7 @@ test('a consumer whose position cannot be checked looks where its partition is b
     if (seen.push(String(value)) === 2) break;
     await kafka.producer().send('unchecked', { value: 'b' });
   }
-  expect([seen, cluster.refusals]).toEqual([['a', 'b'], 0]);
+  expect([seen, cluster.rejections]).toEqual([['a', 'b'], 0]);
   const checks = asked.filter((name) => name === 'OffsetForLeaderEpoch' || name === 'Metadata').join(' ');
   expect(checks).not.toContain('OffsetForLeaderEpoch OffsetForLeaderEpoch');
 });

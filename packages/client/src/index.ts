@@ -1,6 +1,6 @@
 /** The client for Tidelog and Apache Kafka. What is not exported here is not for applications. */
 export { Kafka, type KafkaOptions } from './kafka.ts';
-export type { OwnLogin, PasswordLogin, SaslLogin, TokenAnswer, TokenLogin } from './sasl.ts';
+export type { CustomSaslMechanism, PasswordLogin, SaslOptions, TokenAnswer, TokenLogin } from './sasl.ts';
 export { Chunks } from '@tidelog/core';
 /** What `cluster.ask` takes, and what stands in the answers. */
 export {
@@ -30,10 +30,10 @@ export {
 } from '@tidelog/protocol';
 export { murmur2 } from './producer/core/murmur2.ts';
 export { parseBrokers } from './bootstrap.ts';
-export { check, KafkaError, refused, type ClientErrorCode, type KafkaErrorCode } from './kafka-error.ts';
+export { check, KafkaError, rejected, type ClientErrorCode, type KafkaErrorCode } from './kafka-error.ts';
 export { Producer, type SendOptions as ProducerSendOptions } from './producer/producer.ts';
 export type { Transaction } from './producer/transaction.ts';
-export type { GroupMemberPlace, OffsetToCommit } from './producer/transactional-id.ts';
+export type { ConsumerGroupMetadata, OffsetToCommit } from './producer/transactional-id.ts';
 export type { Partitioner, PartitionerInput, ProducerOptions } from './producer/options.ts';
 export type { Delivery, HeadersInput, PlainRecord, TypedRecord } from './producer/record.ts';
 export type { Admin, ClusterDescription } from './admin/admin.ts';
@@ -46,7 +46,7 @@ export type { ElectionOptions, ElectionType } from './admin/elections.ts';
 export type { Feature, UpdateFeaturesOptions } from './admin/features.ts';
 export type { Group, GroupMember, ListedGroup, ListGroupsOptions, RemoveMembersOptions } from './admin/groups.ts';
 export type { LogDirectory, ReplicaLog } from './admin/log-dirs.ts';
-export type { PartitionsByTopic, Place } from './admin/partitions.ts';
+export type { PartitionsByTopic } from './admin/partitions.ts';
 export type { MetadataQuorum, NewRaftVoter, QuorumMember, RaftVoter } from './admin/quorum.ts';
 export type { EntityQuotas, QuotaChange, QuotaEntity, QuotaFilter, QuotaKey } from './admin/quotas.ts';
 export type { NewReplicas, Reassignment, ReassignmentOptions } from './admin/reassignments.ts';
@@ -69,7 +69,7 @@ export {
   type SendOptions,
   type TopicOptions,
 } from './cluster/cluster.ts';
-export type { Exchange, ExchangeWatcher } from './cluster/exchange.ts';
+export type { ExchangeWatcher, RequestEvent } from './cluster/request-event.ts';
 export type { Prometheus } from './telemetry/metrics.ts';
 export type { ProcessEvent, ProduceEvent } from './telemetry/tracing.ts';
 export type { Coordinator } from './cluster/coordinators.ts';
@@ -83,7 +83,7 @@ export type { FailedMessage } from './consumer/dead-letters.ts';
 export type { Handler, RunOptions } from './consumer/handler-run.ts';
 export type { Message, OnInvalid } from './consumer/message.ts';
 export type { Assignment } from './consumer/core/assignment.ts';
-export type { Assignor, OwnWordsAssignor, Subscriber, WordsOfMember } from './consumer/core/assignors/assignor.ts';
+export type { Assignor, RawAssignor, Subscriber, RawSubscription } from './consumer/core/assignors/assignor.ts';
 export { range } from './consumer/core/assignors/range.ts';
 export { roundRobin } from './consumer/core/assignors/round-robin.ts';
 export { cooperativeSticky, sticky } from './consumer/core/assignors/sticky.ts';
@@ -95,3 +95,4 @@ export {
   type KafkajsRegistry,
 } from './serde/schema-registry.ts';
 export { topic, type TopicSerdes, type TypedTopic } from './serde/topic.ts';
+export type { TopicPartition } from '@tidelog/core';

@@ -53,10 +53,10 @@ export class KafkaError extends Error {
 }
 
 /**
- * What a broker refused: `Cannot create topic orders: INVALID_PARTITIONS (its own words). What to do.` Use it for codes
+ * What a broker rejected: `Cannot create topic orders: INVALID_PARTITIONS (its own words). What to do.` Use it for codes
  * other than NONE.
  */
-export function refused(what: string, errorCode: number, message?: string | null, cause?: unknown): KafkaError {
+export function rejected(what: string, errorCode: number, message?: string | null, cause?: unknown): KafkaError {
   const code = nameOf(errorCode);
   const detail = message === undefined || message === null || message === '' ? '' : ` (${message.replace(/\.$/, '')})`;
   const todo = advice[code];
@@ -64,9 +64,9 @@ export function refused(what: string, errorCode: number, message?: string | null
   return new KafkaError(code, text, cause === undefined ? {} : { cause });
 }
 
-/** Throws `refused` unless the code is NONE. */
+/** Throws `rejected` unless the code is NONE. */
 export function check(what: string, errorCode: number, message?: string | null): void {
-  if (errorCode !== ErrorCode.NONE) throw refused(what, errorCode, message);
+  if (errorCode !== ErrorCode.NONE) throw rejected(what, errorCode, message);
 }
 
 /** What the layers below throw, as a KafkaError; anything else is a defect and comes back as it is. */
@@ -162,11 +162,11 @@ const advice = {
   PRODUCER_FENCED: 'Another producer with the same transactional id has taken over: close this one',
   INVALID_PRODUCER_EPOCH: 'Another producer with the same transactional id has taken over: close this one',
   FENCED_INSTANCE_ID: 'Another member with the same group instance id has taken over: close this one',
-  INVALID_RECORD: 'The broker refuses the content: a compacted topic, for instance, takes no record without a key',
+  INVALID_RECORD: 'The broker rejects the content: a compacted topic, for instance, takes no record without a key',
   INVALID_TIMESTAMP: 'The timestamp is too far from the time of the broker: check both clocks',
   NON_EMPTY_GROUP: 'Stop the members of the group first',
   THROTTLING_QUOTA_EXCEEDED: 'Ask for less at once, or raise the quota',
-  POLICY_VIOLATION: "The cluster's own policy refuses it",
+  POLICY_VIOLATION: "The cluster's own policy rejects it",
   DELEGATION_TOKEN_AUTH_DISABLED: 'Set delegation.token.secret.key on the brokers and controllers',
   DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: 'Tokens are for who has logged in, and not with a token',
   DELEGATION_TOKEN_NOT_FOUND: 'There is none with that HMAC',

@@ -7,13 +7,13 @@ import type { ConnectionSecurity } from '@tidelog/net';
 import { Admin } from './admin/admin.ts';
 import { parseBrokers } from './bootstrap.ts';
 import { Cluster } from './cluster/cluster.ts';
-import type { ExchangeWatcher } from './cluster/exchange.ts';
+import type { ExchangeWatcher } from './cluster/request-event.ts';
 import { consoleLogger } from './console-logger.ts';
 import { Consumer } from './consumer/consumer.ts';
 import type { ConsumerOptions, MessageOf, TopicChoice } from './consumer/options.ts';
 import type { ProducerOptions } from './producer/options.ts';
 import { Producer } from './producer/producer.ts';
-import { mechanismOf, type SaslLogin } from './sasl.ts';
+import { mechanismOf, type SaslOptions } from './sasl.ts';
 import { ClientMetrics, type Prometheus } from './telemetry/metrics.ts';
 import { tlsOf, type TlsChoice } from './tls.ts';
 
@@ -26,7 +26,7 @@ export interface KafkaOptions {
    */
   readonly tls?: TlsChoice | undefined;
   /** How to log in, where brokers ask for that: `{ mechanism: 'SCRAM-SHA-512', username, password }`. */
-  readonly sasl?: SaslLogin | undefined;
+  readonly sasl?: SaslOptions | undefined;
   /** @internal For programs that secure connections for more than a client: in the place of `tls` and `sasl`. */
   readonly security?: ConnectionSecurity | undefined;
   /** Opens connections in its own way, through a proxy for instance; secured by it too where there is `tls`. */

@@ -29,15 +29,15 @@ export interface TokenLogin {
  *
  * @example { mechanism: 'X-TICKET', async *login() { yield Buffer.from(await ticket()); } }
  */
-export interface OwnLogin {
+export interface CustomSaslMechanism {
   readonly mechanism: string;
   readonly login: ClientMechanism['login'];
 }
 
-export type SaslLogin = PasswordLogin | TokenLogin | OwnLogin;
+export type SaslOptions = PasswordLogin | TokenLogin | CustomSaslMechanism;
 
 /** Throws INVALID_ARGUMENT when something is missing. */
-export function mechanismOf(sasl: SaslLogin, random: Random): ClientMechanism {
+export function mechanismOf(sasl: SaslOptions, random: Random): ClientMechanism {
   if ('login' in sasl) return { name: sasl.mechanism, login: sasl.login };
   if ('token' in sasl) return bearerLogin(async (broker) => tokenOf(await sasl.token(broker)));
   const { mechanism, username, password } = sasl;

@@ -10,7 +10,7 @@ function texts(object: Record<string, string>): ReadonlyMap<string, string> {
   return new Map(Object.entries(object));
 }
 
-test('a topic config is parsed, or refused for its first offence', () => {
+test('a topic config is parsed, or rejected for its first offence', () => {
   expect(validateTopicConfig(texts({ 'retention.ms': '5' })).get('retention.ms')).toBe(5);
   expect(() => validateTopicConfig(texts({ 'retention.m': '5' }))).toThrow(
     'Unknown topic config name: retention.m (did you mean retention.ms?)',
@@ -89,6 +89,6 @@ test.each([
   ['log.cleaner.io.buffer.load.factor', '0'],
   ['log.cleaner.io.buffer.load.factor', '-1'],
   ['log.cleaner.io.buffer.load.factor', '90'],
-])('%s=%s is refused: the cleaner could not work with it', (name, text) => {
+])('%s=%s is rejected: the cleaner could not work with it', (name, text) => {
   expect(() => validateDynamicBrokerConfig(texts({ [name]: text }), { clusterDefault: true })).toThrow(/Value must/);
 });

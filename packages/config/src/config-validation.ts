@@ -48,7 +48,7 @@ export function validateDynamicBrokerConfig(
   for (const [name, text] of texts) {
     const definition = brokerDefinition(name);
     if (definition === undefined) throw unknownKey(configDefinitions.broker, name, 'broker');
-    // A node judges this class when it starts, and refuses one that it cannot stand in for.
+    // A node judges this class when it starts, and rejects one that it cannot stand in for.
     const isReadAtStart = definition.update === 'read-only' || name === 'principal.builder.class';
     if (isReadAtStart || (isListenerKey(name) && !changeableOfListener.test(name))) {
       throw new ConfigError(
@@ -68,14 +68,14 @@ export function validateDynamicBrokerConfig(
     if (name === overridesKey) limitsByAddress(text);
     out.set(name, enforcedValue(definition, text));
   }
-  if (texts.has(perAddressKey) || texts.has(overridesKey)) refuseLockOut(new Map([...(options.below ?? []), ...texts]));
+  if (texts.has(perAddressKey) || texts.has(overridesKey)) rejectLockOut(new Map([...(options.below ?? []), ...texts]));
   return out;
 }
 
 const perAddressKey = 'max.connections.per.ip';
 
 /** No client could connect any more, not even to take it back. */
-function refuseLockOut(texts: ReadonlyMap<string, string>): void {
+function rejectLockOut(texts: ReadonlyMap<string, string>): void {
   if (Number(texts.get(perAddressKey)) !== 0 || limitsByAddress(texts.get(overridesKey) ?? '').size > 0) return;
   throw new ConfigError(perAddressKey, `${perAddressKey} can be 0 only together with ${overridesKey}`);
 }

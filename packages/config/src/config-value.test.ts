@@ -35,7 +35,7 @@ describe('texts are parsed as Kafka parses them', () => {
   });
 });
 
-describe('what a key does not allow is refused in the words of Kafka', () => {
+describe('what a key does not allow is rejected in the words of Kafka', () => {
   test.each([
     ['preallocate', 'yes', 'Expected value to be either true or false'],
     ['segment.bytes', '1.5', 'Not a number of type INT'],

@@ -38,5 +38,5 @@ export {
 export { allowEveryoneKey, authorizerKeys, superUsersKey } from './node/extra-keys.ts';
 export { withImageSecrets } from './node/image-secrets.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
-export { refuseUnprotected } from './node/protection.ts';
+export { rejectUnprotected } from './node/protection.ts';
 export { isSecretKey } from './secret-keys.ts';

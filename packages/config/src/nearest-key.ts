@@ -1,6 +1,6 @@
 /**
  * The known key that a mistyped one probably means. Distance is the number of letters inserted, deleted, replaced or
- * swapped with their neighbour; more than a third of the key's length is not a typo but another word.
+ * swapped with their neighbor; more than a third of the key's length is not a typo but another word.
  */
 export function nearestKey(unknown: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;

@@ -135,7 +135,7 @@ export const topicSpecs = {
   'min.insync.replicas': int(1, {
     min: 1,
     synonyms: [synonym('min.insync.replicas')],
-    doc: 'In-sync replicas without which acks=all is refused.',
+    doc: 'In-sync replicas without which acks=all is rejected.',
   }),
   preallocate: boolean(false, {
     synonyms: [synonym('log.preallocate')],

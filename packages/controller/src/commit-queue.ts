@@ -1,20 +1,20 @@
 /**
- * Responses that wait until what they speak of is committed. Released in the order of their offsets; refused together
+ * Responses that wait until what they speak of is committed. Released in the order of their offsets; rejected together
  * when leadership is lost, because then nobody here knows what became of the records.
  */
 interface Waiting {
   readonly offset: number;
   readonly release: () => void;
-  readonly refuse: () => void;
+  readonly reject: () => void;
 }
 
 export class CommitQueue {
   #waiting: Waiting[] = [];
 
-  /** Resolves to `response` when the offset is committed, to what `refuse` gives when it may never be. */
-  wait<Response>(offset: number, response: Response, refuse: () => Response): Promise<Response> {
+  /** Resolves to `response` when the offset is committed, to what `reject` gives when it may never be. */
+  wait<Response>(offset: number, response: Response, reject: () => Response): Promise<Response> {
     return new Promise((resolve) => {
-      this.#waiting.push({ offset, release: () => resolve(response), refuse: () => resolve(refuse()) });
+      this.#waiting.push({ offset, release: () => resolve(response), reject: () => resolve(reject()) });
     });
   }
 
@@ -28,9 +28,9 @@ export class CommitQueue {
     if (count > 0) this.#waiting = this.#waiting.slice(count);
   }
 
-  refuseAll(): void {
+  rejectAll(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const { refuse } of waiting) refuse();
+    for (const { reject } of waiting) reject();
   }
 }

@@ -61,7 +61,7 @@ describe('Controller', () => {
     expect((await registered).errorCode).toBe(ErrorCode.NONE);
   });
 
-  it('refuses requests that waited for an activation that does not come', async () => {
+  it('rejects requests that waited for an activation that does not come', async () => {
     const harness = new ShellHarness();
     harness.quorum.win();
     const registered = harness.register(1);
@@ -115,7 +115,7 @@ describe('Controller', () => {
     expect((await again).topics[0]?.errorCode).toBe(ErrorCode.NONE);
   });
 
-  it('steps down when an append is refused', async () => {
+  it('steps down when an append is rejected', async () => {
     const harness = await active();
     const created = harness.createTopic('t');
     harness.quorum.loseSilently();
@@ -292,13 +292,13 @@ describe('Envelope', () => {
     ['no principal', { requestPrincipal: null }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
     ['a broken principal', { requestPrincipal: Buffer.alloc(4) }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
     ['an address that is none', { clientHostAddress: Buffer.alloc(5) }, ErrorCode.INVALID_REQUEST],
-  ])('refuses %s', async (_what, part, errorCode) => {
+  ])('rejects %s', async (_what, part, errorCode) => {
     const harness = await active();
     const whole = { requestData: seal('t'), requestPrincipal, clientHostAddress, ...part };
     expect(await harness.ask(Envelope, whole)).toEqual({ errorCode, responseData: null });
   });
 
-  it('refuses envelopes that no broker sent', async () => {
+  it('rejects envelopes that no broker sent', async () => {
     const harness = await active();
     const request = { requestData: seal('t'), requestPrincipal, clientHostAddress };
     const { errorCode } = await harness.ask(Envelope, request, { isPrivileged: false });

@@ -5,7 +5,7 @@
  *   standby ────────────────────────────────────────────────────────▶ active
  *      ▲        replays what others commit                              │ decides, appends, answers when committed
  *      └────────────────────────────────────────────────────────────────┘
- *        leadership lost, or an append refused: uncommitted decisions are dropped, who waits gets NOT_CONTROLLER
+ *        leadership lost, or an append rejected: uncommitted decisions are dropped, who waits gets NOT_CONTROLLER
  *
  * Everything it decides is in core/; this shell encodes, appends, waits and keeps the deadlines.
  */
@@ -30,7 +30,7 @@ import {
   type SnapshotReader,
 } from '@tidelog/raft';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
-import type { Refuse } from './api/controller-deps.ts';
+import type { Reject } from './api/controller-deps.ts';
 import { envelopeHandler } from './api/envelope.ts';
 import { controllerHandlers } from './api/handlers.ts';
 import { CommitQueue } from './commit-queue.ts';
@@ -141,7 +141,7 @@ export class Controller {
       logger,
       quorum: () => this.#quorum(),
       kraftVersion: {
-        refuse: (version) => raft.refuseKraftVersion({ epoch: this.#activeEpoch ?? -1, version }),
+        reject: (version) => raft.rejectKraftVersion({ epoch: this.#activeEpoch ?? -1, version }),
         raise: (version) => raft.upgradeKraftVersion({ epoch: this.#activeEpoch ?? -1, version }),
       },
     });
@@ -156,12 +156,12 @@ export class Controller {
    */
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
-    refuse: Refuse<Response>,
+    reject: Reject<Response>,
   ): Response | Promise<Response> {
     const activation = this.activation();
     return activation === undefined
-      ? this.#decide(decide, refuse)
-      : activation.then(() => this.#decide(decide, refuse));
+      ? this.#decide(decide, reject)
+      : activation.then(() => this.#decide(decide, reject));
   }
 
   /**
@@ -183,20 +183,20 @@ export class Controller {
 
   #decide<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
-    refuse: Refuse<Response>,
+    reject: Reject<Response>,
   ): Response | Promise<Response> {
-    if (!this.isActive) return refuse(ErrorCode.NOT_CONTROLLER, this.#notController());
+    if (!this.isActive) return reject(ErrorCode.NOT_CONTROLLER, this.#notController());
     const { records, response, divisible } = decide(this.#context());
     if (records.length > 0 && !this.#append(records, divisible === true)) {
       return this.isActive
-        ? refuse(ErrorCode.POLICY_VIOLATION, 'The request makes more records than fit into one batch.')
-        : refuse(ErrorCode.NOT_CONTROLLER, this.#notController());
+        ? reject(ErrorCode.POLICY_VIOLATION, 'The request makes more records than fit into one batch.')
+        : reject(ErrorCode.NOT_CONTROLLER, this.#notController());
     }
     // Not with every append: the next part of the controller's own work would follow in the same turn.
     if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
     if (!this.#state.hasUncommitted) return response;
     return this.#commits.wait(this.#lastAppended, response, () =>
-      refuse(ErrorCode.NOT_CONTROLLER, this.#notController()),
+      reject(ErrorCode.NOT_CONTROLLER, this.#notController()),
     );
   }
 
@@ -320,7 +320,7 @@ export class Controller {
     this.#lastAppended = -1;
     this.#sessions.clear();
     this.#state.revert();
-    this.#commits.refuseAll();
+    this.#commits.rejectAll();
     this.#periodic.submit({ kind: 'deactivated' });
   }
 

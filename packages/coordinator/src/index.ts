@@ -36,4 +36,4 @@ export { MarkerWriter, type MarkerJob, type MarkerWriterDeps } from './transacti
 export { PartitionMarkers, type TransactionMarker } from './transaction/partition-markers.ts';
 export { ProducerIds } from './transaction/producer-ids.ts';
 export { TransactionCoordinator, type TransactionCoordinatorConfig } from './transaction/transaction-coordinator.ts';
-export { admissionError, TransactionGate } from './transaction/transaction-gate.ts';
+export { admissionError, TransactionVerifier } from './transaction/transaction-verifier.ts';

@@ -64,3 +64,4 @@ export { WindowedRate, type Windows } from './windowed-rate.ts';
 export { coordinatorPartition, javaStringHash } from './java-hash.ts';
 export { isLegalTopicName, topicNameProblem } from './topic-name.ts';
 export { counted } from './counted.ts';
+export type { TopicPartition } from './topic-partition.ts';

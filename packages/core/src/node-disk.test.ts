@@ -10,7 +10,7 @@ const makeRoot = (): string => mkdtempSync(join(tmpdir(), 'tidelog-disk-'));
 
 testDiskContract('node disk', () => ({ disk: new NodeDisk(), root: makeRoot() }));
 
-test('a lock held by another process is refused, and free again once that process is gone', () => {
+test('a lock held by another process is rejected, and free again once that process is gone', () => {
   const path = `${makeRoot()}/.lock`;
   const script = `
     import { NodeDisk } from ${JSON.stringify(new URL('./node-disk.ts', import.meta.url).pathname)};

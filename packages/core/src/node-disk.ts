@@ -14,7 +14,7 @@ const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', '
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
 
-/** Windows refuses to sync a directory; its file system keeps a journal of what happens to them. */
+/** Windows rejects to sync a directory; its file system keeps a journal of what happens to them. */
 const syncsDirectories = process.platform !== 'win32';
 
 export class NodeDisk implements Disk {

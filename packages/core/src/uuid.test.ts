@@ -13,7 +13,7 @@ test('a UUID is written as the bytes that it is read from', () => {
 });
 
 test.each(['', 'short', `${zeroUuid}A`, `!${zeroUuid.slice(1)}`, `${zeroUuid.slice(1)}!`, `${zeroUuid.slice(1)}é`])(
-  'what is no UUID is refused: "%s"',
+  'what is no UUID is rejected: "%s"',
   (text) => {
     expect(writeUuid(text, Buffer.alloc(16), 0)).toBe(false);
   },

@@ -1,6 +1,6 @@
 /**
  * kafkajs's error classes, with the properties that programs look at: `name`, `retriable`, `cause`, and `type` and
- * `code` where a broker has refused something.
+ * `code` where a broker has rejected something.
  */
 import type { PartitionMetadata } from './metadata.ts';
 

@@ -1,5 +1,5 @@
 /** The events that producers, consumers and the admin client have in common: each request to a broker. */
-import type { Exchange, ExchangeWatcher } from '@tidelog/client';
+import type { RequestEvent, ExchangeWatcher } from '@tidelog/client';
 import type { Events } from './events.ts';
 
 export interface NetworkEvents<Owner extends string> {
@@ -63,7 +63,7 @@ export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafk
   };
 }
 
-function requestOf({ api, version = 0, askedAt: createdAt }: Exchange, sentAt: number) {
+function requestOf({ api, version = 0, askedAt: createdAt }: RequestEvent, sentAt: number) {
   const { key: apiKey, name: apiName } = api;
   return { apiKey, apiName, apiVersion: version, createdAt, sentAt, pendingDuration: sentAt - createdAt };
 }

@@ -1,5 +1,5 @@
 /** How programs for kafkajs log in: by its own mechanisms, or by a plugin's `authenticationProvider` (Amazon MSK). */
-import type { SaslLogin } from '@tidelog/client';
+import type { SaslOptions } from '@tidelog/client';
 import type { Logger } from './logger.ts';
 
 export interface OauthbearerProviderResponse {
@@ -44,7 +44,7 @@ export interface Mechanism {
   authenticationProvider: (args: AuthenticationProviderArgs) => Authenticator;
 }
 
-export function loginOf(sasl: SASLOptions | Mechanism, logger: Logger): SaslLogin {
+export function loginOf(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
   if ('authenticationProvider' in sasl) return pluginLogin(sasl, logger);
   const { mechanism } = sasl;
   switch (mechanism) {
@@ -73,7 +73,7 @@ interface Question {
 }
 
 /** The plugin asks when it likes, and the client wants to be given what to ask: one waits for the other. */
-function pluginLogin({ mechanism, authenticationProvider }: Mechanism, logger: Logger): SaslLogin {
+function pluginLogin({ mechanism, authenticationProvider }: Mechanism, logger: Logger): SaslOptions {
   return {
     mechanism: mechanism.toUpperCase(),
     async *login({ host, port }) {

@@ -18,7 +18,7 @@ export type {
   ReadOptions,
   ReadOutcome,
   RecordError,
-  Refused,
+  Rejected,
   SegmentInfo,
   TimestampedOffset,
   VerificationGuard,

@@ -9,7 +9,7 @@ import type { Uuid } from '@tidelog/core';
 
 /** What every record may carry besides its own fields. */
 export interface RecordExtras {
-  /** The metadata.version from which a reader must understand this record; an older reader refuses to go on. */
+  /** The metadata.version from which a reader must understand this record; an older reader rejects to go on. */
   readonly requiredLevel?: number;
   /** Raw protobuf fields that this build does not know: of the record, and of the envelope around it. */
   readonly unknownFields?: Buffer;

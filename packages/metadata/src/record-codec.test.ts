@@ -62,7 +62,7 @@ test('a record of an unknown type is kept', () => {
   expect(encodeRecord(decoded)).toEqual(bytes);
 });
 
-test('a record that requires a newer level is refused, whatever its type', () => {
+test('a record that requires a newer level is rejected, whatever its type', () => {
   const newer = supportedMetadataLevel + 1;
   for (const record of [
     { ...fullRecords.topic, requiredLevel: newer },
@@ -76,7 +76,7 @@ test('a record that requires a newer level is refused, whatever its type', () =>
 });
 
 test('truncated records throw MetadataRecordError or lack fields; nothing else happens', () => {
-  let refused = 0;
+  let rejected = 0;
   for (const record of Object.values(fullRecords)) {
     const bytes = encodeRecord(record);
     for (let length = 1; length < bytes.length; length++) {
@@ -84,14 +84,14 @@ test('truncated records throw MetadataRecordError or lack fields; nothing else h
         decodeRecord(bytes.subarray(0, length));
       } catch (error) {
         expect(error).toBeInstanceOf(MetadataRecordError);
-        refused++;
+        rejected++;
       }
     }
   }
-  expect(refused).toBeGreaterThan(100);
+  expect(rejected).toBeGreaterThan(100);
 });
 
-test('values that the format cannot hold are refused', () => {
+test('values that the format cannot hold are rejected', () => {
   expect(() => encodeRecord({ ...fullRecords.topic, topicId: 'short' })).toThrow(/not a UUID/);
   expect(() => encodeRecord({ ...fullRecords.unregisterBroker, brokerEpoch: 2 ** 53 })).toThrow(/beyond 2\^53/);
   expect(() => encodeRecord({ ...fullRecords.unregisterBroker, brokerId: 1.5 })).toThrow(/not an int32/);

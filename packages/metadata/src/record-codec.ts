@@ -3,7 +3,7 @@
  *
  *   MetadataRecord { 1: required_level   10 + Kafka's record type: the record }
  *
- * A reader that is older than `required_level` refuses the record: going on without it would diverge. A record or field
+ * A reader that is older than `required_level` rejects the record: going on without it would diverge. A record or field
  * that it does not know and that does not require it is kept as bytes, so that decoding and encoding loses nothing.
  */
 import minimal, { type Writer } from 'protobufjs/dist/minimal/protobuf.min.js';

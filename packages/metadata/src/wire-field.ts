@@ -230,7 +230,7 @@ export const uuids = (number: number): Field<readonly Uuid[]> => repeated(scalar
 export const optionalInt32s = (number: number): Field<readonly number[]> => wrapped('Int32List', scalars.int32, number);
 export const optionalUuids = (number: number): Field<readonly Uuid[]> => wrapped('UuidList', scalars.uuid, number);
 
-/** The same bytes with values of a narrower type; `accept` refuses all others. */
+/** The same bytes with values of a narrower type; `accept` rejects all others. */
 export function narrowed<T extends number>(field: Field<number>, accept: (value: number) => value is T): Field<T> {
   const narrow = (value: number | undefined): T | undefined => {
     if (value === undefined) return undefined;

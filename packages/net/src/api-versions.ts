@@ -2,7 +2,7 @@
  * ApiVersions v0-5, answered from the handler table: only what is served is advertised (KIP-35, KIP-511, KIP-584). A
  * version that is not known gets the v0 body with UNSUPPORTED_VERSION and the range of ApiVersions itself.
  *
- * Produce is advertised from version 0 although 0-2 are refused, as Kafka does, because old librdkafka versions look at
+ * Produce is advertised from version 0 although 0-2 are rejected, as Kafka does, because old librdkafka versions look at
  * the lower end. Up to v3 features with a minimum of 0 are left out, because old clients choke on them.
  *
  * From v5 a client may say which node of which cluster it means to reach. A broker that is another one sends it back to

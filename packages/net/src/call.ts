@@ -7,12 +7,12 @@
  */
 import { Chunks, type Clock, type Millis } from '@tidelog/core';
 import type { ByteBudget } from './byte-budget.ts';
-import { RequestCost, type ClientPace } from './client-pace.ts';
+import { RequestCost, type ClientThrottle } from './client-throttle.ts';
 import { noResponse, type BoundHandler, type NoResponse } from './handler.ts';
 import type { ApiMeter } from './network-metrics.ts';
 import type { Peer } from './peer.ts';
 import type { PipelinedCall } from './pipeline.ts';
-import { RefusedRequestError } from './refused-request-error.ts';
+import { RejectedRequestError } from './rejected-request-error.ts';
 import type { RequestContext } from './request-context.ts';
 import type { InboundLogin } from './sasl/inbound-login.ts';
 import type { Slices, StepsTo } from './slices.ts';
@@ -26,7 +26,7 @@ export interface SharedByCalls {
     readonly responseBytes: ByteBudget;
   };
   /** Who is held back for what requests take; absent: nobody. */
-  readonly pace?: ClientPace | undefined;
+  readonly pace?: ClientThrottle | undefined;
 }
 
 /** The connection of a call. */
@@ -277,7 +277,7 @@ export class Call implements RequestContext, PipelinedCall {
       if (isTooLarge && bytes > answerBytesMin) {
         encoding.return(Chunks.empty);
         const detail = `the answer to ${this.apiName} has over ${bytes} bytes, and there is no room for more`;
-        throw new RefusedRequestError('size', `${detail}: ask for less at once`);
+        throw new RejectedRequestError('size', `${detail}: ask for less at once`);
       }
       yield;
     }

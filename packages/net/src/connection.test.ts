@@ -93,7 +93,7 @@ test('requests share one connection, are matched by correlation id and use the h
   expect((await connection.versions()).get(Metadata.key)).toEqual({ min: 1, max: 1 });
 });
 
-test('a version that is asked for is used, one that nobody serves is refused before anything is sent', async () => {
+test('a version that is asked for is used, one that nobody serves is rejected before anything is sent', async () => {
   const { bench, listener } = await start();
   const connection = connectionTo(portOf(listener));
   await connection.send(Heartbeat, beat('x'), { version: 2 });
@@ -240,7 +240,7 @@ test('the pool keeps a connection per peer, drops one, and closes all', async ()
   if (first !== undefined) expect(await codeOf(connections.send(first, Heartbeat, beat('now')))).toBe('closed');
 });
 
-test('two handlers for one API, and versions that the API lacks, are refused at construction', async () => {
+test('two handlers for one API, and versions that the API lacks, are rejected at construction', async () => {
   const bench = new Bench();
   await expect(start({ handlers: [...bench.handlers(), ...bench.handlers()] })).rejects.toThrow('two handlers');
   const wide = bind(

@@ -11,7 +11,7 @@ import { unsupportedApiVersions, withApiVersions, type AdvertisedFeatures, type 
 import { Call, type CallHeader, type CallOwner, type Served } from './call.ts';
 import type { BoundHandler, VersionRange } from './handler.ts';
 import { NetworkMetrics } from './network-metrics.ts';
-import { RefusedRequestError } from './refused-request-error.ts';
+import { RejectedRequestError } from './rejected-request-error.ts';
 import { saslHandlers } from './sasl/handlers.ts';
 import { Slices } from './slices.ts';
 
@@ -63,24 +63,24 @@ export class Dispatcher {
       assert(this.#byKey[api.key] === undefined, () => `two handlers for ${api.name}`);
       this.#byKey[api.key] = serve(handler);
     }
-    this.#unsupportedApiVersions = serve(refusingApiVersions);
+    this.#unsupportedApiVersions = serve(rejectingApiVersions);
   }
 
-  /** The call that a frame asks for, not yet started. Throws RefusedRequestError. */
+  /** The call that a frame asks for, not yet started. Throws RejectedRequestError. */
   open(frame: Chunks, owner: CallOwner, receivedAt: Millis): Call {
     const start = frame.contiguous(0, correlationIdAt);
     const apiKey = start.readInt16BE(0);
     const apiVersion = start.readInt16BE(2);
     const served = this.#byKey[apiKey];
-    if (served === undefined) throw new RefusedRequestError('api', this.#unknown(apiKey, apiVersion));
+    if (served === undefined) throw new RejectedRequestError('api', this.#unknown(apiKey, apiVersion));
     const { api, versions } = served.handler;
     if (apiKey === ApiVersions.key && frame.byteLength > apiVersionsMaxBytes) {
-      throw new RefusedRequestError('size', `an ApiVersions request of ${frame.byteLength} bytes`);
+      throw new RejectedRequestError('size', `an ApiVersions request of ${frame.byteLength} bytes`);
     }
     if (apiVersion < versions[0] || apiVersion > versions[1]) {
       if (apiKey === ApiVersions.key) return this.#openUnsupportedApiVersions(frame, owner, receivedAt);
       const range = `${versions[0]} to ${versions[1]}`;
-      throw new RefusedRequestError('version', `${api.name} v${apiVersion} is not served, only ${range}`);
+      throw new RejectedRequestError('version', `${api.name} v${apiVersion} is not served, only ${range}`);
     }
     const header = readHeader(frame, api.requestHeaderVersion(apiVersion), apiVersion);
     return new Call(served, header, frame, owner, receivedAt);
@@ -99,7 +99,7 @@ export class Dispatcher {
 }
 
 /** An ApiVersions v0 request has no fields, which is all that is said about the request that came. */
-const refusingApiVersions: BoundHandler = {
+const rejectingApiVersions: BoundHandler = {
   api: ApiVersions,
   versions: [0, 0],
   pipelined: false,
@@ -112,7 +112,7 @@ function readHeader(frame: Chunks, headerVersion: number, apiVersion: number): C
     return { apiVersion, correlationId: value.correlationId, clientId: value.clientId, bodyAt: end };
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    throw new RefusedRequestError('header', `the request's header is malformed: ${error.detail}`, error);
+    throw new RejectedRequestError('header', `the request's header is malformed: ${error.detail}`, error);
   }
 }
 

@@ -87,7 +87,7 @@ test('a frame that dribbles in is held in few pieces, and its bytes are counted'
   expect(frame?.pieces.length).toBeLessThan(50);
 });
 
-test('a length that no frame may have is refused as soon as its four bytes are there, and says what was tried', () => {
+test('a length that no frame may have is rejected as soon as its four bytes are there, and says what was tried', () => {
   expect(faultOf(Buffer.from('160301', 'hex'))).toBe('none');
   expect(faultOf(Buffer.from('16030102', 'hex'))).toBe('tls');
   expect(faultOf(Buffer.from('GET / HTTP/1.1\r\n'))).toBe('http');

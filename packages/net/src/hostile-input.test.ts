@@ -80,7 +80,7 @@ test('unknown keys, versions not served and malformed headers are closed; the li
   await serves(started);
 });
 
-test('a million tagged fields in a header and an ApiVersions of megabytes are refused (CVE-2026-111115)', async () => {
+test('a million tagged fields in a header and an ApiVersions of megabytes are rejected (CVE-2026-111115)', async () => {
   const started = await start();
   const start18 = Buffer.from('0012000300000001ffff', 'hex');
   const count = Buffer.from('c0843d', 'hex');
@@ -103,7 +103,7 @@ test('a request cut off at every length, with the connection ended, disturbs nob
   await serves(started);
 });
 
-test('a frame whose body is cut at every length is refused or served, never more', async () => {
+test('a frame whose body is cut at every length is rejected or served, never more', async () => {
   const started = await start();
   for (let length = 8; length < good.length - 4; length++) await closes(started, framed(good.subarray(4, 4 + length)));
   await serves(started);

@@ -1,6 +1,6 @@
 /**
  * One client's connection: frames in, calls through the pipeline, responses out in order. It owns the back-pressure of
- * that client and refuses to hold more of its bytes than the limits say: reading stops while too many requests wait for
+ * that client and rejects to hold more of its bytes than the limits say: reading stops while too many requests wait for
  * their answer, the client does not read what it is sent, the process holds too many requests, or it is throttled.
  *
  *   onData ─▶ frames ─▶ dispatcher.open ─▶ pipeline ─▶ outbox ─(end of turn)─▶ one gathering write
@@ -12,7 +12,7 @@
  */
 import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, Socket, World } from '@tidelog/core';
 import type { Call, CallOwner, CallStage } from './call.ts';
-import type { ClientPace } from './client-pace.ts';
+import type { ClientThrottle } from './client-throttle.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { FrameError, FrameReader } from './frame.ts';
 import type { NetworkLimits } from './limits.ts';
@@ -22,7 +22,7 @@ import { Outbox } from './outbox.ts';
 import type { PartialFrameHolder, PartialFrames } from './partial-frames.ts';
 import type { Peer } from './peer.ts';
 import { Pipeline, type PipelineOwner } from './pipeline.ts';
-import { RefusedRequestError } from './refused-request-error.ts';
+import { RejectedRequestError } from './rejected-request-error.ts';
 import { bareAnswer, bareMessageMinBytes } from './sasl/bare-messages.ts';
 import { InboundLogin, type SaslOptions } from './sasl/inbound-login.ts';
 import { adviceOn } from './tls/secure-step.ts';
@@ -43,7 +43,7 @@ export interface ConnectionShared {
   readonly turnFlush: TurnFlush;
   readonly log: RateLimitedLog;
   readonly metrics: NetworkMetrics;
-  readonly pace: ClientPace | undefined;
+  readonly pace: ClientThrottle | undefined;
   onClosed(connection: InboundConnection): void;
 }
 
@@ -188,7 +188,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   onCallFailed(call: Call, stage: CallStage, error: unknown): void {
     if (this.closed) return;
     const { apiName, apiVersion, correlationId, clientId } = call;
-    if (error instanceof RefusedRequestError) return this.#refuse(error);
+    if (error instanceof RejectedRequestError) return this.#reject(error);
     const fields = { ...this.peer, api: apiName, apiVersion, correlationId, clientId, err: error };
     const level = stage === 'decode' ? 'warn' : 'error';
     this.shared.log.write(level, `call-${stage}`, fields, failures[stage]);
@@ -251,7 +251,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
         this.#accept(frame, now);
       }
     } catch (error) {
-      this.#refuse(error);
+      this.#reject(error);
     } finally {
       this.#pumping = false;
     }
@@ -317,9 +317,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.close();
   }
 
-  #refuse(error: unknown): void {
+  #reject(error: unknown): void {
     if (error instanceof FrameError) this.#complain(`frame-${error.fault}`, `connection closed: ${error.message}`, {});
-    else if (error instanceof RefusedRequestError) {
+    else if (error instanceof RejectedRequestError) {
       this.#complain(`request-${error.reason}`, `connection closed: ${error.message}`, {});
     } else throw error;
     this.close();

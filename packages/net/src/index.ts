@@ -12,9 +12,9 @@ export {
 } from './handler.ts';
 export type { RequestContext } from './request-context.ts';
 export { Dispatcher, type DispatcherOptions } from './dispatcher.ts';
-export type { ClientPace, PacedRequest } from './client-pace.ts';
-export { ConnectionGate, type ConnectionLimits } from './connection-gate.ts';
-export { RefusedRequestError } from './refused-request-error.ts';
+export type { ClientThrottle, PacedRequest } from './client-throttle.ts';
+export { ConnectionLimiter, type ConnectionLimits } from './connection-limiter.ts';
+export { RejectedRequestError } from './rejected-request-error.ts';
 export { Slices, type StepsTo } from './slices.ts';
 export type { AdvertisedFeatures, FeatureRange } from './api-versions.ts';
 export { KafkaListener, type KafkaListenerOptions } from './kafka-listener.ts';

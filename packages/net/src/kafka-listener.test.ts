@@ -151,7 +151,7 @@ test('ApiVersions of an unknown version gets body v0 with code 35 and the connec
   expect(versionsOf(client, 1, 2).errorCode).toBe(0);
 });
 
-test('ApiVersions refuses a client that has no proper name', async () => {
+test('ApiVersions rejects a client that has no proper name', async () => {
   const { connect } = await start();
   const client = connect();
   for (const name of ['', '-x', 'x.', 'a b', 'x\n']) {

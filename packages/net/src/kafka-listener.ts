@@ -4,16 +4,21 @@
  */
 import {
   Deadlines,
+  RateLimitedLog,
   type ListeningSocket,
   type Logger,
   type Metrics,
   type Millis,
-  RateLimitedLog,
   type Socket,
   type World,
 } from '@tidelog/core';
-import type { ClientPace } from './client-pace.ts';
-import { ConnectionGate, connectionPatienceMs, type Admission, type RefusedConnection } from './connection-gate.ts';
+import type { ClientThrottle } from './client-throttle.ts';
+import {
+  ConnectionLimiter,
+  connectionPatienceMs,
+  type Admission,
+  type RejectedConnection,
+} from './connection-limiter.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { InboundConnection, type ConnectionShared } from './inbound-connection.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
@@ -35,7 +40,7 @@ export interface KafkaListenerOptions {
   /** Bytes that listeners of one process share; each has its own when left out. */
   readonly budgets?: NetworkBudgets;
   /** Where the listener's connections count; by `limits` when left out. */
-  readonly gate?: ConnectionGate | undefined;
+  readonly gate?: ConnectionLimiter | undefined;
   /** Requests that come by this listener are marked as coming from brokers and controllers. */
   readonly isPrivileged?: boolean;
   /** Plaintext when left out. */
@@ -43,7 +48,7 @@ export interface KafkaListenerOptions {
   /** Clients have to log in, whoever their certificate says they are. */
   readonly sasl?: SaslOptions | undefined;
   /** Clients are held back for what they take; nobody is when left out. */
-  readonly pace?: ClientPace | undefined;
+  readonly pace?: ClientThrottle | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
@@ -55,7 +60,7 @@ export class KafkaListener {
   readonly #options: KafkaListenerOptions;
   readonly #limits: NetworkLimits;
   readonly #shared: ConnectionShared;
-  readonly #gate: ConnectionGate;
+  readonly #gate: ConnectionLimiter;
   readonly #secure: SecureStep;
   readonly #connections = new Set<InboundConnection>();
   /** Not secure yet. */
@@ -71,7 +76,7 @@ export class KafkaListener {
     const { world, dispatcher, logger, metrics, tls, name: listenerName } = options;
     this.#limits = { ...defaultNetworkLimits, ...options.limits };
     const budgets = options.budgets ?? new NetworkBudgets(world, this.#limits);
-    this.#gate = options.gate ?? new ConnectionGate(this.#limits);
+    this.#gate = options.gate ?? new ConnectionLimiter(this.#limits);
     const log = new RateLimitedLog(world, logger);
     this.#secure = tls === undefined ? plaintext : tlsStep({ tls, listenerName, logins: budgets.logins, log });
     this.#shared = {
@@ -136,8 +141,8 @@ export class KafkaListener {
     const { name, world } = this.#options;
     const now = world.clock.monotonic();
     const admission = this.#admit(remoteAddress, now);
-    if (admission.kind === 'refused' || this.#stopping) {
-      if (admission.kind === 'refused') this.#complainOfRefusal(remoteAddress, admission);
+    if (admission.kind === 'rejected' || this.#stopping) {
+      if (admission.kind === 'rejected') this.#complainOfRejection(remoteAddress, admission);
       else this.#gate.release(remoteAddress);
       socket.handle({ onData: () => undefined, onClose: () => undefined });
       socket.destroy();
@@ -155,11 +160,11 @@ export class KafkaListener {
 
   #admit(remoteAddress: string, now: Millis): Admission {
     const admission = this.#gate.admit(remoteAddress, now);
-    if (admission.kind === 'refused') return admission;
+    if (admission.kind === 'rejected') return admission;
     const waitMs = this.#options.pace?.connectionWaitMs(remoteAddress, connectionPatienceMs) ?? 0;
     if (waitMs <= connectionPatienceMs) return { ...admission, delayMs: Math.max(admission.delayMs, waitMs) };
     this.#gate.release(remoteAddress);
-    return { kind: 'refused', limit: 'the wait for the quota connection_creation_rate', value: Math.ceil(waitMs) };
+    return { kind: 'rejected', limit: 'the wait for the quota connection_creation_rate', value: Math.ceil(waitMs) };
   }
 
   #open(socket: Socket, principal: string, servedFrom: Millis): void {
@@ -184,11 +189,11 @@ export class KafkaListener {
     this.#shared.metrics.connectionsChanged(this.#options.name, -1);
   }
 
-  #complainOfRefusal(remoteAddress: string, refused: RefusedConnection): void {
-    const { limit, value } = refused;
+  #complainOfRejection(remoteAddress: string, rejected: RejectedConnection): void {
+    const { limit, value } = rejected;
     const listener = this.#options.name;
-    this.#shared.metrics.refusedConnections.add(1, { listener });
+    this.#shared.metrics.rejectedConnections.add(1, { listener });
     const fields = { listener, remoteAddress, limit, value };
-    this.#shared.log.write('warn', `refused-${limit}`, fields, `connection refused: ${limit} is ${value}`);
+    this.#shared.log.write('warn', `rejected-${limit}`, fields, `connection refused: ${limit} is ${value}`);
   }
 }

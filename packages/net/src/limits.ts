@@ -4,7 +4,7 @@
  * shared by the listeners that are given the same NetworkBudgets.
  */
 import type { Millis } from '@tidelog/core';
-import type { ConnectionLimits } from './connection-gate.ts';
+import type { ConnectionLimits } from './connection-limiter.ts';
 
 export interface NetworkLimits extends ConnectionLimits {
   /** socket.request.max.bytes */

@@ -9,7 +9,7 @@ const known = new WeakMap<Metrics, NetworkMetrics>();
 
 export class NetworkMetrics {
   readonly expiredConnections: Counter;
-  readonly refusedConnections: Counter;
+  readonly rejectedConnections: Counter;
   readonly successfulLogins: Counter;
   readonly failedLogins: Counter;
   readonly #metrics: Metrics;
@@ -33,7 +33,7 @@ export class NetworkMetrics {
       help: 'Connections closed because they were idle, or sent a frame too slowly.',
       labels: ['listener'],
     });
-    this.refusedConnections = metrics.counter({
+    this.rejectedConnections = metrics.counter({
       name: 'kafka_network_acceptor_refusedconnections_total',
       help: 'Connections closed at once because a limit on connections was reached.',
       labels: ['listener'],

@@ -269,10 +269,10 @@ export class PeerLink {
   /** A broker that misses TLS or a login says nothing to the client: when it hangs up is all that tells of it. */
   #onEnd(): void {
     const { tls, sasl } = this.#options.security ?? {};
-    const isRefused = !this.#hasServed && this.#inFlight.length > 0;
+    const isRejected = !this.#hasServed && this.#inFlight.length > 0;
     let hint = '';
-    if (isRefused && this.#state === 'negotiating' && tls === undefined) hint = ' at once: it may ask for TLS';
-    if (isRefused && this.isReady && sasl === undefined) hint = ' at the first request: it may ask for a login';
+    if (isRejected && this.#state === 'negotiating' && tls === undefined) hint = ' at once: it may ask for TLS';
+    if (isRejected && this.isReady && sasl === undefined) hint = ' at the first request: it may ask for a login';
     this.#fail(new NetworkError('closed', `${this.#peerName} closed the connection${hint}`));
   }
 

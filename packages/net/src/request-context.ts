@@ -1,5 +1,5 @@
 /**
- * What a handler may know about the request in its hands and the connection it came by. It refuses to give out the
+ * What a handler may know about the request in its hands and the connection it came by. It rejects to give out the
  * socket: a handler answers by returning, delays the next request with `throttle` and learns of a hang-up by `onClose`.
  */
 import type { Millis } from '@tidelog/core';

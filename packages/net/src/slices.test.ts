@@ -97,18 +97,18 @@ async function serving(handlers: readonly BoundHandler[], unreadResponsesMaxByte
 
 test('while a large answer is made others are served, and only its bytes are kept', async () => {
   const { connect } = await serving([bind(large, undefined)]);
-  const [asking, neighbour] = [connect(), connect()];
+  const [asking, neighbor] = [connect(), connect()];
   asking.send(requestFrame(Metadata, 12, { topics: [] }));
   await until(() => made.length > 0);
   expect(made.length).toBeLessThan(brokerCount);
-  neighbour.apiVersions(0);
-  await until(() => neighbour.frames.length === 1);
+  neighbor.apiVersions(0);
+  await until(() => neighbor.frames.length === 1);
   expect(made.length).toBeLessThan(brokerCount);
   await until(() => asking.frames.length === 1);
   expect(made.length).toBe(brokerCount);
 });
 
-test('an answer larger than all that clients may leave unread is refused, with a line that says so', async () => {
+test('an answer larger than all that clients may leave unread is rejected, with a line that says so', async () => {
   const { connect, log } = await serving([bind(large, undefined)], 1 << 20);
   const client = connect();
   client.send(requestFrame(Metadata, 12, { topics: [] }));

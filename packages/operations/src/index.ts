@@ -1,7 +1,7 @@
 /** Cluster health, consumer lag, offset resets and broker draining, shared by the CLI and the console. */
 export { readGroup, readGroups, type GroupReader, type LagReader } from './cluster/groups.ts';
 export { readDirectories, readLogDirs, type BrokerDisk } from './cluster/log-dirs.ts';
-export { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf, type TopicPartition } from './cluster/offsets.ts';
+export { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf } from './cluster/offsets.ts';
 export { isOffline, isUnderReplicated } from './cluster/partition-health.ts';
 export { resetOffsets } from './cluster/reset-offsets.ts';
 export { createTopic, readTopic, readTopics, topicNow } from './cluster/topics.ts';

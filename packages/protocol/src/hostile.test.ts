@@ -5,7 +5,7 @@ import { ApiVersions, CreateTopics, Fetch, Metadata, ProtocolError, RequestHeade
 import { allMessages, sampleValue, versionsOf } from './testing/sample-value.ts';
 
 /** The error of a decode, undefined where it succeeds. Anything but a ProtocolError fails the test. */
-function refusal(message: Message, bytes: Chunks, version: number): ProtocolError | undefined {
+function rejection(message: Message, bytes: Chunks, version: number): ProtocolError | undefined {
   try {
     message.decode(bytes, version);
     return undefined;
@@ -15,23 +15,23 @@ function refusal(message: Message, bytes: Chunks, version: number): ProtocolErro
   }
 }
 
-test('a message cut short anywhere is refused', () => {
+test('a message cut short anywhere is rejected', () => {
   for (const message of allMessages()) {
     for (const version of versionsOf(message)) {
       // Older versions have the same fields in other combinations.
       const step = version === message.versions.max ? 1 : 7;
       const whole = message.encode(sampleValue(message, version, 5), version).toBuffer();
       for (let length = 0; length < Math.min(whole.length, 400); length += step) {
-        if (refusal(message, Chunks.of(whole.subarray(0, length)), version) !== undefined) continue;
+        if (rejection(message, Chunks.of(whole.subarray(0, length)), version) !== undefined) continue;
         expect.fail(`${message.name} v${version} cut to ${length} of ${whole.length} bytes was decoded`);
       }
     }
   }
 });
 
-test('mutated messages decode or are refused', () => {
+test('mutated messages decode or are rejected', () => {
   const random = new SeededRandom(2026);
-  let refused = 0;
+  let rejected = 0;
   let tried = 0;
   for (const message of allMessages()) {
     for (const version of versionsOf(message)) {
@@ -40,19 +40,20 @@ test('mutated messages decode or are refused', () => {
         const bytes = Buffer.from(whole);
         for (let n = 1 + random.below(3); n > 0; n--) bytes[random.below(bytes.length)] = random.below(256);
         const cut = random.below(bytes.length);
-        if (refusal(message, Chunks.of(bytes.subarray(0, cut), bytes.subarray(cut)), version) !== undefined) refused++;
+        if (rejection(message, Chunks.of(bytes.subarray(0, cut), bytes.subarray(cut)), version) !== undefined)
+          rejected++;
         tried++;
       }
     }
   }
   expect(tried).toBeGreaterThan(10_000);
-  expect(refused).toBeGreaterThan(tried / 10);
+  expect(rejected).toBeGreaterThan(tried / 10);
 });
 
-test('noise decodes or is refused', () => {
+test('noise decodes or is rejected', () => {
   const random = new SeededRandom(4711);
   for (const message of allMessages()) {
-    for (let i = 0; i < 20; i++) refusal(message, Chunks.of(random.bytes(random.below(200))), message.versions.max);
+    for (let i = 0; i < 20; i++) rejection(message, Chunks.of(random.bytes(random.below(200))), message.versions.max);
   }
 });
 
@@ -74,8 +75,8 @@ test.each<[string, Message, number, Buffer]>([
   ],
   ['65 tagged fields', ApiVersions.request, 3, Buffer.concat([Buffer.from('010141', 'hex'), Buffer.alloc(200)])],
   ['a tagged field that claims more than there is', ApiVersions.request, 3, Buffer.from('010101637f', 'hex')],
-])('refused: %s', (_, message, version, bytes) => {
-  expect(refusal(message, Chunks.of(bytes), version)).toBeInstanceOf(ProtocolError);
+])('rejected: %s', (_, message, version, bytes) => {
+  expect(rejection(message, Chunks.of(bytes), version)).toBeInstanceOf(ProtocolError);
 });
 
 test('a known tagged field must take the size it claims', () => {
@@ -86,10 +87,10 @@ test('a known tagged field must take the size it claims', () => {
     ),
     'hex',
   );
-  expect(refusal(Fetch.request, Chunks.of(good), 15)).toBeUndefined();
+  expect(rejection(Fetch.request, Chunks.of(good), 15)).toBeUndefined();
   const bad = Buffer.concat([good, Buffer.alloc(4)]);
   bad[good.length - 14] = 0x0e;
-  expect(refusal(Fetch.request, Chunks.of(bad), 15)?.detail).toMatch(/tagged field ends/);
+  expect(rejection(Fetch.request, Chunks.of(bad), 15)?.detail).toMatch(/tagged field ends/);
 });
 
 test('unknown tagged fields are skipped', () => {
@@ -110,7 +111,7 @@ test('a request of nothing but empty structures runs into its memory budget', ()
     Buffer.from('0000000000 00'.replaceAll(' ', ''), 'hex'),
   ]);
   const before = process.memoryUsage().heapUsed;
-  expect(refusal(CreateTopics.request, Chunks.of(bytes), 7)?.detail).toMatch(/memory budget/);
+  expect(rejection(CreateTopics.request, Chunks.of(bytes), 7)?.detail).toMatch(/memory budget/);
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(bytes.length);
 });
 
@@ -152,13 +153,13 @@ test('a header is read from at most 8 KiB', () => {
   const header = { requestApiKey: 3, requestApiVersion: 12, correlationId: 1, clientId: 'c'.repeat(8000) };
   expect(RequestHeader.decode(RequestHeader.encode(header, 2), 2)).toEqual(header);
   const long = RequestHeader.encode({ ...header, clientId: 'c'.repeat(9000) }, 2);
-  expect(refusal(RequestHeader, long, 2)).toBeInstanceOf(ProtocolError);
+  expect(rejection(RequestHeader, long, 2)).toBeInstanceOf(ProtocolError);
 });
 
-test('versions that do not exist are refused by name', () => {
-  expect(refusal(Fetch.request, Chunks.empty, 3)?.detail).toBe('FetchRequest has versions 4 to 18, not 3');
-  expect(refusal(Fetch.request, Chunks.empty, 19)?.code).toBe(35);
-  expect(refusal(must(allMessages()[0]), Chunks.empty, Number.NaN)?.code).toBe(35);
+test('versions that do not exist are rejected by name', () => {
+  expect(rejection(Fetch.request, Chunks.empty, 3)?.detail).toBe('FetchRequest has versions 4 to 18, not 3');
+  expect(rejection(Fetch.request, Chunks.empty, 19)?.code).toBe(35);
+  expect(rejection(must(allMessages()[0]), Chunks.empty, Number.NaN)?.code).toBe(35);
 });
 
 function* varint(value: number): Iterable<number> {

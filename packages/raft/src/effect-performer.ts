@@ -135,7 +135,7 @@ export class EffectPerformer {
     snapshots.install(id, size).then(
       ({ voters, kraftVersion }) => step({ kind: 'snapshotInstalled', id, voters, kraftVersion }),
       (error: unknown) => {
-        step({ kind: 'snapshotRefused', id, detail: error instanceof Error ? error.message : String(error) });
+        step({ kind: 'snapshotRejected', id, detail: error instanceof Error ? error.message : String(error) });
       },
     );
   }

@@ -82,33 +82,33 @@ const noBytes: SnapshotBytes = { error: ErrorCode.NONE, size: 0, bytes: Buffer.a
 
 export function createHandlers(server: RequestServer): RaftHandlers {
   const isForeign = (clusterId: string | null): boolean => clusterId !== null && clusterId !== server.clusterId;
-  const refusal = (clusterId: string | null): ErrorCode =>
+  const rejection = (clusterId: string | null): ErrorCode =>
     isForeign(clusterId) ? ErrorCode.INCONSISTENT_CLUSTER_ID : ErrorCode.INVALID_REQUEST;
   const foreign = { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage: 'this is another cluster' };
   return {
     async vote(request, { listenerName }) {
       const asked = isForeign(request.clusterId) ? undefined : readVoteRequest(request);
-      if (asked === undefined) return { errorCode: refusal(request.clusterId), topics: [] };
+      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
       return writeVoteResponse(await server.serve(asked, listenerName));
     },
     async beginQuorumEpoch(request, { listenerName }) {
       const asked = isForeign(request.clusterId) ? undefined : readBeginRequest(request);
-      if (asked === undefined) return { errorCode: refusal(request.clusterId), topics: [] };
+      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
       return writeEpochResponse(await server.serve(asked, listenerName));
     },
     async endQuorumEpoch(request, { listenerName }) {
       const asked = isForeign(request.clusterId) ? undefined : readEndRequest(request);
-      if (asked === undefined) return { errorCode: refusal(request.clusterId), topics: [] };
+      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
       return writeEpochResponse(await server.serve(asked, listenerName));
     },
     async fetch(request, { apiVersion, listenerName }) {
       const asked = isForeign(request.clusterId) ? undefined : readFetchRequest(request, apiVersion);
-      if (asked === undefined) return { errorCode: refusal(request.clusterId), responses: [] };
+      if (asked === undefined) return { errorCode: rejection(request.clusterId), responses: [] };
       return answerFetch(server, await server.serve(asked, listenerName), apiVersion);
     },
     async fetchSnapshot(request, { listenerName }) {
       const asked = isForeign(request.clusterId) ? undefined : readSnapshotRequest(request);
-      if (asked === undefined) return { errorCode: refusal(request.clusterId), topics: [] };
+      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
       const answer = await server.serve(asked, listenerName);
       const bytes = answer.error === ErrorCode.NONE ? await server.readSnapshot(answer) : noBytes;
       const error = answer.error === ErrorCode.NONE ? bytes.error : answer.error;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { metadataTopicId, randomUuid, SeededRandom, silentLogger, zeroUuid, type LogFields } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import type { RequestOf, Vote } from '@tidelog/protocol';
-import { refusalsIn } from './rpc/describe-quorum.ts';
+import { rejectionsIn } from './rpc/describe-quorum.ts';
 import { writeVoteRequest } from './rpc/vote.ts';
 import { NotLeaderError } from './not-leader-error.ts';
 import { encodeBatch } from './storage/batch-codec.ts';
@@ -170,7 +170,7 @@ test('what is asked before the node has its log is answered when it has', async 
   await fixture.close();
 });
 
-test('a vote that was refused is told with its reason, in the log and beside the quorum', async () => {
+test('a vote that was rejected is told with its reason, in the log and beside the quorum', async () => {
   const lines: LogFields[] = [];
   const logger = { ...silentLogger, info: (fields: LogFields) => void lines.push(fields) };
   const fixture = await openNode({ world: memoryWorld(), directory, logger });
@@ -185,9 +185,9 @@ test('a vote that was refused is told with its reason, in the log and beside the
   await node.handlers.vote({ ...request, clusterId: null } as RequestOf<typeof Vote>, context);
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const described = await node.handlers.describeQuorum({ topics }, context);
-  const refused = { candidate: 2, voter: 1, epoch: 1, reason: 'this node leads' };
-  expect(refusalsIn(described.topics[0]?.partitions[0]?.errorMessage ?? null)).toMatchObject([refused]);
-  expect(lines).toContainEqual(refused);
+  const rejected = { candidate: 2, voter: 1, epoch: 1, reason: 'this node leads' };
+  expect(rejectionsIn(described.topics[0]?.partitions[0]?.errorMessage ?? null)).toMatchObject([rejected]);
+  expect(lines).toContainEqual(rejected);
   await fixture.close();
 });
 

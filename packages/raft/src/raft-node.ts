@@ -215,11 +215,11 @@ export class RaftNode {
   }
 
   /** Why kraft.version can not be raised to that as the leader of that epoch; undefined when it can (KIP-853). */
-  refuseKraftVersion(proposal: { readonly epoch: number; readonly version: number }): string | undefined {
-    return this.#run().core.refuseKraftVersion(proposal);
+  rejectKraftVersion(proposal: { readonly epoch: number; readonly version: number }): string | undefined {
+    return this.#run().core.rejectKraftVersion(proposal);
   }
 
-  /** Raises kraft.version as the leader of that epoch; has no effect where it is refused. */
+  /** Raises kraft.version as the leader of that epoch; has no effect where it is rejected. */
   upgradeKraftVersion({ epoch, version }: { readonly epoch: number; readonly version: number }): void {
     this.#run().loop.step({ kind: 'kraftVersionProposed', epoch, version });
   }

@@ -4,7 +4,7 @@ export type { FirstImage } from './authentication/first-image.ts';
 export { parseFirstUser, readFirstUsers, removeFirstUsers, writeFirstUsers } from './authentication/first-users.ts';
 export { NodeSasl } from './authentication/node-sasl.ts';
 export { saslSettingsOf, tokenSecretOf } from './authentication/sasl-settings.ts';
-export { answerDescribeAcls, refuseAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
+export { answerDescribeAcls, rejectAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
 export { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from './authorizer/authorizer-settings.ts';
 export {
   allowAll,

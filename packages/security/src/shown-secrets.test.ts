@@ -38,6 +38,6 @@ test('passwords in the settings are shown by no API, no page of the console and 
   const wrong = new Kafka({ brokers: cluster.bootstrap, sasl: mistyped });
   await expect(wrong.admin.listTopics()).rejects.toThrow();
   await wrong.close();
-  expect(lines.some(({ message }) => message.includes('login refused'))).toBe(true);
+  expect(lines.some(({ message }) => message.includes('login rejected'))).toBe(true);
   expect(JSON.stringify([described, lines]) + page + (await get('events'))).not.toContain('hush');
 });

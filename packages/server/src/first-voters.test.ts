@@ -64,7 +64,7 @@ test.each([
   ['a static quorum', { 'controller.quorum.voters': '1@one:9093' }, 'controller.quorum.voters names the voters'],
   ['a broker', { 'process.roles': 'broker', listeners: 'PLAINTEXT://one:9092' }, 'only a controller'],
   ['somebody else', { 'node.id': '2' }, 'must include this node, 2'],
-])('initial controllers are refused for %s, and nothing is formatted', async (_what, settings, message) => {
+])('initial controllers are rejected for %s, and nothing is formatted', async (_what, settings, message) => {
   const on = world();
   const asked = formatNode({ world: on, config: config(settings), clusterId: 'cluster', firstVoters: initial(1) });
   await expect(asked).rejects.toThrow(message);

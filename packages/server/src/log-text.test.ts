@@ -5,8 +5,8 @@ const time = new Date(2026, 11, 18, 15, 4, 5).getTime();
 
 test('a line says when, who and what', () => {
   const fields = { node: 2, error: 'NOT_CONTROLLER', reason: 'it is shutting down' };
-  expect(logText({ level: 'info', time, fields, message: 'refused' })).toBe(
-    '15:04:05 node 2 refused (error=NOT_CONTROLLER reason="it is shutting down")',
+  expect(logText({ level: 'info', time, fields, message: 'rejected' })).toBe(
+    '15:04:05 node 2 rejected (error=NOT_CONTROLLER reason="it is shutting down")',
   );
 });
 

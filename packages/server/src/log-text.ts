@@ -1,7 +1,7 @@
 /**
  * A log line for people: when, which node, what happened, and its fields.
  *
- *   15:04:05 node 2 warning: the controller refused a heartbeat (error=NOT_CONTROLLER)
+ *   15:04:05 node 2 warning: the controller rejected a heartbeat (error=NOT_CONTROLLER)
  *
  * What came off the wire is escaped, as in the JSON lines that programs get. The stack of an error is shown only where
  * it helps: for a defect of Tidelog, not for a port that is taken.
@@ -69,6 +69,6 @@ function valueText(value: unknown): string {
   return value instanceof Error ? value.message : (JSON.stringify(value) ?? String(value));
 }
 
-function styled(colour: 'yellow' | 'red', text: string): string {
-  return styleText(colour, text, { stream: process.stderr });
+function styled(color: 'yellow' | 'red', text: string): string {
+  return styleText(color, text, { stream: process.stderr });
 }

@@ -25,7 +25,7 @@ const ranks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, 
 
 const levels = ['debug', 'info', 'warn', 'error'] as const;
 
-/** log.level, for the lines from before the configuration is checked too; that refuses what is no level. */
+/** log.level, for the lines from before the configuration is checked too; that rejects what is no level. */
 export function logLevelOf(texts: Properties): LogLevel {
   const asked = texts.get('log.level');
   return levels.find((level) => level === asked) ?? 'info';

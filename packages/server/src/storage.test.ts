@@ -13,7 +13,7 @@ test('each directory gets an id of its own, kept over restarts', () => {
   expect(openStorage(options).identities).toEqual(first);
 });
 
-test('a directory of another cluster or node is refused and left alone', () => {
+test('a directory of another cluster or node is rejected and left alone', () => {
   const disk = new MemoryDisk();
   const options = { disk, random, logDirs: ['/a'], nodeId: 3 };
   formatStorage({ ...options, clusterId: 'ours' });
@@ -27,7 +27,7 @@ test('what must be formatted already is not formatted in passing', () => {
   expect(() => openStorage({ disk, random, logDirs: ['/a'], nodeId: 3 })).toThrow('is not formatted');
 });
 
-test('a start that is refused for one directory formats no other', () => {
+test('a start that is rejected for one directory formats no other', () => {
   const disk = new MemoryDisk();
   formatStorage({ disk, random, logDirs: ['/old'], nodeId: 3 });
   const options = { disk, random, logDirs: ['/new', '/old'], nodeId: 3 };
@@ -36,7 +36,7 @@ test('a start that is refused for one directory formats no other', () => {
   expect(formatStorage(options).identities).toHaveLength(2);
 });
 
-test('a copy of a directory is refused beside its original: replicas are assigned by their ids', () => {
+test('a copy of a directory is rejected beside its original: replicas are assigned by their ids', () => {
   const disk = new MemoryDisk();
   formatStorage({ disk, random, logDirs: ['/a'], nodeId: 3 });
   disk.makeDirectory('/copy');

@@ -1,6 +1,6 @@
 /**
  * `meta.properties` of every log directory: which cluster, node and directory it belongs to (KIP-858's directory ids).
- * A directory of another cluster or node is refused, never overwritten; an unformatted one is formatted on request.
+ * A directory of another cluster or node is rejected, never overwritten; an unformatted one is formatted on request.
  */
 import { DiskError, randomUuid, type Disk, type Random, type Uuid } from '@tidelog/core';
 import { parse, stringify } from 'dot-properties';
@@ -44,7 +44,7 @@ export function readIdentity(disk: Disk, path: string): DirectoryIdentity | unde
   return { path, clusterId, nodeId, directoryId };
 }
 
-/** Directories as found: the usable ones, and those that the disk refuses. */
+/** Directories as found: the usable ones, and those that the disk rejects. */
 export interface OpenedStorage {
   readonly identities: readonly DirectoryIdentity[];
   readonly failed: readonly { readonly path: string; readonly error: DiskError }[];

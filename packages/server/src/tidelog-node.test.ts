@@ -78,9 +78,9 @@ test("a controller's listener keeps to a limit on connections that is set for it
   const connection = new Connection({ world: on, logger: silentLogger, host: '127.0.0.1', port, clientId: 'test' });
   const outcome = await connection.versions().then(
     () => 'served',
-    () => 'refused',
+    () => 'rejected',
   );
   connection.close();
   await node.stop();
-  expect(outcome).toBe('refused');
+  expect(outcome).toBe('rejected');
 });

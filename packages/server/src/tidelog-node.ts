@@ -31,7 +31,7 @@ import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
 import { startController } from './roles/controller-role.ts';
 import { createQuorumMember } from './roles/quorum-member.ts';
-import { Stops } from './stops.ts';
+import { ShutdownHooks } from './shutdown-hooks.ts';
 import { formatStorage, isUnformatted, openStorage, StorageError, type OpenedStorage } from './storage.ts';
 
 export class TidelogNode {
@@ -39,9 +39,9 @@ export class TidelogNode {
   readonly clusterId: string;
   readonly broker: RunningBroker | undefined;
   readonly raft: RaftNode;
-  readonly #stops: Stops;
+  readonly #stops: ShutdownHooks;
 
-  private constructor(parts: NodeParts, broker: RunningBroker | undefined, stops: Stops) {
+  private constructor(parts: NodeParts, broker: RunningBroker | undefined, stops: ShutdownHooks) {
     this.config = parts.config;
     this.clusterId = parts.realClusterId;
     this.broker = broker;
@@ -55,7 +55,7 @@ export class TidelogNode {
    */
   static async start(options: NodeOptions): Promise<TidelogNode> {
     const { logger, signal } = options;
-    const stops = new Stops();
+    const stops = new ShutdownHooks();
     const { promise: aborted, reject: abort } = Promise.withResolvers<never>();
     aborted.catch(() => undefined);
     signal?.addEventListener('abort', () => abort(signal.reason), { once: true });
@@ -120,7 +120,7 @@ function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): vo
 }
 
 /** It is a client of the cluster, and reaches it where other brokers reach this one. */
-function showConsole(parts: NodeParts, { listeners }: RunningBroker, stops: Stops): void {
+function showConsole(parts: NodeParts, { listeners }: RunningBroker, stops: ShutdownHooks): void {
   const { world, logger, config, authorizer, history } = parts;
   const { reader, interBrokerListenerName: name } = config;
   const security = parts.security.outbound(name);

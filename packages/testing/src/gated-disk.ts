@@ -1,7 +1,7 @@
 /**
  * The real disk, for as long as the process lives. A killed one's files are closed (each as soon as no operation of it
  * is under way in the thread pool, because the descriptor may be given to another file next), its locks are given back,
- * and what it still tries is refused. Nothing that the page cache has is lost: that is a SIGKILL, not a power failure.
+ * and what it still tries is rejected. Nothing that the page cache has is lost: that is a SIGKILL, not a power failure.
  *
  * For the same reason nothing is synced, which on a slow disk would take longer than all the rest of a test: the data
  * goes with the test, and no end of a node in this process can lose what was written.

@@ -138,7 +138,7 @@ test('a broker that starts says nothing of topics before it knows them', async (
   expect(response.topics[0]?.errorCode).toBe(ErrorCode.NONE);
 });
 
-test('a node that does not exist is refused with the ones that do', async () => {
+test('a node that does not exist is rejected with the ones that do', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   expect(() => cluster.kill(4)).toThrow('the cluster has the nodes 1 to 1, not 4');
 });
@@ -156,14 +156,14 @@ test('a stop comes to an end for a node that stands still, is stopping already, 
 
 test('a cluster that was closed starts no node again', async () => {
   const cluster = await createCluster();
-  const refused = expect(cluster.restart(1)).rejects.toThrow('the cluster is closed');
+  const rejected = expect(cluster.restart(1)).rejects.toThrow('the cluster is closed');
   await cluster.close();
-  await refused;
+  await rejected;
   await expect(cluster.restart(1)).rejects.toThrow('the cluster is closed');
   expect(existsSync(cluster.directory)).toBe(false);
 });
 
-test('a cut from a node that does not exist is refused, and so is a cluster without nodes', async () => {
+test('a cut from a node that does not exist is rejected, and so is a cluster without nodes', async () => {
   await using cluster = await createCluster();
   expect(() => cluster.partition([0], [1])).toThrow('the cluster has the nodes 1 to 1, not 0');
   await expect(createCluster({ brokers: 0 })).rejects.toThrow('brokers is a whole number from 1 on, not 0');

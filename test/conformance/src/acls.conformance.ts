@@ -1,6 +1,6 @@
 /**
  * Access control lists from outside: a cluster whose nodes log in at each other and reach each other as super users,
- * kcat as a user who is refused until Apache Kafka's own kafka-acls allows it, and allowed then.
+ * kcat as a user who is rejected until Apache Kafka's own kafka-acls allows it, and allowed then.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

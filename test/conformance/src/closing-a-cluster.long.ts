@@ -107,7 +107,7 @@ test.each(['static', 'dynamic'])(
     await open.close();
     await reading;
 
-    // So do the nodes, with an authorizer that refuses nobody yet.
+    // So do the nodes, with an authorizer that rejects nobody yet.
     await restartEach(() => ({
       ...quorumAt(secureVoters),
       'controller.listener.names': 'SECURE_CONTROLLER,CONTROLLER',
@@ -144,8 +144,8 @@ test.each(['static', 'dynamic'])(
     await using before = new Kafka({ brokers: cluster.bootstrap, timeoutMs: 10_000 });
     await expect(before.admin.listTopics()).rejects.toThrow();
     await using stranger = as('stranger');
-    const refused = { code: 'TOPIC_AUTHORIZATION_FAILED' };
-    await expect(stranger.producer().send('orders', { value: 'x' })).rejects.toMatchObject(refused);
+    const rejected = { code: 'TOPIC_AUTHORIZATION_FAILED' };
+    await expect(stranger.producer().send('orders', { value: 'x' })).rejects.toMatchObject(rejected);
     if (typeof kcat === 'string') {
       expect(await readWithKcat(secure, 'shop')).toBe(count);
       await expect(readWithKcat(secure, 'stranger')).rejects.toThrow(/authorization failed/i);

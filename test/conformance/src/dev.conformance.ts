@@ -55,14 +55,14 @@ test('a start that finds a running cluster says where it is, and a killed one le
   await expect.poll(isFree, patiently).toBe(true);
 });
 
-test('data of another number of brokers is refused, with what to type instead', async () => {
+test('data of another number of brokers is rejected, with what to type instead', async () => {
   const other = dev('--brokers', '3');
   expect(await other.ended).toBe(1);
   expect(other.output()).toContain('has the data of a cluster of 1 broker, which 3 cannot serve');
   expect(other.output()).toContain(`dev --data ${data}`);
 });
 
-test('a port that was asked for and is taken is refused with the process that has it', async () => {
+test('a port that was asked for and is taken is rejected with the process that has it', async () => {
   const server = createServer();
   await new Promise<void>((done) => void server.listen(port, '127.0.0.1', done));
   const asked = dev('--port', String(port));

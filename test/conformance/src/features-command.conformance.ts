@@ -1,4 +1,4 @@
-/** `tidelog features` against one broker: what is in force, what it becomes, and what is refused. */
+/** `tidelog features` against one broker: what is in force, what it becomes, and what is rejected. */
 import { resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from './support/shell.ts';
@@ -37,7 +37,7 @@ test('a release stands for the levels of all features', async () => {
   expect(await levels()).toMatchObject({ 'metadata.version': 30, 'eligible.leader.replicas.version': 1 });
 });
 
-test('of features that go together all are refused when one is', async () => {
+test('of features that go together all are rejected when one is', async () => {
   const both = ['--feature', 'group.version=0', '--feature', 'metadata.version=99'];
   await expect(features('downgrade', ...both)).rejects.toThrow('The controller supports levels 7 to 30, not 99');
   await features('disable', '--feature', 'group.version');

@@ -105,12 +105,12 @@ test.each([
   expect(listed).toMatchObject([{ groupId: group, type }]);
 });
 
-test('reset-offsets refuses a group that has members', async () => {
+test('reset-offsets rejects a group that has members', async () => {
   const asked = ['--group', 'group-kafkajs', '--topic', topic, '--to-earliest'];
   await expect(groups('reset-offsets', ...asked, '--execute')).rejects.toThrow('NON_EMPTY_GROUP. Stop the members');
 });
 
-test('delete refuses a group that has members', async () => {
+test('delete rejects a group that has members', async () => {
   await expect(groups('delete', '--group', 'group-kafkajs')).rejects.toThrow('NON_EMPTY_GROUP');
 });
 

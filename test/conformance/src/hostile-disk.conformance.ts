@@ -20,7 +20,7 @@ import {
   recordsOf,
 } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { Neighbour } from './support/neighbour.ts';
+import { Neighbor } from './support/neighbor.ts';
 import { patienceMs, patiently } from './support/patience.ts';
 import { RawClient, sleep } from './support/raw-client.ts';
 import { TidelogCluster, type TidelogProcess } from './support/tidelog-process.ts';
@@ -93,8 +93,8 @@ test('256 file descriptors: connections beyond them wait or fail, topics beyond 
   await node.signal('SIGTERM');
   node.spawn({ maxFiles: 256 });
   await node.ready();
-  const neighbour = new Neighbour(node.port);
-  await neighbour.served();
+  const neighbor = new Neighbor(node.port);
+  await neighbor.served();
   const client = new RawClient(node.port);
   const topic = await Topic.create(client, 'many', 200);
   for (let partition = 0; partition < 200; partition++) {
@@ -109,7 +109,7 @@ test('256 file descriptors: connections beyond them wait or fail, topics beyond 
   await sleep(500);
   const late = new RawClient(node.port);
   await expect(Topic.of(late, 'many')).resolves.toBeDefined();
-  const report = await neighbour.end();
+  const report = await neighbor.end();
   expect(report.failures).toEqual([]);
   expect(await topic.read()).toEqual(topic.acknowledged);
   expect(suspiciousLines(node.output())).toEqual([]);

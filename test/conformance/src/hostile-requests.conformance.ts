@@ -208,7 +208,7 @@ function named(value: unknown, name: string): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, named(field, name)]));
 }
 
-test('topics of path-like names are refused by name, and legal ones at the limit are made', async () => {
+test('topics of path-like names are rejected by name, and legal ones at the limit are made', async () => {
   const client = besieged.connect();
   const spec = { numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
   const long = 'y'.repeat(249);
@@ -228,7 +228,7 @@ test('topics of path-like names are refused by name, and legal ones at the limit
   client.destroy();
 });
 
-test('a million partitions, or two thousand million, are refused', async () => {
+test('a million partitions, or two thousand million, are rejected', async () => {
   const client = besieged.connect();
   const random = new SeededRandom(1);
   for (const numPartitions of [1_000_000, 2_147_483_647, 0, -2]) {

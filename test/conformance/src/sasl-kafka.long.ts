@@ -1,5 +1,5 @@
 /** Our client logs in at Apache Kafka, makes users there, and stays logged in while the broker ends its sessions. */
-import { Kafka, type SaslLogin } from '@tidelog/client';
+import { Kafka, type SaslOptions } from '@tidelog/client';
 import { describe, expect, test } from 'vitest';
 import { hasKafka } from './support/java.ts';
 import { KafkaProcess } from './support/kafka-process.ts';
@@ -29,7 +29,7 @@ function unsignedToken(): string {
 describe.skipIf(!hasKafka)('Apache Kafka', () => {
   test('lets our client in by every mechanism, and keeps it', async () => {
     await using broker = await KafkaProcess.start(settings);
-    const open = (sasl: SaslLogin): Kafka => new Kafka({ brokers: broker.bootstrap, sasl });
+    const open = (sasl: SaslOptions): Kafka => new Kafka({ brokers: broker.bootstrap, sasl });
     await using admin = open({ mechanism: 'PLAIN', username: 'admin', password: 'secret' });
     await admin.admin.createTopics({ logins: { partitions: 1 } });
     for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Kafka, type SaslLogin } from '@tidelog/client';
+import { Kafka, type SaslOptions } from '@tidelog/client';
 import { findKcat } from '@tidelog/testing';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -104,9 +104,9 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
   });
 
   test('a wrong password is told as what it is, by our client too', async () => {
-    const wrong: SaslLogin = { mechanism: 'SCRAM-SHA-512', username, password: 'wrong' };
+    const wrong: SaslOptions = { mechanism: 'SCRAM-SHA-512', username, password: 'wrong' };
     await expect(produceByOurs(wrong)).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED', retriable: false });
-    expect(cluster.node(1).output()).toContain('login refused: the password is wrong');
+    expect(cluster.node(1).output()).toContain('login rejected: the password is wrong');
     expect(cluster.node(1).output()).not.toMatch(/secret/);
   });
 
@@ -131,7 +131,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
     await producer.disconnect();
   }
 
-  async function produceByOurs(sasl: SaslLogin): Promise<void> {
+  async function produceByOurs(sasl: SaslOptions): Promise<void> {
     await using kafka = new Kafka({ brokers: cluster.bootstrap, sasl });
     await kafka.producer().send('logins', { value: 'ours' });
   }

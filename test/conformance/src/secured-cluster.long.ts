@@ -6,7 +6,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Kafka, type SaslLogin } from '@tidelog/client';
+import { Kafka, type SaslOptions } from '@tidelog/client';
 import { findKcat, findLibrdkafka, freePorts } from '@tidelog/testing';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -88,7 +88,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
   };
   const asAdmin = (name: string, ...args: string[]): Promise<string> =>
     tool(name, { as: clientProperties('SCRAM-SHA-512', 'admin') }, ...args);
-  const ours = (sasl: SaslLogin): Kafka =>
+  const ours = (sasl: SaslOptions): Kafka =>
     new Kafka({ brokers: bootstrap, tls: { ca: readFileSync(file('authority.pem')) }, sasl });
 
   test('whom kafka-configs makes and kafka-acls allows writes by each mechanism with each client', async () => {
@@ -194,7 +194,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
     await tool('ConsoleProducer', { as: clientProperties(mechanism, 'alice'), stdin: input }, '--topic', 'doors');
   }
 
-  async function writeByOurs(sasl: SaslLogin): Promise<void> {
+  async function writeByOurs(sasl: SaslOptions): Promise<void> {
     await using kafka = ours(sasl);
     await kafka.producer().send('doors', { value: `ours ${sasl.mechanism}` });
   }

@@ -47,7 +47,7 @@ async function readOn(kafka: Kafka, wanted = Infinity): Promise<string[]> {
 
 test(`brokers of ${from} are upgraded under load, and nothing is lost`, { timeout: testMs }, async () => {
   using old = new Checkout(from);
-  // An old commit may not know the console, and refuses its key.
+  // An old commit may not know the console, and rejects its key.
   const settings = { 'min.insync.replicas': 2, 'admin.listeners': undefined };
   await using cluster = await TidelogCluster.start({ brokers: 3, settings, checkout: old.path });
   await using kafka = new Kafka(cluster.bootstrap);

@@ -140,15 +140,15 @@ async function joinAlone(connection: LiveNode['connection'], groupId: string): P
     protocols: [{ name: 'range', metadata: Buffer.alloc(40) }],
   };
   const joined = await connection.send(JoinGroup, request, { version: 3 });
-  refuse(groupId, joined.errorCode);
+  reject(groupId, joined.errorCode);
   const { memberId, generationId } = joined;
   const assignments = [{ memberId, assignment: Buffer.alloc(80) }];
   const synced = await connection.send(SyncGroup, { groupId, generationId, memberId, assignments }, { version: 2 });
-  refuse(groupId, synced.errorCode);
+  reject(groupId, synced.errorCode);
   return { memberId, generation: generationId };
 }
 
-function refuse(groupId: string, errorCode: number): void {
+function reject(groupId: string, errorCode: number): void {
   if (errorCode !== ErrorCode.NONE) throw new Error(`the group ${groupId}: ${errorName(errorCode)}`);
 }
 

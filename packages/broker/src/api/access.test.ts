@@ -46,11 +46,11 @@ beforeAll(async () => {
     () => [...lone.broker.replicas.all()].filter(({ role }) => role === 'leader').length === 3,
     'the leaders',
   );
-  const initialised = async (): Promise<boolean> => {
+  const initialized = async (): Promise<boolean> => {
     const request = { transactionalId: orders.name, transactionTimeoutMs: 10_000, producerId: -1, producerEpoch: -1 };
     return (await lone.request(InitProducerId, request, admin)).errorCode === ErrorCode.NONE;
   };
-  while (!(await initialised())) await pause(5);
+  while (!(await initialized())) await pause(5);
 });
 afterAll(() => lone.stop());
 
@@ -93,16 +93,16 @@ async function ask({ api, request, version }: Access, principal: string, named =
   return JSON.stringify(answer, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value));
 }
 
-/** What an answer refuses, wherever it says so. */
-function refusals(answer: string): string[] {
+/** What an answer rejects, wherever it says so. */
+function rejections(answer: string): string[] {
   const codes = [...answer.matchAll(/errorCode":(\d+)/gi)].map(([, code]) => errorName(Number(code)));
   return [...new Set(codes.filter((name) => name.endsWith('AUTHORIZATION_FAILED')))];
 }
 
 /** What the answer is to somebody who lacks that permission. */
-function expectRefused({ isHidden }: Access, type: ResourceType, answer: string): void {
+function expectRejected({ isHidden }: Access, type: ResourceType, answer: string): void {
   if (isHidden) expect(answer).not.toContain(`"${orders.name}"`);
-  else expect(refusals(answer)).toEqual([`${type}_AUTHORIZATION_FAILED`]);
+  else expect(rejections(answer)).toEqual([`${type}_AUTHORIZATION_FAILED`]);
 }
 
 const principals = ['User:alice', 'User:ANONYMOUS'];
@@ -122,8 +122,8 @@ test.each(cases)('%s v%i needs %s: %s', async (_, _version, _needs, principal, a
   const [first] = needs;
   if (first !== undefined) {
     const answer = await ask(access, principal);
-    expectRefused(access, first[1], answer);
-    // Nobody learns from a refusal what there is.
+    expectRejected(access, first[1], answer);
+    // Nobody learns from a rejection what there is.
     const other = (await ask(access, principal, nothing)).replaceAll(nothing.name, orders.name);
     if (isById && first[1] === 'TOPIC') {
       // As in Kafka an id is told to be unknown; the name that belongs to a known one is not told.
@@ -134,12 +134,12 @@ test.each(cases)('%s v%i needs %s: %s', async (_, _version, _needs, principal, a
   for (const pattern of ['LITERAL', 'PREFIXED'] as const) {
     grant(principal, [{ needs, pattern }]);
     const answer = await ask(access, principal);
-    expect(refusals(answer), pattern).toEqual([]);
+    expect(rejections(answer), pattern).toEqual([]);
     if (isHidden) expect(answer).toContain(`"${orders.name}"`);
   }
   for (const need of needs) {
     grant(principal, [{ needs }, { needs: [need], permission: 'DENY', pattern: 'PREFIXED' }]);
-    expectRefused(access, need[1], await ask(access, principal));
+    expectRejected(access, need[1], await ask(access, principal));
   }
 });
 
@@ -228,7 +228,7 @@ test('a broker may follow a partition when it may act for the cluster, and nobod
   const follow = { ...fetchRequest(orders), replicaState: { replicaId: 2, replicaEpoch: -1 } };
   let isExempt = false;
   const context = { principal: 'User:broker', exemptFromQuotas: () => void (isExempt = true) };
-  const ask = async (): Promise<string[]> => refusals(JSON.stringify(await lone.request(Fetch, follow, context)));
+  const ask = async (): Promise<string[]> => rejections(JSON.stringify(await lone.request(Fetch, follow, context)));
   grant('User:broker', [{ needs: [['READ', 'TOPIC']] }]);
   expect(await ask()).toEqual(['TOPIC_AUTHORIZATION_FAILED']);
   expect(isExempt).toBe(false);

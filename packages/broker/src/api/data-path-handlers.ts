@@ -1,5 +1,5 @@
 /** The handlers through which records flow, bound to what they stand on; the broker adds them to its list. */
-import type { ProducerIds, TransactionCoordinator, TransactionGate } from '@tidelog/coordinator';
+import type { ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
 import type { Metrics, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
 import { bind, type BoundHandler } from '@tidelog/net';
@@ -31,7 +31,7 @@ export interface DataPathDeps {
   readonly fetchSessionSlots: number;
   readonly rackAwareReads: boolean;
   readonly transactions: TransactionCoordinator;
-  readonly gate: TransactionGate;
+  readonly gate: TransactionVerifier;
 }
 
 export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {

@@ -238,7 +238,7 @@ test('a commit that is not replicated in time is answered, and is not seen befor
   await eventually(() => fetch(coordinator), 2);
 });
 
-test('a commit that the log refuses never was', async () => {
+test('a commit that the log rejects never was', async () => {
   const cluster = await clusterOf(2, 2);
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 500);
   createTopics(cluster, [1, 2]);
@@ -270,7 +270,7 @@ test('an input that breaks the core is its own failure, and the shard is loaded 
   await eventually(() => fetch(coordinator), 1);
 });
 
-test('a group id that cannot be written again is refused', async () => {
+test('a group id that cannot be written again is rejected', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -298,7 +298,7 @@ test('what is decided in one turn is written also where it is more than a segmen
   expect(await Promise.all(answers)).toEqual(['NONE', 'NONE', 'NONE']);
 });
 
-test('the late offsets of a transaction that is over are refused alone', async () => {
+test('the late offsets of a transaction that is over are rejected alone', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -312,7 +312,7 @@ test('the late offsets of a transaction that is over are refused alone', async (
   expect([await fetch(coordinator), await fetch(coordinator, 'other')]).toEqual([2, 4]);
 });
 
-test('what a transaction has committed stays, although the log refuses a commit that came before its end', async () => {
+test('what a transaction has committed stays, although the log rejects a commit that came before its end', async () => {
   const cluster = await clusterOf(2, 2);
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 500);
   createTopics(cluster, [1, 2]);
@@ -326,9 +326,9 @@ test('what a transaction has committed stays, although the log refuses a commit 
   const late = commit(coordinator, 2);
   await eventually(() => Promise.resolve(replica.inSyncReplicas.length), 1);
   await late;
-  const refused = commit(coordinator, 3);
+  const rejected = commit(coordinator, 3);
   coordinator.transactionEnded(0, { producerId: 7, isCommit: true });
-  expect(await refused).toBe('COORDINATOR_NOT_AVAILABLE');
+  expect(await rejected).toBe('COORDINATOR_NOT_AVAILABLE');
   cluster.heal(2, 1);
   await eventually(() => fetch(coordinator), 2);
   expect(await fetch(coordinator, 'tx')).toBe(5);

@@ -36,7 +36,7 @@ test('groups that came and went without a record are not kept by the way back', 
     await cluster.stop();
   });
   await shard.load();
-  // A join without protocols founds its group, and is refused.
+  // A join without protocols founds its group, and is rejected.
   const member = { memberId: '', groupInstanceId: null, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000 };
   const request = { groupId: 'g', ...member, protocolType: 'consumer', protocols: [], reason: null };
   const to = { id: 1, respond: (): void => undefined, fail: (): void => undefined };

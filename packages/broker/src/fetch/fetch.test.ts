@@ -189,7 +189,7 @@ test('idle consumers, whose fetches always wait, do not keep a follower from get
   expect((await ask({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
-test('sessions refuse unknown ids and wrong epochs, and end when they are empty', async () => {
+test('sessions reject unknown ids and wrong epochs, and end when they are empty', async () => {
   expect((await ask({ sessionId: 77, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
   const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
   expect((await ask({ sessionId, sessionEpoch: 5 })).errorCode).toBe(ErrorCode.INVALID_FETCH_SESSION_EPOCH);

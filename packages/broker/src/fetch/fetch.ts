@@ -6,7 +6,7 @@ import type { World } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, Fetch, SessionEpoch, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer, type ClientQuotas } from '@tidelog/security';
-import { refuseTooMany } from '../api/request-limits.ts';
+import { checkRequestItemLimit } from '../api/request-limits.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { DelayedFetch } from './delayed-fetch.ts';
@@ -47,7 +47,7 @@ function handleFetch(
   request: FetchRequest,
   context: RequestContext,
 ): FetchResponse | Promise<FetchResponse> {
-  refuseTooMany(partitionsIn(request), 'partitions to fetch or forget');
+  checkRequestItemLimit(partitionsIn(request), 'partitions to fetch or forget');
   // Also of one that ends the session: a consumer that closes waits for the answer to both.
   const waiting = deps.sessions.get(request.sessionId)?.waiting;
   waiting?.hurry();
@@ -76,7 +76,7 @@ function serve(
   const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : bytesAtOnce(deps, context));
   const demand = demandOf(request, { version: context.apiVersion, reader, deps, isImpostor });
   const opened = openFetch(deps.sessions, demand, deps.world.clock.monotonic(), () => delayed.wake());
-  if (opened.kind === 'refused') return { errorCode: opened.errorCode, responses: [] };
+  if (opened.kind === 'rejected') return { errorCode: opened.errorCode, responses: [] };
   let response: FetchResponse | undefined;
   let resolve: ((value: FetchResponse) => void) | undefined;
   let reject: ((cause: unknown) => void) | undefined;
@@ -125,13 +125,13 @@ function bytesAtOnce({ quotas }: FetchDeps, context: RequestContext): number {
   return Math.ceil(quotas.boundOf('consumer_byte_rate', context) / fetchesPerSecond);
 }
 
-function isEmpty(opened: Exclude<OpenedFetch, { kind: 'refused' }>): boolean {
+function isEmpty(opened: Exclude<OpenedFetch, { kind: 'rejected' }>): boolean {
   return opened.kind === 'full' ? opened.partitions.length === 0 : opened.session.size === 0;
 }
 
 function finish(
   deps: FetchDeps,
-  opened: Exclude<OpenedFetch, { kind: 'refused' }>,
+  opened: Exclude<OpenedFetch, { kind: 'rejected' }>,
   { results }: RoundResult,
   context: RequestContext,
 ): FetchResponse {
@@ -163,7 +163,7 @@ function finish(
   return { ...response, sessionId: 0 };
 }
 
-function release(opened: Exclude<OpenedFetch, { kind: 'refused' }>): void {
+function release(opened: Exclude<OpenedFetch, { kind: 'rejected' }>): void {
   if (opened.session !== undefined) opened.session.waiting = undefined;
   else if (opened.kind === 'full') for (const partition of opened.partitions) partition.attach(undefined);
 }

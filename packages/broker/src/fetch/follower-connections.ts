@@ -4,7 +4,7 @@
  * does not repeat where it stands (KIP-227): the replica would stay out of the ISR until the next append, and below
  * min.insync.replicas there is none.
  */
-import { RefusedRequestError } from '@tidelog/net';
+import { RejectedRequestError } from '@tidelog/net';
 
 export class FollowerConnections {
   readonly #newest = new Map<number, number>();
@@ -14,6 +14,6 @@ export class FollowerConnections {
     const newest = this.#newest.get(replicaId) ?? -1;
     if (connectionId > newest) this.#newest.set(replicaId, connectionId);
     if (connectionId >= newest) return;
-    throw new RefusedRequestError('outdated', `broker ${replicaId} fetches over a newer connection by now`);
+    throw new RejectedRequestError('outdated', `broker ${replicaId} fetches over a newer connection by now`);
   }
 }

@@ -63,7 +63,7 @@ test.each([
   expect(await offsetOf({ timestamp })).toEqual(expected);
 });
 
-test('ListOffsets refuses names that its version does not know, and other epochs', async () => {
+test('ListOffsets rejects names that its version does not know, and other epochs', async () => {
   expect((await offsetOf({ timestamp: -3 }, 6))[0]).toBe(ErrorCode.UNSUPPORTED_VERSION);
   expect((await offsetOf({ timestamp: -7 }))[0]).toBe(ErrorCode.UNSUPPORTED_VERSION);
   expect((await offsetOf({ currentLeaderEpoch: 0 }))[0]).toBe(ErrorCode.FENCED_LEADER_EPOCH);

@@ -22,7 +22,7 @@ export interface FetchDemand {
 }
 
 export type OpenedFetch =
-  | { readonly kind: 'refused'; readonly errorCode: ErrorCode }
+  | { readonly kind: 'rejected'; readonly errorCode: ErrorCode }
   | {
       readonly kind: 'full';
       readonly partitions: readonly FetchPartition[];
@@ -40,7 +40,7 @@ function isOverlong({ topic }: FetchName): boolean {
 /** `wake` is told of changes to the partitions of a fetch without a session. */
 export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis, wake: () => void): OpenedFetch {
   if (demand.partitions.some(isOverlong) || demand.forgotten.some(isOverlong)) {
-    return { kind: 'refused', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION };
+    return { kind: 'rejected', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION };
   }
   const { sessionId, sessionEpoch } = demand;
   if (sessionEpoch !== SessionEpoch.NONE && sessionEpoch !== SessionEpoch.BEGIN)
@@ -66,13 +66,13 @@ function continueSession(cache: SessionCache, demand: FetchDemand, now: Millis):
   const session = cache.get(demand.sessionId);
   // What is read in a follower's session counts for no client's quota.
   if (session === undefined || session.isFollower !== demand.isFollower) {
-    return { kind: 'refused', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
+    return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   }
   if (session.nextEpoch !== demand.sessionEpoch) {
-    return { kind: 'refused', errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
+    return { kind: 'rejected', errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
   }
   if (session.usesTopicIds !== demand.usesTopicIds) {
-    return { kind: 'refused', errorCode: ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR };
+    return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR };
   }
   session.advanceEpoch();
   session.lastUsedMs = now;
@@ -81,7 +81,7 @@ function continueSession(cache: SessionCache, demand: FetchDemand, now: Millis):
   for (const name of demand.forgotten) session.forget(name);
   if (session.size > size && cache.isOverfull(session)) {
     cache.remove(session);
-    return { kind: 'refused', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
+    return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   }
   return { kind: 'incremental', session };
 }

@@ -60,7 +60,7 @@ test('a session that is filled with too many partitions ends, and its client goe
   const sessionId = opened.kind === 'full' ? opened.session?.id : undefined;
   expect(ask(cache, { sessionId: sessionId ?? 0, sessionEpoch: 1 }, 1, 2, 3).kind).toBe('incremental');
   const overfull = ask(cache, { sessionId: sessionId ?? 0, sessionEpoch: 2 }, 4);
-  expect(overfull).toEqual({ kind: 'refused', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND });
+  expect(overfull).toEqual({ kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND });
   expect([cache.size, cache.partitions]).toEqual([0, 0]);
   expect(ask(cache, {}, 1, 2, 3, 4)).toMatchObject({ kind: 'full', session: undefined });
 });

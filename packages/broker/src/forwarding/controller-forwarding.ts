@@ -1,10 +1,10 @@
 /**
  * Hands a client's request on to the active controller inside an Envelope (KIP-590), so that the controller sees who
  * asked and from where, and hands the answer back. Retries while there is no controller, until the client's patience
- * (request.timeout.ms) ends. Refuses a request that is too large for the controller once it is in its envelope.
+ * (request.timeout.ms) ends. Rejects a request that is too large for the controller once it is in its envelope.
  */
 import { Chunks, type Logger, type Millis, type World } from '@tidelog/core';
-import { RefusedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
+import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
 import {
   DefaultPrincipalData,
   Envelope,
@@ -39,7 +39,7 @@ export class ControllerForwarding {
     this.#deps = deps;
   }
 
-  /** The controller's response, or undefined when it refuses to take it or none could be had in time. */
+  /** The controller's response, or undefined when it rejects to take it or none could be had in time. */
   async forward<A extends Api>(
     api: A,
     request: RequestOf<A>,
@@ -52,26 +52,26 @@ export class ControllerForwarding {
     // The controller would close the connection at every attempt, and the requests of all clients go over that one.
     if (bytes > maxBytes) {
       const detail = `${api.name} has ${bytes} bytes when it is forwarded, over socket.request.max.bytes`;
-      throw new RefusedRequestError('size', `${detail}: ask for less at once`);
+      throw new RejectedRequestError('size', `${detail}: ask for less at once`);
     }
     for (;;) {
       const left = deadline - world.clock.monotonic();
       if (left <= 0 || context.closed) return undefined;
       const answer = await this.#ask(envelope, left);
-      if (answer === 'refused') return undefined;
+      if (answer === 'rejected') return undefined;
       if (answer !== undefined) return open(api, answer, context.apiVersion);
       logger.debug({ api: api.name }, 'no active controller answered a forwarded request: trying again');
       await new Promise<void>((resolve) => void world.timers.after(retryMs, resolve));
     }
   }
 
-  async #ask(envelope: EnvelopeRequest, timeoutMs: Millis): Promise<Buffer | 'refused' | undefined> {
+  async #ask(envelope: EnvelopeRequest, timeoutMs: Millis): Promise<Buffer | 'rejected' | undefined> {
     try {
       const { errorCode, responseData } = await this.#deps.controller.send(Envelope, envelope, { timeoutMs });
       if (errorCode === ErrorCode.NONE && responseData !== null) return responseData;
       if (errorCode === ErrorCode.NOT_CONTROLLER) return undefined;
-      this.#deps.logger.warn({ error: errorName(errorCode) }, 'the controller refused a forwarded request');
-      return 'refused';
+      this.#deps.logger.warn({ error: errorName(errorCode) }, 'the controller rejected a forwarded request');
+      return 'rejected';
     } catch (error) {
       this.#deps.logger.debug({ err: error }, 'a forwarded request got no answer');
       return undefined;

@@ -3,9 +3,9 @@
  * over all brokers each group is told once. It is read off the coordinator's state when somebody looks, in steps.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
-import type { Millis } from '@tidelog/core';
+import type { Millis, TopicPartition } from '@tidelog/core';
 import { membersOf, type AssignedMember } from './assigned-members.ts';
-import { LogEnds, type LogEndsDeps, type TopicPartition } from './log-ends.ts';
+import { LogEnds, type LogEndsDeps } from './log-ends.ts';
 
 /** A partition that a group has committed an offset of. */
 export interface PartitionLag extends TopicPartition {

@@ -6,13 +6,9 @@
 import type { Millis, World } from '@tidelog/core';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
+import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { LogEndHistory } from './core/log-end-history.ts';
-
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 export interface LogEndsDeps {
   readonly world: World;

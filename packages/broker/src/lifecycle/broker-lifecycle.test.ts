@@ -39,7 +39,7 @@ function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { answer:
   });
 }
 
-test('a refused registration is said once a second, and again when the reason is another', async () => {
+test('a rejected registration is said once a second, and again when the reason is another', async () => {
   const reasons: unknown[] = [];
   let errorCode: ErrorCode = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
   let registrations = 0;

@@ -1,6 +1,6 @@
 /**
  * The shell around the lifecycle core: sends registrations and heartbeats to the active controller, feeds the answers
- * back and tells the rest of the broker where it stands. Refuses to go on when the controller refuses this broker for
+ * back and tells the rest of the broker where it stands. Rejects to go on when the controller rejects this broker for
  * good (another cluster, another live broker with this id).
  */
 import { Driver, RateLimitedLog, type Logger, type Millis, type Timer, type Uuid, type World } from '@tidelog/core';
@@ -14,7 +14,7 @@ import {
   type LifecycleState,
   type LifecycleTimings,
 } from './core/lifecycle-core.ts';
-import { Standstill } from './core/standstill.ts';
+import { StallDetector } from './core/stall-detector.ts';
 
 export interface BrokerIdentity {
   readonly nodeId: number;
@@ -47,7 +47,7 @@ export class BrokerLifecycle {
   readonly #deps: LifecycleDeps;
   readonly #core: LifecycleCore;
   readonly #driver: Driver<LifecycleInput, LifecycleEffect>;
-  readonly #standstill: Standstill;
+  readonly #standstill: StallDetector;
   readonly #repeated: RateLimitedLog;
   #lookTimer: Timer | undefined;
 
@@ -55,7 +55,7 @@ export class BrokerLifecycle {
     this.#deps = deps;
     this.#core = new LifecycleCore(deps.timings);
     this.#repeated = new RateLimitedLog(deps.world, deps.logger);
-    this.#standstill = new Standstill(deps.timings.sessionTimeoutMs, deps.world.clock.monotonic());
+    this.#standstill = new StallDetector(deps.timings.sessionTimeoutMs, deps.world.clock.monotonic());
     this.#driver = new Driver({
       world: deps.world,
       core: this.#core,
@@ -149,8 +149,8 @@ export class BrokerLifecycle {
       if (errorCode === ErrorCode.NONE) return { kind: 'registered', brokerEpoch };
       const hint = hints.get(errorCode) ?? '';
       const retriable = isRetriable(errorCode) || hints.has(errorCode);
-      const refused = `the controller refused the registration of broker ${identity.nodeId}`;
-      const detail = `${refused}: ${errorName(errorCode)}${hint}`;
+      const rejected = `the controller rejected the registration of broker ${identity.nodeId}`;
+      const detail = `${rejected}: ${errorName(errorCode)}${hint}`;
       const error = errorName(errorCode);
       this.#repeated.write(levelOf(errorCode), `registration ${error}`, { error, retriable }, detail);
       return { kind: 'registrationFailed', retriable, detail };
@@ -183,7 +183,7 @@ export class BrokerLifecycle {
       if (errorCode === ErrorCode.NONE && isCaughtUp && !isFenced) this.#standstill.onConfirmed(sentAt);
       if (errorCode === ErrorCode.NONE) return { kind: 'heartbeatAnswered', isCaughtUp, isFenced, shouldShutDown };
       const error = errorName(errorCode);
-      this.#repeated.write(levelOf(errorCode), `heartbeat ${error}`, { error }, 'the controller refused a heartbeat');
+      this.#repeated.write(levelOf(errorCode), `heartbeat ${error}`, { error }, 'the controller rejected a heartbeat');
       const mustRegister =
         errorCode === ErrorCode.STALE_BROKER_EPOCH || errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED;
       return { kind: 'heartbeatFailed', mustRegister };
@@ -203,7 +203,7 @@ function heartbeatTimeoutMs({ heartbeatIntervalMs, sessionTimeoutMs }: Lifecycle
 }
 
 /** That another node is the active controller now is how every election looks from here. */
-/** Refusals that are worth another try, and what to do about them. */
+/** Rejections that are worth another try, and what to do about them. */
 const hints: ReadonlyMap<number, string> = new Map([
   // Another live incarnation of this id may be a former self whose session has not run out yet.
   [ErrorCode.DUPLICATE_BROKER_REGISTRATION, ''],

@@ -98,7 +98,7 @@ export class PartitionWaiter implements AppendWaiter {
     this.withdraw();
   }
 
-  /** Nobody has to acknowledge anything: the append was refused. */
+  /** Nobody has to acknowledge anything: the append was rejected. */
   withdraw(): void {
     if (this.settled) return;
     this.settled = true;

@@ -1,4 +1,4 @@
-import type { TransactionGate } from '@tidelog/coordinator';
+import type { TransactionVerifier } from '@tidelog/coordinator';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { batchOf } from '../testing/records.ts';
@@ -11,7 +11,7 @@ test('a batch that comes just before its leader is sent back, also where it come
   const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
   let isHere = false;
   const admission = admitTransaction({
-    gate: { admit: () => Promise.reject(new Error('there is nothing to ask')) } as unknown as TransactionGate,
+    gate: { admit: () => Promise.reject(new Error('there is nothing to ask')) } as unknown as TransactionVerifier,
     transactionalId: 'id',
     produced: [{ name: 't', topicId: '', batches: [{ index: 0, records, header: readBatchHeader(records) }] }],
     apiVersion: 12,

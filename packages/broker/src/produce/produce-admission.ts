@@ -2,7 +2,7 @@
  * For a produce request of a transaction: asks the coordinator about the partitions in which it begins with this
  * request. The connection's next request waits for that too, so that the batches of a producer stay in order.
  */
-import { admissionError, type TransactionGate } from '@tidelog/coordinator';
+import { admissionError, type TransactionVerifier } from '@tidelog/coordinator';
 import type { VerificationGuard } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
@@ -13,12 +13,12 @@ type Records = ProducedBatch['records'];
 export interface ProduceAdmission {
   /** Resolves when the coordinator has answered; undefined when it is not asked. */
   readonly done: Promise<void> | undefined;
-  /** What the log wants to see with these records; an error refuses them; undefined for partitions it is not about. */
+  /** What the log wants to see with these records; an error rejects them; undefined for partitions it is not about. */
   of(records: Records): VerificationGuard | ErrorCode | undefined;
 }
 
 export interface AdmissionRequest {
-  readonly gate: TransactionGate;
+  readonly gate: TransactionVerifier;
   readonly transactionalId: string | null;
   readonly produced: readonly ProducedTopic[];
   readonly apiVersion: number;

@@ -52,7 +52,7 @@ test.each([
     { topicId, records: batchOf(['t'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }) },
     ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   ],
-])('%s is refused', async (_, options, error) => {
+])('%s is rejected', async (_, options, error) => {
   const answer = await produce(broker, options);
   expect(answer.errorCode).toBe(error);
   expect(answer.baseOffset).toBe(-1);
@@ -63,7 +63,7 @@ test("Kafka's admin client may write to internal topics", async () => {
   expect(answer.errorCode).toBe(ErrorCode.NONE);
 });
 
-test('zstd needs version 7, two batches are refused', async () => {
+test('zstd needs version 7, two batches are rejected', async () => {
   const topicData = (records: ReturnType<typeof batchOf>) => [
     { name: 'events', partitionData: [{ index: 0, records }] },
   ];
@@ -151,7 +151,7 @@ test('what one request has decompressed is bounded over all its batches; the nex
   expect(await produceAll(honest)).toEqual(honest.map(() => 0));
 });
 
-test('what comes behind a batch that waits for its transaction is refused as that one was', async () => {
+test('what comes behind a batch that waits for its transaction is rejected as that one was', async () => {
   const stateId = 'SSSSSSSSSSSSSSSSSSSSSQ';
   cluster.controller.createTopic({ name: '__transaction_state', topicId: stateId, replicas: [[1]] });
   const transactionalId = 'late';

@@ -2,11 +2,11 @@
  * Produce v3-13: appends to the partitions that this broker leads. Two stages (KIP-98's order guarantee on one
  * connection): every append is decided in request order, before the next request is looked at; the response leaves when
  * the acks are had. Checks of the request are here, checks of the batch are the log's, acks and min.insync.replicas the
- * partition core's. Refuses transactional batches without a transactional id.
+ * partition core's. Rejects transactional batches without a transactional id.
  */
-import type { TransactionGate } from '@tidelog/coordinator';
+import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks } from '@tidelog/core';
-import { handler, noResponse, RefusedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
+import { handler, noResponse, RejectedRequestError, type NoResponse, type RequestContext } from '@tidelog/net';
 import {
   ErrorCode,
   errorName,
@@ -31,7 +31,7 @@ export interface ProduceDeps {
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
-  readonly gate: TransactionGate;
+  readonly gate: TransactionVerifier;
 }
 
 type ProduceRequest = RequestOf<typeof Produce>;
@@ -84,20 +84,20 @@ function* appendAll(
   turn: ProduceTurn,
 ): Generator<Promise<void> | undefined, TopicResponses[], undefined> {
   const { request, context, pending } = turn;
-  const refusal = checkRequest(deps, turn);
-  const admission = refusal === undefined ? admissionOf(deps, turn) : undefined;
+  const rejection = checkRequest(deps, turn);
+  const admission = rejection === undefined ? admissionOf(deps, turn) : undefined;
   if (admission !== undefined) yield admission.done;
   const decompressed = { bytes: 0, maxBytes: decompressedBytesMin + decompressedGrowthMax * recordsBytesOf(request) };
   const topics: TopicResponses[] = [];
   for (const topic of turn.produced) {
     const name = nameOf(deps, topic, context.apiVersion);
-    const error = refusal ?? (name === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : checkTopic(deps, name, context));
+    const error = rejection ?? (name === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : checkTopic(deps, name, context));
     const partitionResponses: PartitionResponse[] = [];
     for (const { index, records, header } of topic.batches) {
       const response = pending.add(index);
-      if (error !== ErrorCode.NONE) refuse(response, error);
+      if (error !== ErrorCode.NONE) reject(response, error);
       // Deleted between two steps: the name may be another topic's by now.
-      else if (nameOf(deps, topic, context.apiVersion) === undefined) refuse(response, ErrorCode.UNKNOWN_TOPIC_ID);
+      else if (nameOf(deps, topic, context.apiVersion) === undefined) reject(response, ErrorCode.UNKNOWN_TOPIC_ID);
       else append(deps, { turn, response, topic: name ?? '', records, header, decompressed, admission });
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
       partitionResponses.push(response);
@@ -142,12 +142,12 @@ function closeOnFailure(topics: readonly TopicResponses[]): NoResponse {
     const failed = partitionResponses.find((response) => response.errorCode !== ErrorCode.NONE);
     if (failed === undefined) continue;
     const detail = `produce with acks=0 to ${name}-${failed.index} failed: ${errorName(failed.errorCode)}`;
-    throw new RefusedRequestError('unanswerable', detail);
+    throw new RejectedRequestError('unanswerable', detail);
   }
   return noResponse;
 }
 
-/** What refuses every partition of a request. */
+/** What rejects every partition of a request. */
 function checkRequest(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ErrorCode | undefined {
   if (request.acks < -1 || request.acks > 1) return ErrorCode.INVALID_REQUIRED_ACKS;
   let producer: { readonly id: number; readonly epoch: number } | undefined;
@@ -177,8 +177,8 @@ function checkTopic({ authorizer }: ProduceDeps, topic: string, context: Request
   if (!authorizer.allowsAll && !authorizer.authorize(context, 'WRITE', { type: 'TOPIC', name: topic })) {
     return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   }
-  const isRefused = isInternalTopic(topic) && context.clientId !== adminClientId;
-  return isRefused ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE;
+  const isRejected = isInternalTopic(topic) && context.clientId !== adminClientId;
+  return isRejected ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE;
 }
 
 interface PartitionAppend {
@@ -196,24 +196,24 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
   const { pending, request, context } = turn;
   const { replicas, metrics } = deps;
   const replica = replicas.get(topic, response.index);
-  if (replica === undefined) return refuse(response, replicas.errorOf(topic, response.index));
+  if (replica === undefined) return reject(response, replicas.errorOf(topic, response.index));
   const counts = metrics.of(topic);
   counts.totalProduceRequests++;
   const problem = problemOf(asked, context.apiVersion);
   if (problem !== undefined || records === null) {
-    return refuse(response, problem?.error ?? ErrorCode.INVALID_RECORD, problem?.detail);
+    return reject(response, problem?.error ?? ErrorCode.INVALID_RECORD, problem?.detail);
   }
   const verificationGuard = admission?.of(records);
   if (typeof verificationGuard === 'number') {
-    replica.onRefused(verificationGuard);
-    return refuse(response, verificationGuard, whyNotAdmitted(verificationGuard));
+    replica.onRejected(verificationGuard);
+    return reject(response, verificationGuard, whyNotAdmitted(verificationGuard));
   }
   const acks = request.acks as Acks;
   const waiter = acks === 0 ? undefined : pending.waiterOf(response);
   const outcome = replica.append(records, { acks, origin: 'client', header, decompressed, verificationGuard, waiter });
-  if (outcome.kind === 'refused') {
+  if (outcome.kind === 'rejected') {
     waiter?.withdraw();
-    refuse(response, outcome.error, outcome.detail);
+    reject(response, outcome.error, outcome.detail);
     response.recordErrors = pending.toTell(outcome.recordErrors).map(({ batchIndex, message }) => ({
       batchIndex,
       batchIndexErrorMessage: message,
@@ -256,7 +256,7 @@ function invalid(detail: string): Problem {
   return { error: ErrorCode.INVALID_RECORD, detail };
 }
 
-function refuse(response: PartitionResponse, error: ErrorCode, detail?: string): void {
+function reject(response: PartitionResponse, error: ErrorCode, detail?: string): void {
   response.errorCode = error;
   response.errorMessage = detail ?? null;
 }

@@ -1,7 +1,7 @@
 /** What a produce request brings, with the header of each partition's batch: read here, once, for all that need it. */
 import type { Chunks, Uuid } from '@tidelog/core';
 import { readBatchHeader, type BatchHeader, type Produce, type RequestOf } from '@tidelog/protocol';
-import { refuseTooMany } from '../api/request-limits.ts';
+import { checkRequestItemLimit } from '../api/request-limits.ts';
 
 export interface ProducedBatch {
   readonly index: number;
@@ -19,7 +19,7 @@ export interface ProducedTopic {
 export function producedTopics({ topicData }: RequestOf<typeof Produce>): ProducedTopic[] {
   let count = 0;
   for (const { partitionData } of topicData) count += partitionData.length;
-  refuseTooMany(count, 'partitions to produce to');
+  checkRequestItemLimit(count, 'partitions to produce to');
   return topicData.map(({ name, topicId, partitionData }) => ({
     name,
     topicId,

@@ -64,7 +64,7 @@ export function applyFetched(
   }
   if (!replica.hasRoom) return { kind: 'noRoom' };
   const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });
-  if (outcome.kind === 'refused') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };
+  if (outcome.kind === 'rejected') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };
   replica.followLeader(data);
   return { kind: 'appended', lastOffset: outcome.lastOffset, sizeInBytes: records.byteLength };
 }

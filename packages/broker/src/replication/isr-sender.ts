@@ -36,7 +36,7 @@ export class IsrSender {
     this.#counters = {
       shrinks: counter('isrshrinks', 'ISR changes that took a replica out.'),
       expands: counter('isrexpands', 'ISR changes that let a replica in.'),
-      failed: counter('failedisrupdates', 'ISR changes that the controller refused.'),
+      failed: counter('failedisrupdates', 'ISR changes that the controller rejected.'),
     };
   }
 
@@ -80,7 +80,7 @@ export class IsrSender {
     for (const [replica, proposal] of batch) {
       const answer = answers.get(`${replica.topicId}:${replica.partition}`);
       const error = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-      if (error !== ErrorCode.NONE) this.#logRefusal(replica, proposal, error);
+      if (error !== ErrorCode.NONE) this.#logRejection(replica, proposal, error);
       if (!verdicts.has(error)) {
         if (!this.#waiting.has(replica)) this.#waiting.set(replica, proposal);
         retry = true;
@@ -115,10 +115,10 @@ export class IsrSender {
     else if (isr.length > before.length) this.#counters.expands.add();
   }
 
-  #logRefusal(replica: Replica, proposal: IsrProposal, error: number): void {
+  #logRejection(replica: Replica, proposal: IsrProposal, error: number): void {
     const { topic, partition } = replica;
     const isr = proposal.isr.map((member) => member.brokerId);
-    this.#deps.logger.info({ topic, partition, isr, error: errorName(error) }, 'an ISR change was refused');
+    this.#deps.logger.info({ topic, partition, isr, error: errorName(error) }, 'an ISR change was rejected');
   }
 }
 

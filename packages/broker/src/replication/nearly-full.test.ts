@@ -31,7 +31,7 @@ function setFree({ world, store }: TestBroker, free: number): void {
 
 const disk = (): string[] => lines.filter((line) => line.includes('disk'));
 
-test('a nearly full disk refuses producers with the reason, serves the rest, and goes on by itself', async () => {
+test('a nearly full disk rejects producers with the reason, serves the rest, and goes on by itself', async () => {
   await start(1);
   const broker = cluster.broker(1);
   await produce(broker, { topicId, values: ['before'] });
@@ -50,7 +50,7 @@ test('a nearly full disk refuses producers with the reason, serves the rest, and
   setFree(broker, 150);
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.NONE);
   expect(disk()).toEqual([
-    'the disk is nearly full (log.min.free.space): producers are refused until there is room',
+    'the disk is nearly full (log.min.free.space): producers are rejected until there is room',
     'there is room on the disk again: producers are served',
   ]);
 });

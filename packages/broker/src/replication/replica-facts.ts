@@ -101,7 +101,7 @@ export class ReplicaFacts implements ReplicaIdentity {
     return this.core.mayServe({ leaderOnly }) ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** Why an append with these acks is refused, for the log and the console. */
+  /** Why an append with these acks is rejected, for the log and the console. */
   explain(error: ErrorCode, acks: number): string {
     const name = `${this.topic}-${this.partition}`;
     if (error === ErrorCode.NOT_ENOUGH_REPLICAS) {

@@ -1,6 +1,6 @@
 /**
  * One partition's replica on this broker: the log and the partition core, wired. It turns what the log and the requests
- * do into inputs and performs the effects in order. It refuses to decide: whether, when and to whom an append is
+ * do into inputs and performs the effects in order. It rejects to decide: whether, when and to whom an append is
  * acknowledged is the core's business, what an append may contain is the log's.
  *
  * Effects that arise while effects are performed are queued behind them, so nobody ever sees a half-performed step.
@@ -26,13 +26,13 @@ export type Acks = 0 | 1 | -1;
 export interface ReplicaAppend {
   readonly acks: Acks;
   readonly origin: 'client' | 'coordinator';
-  /** When given, the append is refused with NOT_LEADER_OR_FOLLOWER unless this is the replica's leader epoch. */
+  /** When given, the append is rejected with NOT_LEADER_OR_FOLLOWER unless this is the replica's leader epoch. */
   readonly expectedLeaderEpoch?: number;
   readonly verificationGuard?: VerificationGuard | undefined;
   readonly transactionVersion?: number;
   readonly header?: BatchHeader | undefined;
   readonly decompressed?: Decompressed;
-  /** Told once when the acks are had, or cannot be had any more. Not called for acks 0 or a refused append. */
+  /** Told once when the acks are had, or cannot be had any more. Not called for acks 0 or a rejected append. */
   readonly waiter?: AppendWaiter | undefined;
 }
 
@@ -118,15 +118,15 @@ export class Replica extends ReplicaFacts {
   /** The decision is synchronous; the waiter hears when the acks are had. */
   append(records: Chunks, options: ReplicaAppend): AppendOutcome {
     const outcome = this.#append(records, options);
-    if (outcome.kind !== 'refused') return outcome;
+    if (outcome.kind !== 'rejected') return outcome;
     const error = this.#gaps.judge(outcome.error, this.#host.clock.monotonic());
     return error === outcome.error
       ? outcome
-      : { ...outcome, error, detail: `${outcome.detail}; one before it was refused` };
+      : { ...outcome, error, detail: `${outcome.detail}; one before it was rejected` };
   }
 
-  /** A batch was refused before it came here: those behind it are to hear the same. */
-  onRefused(error: ErrorCode): void {
+  /** A batch was rejected before it came here: those behind it are to hear the same. */
+  onRejected(error: ErrorCode): void {
     this.#gaps.judge(error, this.#host.clock.monotonic());
   }
 
@@ -134,16 +134,16 @@ export class Replica extends ReplicaFacts {
     const { acks, origin, waiter, expectedLeaderEpoch } = options;
     const leaderEpoch = this.core.leaderEpoch;
     const error = this.core.checkAppend(acks);
-    if (error !== ErrorCode.NONE) return this.#refuse(error, acks);
+    if (error !== ErrorCode.NONE) return this.#reject(error, acks);
     if (expectedLeaderEpoch !== undefined && expectedLeaderEpoch !== leaderEpoch) {
-      return this.#refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER, acks);
+      return this.#reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, acks);
     }
     const log = this.log;
     if (log === undefined || (origin === 'client' && !this.hasRoom)) {
-      return this.#refuse(ErrorCode.KAFKA_STORAGE_ERROR, acks);
+      return this.#reject(ErrorCode.KAFKA_STORAGE_ERROR, acks);
     }
     const outcome = log.append(records, { ...options, leaderEpoch, wallNow: this.#host.clock.wall() });
-    if (outcome.kind !== 'refused' && acks !== 0 && waiter !== undefined) {
+    if (outcome.kind !== 'rejected' && acks !== 0 && waiter !== undefined) {
       this.#step({ type: 'parked', requiredOffset: outcome.lastOffset + 1, acks, waiter });
     }
     return outcome;
@@ -213,8 +213,8 @@ export class Replica extends ReplicaFacts {
     return this.#closed;
   }
 
-  #refuse(error: ErrorCode, acks: number): AppendOutcome {
-    return { kind: 'refused', error, detail: this.explain(error, acks), recordErrors: [] };
+  #reject(error: ErrorCode, acks: number): AppendOutcome {
+    return { kind: 'rejected', error, detail: this.explain(error, acks), recordErrors: [] };
   }
 
   #onAppended(logEndOffset: number): void {

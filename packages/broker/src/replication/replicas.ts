@@ -1,7 +1,7 @@
 /**
  * All replicas of this broker. Follows the metadata: opens logs for partitions placed here, deletes the ones that
  * went away, promotes and demotes; a topic that is deleted and created again under its name is another topic (another
- * id) and shares nothing with the old one. It refuses to decide anything about a partition: that is PartitionCore's.
+ * id) and shares nothing with the old one. It rejects to decide anything about a partition: that is PartitionCore's.
  */
 import type { CommittedAppend, LeadershipListener } from '@tidelog/coordinator';
 import { Deadlines, RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
@@ -144,11 +144,11 @@ export class Replicas {
     if (replica === undefined) {
       const error = this.errorOf(topic, partition);
       const detail = `${topic}-${partition} is not on this broker`;
-      return { outcome: { kind: 'refused', error, detail, recordErrors: [] }, committed: Promise.resolve(error) };
+      return { outcome: { kind: 'rejected', error, detail, recordErrors: [] }, committed: Promise.resolve(error) };
     }
     const waiter = new CommitWaiter(this.deadlines, timeoutMs);
     const outcome = replica.append(records, { ...append, acks: -1, origin: 'coordinator', waiter });
-    if (outcome.kind === 'refused') waiter.onAcknowledged(outcome.error);
+    if (outcome.kind === 'rejected') waiter.onAcknowledged(outcome.error);
     return { outcome, committed: waiter.promise };
   }
 

@@ -180,7 +180,7 @@ test('a review of many led partitions gives the loop back between its parts', as
   await until(() => told.length === 200, 'the rest');
 });
 
-test('below min.insync.replicas acks=all is refused and nothing new is committed', async () => {
+test('below min.insync.replicas acks=all is rejected and nothing new is committed', async () => {
   await start({ minInsyncReplicas: 2, replication: { replicaLagTimeMaxMs: 500 } });
   await produce(cluster.broker(1), { topicId });
   cluster.cut(2, 1);

@@ -31,7 +31,7 @@ test('a leader whose disk fails answers KAFKA_STORAGE_ERROR and acknowledges not
   expect(broker.replicas.get('events', 0)?.role).toBe('offline');
 });
 
-test('a full disk refuses appends and serves what is there; when there is room again it goes on', async () => {
+test('a full disk rejects appends and serves what is there; when there is room again it goes on', async () => {
   await start(1);
   const broker = cluster.broker(1);
   await produce(broker, { topicId, values: ['before'] });
@@ -151,7 +151,7 @@ test('what is in the log is acknowledged though a later append finds no room', a
   expect(await written).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 1 });
 });
 
-test('batches behind one that found no room are refused as it was, and not for their sequence', async () => {
+test('batches behind one that found no room are rejected as it was, and not for their sequence', async () => {
   await start(1);
   const broker = cluster.broker(1);
   const numbered = (baseSequence: number): Promise<{ readonly errorCode: number }> => {

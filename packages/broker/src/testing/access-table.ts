@@ -57,7 +57,7 @@ export interface Access {
   /** All of it is needed, in the order in which it is asked for. */
   readonly needs: readonly (readonly [Operation, ResourceType])[];
   readonly version: number;
-  /** Who is not allowed hears nothing of the resource, not even that it was refused. */
+  /** Who is not allowed hears nothing of the resource, not even that it was rejected. */
   readonly isHidden: boolean;
   /** The topic is named by its id, which is no secret: that there is no such id is told. */
   readonly isById: boolean;

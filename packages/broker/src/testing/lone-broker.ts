@@ -46,7 +46,7 @@ export class LoneBroker {
   readonly broker: Broker;
   readonly store: LogStore;
   readonly heartbeats: HeartbeatRequest[] = [];
-  /** What the controller was asked on behalf of clients; it refuses all of it. */
+  /** What the controller was asked on behalf of clients; it rejects all of it. */
   readonly forwarded: { readonly apiKey: number; readonly principal: string }[] = [];
   /** Topics that the controller was asked to make; it makes none. */
   readonly wanted: RequestInputOf<typeof CreateTopics>['topics'][number][] = [];

@@ -3,7 +3,7 @@
  * handlers. Requests go through their codecs, as on the wire.
  */
 import { tmpdir } from 'node:os';
-import { PartitionMarkers, ProducerIds, TransactionCoordinator, TransactionGate } from '@tidelog/coordinator';
+import { PartitionMarkers, ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
 import {
   createNodeWorld,
   noMetrics,
@@ -127,7 +127,7 @@ export class TestBroker {
       nodeId,
       replicas,
       transactions,
-      gate: new TransactionGate({ world, peers, image, here, verifies, timeoutMs: 1000, ...transactionConfig }),
+      gate: new TransactionVerifier({ world, peers, image, here, verifies, timeoutMs: 1000, ...transactionConfig }),
       metrics: noMetrics,
       authorizer: options.authorizer ?? allowAll,
       quotas: quotasWith(world.clock),

@@ -125,8 +125,8 @@ export class TestController {
   #alter(topicId: string, asked: AskedPartition): unknown {
     const partitionId = asked.partitionIndex;
     const current = this.image.topics.partition(topicId, partitionId);
-    const refusal = refusalOf(current, asked);
-    if (refusal !== undefined) return { ...answerOf(partitionId, current), errorCode: refusal };
+    const rejection = rejectionOf(current, asked);
+    if (rejection !== undefined) return { ...answerOf(partitionId, current), errorCode: rejection };
     const isr = asked.newIsrWithEpochs.map((member) => member.brokerId);
     const isIneligible = asked.newIsrWithEpochs.some(({ brokerId, brokerEpoch }) => {
       const { cluster } = this.image;
@@ -138,7 +138,7 @@ export class TestController {
   }
 }
 
-function refusalOf(current: PartitionImage | undefined, asked: AskedPartition): ErrorCode | undefined {
+function rejectionOf(current: PartitionImage | undefined, asked: AskedPartition): ErrorCode | undefined {
   if (current === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (asked.leaderEpoch !== current.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
   return asked.partitionEpoch === current.partitionEpoch ? undefined : ErrorCode.INVALID_UPDATE_VERSION;

@@ -116,7 +116,7 @@ export class TopicCreation {
       for (const { name, errorCode, errorMessage } of response.topics) {
         if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
         const fields = { topic: name, error: errorName(errorCode), reason: errorMessage };
-        this.#log.write('warn', 'refused', fields, 'could not create a topic');
+        this.#log.write('warn', 'rejected', fields, 'could not create a topic');
       }
       return new Map(response.topics.map(({ name, errorCode }) => [name, errorCode as ErrorCode]));
     } catch (error) {

@@ -78,5 +78,5 @@ test('a cluster that asks who connects, and then knows the user or does not', as
     return await findings(nodes.brokerAddress(1), '--command-config', file);
   };
   expect(await as('hush')).toContain('All is well');
-  expect(await as('wrong')).toContain('refuses this login');
+  expect(await as('wrong')).toContain('rejects this login');
 });

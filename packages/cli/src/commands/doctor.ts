@@ -48,13 +48,13 @@ function print({ bootstrap, brokers, clusterId, partitions }: Examination, findi
 const states: Readonly<Record<Answer['kind'], string>> = {
   serves: 'answers',
   unknownHost: 'unknown host',
-  refused: 'refuses connections',
+  rejected: 'rejects connections',
   silent: 'does not answer',
   controller: 'a controller',
   http: 'speaks HTTP',
   tls: 'speaks TLS',
   sasl: 'asks for SASL',
-  refusesLogin: 'refuses this login',
+  rejectsLogin: 'rejects this login',
   failed: 'no broker',
 };
 

@@ -126,7 +126,7 @@ test('nothing is written when one of the files is not there', async () => {
   expect(await kafka.admin.listOffsets({ half: 'latest' })).toEqual({ half: { 0: 0 } });
 });
 
-test('a record that is refused is told before the input ends', async () => {
+test('a record that is rejected is told before the input ends', async () => {
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ keyed: { config: { 'cleanup.policy': 'compact' } } });

@@ -109,7 +109,7 @@ async function set(flags: SetFlags): Promise<void> {
   }
   for (const key of flags.deleteConfig.flatMap((text) => text.split(','))) changes[key.trim()] = null;
   if (Object.keys(changes).length === 0) throw new Error('say what: --add-config or --delete-config');
-  // A key that does not exist is the cluster's to refuse: it may be newer than this command.
+  // A key that does not exist is the cluster's to reject: it may be newer than this command.
   await withAdmin(flags, ({ kafka }) => kafka.admin.alterQuotas(entity, changes));
   printDone(`The quotas of ${describe(entity)} are changed.`, flags);
 }

@@ -39,7 +39,7 @@ test('the moves of a file begin, each that cannot has its reason, and verify say
   expect(await run('cancel', [[2]])).toContain('orders-0: NO_REASSIGNMENT_IN_PROGRESS');
 });
 
-test('generate refuses an unknown topic, and counts only the replicas that a move leads to', async () => {
+test('generate rejects an unknown topic, and counts only the replicas that a move leads to', async () => {
   await using servers = await createCluster({ brokers: 3 });
   const away = servers.controllerId === 3 ? 2 : 3;
   const at = `${servers.bootstrapBrokers[0]}`;

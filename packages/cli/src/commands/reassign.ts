@@ -40,7 +40,7 @@ export function addReassign(program: Command): void {
     .action((flags: GenerateFlags) => withAdmin(flags, (admin) => generate(admin, flags)));
   withFile(reassign.command('execute').description('start the moves of a file'))
     .option('--additional', 'also while other moves are going on')
-    .option('--disallow-replication-factor-change', 'refuse moves that change the number of replicas')
+    .option('--disallow-replication-factor-change', 'reject moves that change the number of replicas')
     .addHelpText(
       'after',
       '\nThe file: {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}',
@@ -93,26 +93,26 @@ async function execute(admin: Admin, flags: ExecuteFlags): Promise<void> {
     console.log(`${JSON.stringify({ version: 1, partitions: before })}\n`);
   }
   const mayResize = flags.disallowReplicationFactorChange !== true;
-  const refused = await alterReplicas(admin, entries, { mayResize });
-  report(flags, 'is being moved', { entries, refused, before });
+  const rejected = await alterReplicas(admin, entries, { mayResize });
+  report(flags, 'is being moved', { entries, rejected, before });
 }
 
 async function cancel(admin: Admin, flags: FileFlags): Promise<void> {
   const entries = readPartitionsFile(flags.reassignmentJsonFile, { replicas: false });
   const none = entries.map((entry) => ({ ...entry, replicas: null }));
-  const refused = await alterReplicas(admin, none, { mayResize: true });
-  report(flags, 'stays where it was', { entries, refused });
+  const rejected = await alterReplicas(admin, none, { mayResize: true });
+  report(flags, 'stays where it was', { entries, rejected });
 }
 
 interface Outcome {
   readonly entries: readonly PartitionEntry[];
-  readonly refused: Readonly<Record<string, KafkaError>>;
+  readonly rejected: Readonly<Record<string, KafkaError>>;
   readonly before?: readonly PartitionEntry[];
 }
 
-function report(flags: CommonFlags, done: string, { entries, refused, before }: Outcome): void {
+function report(flags: CommonFlags, done: string, { entries, rejected, before }: Outcome): void {
   const results = entries.map(({ topic, partition }) => {
-    return { topic, partition, error: refused[`${topic}-${partition}`]?.message ?? null };
+    return { topic, partition, error: rejected[`${topic}-${partition}`]?.message ?? null };
   });
   if (flags.json === true) printJson({ results, before });
   else for (const { topic, partition, error } of results) console.log(error ?? `${topic}-${partition} ${done}.`);

@@ -32,7 +32,7 @@ export function addServer(program: Command): void {
       'settings, under the keys of Kafka; KAFKA_* variables and --override win over them',
     )
     .option('--override <key=value>', 'set one key (repeatable)', (value: string, all: string[]) => [...all, value], [])
-    .option('--no-format', 'refuse to start on storage that is not formatted')
+    .option('--no-format', 'reject to start on storage that is not formatted')
     .option('--cluster-id <id>', 'format new storage for this cluster (or set CLUSTER_ID)')
     .addHelpText('after', '\nExample:\n  tidelog server config/server.properties --override node.id=2')
     .action(runServer);

@@ -48,7 +48,7 @@ test.each([
   [['-t', ''], '--cluster-id is empty'],
   [['-f', 'tide.version=1'], 'there is no feature tide.version'],
   [['-S', 'SCRAM-SHA-1=[name=alice,password=secret]'], '--add-scram takes SCRAM-SHA-512'],
-])('what would not be done is refused, and nothing is formatted: %s', async (flags, message) => {
+])('what would not be done is rejected, and nothing is formatted: %s', async (flags, message) => {
   await expect(format(...flags)).rejects.toThrow(message);
   expect(readIdentity(createNodeWorld().disk, join(directory, 'data'))).toBeUndefined();
 });

@@ -43,7 +43,7 @@ function isAnswered(port: number): Promise<boolean> {
       socket.destroy();
       done(answered);
     };
-    // No answer in time says nothing: on a busy machine a refusal is late too.
+    // No answer in time says nothing: on a busy machine a rejection is late too.
     socket.once('connect', end(true)).once('error', end(false)).once('timeout', end(false));
   });
 }

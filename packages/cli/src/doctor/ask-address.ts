@@ -53,7 +53,7 @@ async function askBroker(admin: Admin, brokerId: number | undefined): Promise<Ad
   }
   const answer = { kind: 'serves', clusterId: described.clusterId } as const;
   if (brokerId === undefined) return { answer, described };
-  // Only a broker itself describes its configuration: another one refuses to.
+  // Only a broker itself describes its configuration: another one rejects to.
   const resources = [{ resourceType: brokers, resourceName: String(brokerId), configurationKeys: null }];
   const { results } = await admin.send(DescribeConfigs, { resources });
   const { errorCode, configs = [] } = results[0] ?? {};
@@ -73,7 +73,7 @@ async function listens(address: Address, timeoutMs: number): Promise<Answer | un
     case 'EAI_AGAIN':
       return { kind: 'unknownHost' };
     case 'ECONNREFUSED':
-      return { kind: 'refused' };
+      return { kind: 'rejected' };
     case 'ETIMEDOUT':
       return { kind: 'silent' };
     default:
@@ -87,7 +87,7 @@ async function otherLanguage(
   address: Address,
   { error, timeoutMs }: { readonly error: KafkaError; readonly timeoutMs: number },
 ): Promise<Answer> {
-  if (error.code === 'SASL_AUTHENTICATION_FAILED') return { kind: 'refusesLogin', message: error.message };
+  if (error.code === 'SASL_AUTHENTICATION_FAILED') return { kind: 'rejectsLogin', message: error.message };
   if (error.code === 'TIMED_OUT' || error.code === 'REQUEST_TIMED_OUT') return { kind: 'silent' };
   const { mechanisms } = await admin.send(SaslHandshake, { mechanism: '' }).catch(() => ({ mechanisms: [] }));
   if (mechanisms.length > 0) return { kind: 'sasl', mechanisms };

@@ -53,7 +53,7 @@ export class BrokerDrain {
   readonly #options: DrainOptions;
   readonly #progress = new DrainProgress();
   readonly #handedOver = new Set<string>();
-  #refusals: readonly string[] = [];
+  #rejections: readonly string[] = [];
   #hasBegun = false;
 
   constructor(admin: Admin, options: DrainOptions) {
@@ -112,8 +112,8 @@ export class BrokerDrain {
 
   /** Never to another number of replicas: by metadata that is old a move would seem to be one short. */
   async #alter(assignments: readonly Assignment[]): Promise<void> {
-    const refused = await alterReplicas(this.#admin, assignments, { mayResize: false });
-    this.#refusals = Object.values(refused).map(({ message }) => message);
+    const rejected = await alterReplicas(this.#admin, assignments, { mayResize: false });
+    this.#rejections = Object.values(rejected).map(({ message }) => message);
   }
 
   async #elect(assignments: readonly Assignment[]): Promise<void> {
@@ -128,7 +128,7 @@ export class BrokerDrain {
   #reasons({ moved, left, bytes, silentMs, reasons }: DrainStand): readonly string[] {
     const all = counted(moved + left, 'partition');
     this.#options.onProgress(`${moved} of ${all} moved, ${bytesText(bytes)} to go`);
-    return silentMs < silenceMs ? [] : [...this.#refusals.slice(0, 3), ...reasons];
+    return silentMs < silenceMs ? [] : [...this.#rejections.slice(0, 3), ...reasons];
   }
 
   /** Leaderships are spread as the new replicas are. */

@@ -1,9 +1,10 @@
 /** `tidelog groups describe`: offsets with their lag, members, or state, a row each over all groups asked for. */
 import type { Coordinator, Group, GroupMember } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import type { Admin } from '../support/admin.ts';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
-import { committedBy, latest, nameOf, offsetsAt, type TopicPartition } from './partition-offsets.ts';
+import { committedBy, latest, nameOf, offsetsAt } from './partition-offsets.ts';
 
 export interface DescribeFlags extends CommonFlags {
   readonly offsets?: boolean;

@@ -1,12 +1,8 @@
 /** Offsets of single partitions as they are now: nobody waits for a partition that has no leader. */
 import { KafkaError, to } from '@tidelog/client';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
+import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 import type { Admin } from '../support/admin.ts';
-
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 

@@ -3,11 +3,12 @@
  * commits it as somebody who is no member, which a coordinator allows only while the group has none.
  */
 import { ItemsFailedError } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import type { Admin } from '../support/admin.ts';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { byTopic } from '../support/partitions-file.ts';
-import { committedBy, earliest, latest, nameOf, offsetsAt, type TopicPartition } from './partition-offsets.ts';
+import { committedBy, earliest, latest, nameOf, offsetsAt } from './partition-offsets.ts';
 import { durationMs, timeMs } from './reset-times.ts';
 import { partitionsOf } from './topic-specs.ts';
 
@@ -43,7 +44,7 @@ export type ResetTarget =
 interface ResetRow extends TopicPartition {
   readonly group: string;
   readonly newOffset: number;
-  /** Why the coordinator refused it; undefined when it was not asked. */
+  /** Why the coordinator rejected it; undefined when it was not asked. */
   readonly error?: string | null;
 }
 
@@ -51,7 +52,7 @@ export async function reset(admin: Admin, flags: ResetFlags, names: readonly str
   const target = targetOf(flags, Date.now());
   if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('say which: --topic or --all-topics');
   if (flags.execute === true && flags.dryRun === true) throw new Error('choose one of --execute and --dry-run');
-  // All are planned first: a refusal must not come after other groups were moved.
+  // All are planned first: a rejection must not come after other groups were moved.
   const plans = new Map<string, ResetRow[]>();
   for (const group of names) plans.set(group, await plan(admin, flags, { group, target }));
   const rows: ResetRow[] = [];

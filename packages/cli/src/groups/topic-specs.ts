@@ -1,6 +1,6 @@
 /** Topics as Kafka's group tool takes them: `orders` is all of its partitions, `orders:0,2` two of them. */
+import type { TopicPartition } from '@tidelog/core';
 import type { Admin } from '../support/admin.ts';
-import type { TopicPartition } from './partition-offsets.ts';
 
 export interface TopicSpec {
   readonly topic: string;

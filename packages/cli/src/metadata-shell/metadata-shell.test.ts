@@ -41,7 +41,7 @@ test('the files of a node that runs are walked through as a tree', async () => {
   expect(() => run('rm byName')).toThrow('there is no command rm; there are:');
 });
 
-test('a directory without metadata is refused with the one to name', () => {
+test('a directory without metadata is rejected with the one to name', () => {
   const read = (): unknown => readImage(createNodeWorld().disk, silentLogger, { directory: import.meta.dirname });
   expect(read).toThrow('name the __cluster_metadata-0 of a log directory');
 });

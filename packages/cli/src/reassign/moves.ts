@@ -13,7 +13,7 @@ export async function ongoingMoves({ kafka }: Admin): Promise<Map<string, Reassi
   );
 }
 
-/** Begins moves to the replicas of the entries, or calls them off where there are none. Gives what is refused. */
+/** Begins moves to the replicas of the entries, or calls them off where there are none. Gives what is rejected. */
 export async function alterReplicas(
   { kafka }: Admin,
   entries: readonly (Omit<PartitionEntry, 'replicas'> & { readonly replicas: readonly number[] | null })[],

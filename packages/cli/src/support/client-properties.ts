@@ -2,7 +2,7 @@
  * `--command-config`: the file of client properties that Kafka's tools take. What has no meaning for a command that
  * asks once is told.
  */
-import type { SaslLogin } from '@tidelog/client';
+import type { SaslOptions } from '@tidelog/client';
 import { clientCredentials, parseJaasLogin } from '@tidelog/security/sasl';
 
 export interface ClientSettings {
@@ -12,7 +12,7 @@ export interface ClientSettings {
 }
 
 export interface ClientProperties extends ClientSettings {
-  readonly sasl?: SaslLogin;
+  readonly sasl?: SaslOptions;
   /** The keys that begin with `ssl.` say how. */
   readonly usesTls: boolean;
   readonly warnings: readonly string[];
@@ -58,7 +58,7 @@ const keys = {
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** As Kafka has it: the mechanism, and a JAAS line with the user. */
-function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslLogin {
+function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
   const named = properties.get('sasl.mechanism') ?? 'GSSAPI';
   if (named.toUpperCase() === 'OAUTHBEARER') return tokenLogin(properties, file);
   const mechanism = mechanisms.find((one) => one === named.toUpperCase());
@@ -76,7 +76,7 @@ function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslLogi
 }
 
 /** With the keys of Kafka's clients, or the older options in JAAS. */
-function tokenLogin(properties: ReadonlyMap<string, string>, file: string): SaslLogin {
+function tokenLogin(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
   const options = loginOptions(properties.get('sasl.jaas.config') ?? 'OAuthBearerLoginModule required;', file);
   const prefix = 'sasl.oauthbearer';
   const url = properties.get(`${prefix}.token.endpoint.url`);

@@ -15,7 +15,7 @@ async function parse(...args: readonly string[]): Promise<unknown> {
   return (await command.parseAsync(args, { from: 'user' })).opts();
 }
 
-test('a number that is none is refused before anything is sent', async () => {
+test('a number that is none is rejected before anything is sent', async () => {
   expect(await parse('--timeout', '100')).toMatchObject({ timeout: '100' });
   await expect(parse('--timeout', 'soon')).rejects.toThrow("argument 'soon' is invalid. It must be a whole number.");
 });
@@ -49,7 +49,7 @@ test.each([
   expect(keyValues([text], '--config').map(({ name, value }) => [name, value])).toEqual(pairs);
 });
 
-test('a text without a key is refused', () => {
+test('a text without a key is rejected', () => {
   expect(() => keyValues(['compact'], '--config')).toThrow('--config takes key=value, not "compact"');
 });
 

@@ -1,6 +1,6 @@
 /** Options that every verb which talks to a cluster has. */
 import { readFileSync } from 'node:fs';
-import type { KafkaOptions, SaslLogin } from '@tidelog/client';
+import type { KafkaOptions, SaslOptions } from '@tidelog/client';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { Admin } from './admin.ts';
 import { clientPropertiesOf, type ClientSettings } from './client-properties.ts';
@@ -11,7 +11,7 @@ export interface CommonFlags {
   readonly json?: boolean;
   readonly clientId?: string;
   /** From the file of --command-config. */
-  readonly sasl?: SaslLogin;
+  readonly sasl?: SaslOptions;
   readonly tls?: KafkaOptions['tls'];
 }
 
@@ -61,7 +61,7 @@ export async function withAdmin<T>(flags: CommonFlags, run: (admin: Admin) => Pr
   return await run(admin);
 }
 
-/** For options that are numbers: refuses what is none before anything is done. */
+/** For options that are numbers: rejects what is none before anything is done. */
 export function wholeNumber(text: string): string {
   if (!/^[+-]?\d+$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
   return text;

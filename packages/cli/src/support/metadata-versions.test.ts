@@ -28,6 +28,6 @@ test.each([
   ]);
 });
 
-test('a release that is not known is refused', () => {
+test('a release that is not known is rejected', () => {
   expect(() => levelsOfRelease('5.0')).toThrow('5.0 is not known; there are 3.3, 3.4');
 });

@@ -2,7 +2,8 @@
  * Transactions as partitions see them (KIP-664). One hangs when it is open in a partition and its coordinator does not
  * know of that any more: nobody will write the marker, and readers of committed data wait there for ever.
  */
-import type { ActiveProducer, Kafka, PartitionsByTopic, Place, TransactionDescription } from '@tidelog/client';
+import type { ActiveProducer, Kafka, PartitionsByTopic, TransactionDescription } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import type { Admin } from '../support/admin.ts';
 
 export interface PartitionsWanted {
@@ -15,7 +16,7 @@ export interface PartitionsWanted {
 
 export type KnownTransactions = Readonly<Record<string, TransactionDescription>>;
 
-export type PartitionProducer = Place & ActiveProducer;
+export type PartitionProducer = TopicPartition & ActiveProducer;
 
 const stateTopic = '__transaction_state';
 

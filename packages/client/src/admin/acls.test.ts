@@ -11,7 +11,7 @@ const settings = {
   'allow.everyone.if.no.acl.found': true,
 };
 
-test('a client is refused what an ACL gives to another one, and allowed when there is one for it', async () => {
+test('a client is rejected what an ACL gives to another one, and allowed when there is one for it', async () => {
   await using servers = await createCluster({ settings });
   await using kafka = new Kafka(servers.bootstrap);
   const { admin } = kafka;
@@ -20,12 +20,12 @@ test('a client is refused what an ACL gives to another one, and allowed when the
   await producer.send('orders', { value: 'allowed to everybody' });
   const acl: NewAcl = { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: 'ord' };
   await admin.createAcls([{ ...acl, patternType: 'PREFIXED' }]);
-  const refused = (): Promise<unknown> => producer.send('orders', { value: 'x' }).catch(({ code }) => code);
-  await expect.poll(refused).toBe('TOPIC_AUTHORIZATION_FAILED');
+  const rejected = (): Promise<unknown> => producer.send('orders', { value: 'x' }).catch(({ code }) => code);
+  await expect.poll(rejected).toBe('TOPIC_AUTHORIZATION_FAILED');
   expect(await admin.listTopics()).toEqual(['other']);
 
   await admin.createAcls([{ ...acl, principal: 'User:ANONYMOUS', operation: 'WRITE', resourceName: 'orders' }]);
-  await expect.poll(refused).toMatchObject({ offset: 1 });
+  await expect.poll(rejected).toMatchObject({ offset: 1 });
   expect(await admin.describeAcls({ resourceName: 'orders', patternType: 'MATCH' })).toHaveLength(2);
   expect(await admin.deleteAcls({ principal: 'User:bob' })).toEqual([
     { ...acl, patternType: 'PREFIXED', host: '*', permission: 'ALLOW' },
@@ -50,11 +50,11 @@ test('an entry that matches and cannot be deleted is a failure', async () => {
   const failure = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
   const matchingAcls = [{ ...entry, principal: 'User:bob', ...failure }];
   // Only a broker with an authorizer that keeps its entries elsewhere answers so: this listener stands for one.
-  const refuse = handler(DeleteAcls, [1, 3], () => ({
+  const reject = handler(DeleteAcls, [1, 3], () => ({
     filterResults: [{ errorCode: 0, errorMessage: null, matchingAcls }],
   }));
   const common = { world: createNodeWorld(), logger: silentLogger, metrics: noMetrics };
-  const dispatcher = new Dispatcher({ ...common, listenerKind: 'broker', handlers: [bind(refuse, undefined)] });
+  const dispatcher = new Dispatcher({ ...common, listenerKind: 'broker', handlers: [bind(reject, undefined)] });
   const listener = new KafkaListener({ ...common, dispatcher, name: 'PLAINTEXT', host: '127.0.0.1', port: 0 });
   await listener.start();
   await using _ = { [Symbol.asyncDispose]: () => listener.stop({ graceMs: 0 }) };

@@ -3,19 +3,20 @@
  * it concerns and tries again for as long as it may. Where several things are named and some fail, the error
  * (ItemsFailedError) has what became of each.
  */
+import type { TopicPartition } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Broker, Topic } from '../cluster/core/cluster-image.ts';
-import * as acls from './acls.ts';
 import type { BrokersOptions } from './brokers.ts';
-import * as configs from './configs.ts';
 import { electLeaders, type ElectionOptions, type ElectionType } from './elections.ts';
-import * as features from './features.ts';
-import * as groups from './groups.ts';
 import type { AdminOptions } from './items.ts';
 import { describeLogDirs, type LogDirectory } from './log-dirs.ts';
-import * as offsets from './offsets.ts';
 import type { OffsetAt, PartitionOffsets } from './offsets.ts';
-import type { PartitionsByTopic, Place } from './partitions.ts';
+import type { PartitionsByTopic } from './partitions.ts';
+import * as acls from './acls.ts';
+import * as configs from './configs.ts';
+import * as features from './features.ts';
+import * as groups from './groups.ts';
+import * as offsets from './offsets.ts';
 import * as quorum from './quorum.ts';
 import * as quotas from './quotas.ts';
 import * as reassignments from './reassignments.ts';
@@ -96,7 +97,7 @@ export class Admin {
   }
 
   /** `electLeaders('preferred')` makes first replicas leaders again. Gives the partitions that changed their leader. */
-  electLeaders(type: ElectionType, options: ElectionOptions = {}): Promise<Place[]> {
+  electLeaders(type: ElectionType, options: ElectionOptions = {}): Promise<TopicPartition[]> {
     return electLeaders(this.#cluster, type, options);
   }
 

@@ -3,7 +3,7 @@ import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 3 });
 
-test('the quorum says who votes, and refuses to lose a voter that it does not have', async () => {
+test('the quorum says who votes, and rejects to lose a voter that it does not have', async () => {
   const { admin } = shared.kafka;
   const { leaderId, leaderEpoch, voters } = await admin.describeMetadataQuorum();
   expect(new Set(voters.map(({ nodeId }) => nodeId))).toEqual(new Set([1, 2, 3]));

@@ -1,10 +1,11 @@
 /** Elections of leaders that an operator asks for (KIP-460). */
+import type { TopicPartition } from '@tidelog/core';
 import { ElectLeaders, ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
 import { check } from '../kafka-error.ts';
 import { brokerTimeout, resultsOf, type AdminOptions } from './items.ts';
-import { nameOf, type PartitionsByTopic, type Place } from './partitions.ts';
+import { nameOf, type PartitionsByTopic } from './partitions.ts';
 
 /**
  * `preferred` gives partitions back to their first replica. `unclean` gives one without a leader to a replica that may
@@ -20,7 +21,11 @@ export interface ElectionOptions extends AdminOptions {
 const electionTypes = { preferred: 0, unclean: 1 } as const;
 
 /** Gives those that have another leader now. One that has the leader it should have is no failure. */
-export async function electLeaders(cluster: Cluster, type: ElectionType, options: ElectionOptions): Promise<Place[]> {
+export async function electLeaders(
+  cluster: Cluster,
+  type: ElectionType,
+  options: ElectionOptions,
+): Promise<TopicPartition[]> {
   const { partitions: wanted } = options;
   const named = wanted && Object.entries(wanted).map(([topic, partitions]) => ({ topic, partitions: [...partitions] }));
   const request = {

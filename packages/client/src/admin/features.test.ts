@@ -1,7 +1,7 @@
 import { ApiVersions } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import type { Exchange } from '../cluster/exchange.ts';
+import type { RequestEvent } from '../cluster/request-event.ts';
 import { Kafka } from '../kafka.ts';
 
 test('a broker that has not read the metadata yet is not taken for one whose features are off', async () => {
@@ -9,7 +9,7 @@ test('a broker that has not read the metadata yet is not taken for one whose fea
   for (const id of [1, 2, 3]) cluster.kill(id);
   const first = cluster.restart(1);
   const answered = Promise.withResolvers<void>();
-  const onEnded = ({ api, error }: Exchange): void => {
+  const onEnded = ({ api, error }: RequestEvent): void => {
     if (api === ApiVersions && error === undefined) answered.resolve();
   };
   await using kafka = new Kafka({ brokers: cluster.bootstrapBrokers, watcher: { onEnded } });

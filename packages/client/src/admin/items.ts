@@ -4,7 +4,7 @@
  */
 import type { Cluster } from '../cluster/cluster.ts';
 import { isPassing } from '../cluster/core/error-codes.ts';
-import { KafkaError, refused } from '../kafka-error.ts';
+import { KafkaError, rejected } from '../kafka-error.ts';
 
 export interface AdminOptions {
   /** All attempts; default is the client's `timeoutMs`. */
@@ -71,7 +71,7 @@ export async function forEachItem<T>(
       if (answer === undefined)
         failures.set(name, new KafkaError('PROTOCOL_ERROR', `${what} ${name}: no answer for it`));
       else if (answer.errorCode === 0) results.set(name, answer.result);
-      else failures.set(name, refused(`${what} ${name}`, answer.errorCode, answer.errorMessage));
+      else failures.set(name, rejected(`${what} ${name}`, answer.errorCode, answer.errorMessage));
       if (answer !== undefined && isPassing(answer.errorCode)) again.push(name);
     }
     if (again.length === 0) break;
@@ -115,7 +115,7 @@ export function resultsOf<T>(what: string, answers: readonly ItemAnswer<T>[]): R
   const results = Object.fromEntries(done.map(({ name, result }) => [name, result]));
   if (failed.length === 0) return results;
   const failures = failed.map(({ name, errorCode, errorMessage }) => {
-    return [name, refused(`${what} ${name}`, errorCode, errorMessage)] as const;
+    return [name, rejected(`${what} ${name}`, errorCode, errorMessage)] as const;
   });
   throw new ItemsFailedError(Object.fromEntries(failures), results);
 }

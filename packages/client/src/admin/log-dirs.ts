@@ -1,11 +1,11 @@
 /** Log directories: what is where on the disks of the brokers. Each broker knows its own. */
+import type { TopicPartition } from '@tidelog/core';
 import { DescribeLogDirs, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
-import { check, refused, type KafkaError } from '../kafka-error.ts';
+import { check, rejected, type KafkaError } from '../kafka-error.ts';
 import { askBrokers, type BrokersOptions } from './brokers.ts';
 import { asItIs } from './items.ts';
-import type { Place } from './partitions.ts';
 
 export interface LogDirectory {
   readonly path: string;
@@ -19,7 +19,7 @@ export interface LogDirectory {
   readonly replicas: readonly ReplicaLog[];
 }
 
-export interface ReplicaLog extends Place {
+export interface ReplicaLog extends TopicPartition {
   readonly bytes: number;
   /** Records that it is behind. */
   readonly offsetLag: number;
@@ -44,7 +44,7 @@ type Answered = ResponseOf<typeof DescribeLogDirs>['results'][number];
 function directoryOf({ logDir: path, errorCode, totalBytes, usableBytes, isCordoned, topics }: Answered): LogDirectory {
   return {
     path,
-    error: errorCode === 0 ? null : refused(`Cannot use ${path}`, errorCode),
+    error: errorCode === 0 ? null : rejected(`Cannot use ${path}`, errorCode),
     totalBytes: totalBytes < 0 ? null : totalBytes,
     usableBytes: usableBytes < 0 ? null : usableBytes,
     isCordoned,

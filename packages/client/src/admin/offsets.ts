@@ -1,4 +1,5 @@
 /** Offsets: where partitions begin and end, and how far groups are. */
+import type { TopicPartition } from '@tidelog/core';
 import {
   DeleteRecords,
   ErrorCode,
@@ -12,7 +13,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
 import { check, KafkaError } from '../kafka-error.ts';
 import { eachAlone, resultsOf, type AdminOptions } from './items.ts';
-import { nameOf, nested, type Place } from './partitions.ts';
+import { nameOf, nested } from './partitions.ts';
 
 /** The first record, the end, or the first record of a time (the end where none is as late). */
 export type OffsetAt = 'earliest' | 'latest' | Date;
@@ -151,14 +152,16 @@ function checkEach(what: string, { metadata }: Cluster, topics: readonly Partiti
   resultsOf(what, answers);
 }
 
-function placesOf(topics: Readonly<Record<string, PartitionOffsets>>): (Place & { readonly offset: number })[] {
+function placesOf(
+  topics: Readonly<Record<string, PartitionOffsets>>,
+): (TopicPartition & { readonly offset: number })[] {
   return Object.entries(topics).flatMap(([topic, offsets]) =>
     Object.entries(offsets).map(([partition, offset]) => ({ topic, partition: Number(partition), offset })),
   );
 }
 
 /** Each at its leader; failures have names such as `orders-0`. */
-async function eachPartition<P extends Place>(
+async function eachPartition<P extends TopicPartition>(
   places: readonly P[],
   ask: (place: P) => Promise<number>,
 ): Promise<Record<string, PartitionOffsets>> {
@@ -168,7 +171,7 @@ async function eachPartition<P extends Place>(
 
 async function offsetAt(
   cluster: Cluster,
-  { topic, partition, at }: Place & { readonly at: OffsetAt },
+  { topic, partition, at }: TopicPartition & { readonly at: OffsetAt },
   options: AdminOptions,
 ): Promise<number> {
   const ask = async (timestamp: number): Promise<number> => {

@@ -1,16 +1,14 @@
-/** Partitions as operators name them: by topic, then by number. */
-export interface Place {
-  readonly topic: string;
-  readonly partition: number;
-}
+import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 
 /** `{ orders: [0, 1] }` */
 export type PartitionsByTopic = Readonly<Record<string, readonly number[]>>;
 
-export const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
+export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /** `{ orders: { 0: value } }` */
-export function nested<T>(entries: readonly (Place & { readonly value: T })[]): Record<string, Record<number, T>> {
+export function nested<T>(
+  entries: readonly (TopicPartition & { readonly value: T })[],
+): Record<string, Record<number, T>> {
   return Object.fromEntries(
     Array.from(
       Map.groupBy(entries, ({ topic }) => topic),

@@ -10,7 +10,7 @@ import { nameOf, nested } from './partitions.ts';
 export type NewReplicas = Readonly<Record<string, Readonly<Record<number, readonly number[] | null>>>>;
 
 export interface ReassignmentOptions extends AdminOptions {
-  /** False refuses moves that change the number of replicas (KIP-860). Default is true. */
+  /** False rejects moves that change the number of replicas (KIP-860). Default is true. */
   readonly allowReplicationFactorChange?: boolean | undefined;
 }
 

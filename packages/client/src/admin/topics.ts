@@ -4,7 +4,7 @@ import { CreatePartitions, CreateTopics, DeleteTopics, ErrorCode, Metadata } fro
 import type { Cluster } from '../cluster/cluster.ts';
 import { ClusterImage, type Topic } from '../cluster/core/cluster-image.ts';
 import { isPassing } from '../cluster/core/error-codes.ts';
-import { within } from '../cluster/patience.ts';
+import { within } from '../cluster/retry-deadline.ts';
 import { to } from '../cluster/target.ts';
 import { asItIs, brokerTimeout, forEachItem, type AdminOptions } from './items.ts';
 
@@ -40,7 +40,7 @@ export interface CreateTopicsOptions extends AdminOptions {
 /** A broker that has not heard of a change by then is in trouble of its own. */
 const seenMs = 5000;
 
-/** A quota lets some topics of a request pass. Only the others are asked for again: these would be refused as done. */
+/** A quota lets some topics of a request pass. Only the others are asked for again: these would be rejected as done. */
 const retryOn = (code: number): boolean => isPassing(code) && code !== ErrorCode.THROTTLING_QUOTA_EXCEEDED;
 
 export async function createTopics(

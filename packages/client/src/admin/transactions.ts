@@ -2,6 +2,7 @@
  * Transactions, as their coordinators and the partitions know them (KIP-664). One hangs when it is open in a partition
  * and no coordinator knows it: readers of committed data wait there until it is aborted by hand.
  */
+import type { TopicPartition } from '@tidelog/core';
 import {
   DescribeProducers,
   DescribeTransactions,
@@ -16,7 +17,7 @@ import { to } from '../cluster/target.ts';
 import { check } from '../kafka-error.ts';
 import { askBrokers } from './brokers.ts';
 import { forEachItem, oneByOne, resultsOf, type AdminOptions } from './items.ts';
-import { nameOf, nested, type PartitionsByTopic, type Place } from './partitions.ts';
+import { nameOf, nested, type PartitionsByTopic } from './partitions.ts';
 
 export interface ListTransactionsOptions extends AdminOptions {
   /** Ongoing, PrepareCommit, CompleteAbort and so on. */
@@ -63,7 +64,8 @@ export interface ActiveProducer {
   readonly openSinceOffset: number | null;
 }
 
-export type HangingTransaction = Place & Pick<ActiveProducer, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>;
+export type HangingTransaction = TopicPartition &
+  Pick<ActiveProducer, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>;
 
 /** Every broker knows the transactions that it coordinates. */
 export async function listTransactions(

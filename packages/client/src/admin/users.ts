@@ -10,7 +10,7 @@ import {
 } from '@tidelog/security/sasl';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
-import { check, refused } from '../kafka-error.ts';
+import { check, rejected } from '../kafka-error.ts';
 import type { AdminOptions } from './items.ts';
 
 export interface ScramUser {
@@ -54,7 +54,7 @@ export async function setScramPassword(
 
 export async function deleteScramUser(cluster: Cluster, user: string, options: AdminOptions): Promise<void> {
   const found = (await listScramUsers(cluster, options)).find((one) => one.user === user);
-  if (found === undefined) throw refused(`No user ${user}`, ErrorCode.RESOURCE_NOT_FOUND);
+  if (found === undefined) throw rejected(`No user ${user}`, ErrorCode.RESOURCE_NOT_FOUND);
   const deletions = found.credentials.map(({ mechanism }) => ({ name: user, mechanism: scramNumbers[mechanism] }));
   await alter(cluster, { deletions, upsertions: [] }, options);
 }

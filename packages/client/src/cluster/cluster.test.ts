@@ -44,14 +44,14 @@ test('what is for a leader goes to the next one when it is killed', async () => 
   await servers.restart(leader);
 });
 
-test("the coordinator of a group is found, and its refusals are the caller's", async () => {
+test("the coordinator of a group is found, and its rejections are the caller's", async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const request = { groupId: 'nobody', generationId: 1, memberId: 'm' };
-  const refusal = async (): Promise<number> => {
+  const rejection = async (): Promise<number> => {
     return (await kafka.cluster.ask(to.group('nobody'), Heartbeat, request, { purpose: 'group' })).errorCode;
   };
   // A coordinator that is still loading the group takes every heartbeat for good.
-  await expect.poll(refusal).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  await expect.poll(rejection).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
 test('a bootstrap broker that accepts connections and says nothing is passed over', async () => {
@@ -132,7 +132,7 @@ test('a topic that is only being made is waited for, also when the process stood
   expect((await topic).name).toBe('late');
 });
 
-test('after close everything is refused as closed', async () => {
+test('after close everything is rejected as closed', async () => {
   const kafka = new Kafka(servers.bootstrap);
   const waiting = kafka.cluster.ask(to.any, Metadata, { topics: [] });
   await kafka.close();

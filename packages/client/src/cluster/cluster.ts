@@ -5,21 +5,21 @@
  *   send  one attempt. Rejects with a KafkaError.
  *   ask   attempts until there is an answer that is worth having, with backoff and jitter, until the time is up.
  *
- * Error codes inside a response are the caller's: `check` or `refused` make a KafkaError of them. `ask` looks at them
+ * Error codes inside a response are the caller's: `check` or `rejected` make a KafkaError of them. `ask` looks at them
  * only to see whether to ask again, so after it a code is final, or the time was up.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import type { ConnectionSecurity, Endpoint, RequestFor } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
-import { asKafkaError, isWorthRetrying, KafkaError, refused } from '../kafka-error.ts';
+import { asKafkaError, isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
 import { AnyBroker } from './any-broker.ts';
 import { Coordinators, type Coordinator } from './coordinators.ts';
-import { codesOf, isPassing } from './core/error-codes.ts';
 import type { Topic } from './core/cluster-image.ts';
-import { watched, type ExchangeWatcher } from './exchange.ts';
+import { codesOf, isPassing } from './core/error-codes.ts';
 import { Links, type Purpose } from './links.ts';
 import { MetadataCache } from './metadata-cache.ts';
-import { Patience, untilAborted, within } from './patience.ts';
+import { watched, type ExchangeWatcher } from './request-event.ts';
+import { RetryDeadline, untilAborted, within } from './retry-deadline.ts';
 import { describeTarget, type Target } from './target.ts';
 
 export interface ClusterOptions {
@@ -156,7 +156,7 @@ export class Cluster implements AsyncDisposable {
         answer = await this.send(target, api, request, attempt);
         const code = codesOf(answer).find(retryOn);
         if (code === undefined) return answer;
-        patience.failed(refused(api.name, code));
+        patience.failed(rejected(api.name, code));
         this.doubt(target);
       } catch (error) {
         if (!isWorthRetrying(error)) throw error;
@@ -216,10 +216,13 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** A time and a signal for an operation of the caller's own. */
-  patience({ timeoutMs, signal }: { timeoutMs?: Millis | undefined; signal?: AbortSignal | undefined } = {}): Patience {
+  patience({
+    timeoutMs,
+    signal,
+  }: { timeoutMs?: Millis | undefined; signal?: AbortSignal | undefined } = {}): RetryDeadline {
     const { world, retryBackoffMs: baseMs = 100, retryBackoffMaxMs: maxMs = 1000 } = this.#options;
     const wholeMs = timeoutMs ?? this.#options.timeoutMs ?? defaults.timeoutMs;
-    return new Patience({ world, timeoutMs: wholeMs, signal, backoff: { baseMs, maxMs } });
+    return new RetryDeadline({ world, timeoutMs: wholeMs, signal, backoff: { baseMs, maxMs } });
   }
 
   /** Ends the connections that only one user has, or on which a broker holds back an answer nobody wants any more. */
@@ -266,7 +269,7 @@ export class Cluster implements AsyncDisposable {
       throw new KafkaError('BROKER_NOT_AVAILABLE', text, { retriable: true });
     }
     const code = target.kind === 'leader' ? this.metadata.image.errorOf(target.topic) : undefined;
-    throw refused(`Cannot find ${describeTarget(target)}`, code ?? ErrorCode.LEADER_NOT_AVAILABLE);
+    throw rejected(`Cannot find ${describeTarget(target)}`, code ?? ErrorCode.LEADER_NOT_AVAILABLE);
   }
 
   /** What needs no asking. */
@@ -297,11 +300,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Asks for a topic once. What comes back says why it is not there, if it is not. */
-  async #lookFor(name: string, create: boolean, patience: Patience): Promise<unknown> {
+  async #lookFor(name: string, create: boolean, patience: RetryDeadline): Promise<unknown> {
     try {
       await patience.until(within(this.world, patience.leftMs, this.metadata.refresh([name], { create })));
       const code = this.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      return refused(`No topic ${name}`, code);
+      return rejected(`No topic ${name}`, code);
     } catch (error) {
       patience.signal?.throwIfAborted();
       return this.#explain(error);

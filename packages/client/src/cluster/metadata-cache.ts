@@ -5,7 +5,7 @@
  */
 import { zeroUuid, type Millis, type Timer, type World } from '@tidelog/core';
 import { ErrorCode, type Metadata, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
-import { KafkaError, refused } from '../kafka-error.ts';
+import { KafkaError, rejected } from '../kafka-error.ts';
 import { ClusterImage, type Topic } from './core/cluster-image.ts';
 
 export interface MetadataCacheOptions {
@@ -118,7 +118,7 @@ export class MetadataCache {
       const text = 'The brokers ask to be looked for again, at the addresses the client was started with';
       throw new KafkaError('REBOOTSTRAP_REQUIRED', text, { retriable: true });
     }
-    if (answer.errorCode !== ErrorCode.NONE) throw refused('No metadata', answer.errorCode);
+    if (answer.errorCode !== ErrorCode.NONE) throw rejected('No metadata', answer.errorCode);
     this.image.update(answer, { complete: isComplete });
     for (const name of isComplete ? [...this.#doubted] : [undefined, ...names]) this.#doubted.delete(name);
     // An answer about some topics says nothing of the others, whose turn must not be put off.

@@ -1,10 +1,10 @@
 /** Gives handlers many messages at a time: one batch of a partition after the other, several partitions at once. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { callHandler } from '../telemetry/tracing.ts';
-import type { Intake } from './intake.ts';
-import type { Message } from './message.ts';
+import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { batchOf, messagesOf, type MessageBatch } from './message-batch.ts';
-import type { HandedOut, PartitionFeed } from './partition-feed.ts';
+import type { Message } from './message.ts';
+import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
 import { RunLoop } from './run-loop.ts';
 
 export interface BatchRunOptions {
@@ -63,13 +63,13 @@ export class BatchInHand<M> implements MessageBatch<M> {
 }
 
 export class BatchRun {
-  readonly #intake: Intake;
+  readonly #intake: ConsumerRuntime;
   readonly #handler: BatchHandler<Message<unknown, unknown>>;
   readonly #maxMessages: number;
   readonly #loop: RunLoop;
-  readonly #busy = new Set<PartitionFeed>();
+  readonly #busy = new Set<PartitionBuffer>();
 
-  constructor({ logger }: Cluster, intake: Intake, handler: BatchHandler<never>, options: BatchRunOptions) {
+  constructor({ logger }: Cluster, intake: ConsumerRuntime, handler: BatchHandler<never>, options: BatchRunOptions) {
     const { concurrency = 1, maxMessages = 500, signal } = options;
     this.#intake = intake;
     this.#handler = handler as BatchHandler<unknown>;

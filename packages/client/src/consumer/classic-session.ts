@@ -1,12 +1,12 @@
 /** A place in a classic group: does what ClassicMember says. */
 import { Driver, type Millis } from '@tidelog/core';
 import { Heartbeat, JoinGroup, LeaveGroup, SyncGroup } from '@tidelog/protocol';
-import type { Assignor, OwnWordsAssignor, PartitionCounts } from './core/assignors/assignor.ts';
+import type { Assignor, RawAssignor, PartitionCounts } from './core/assignors/assignor.ts';
 import { ClassicMember, type ClassicMemberEffect, type ClassicMemberInput } from './core/classic-member.ts';
 import { GroupLink, type Session, type SessionHost } from './group-link.ts';
 
 export interface ClassicSessionOptions {
-  readonly assignors: readonly (Assignor | OwnWordsAssignor)[];
+  readonly assignors: readonly (Assignor | RawAssignor)[];
   readonly sessionTimeoutMs: Millis;
   readonly heartbeatIntervalMs: Millis;
 }

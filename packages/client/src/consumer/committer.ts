@@ -5,8 +5,8 @@ import type { Millis } from '@tidelog/core';
 import { ErrorCode, errorName, OffsetCommit } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
-import { refused, type KafkaError } from '../kafka-error.ts';
-import type { PartitionFeed } from './partition-feed.ts';
+import { rejected, type KafkaError } from '../kafka-error.ts';
+import type { PartitionBuffer } from './partition-buffer.ts';
 
 /** By which the coordinator knows that the commit comes from who has the partitions. */
 export interface MemberPlace {
@@ -20,11 +20,11 @@ export interface CommitterOptions {
   readonly instanceId: string | null;
   readonly member: () => MemberPlace;
   /** Whether the partition was this member's all the time since the feed was made. */
-  readonly has: (feed: PartitionFeed) => boolean;
+  readonly has: (feed: PartitionBuffer) => boolean;
 }
 
 export interface Committed {
-  readonly feed: PartitionFeed;
+  readonly feed: PartitionBuffer;
   readonly offset: number;
   readonly metadata?: string | undefined;
 }
@@ -34,7 +34,7 @@ const repeatMs: Millis = 600_000;
 
 export class Committer {
   readonly #options: CommitterOptions;
-  readonly #toldAt = new WeakMap<PartitionFeed, Millis>();
+  readonly #toldAt = new WeakMap<PartitionBuffer, Millis>();
   #running: Promise<unknown> = Promise.resolve();
 
   constructor(options: CommitterOptions) {
@@ -43,10 +43,10 @@ export class Committer {
 
   /**
    * Commits what is processed of these partitions, where that is news; it may be less than before, after a seek. Where
-   * the group has no members, what is no news too, from time to time. Resolves with the first refusal, if there was
+   * the group has no members, what is no news too, from time to time. Resolves with the first rejection, if there was
    * one: the partition may be another member's, and what it has not heard of is read again there.
    */
-  commit(feeds: readonly PartitionFeed[]): Promise<KafkaError | undefined> {
+  commit(feeds: readonly PartitionBuffer[]): Promise<KafkaError | undefined> {
     const run = (): Promise<KafkaError | undefined> => {
       const news = feeds.flatMap((feed) => {
         const offset = feed.nextCommit;
@@ -74,7 +74,7 @@ export class Committer {
     return result;
   }
 
-  #mayBeForgotten(feed: PartitionFeed): boolean {
+  #mayBeForgotten(feed: PartitionBuffer): boolean {
     const { cluster, member } = this.#options;
     const toldAt = this.#toldAt.get(feed) ?? -Infinity;
     return member().memberId === '' && cluster.world.clock.monotonic() - toldAt >= repeatMs;
@@ -102,7 +102,7 @@ export class Committer {
     });
     const request = { groupId, memberId, generationIdOrMemberEpoch: epoch, groupInstanceId: instanceId, topics };
     const answer = await cluster.ask(to.group(groupId), OffsetCommit, request);
-    let refusal: KafkaError | undefined;
+    let rejection: KafkaError | undefined;
     for (const { name, topicId, partitions } of answer.topics) {
       const topic = name === '' ? cluster.metadata.image.nameOf(topicId) : name;
       for (const { partitionIndex, errorCode } of partitions) {
@@ -113,14 +113,14 @@ export class Committer {
           place.feed.committedMetadata = place.metadata;
           this.#toldAt.set(place.feed, cluster.world.clock.monotonic());
         } else {
-          cluster.logger.debug({ partition: place.feed.name, error: errorName(errorCode) }, 'a commit was refused');
-          refusal ??= refused(
+          cluster.logger.debug({ partition: place.feed.name, error: errorName(errorCode) }, 'a commit was rejected');
+          rejection ??= rejected(
             `Cannot commit offset ${place.offset} of ${place.feed.name} for group ${groupId}`,
             errorCode,
           );
         }
       }
     }
-    return refusal;
+    return rejection;
   }
 }

@@ -2,17 +2,17 @@ import { connect } from 'node:net';
 import { Chunks, type OpenStream } from '@tidelog/core';
 import {
   batchesOf,
+  buildBatch,
   CreateTopics,
   ErrorCode,
   Fetch,
   Produce,
-  buildBatch,
   type RequestOf,
   type ResponseOf,
 } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Exchange } from '../cluster/exchange.ts';
+import type { RequestEvent } from '../cluster/request-event.ts';
 import { to } from '../cluster/target.ts';
 import { Kafka } from '../kafka.ts';
 import { json, string } from '../serde/serde.ts';
@@ -57,7 +57,7 @@ async function read<M extends Message<unknown, unknown>>(consumer: Consumer<M>, 
   return messages;
 }
 
-test.each([undefined, 'orders', []])('topics that are no list of names are refused: %j', (topics) => {
+test.each([undefined, 'orders', []])('topics that are no list of names are rejected: %j', (topics) => {
   const consume = (): unknown => new Kafka('localhost').consumer({ group: 'audit', topics: topics as string[] });
   expect(consume).toThrow("topics: ['orders']");
 });
@@ -119,7 +119,7 @@ test('what was fetched and not read keeps within its memory, in which all partit
   /** By broker: the partition that was read and brought nothing while the other one did. */
   const isNext = new Map<number | undefined, number | undefined>();
   const passedOver: number[] = [];
-  const onEnded = ({ api, nodeId, ...exchange }: Exchange): void => {
+  const onEnded = ({ api, nodeId, ...exchange }: RequestEvent): void => {
     if (api.name !== Fetch.name || exchange.response === undefined) return;
     const request = exchange.request as RequestOf<typeof Fetch>;
     const session = (request.sessionEpoch > 0 && sessions.get(nodeId)) || new Set();
@@ -168,7 +168,7 @@ test('what was fetched and not read keeps within its memory, in which all partit
 test('a broker is told what changes, all of it when it has forgotten the rest, and the end', async () => {
   const requests: RequestOf<typeof Fetch>[] = [];
   let sessionId = 0;
-  const onEnded = ({ api, request, response }: Exchange): void => {
+  const onEnded = ({ api, request, response }: RequestEvent): void => {
     if (api.name !== Fetch.name || response === undefined) return;
     requests.push(request as RequestOf<typeof Fetch>);
     sessionId = (response as ResponseOf<typeof Fetch>).sessionId;

@@ -10,22 +10,22 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/patience.ts';
+import { sleep } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { Transaction } from '../producer/transaction.ts';
 import type { OffsetToCommit } from '../producer/transactional-id.ts';
 import { callHandler } from '../telemetry/tracing.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
+import { ConsumerRuntime, type CommitsBy } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
 import { HandlerRun, type Handler, type RunOptions } from './handler-run.ts';
-import { Intake, type CommitsBy } from './intake.ts';
-import type { Message } from './message.ts';
-import { batchOf, messagesOf, type MessageBatch } from './message-batch.ts';
 import type { ConsumerHealth } from './health.ts';
+import { batchOf, messagesOf, type MessageBatch } from './message-batch.ts';
 import { MessageLoop } from './message-loop.ts';
+import type { Message } from './message.ts';
 import type { ConsumerOptions } from './options.ts';
-import type { HandedOut } from './partition-feed.ts';
+import type { HandedOut } from './partition-buffer.ts';
 
 export interface BatchOptions {
   /** Default 500. A batch has what is there, and does not wait for more. */
@@ -61,7 +61,7 @@ export interface PartitionLag {
 
 export class Consumer<M extends Message<unknown, unknown> = Message> implements AsyncIterable<M>, AsyncDisposable {
   readonly #cluster: Cluster;
-  readonly #intake: Intake;
+  readonly #intake: ConsumerRuntime;
   readonly #onClosed: () => void;
   #isRead = false;
 
@@ -74,7 +74,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       );
     }
     this.#cluster = cluster;
-    this.#intake = new Intake(cluster, options);
+    this.#intake = new ConsumerRuntime(cluster, options);
     this.#onClosed = onClosed;
   }
 
@@ -193,7 +193,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       throw error;
     } finally {
       // Lost and given again while the offset was on its way, the partition may be read from the offset before it. The
-      // group need not refuse that commit: it may have counted this member as the owner all along (seed 25002263).
+      // group need not reject that commit: it may have counted this member as the owner all along (seed 25002263).
       const again = this.#intake.feeds.get(topic, partition) ?? feed;
       const isSameTopic = this.#cluster.metadata.image.topics.get(topic)?.topicId === topicId;
       const unprocessed = isSameTopic ? open.from : undefined;

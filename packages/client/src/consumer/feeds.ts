@@ -1,8 +1,8 @@
 /** The partitions that a consumer has now, and the next record of whichever of them has one. */
 import { KafkaError } from '../kafka-error.ts';
 import type { OffsetToCommit } from '../producer/transactional-id.ts';
-import { assignmentOf, type Assignment, pairsOf } from './core/assignment.ts';
-import type { HandedOut, PartitionFeed } from './partition-feed.ts';
+import { assignmentOf, pairsOf, type Assignment } from './core/assignment.ts';
+import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
 import { Wakeup } from './wakeup.ts';
 
 /** So many records of one partition come in a row before another one has its turn. */
@@ -13,14 +13,14 @@ export class Feeds {
   readonly filled = new Wakeup();
   /** Something can be fetched that could not before. */
   onHungry: () => void = () => undefined;
-  readonly #feeds = new Map<string, PartitionFeed>();
+  readonly #feeds = new Map<string, PartitionBuffer>();
   /** By topic, whoever has its partitions now: whether it is paused, and the partitions that differ from that. */
   readonly #pauses = new Map<string, { readonly isPaused: boolean; readonly others: Set<number> }>();
-  #order: PartitionFeed[] = [];
+  #order: PartitionBuffer[] = [];
   #turn = 0;
   #inARow = 0;
 
-  get all(): readonly PartitionFeed[] {
+  get all(): readonly PartitionBuffer[] {
     return this.#order;
   }
 
@@ -34,12 +34,12 @@ export class Feeds {
     return bytes;
   }
 
-  get(topic: string, partition: number): PartitionFeed | undefined {
+  get(topic: string, partition: number): PartitionBuffer | undefined {
     return this.#feeds.get(keyOf(topic, partition));
   }
 
   /** Throws INVALID_ARGUMENT for a partition that this consumer does not have, and for what is no offset. */
-  mine({ topic, partition, offset }: Pick<OffsetToCommit, 'topic' | 'partition' | 'offset'>): PartitionFeed {
+  mine({ topic, partition, offset }: Pick<OffsetToCommit, 'topic' | 'partition' | 'offset'>): PartitionBuffer {
     if (!Number.isSafeInteger(offset) || offset < 0) {
       throw new KafkaError('INVALID_ARGUMENT', `An offset is a whole number from 0 on, not ${offset}`);
     }
@@ -49,11 +49,11 @@ export class Feeds {
     throw new KafkaError('INVALID_ARGUMENT', text);
   }
 
-  of(partitions: Assignment): PartitionFeed[] {
+  of(partitions: Assignment): PartitionBuffer[] {
     return [...pairsOf(partitions)].flatMap(([topic, partition]) => this.get(topic, partition) ?? []);
   }
 
-  add(feeds: readonly PartitionFeed[]): void {
+  add(feeds: readonly PartitionBuffer[]): void {
     for (const feed of feeds) {
       feed.isPaused = this.#isPaused(feed);
       this.#feeds.set(keyOf(feed.topic.name, feed.partition), feed);
@@ -62,17 +62,17 @@ export class Feeds {
   }
 
   /** Whether a partition is read by this feed, and not given up, or lost and given anew. */
-  has(feed: PartitionFeed): boolean {
+  has(feed: PartitionBuffer): boolean {
     return this.get(feed.topic.name, feed.partition) === feed;
   }
 
-  remove(feeds: readonly PartitionFeed[]): void {
+  remove(feeds: readonly PartitionBuffer[]): void {
     for (const feed of feeds) if (this.has(feed)) this.#feeds.delete(keyOf(feed.topic.name, feed.partition));
     this.#order = [...this.#feeds.values()];
   }
 
   /** What was abandoned is fetched again: no fetch may be under way for a feed that was full. */
-  rewind(feed: PartitionFeed): void {
+  rewind(feed: PartitionBuffer): void {
     if (feed.rewind()) this.onHungry();
   }
 
@@ -90,7 +90,7 @@ export class Feeds {
     this.filled.wake();
   }
 
-  #isPaused({ topic, partition }: PartitionFeed): boolean {
+  #isPaused({ topic, partition }: PartitionBuffer): boolean {
     const pause = this.#pauses.get(topic.name);
     return pause !== undefined && pause.isPaused !== pause.others.has(partition);
   }
@@ -99,7 +99,7 @@ export class Feeds {
    * The next records of one partition that `isFree`, so many at the most; undefined when there are none just now. It
    * does not wait for more.
    */
-  take(maxRecords: number, isFree: (feed: PartitionFeed) => boolean = () => true): HandedOut | undefined {
+  take(maxRecords: number, isFree: (feed: PartitionBuffer) => boolean = () => true): HandedOut | undefined {
     const feeds = this.#order;
     // One try more than there are feeds: who has just had its turn may have it again when no other has anything.
     for (let tried = 0; tried <= feeds.length; tried++) {

@@ -6,12 +6,12 @@
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, errorName, Fetch, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { within } from '../cluster/patience.ts';
+import { within } from '../cluster/retry-deadline.ts';
 import { to } from '../cluster/target.ts';
-import { isWorthRetrying, KafkaError, refused } from '../kafka-error.ts';
+import { isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
 import { FetchSession, type SessionRequest } from './core/fetch-session.ts';
 import type { Feeds } from './feeds.ts';
-import type { FetchedPartition, PartitionFeed } from './partition-feed.ts';
+import type { FetchedPartition, PartitionBuffer } from './partition-buffer.ts';
 
 export interface FetcherOptions {
   readonly cluster: Cluster;
@@ -25,9 +25,9 @@ export interface FetcherOptions {
   readonly maxFetchWaitMs?: Millis | undefined;
   readonly partitionFetchBytes?: number | undefined;
   /** The feed's position is out of the log's range, or in doubt: it is looked for anew. */
-  readonly onLost: (feed: PartitionFeed) => void;
+  readonly onLost: (feed: PartitionBuffer) => void;
   /** There is another leader, whose log may be a shorter one: nothing is fetched before that was looked at. */
-  readonly onMoved: (feed: PartitionFeed) => void;
+  readonly onMoved: (feed: PartitionBuffer) => void;
   /** Nothing that a retry mends. */
   readonly onFailure: (error: unknown) => void;
 }
@@ -46,8 +46,8 @@ export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #busy = new Set<number>();
   /** By broker. */
-  readonly #sessions = new Map<number, FetchSession<PartitionFeed>>();
-  readonly #corrupt = new Map<PartitionFeed, number>();
+  readonly #sessions = new Map<number, FetchSession<PartitionBuffer>>();
+  readonly #corrupt = new Map<PartitionBuffer, number>();
   readonly #partitionMaxBytes: number;
   readonly #maxWaitMs: Millis;
   #fetches = 0;
@@ -82,9 +82,9 @@ export class Fetcher {
   }
 
   /** The feeds that have room, by the broker to read them from. */
-  #hungry(): Map<number, PartitionFeed[]> {
+  #hungry(): Map<number, PartitionBuffer[]> {
     const { feeds, maxBufferedBytes, cluster } = this.#options;
-    const byBroker = new Map<number, PartitionFeed[]>();
+    const byBroker = new Map<number, PartitionBuffer[]>();
     const now = cluster.world.clock.monotonic();
     const isFull = feeds.bufferedBytes >= maxBufferedBytes;
     let isHomeless = false;
@@ -128,7 +128,7 @@ export class Fetcher {
   #leaveOthers(): void {
     const { cluster, feeds } = this.#options;
     for (const nodeId of this.#sessions.keys()) {
-      const isRead = ({ topic, partition, preferredReplica }: PartitionFeed): boolean => {
+      const isRead = ({ topic, partition, preferredReplica }: PartitionBuffer): boolean => {
         return (preferredReplica ?? cluster.metadata.image.leaderOf(topic.name, partition)?.nodeId) === nodeId;
       };
       if (!this.#busy.has(nodeId) && !feeds.all.some(isRead)) void this.#leave(nodeId);
@@ -148,9 +148,9 @@ export class Fetcher {
     }
   }
 
-  async #fetch(nodeId: number, feeds: readonly PartitionFeed[]): Promise<void> {
+  async #fetch(nodeId: number, feeds: readonly PartitionBuffer[]): Promise<void> {
     const { cluster, purpose } = this.#options;
-    const session = this.#sessions.get(nodeId) ?? new FetchSession<PartitionFeed>();
+    const session = this.#sessions.get(nodeId) ?? new FetchSession<PartitionBuffer>();
     this.#sessions.set(nodeId, session);
     const request = this.#requestFor(feeds, session.next(feeds));
     this.#askedBytes += request.maxBytes;
@@ -159,7 +159,7 @@ export class Fetcher {
       const requestTimeoutMs = cluster.requestTimeoutMs + this.#maxWaitMs;
       response = await cluster.send(to.broker(nodeId), Fetch, request, { purpose, requestTimeoutMs });
       if (!session.answered(response)) return;
-      if (response.errorCode !== ErrorCode.NONE) throw refused('Cannot fetch', response.errorCode);
+      if (response.errorCode !== ErrorCode.NONE) throw rejected('Cannot fetch', response.errorCode);
     } catch (error) {
       if (this.#isClosed) return;
       if (!isWorthRetrying(error)) throw error;
@@ -195,8 +195,8 @@ export class Fetcher {
   }
 
   #requestFor(
-    feeds: readonly PartitionFeed[],
-    { named, forgotten, ...session }: SessionRequest<PartitionFeed>,
+    feeds: readonly PartitionBuffer[],
+    { named, forgotten, ...session }: SessionRequest<PartitionBuffer>,
   ): Request & { readonly maxBytes: number } {
     const { isReadCommitted, rackId, feeds: all, maxBufferedBytes } = this.#options;
     // A broker fills its answer in this order, and the last ones would never have a turn while the first are busy.
@@ -226,11 +226,11 @@ export class Fetcher {
     this.#options.cluster.metadata.image.learnBrokers(nodeEndpoints);
   }
 
-  #hearEnd(feed: PartitionFeed, { highWatermark, lastStableOffset }: FetchedPartition): void {
+  #hearEnd(feed: PartitionBuffer, { highWatermark, lastStableOffset }: FetchedPartition): void {
     feed.end = this.#options.isReadCommitted && lastStableOffset >= 0 ? lastStableOffset : highWatermark;
   }
 
-  #take(feed: PartitionFeed, fetched: FetchedPartition): void {
+  #take(feed: PartitionBuffer, fetched: FetchedPartition): void {
     const { onFailure, onLost, cluster } = this.#options;
     const { errorCode, preferredReadReplica, currentLeader } = fetched;
     switch (errorCode) {
@@ -244,11 +244,11 @@ export class Fetcher {
         feed.preferredReplica = undefined;
         return;
       case ErrorCode.TOPIC_AUTHORIZATION_FAILED:
-        return onFailure(refused(`Cannot read ${feed.name}`, errorCode));
+        return onFailure(rejected(`Cannot read ${feed.name}`, errorCode));
       default:
         cluster.logger.debug(
           { partition: feed.name, error: errorName(errorCode) },
-          'a fetch was refused, and is repeated',
+          'a fetch was rejected, and is repeated',
         );
         if (currentLeader.leaderId >= 0) {
           cluster.metadata.image.learnLeader(feed.topic.name, feed.partition, currentLeader);
@@ -257,7 +257,7 @@ export class Fetcher {
     }
   }
 
-  #accept(feed: PartitionFeed, fetched: FetchedPartition): void {
+  #accept(feed: PartitionBuffer, fetched: FetchedPartition): void {
     try {
       const { isReadCommitted, maxBufferedBytes } = this.#options;
       this.#fetchedBytes += fetched.records?.byteLength ?? 0;
@@ -275,7 +275,7 @@ export class Fetcher {
   }
 
   /** The broker may not be the right one: the feed rests a moment, and is looked for anew. */
-  #doubt(feed: PartitionFeed): void {
+  #doubt(feed: PartitionBuffer): void {
     const { cluster } = this.#options;
     feed.preferredReplica = undefined;
     feed.restsUntil = cluster.world.clock.monotonic() + restMs;
@@ -299,7 +299,7 @@ export class Fetcher {
   }
 }
 
-function byTopic<T>(feeds: readonly PartitionFeed[], of: (feed: PartitionFeed) => T) {
+function byTopic<T>(feeds: readonly PartitionBuffer[], of: (feed: PartitionBuffer) => T) {
   return Array.from(
     Map.groupBy(feeds, ({ topic }) => topic.name),
     ([topic, ofTopic]) => ({ topic, topicId: ofTopic[0]?.topicId, partitions: ofTopic.map(of) }),

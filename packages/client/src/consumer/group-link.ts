@@ -7,7 +7,7 @@ import type { RequestFor } from '@tidelog/net';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
-import { isWorthRetrying, refused } from '../kafka-error.ts';
+import { isWorthRetrying, rejected } from '../kafka-error.ts';
 import type { MemberPlace } from './committer.ts';
 import type { Assignment } from './core/assignment.ts';
 import type { MemberIdentity, MembershipEffect } from './core/membership.ts';
@@ -105,7 +105,7 @@ export class GroupLink {
       }
       case 'end': {
         if (effect.errorCode === ErrorCode.NONE) return onEnd();
-        return onEnd(refused(`Group ${groupId} does not take this member`, effect.errorCode));
+        return onEnd(rejected(`Group ${groupId} does not take this member`, effect.errorCode));
       }
     }
   }

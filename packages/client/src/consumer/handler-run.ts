@@ -5,12 +5,12 @@
 import type { Millis } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/core/backoff.ts';
-import { sleep } from '../cluster/patience.ts';
+import { sleep } from '../cluster/retry-deadline.ts';
 import { callHandler } from '../telemetry/tracing.ts';
+import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { DeadLetters, type FailedMessage } from './dead-letters.ts';
-import type { Intake } from './intake.ts';
 import { bytesOf, messageOf } from './message.ts';
-import type { HandedOut } from './partition-feed.ts';
+import type { HandedOut } from './partition-buffer.ts';
 import { RunLoop } from './run-loop.ts';
 
 export interface RunOptions {
@@ -29,7 +29,7 @@ export interface RunOptions {
   /** Ends the run when it aborts: handlers that have begun finish, and the run resolves. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * The topic for messages whose handler has failed for good, or that cannot be deserialised: as they came, with
+   * The topic for messages whose handler has failed for good, or that cannot be deserialized: as they came, with
    * headers that say where they stood and what went wrong. What was written there counts as processed.
    */
   readonly deadLetter?: string | undefined;
@@ -49,7 +49,7 @@ const maxWaiting = 1000;
 
 export class HandlerRun {
   readonly #cluster: Cluster;
-  readonly #intake: Intake;
+  readonly #intake: ConsumerRuntime;
   readonly #handler: AnyHandler;
   readonly #options: RunOptions;
   readonly #lanes = new Map<string, HandedOut[]>();
@@ -61,7 +61,7 @@ export class HandlerRun {
   readonly #ending = new AbortController();
   #waiting = 0;
 
-  constructor(cluster: Cluster, intake: Intake, handler: AnyHandler, options: RunOptions) {
+  constructor(cluster: Cluster, intake: ConsumerRuntime, handler: AnyHandler, options: RunOptions) {
     this.#cluster = cluster;
     this.#intake = intake;
     this.#handler = handler;

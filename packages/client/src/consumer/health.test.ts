@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import { healthOf } from './health.ts';
-import { PartitionFeed } from './partition-feed.ts';
+import { PartitionBuffer } from './partition-buffer.ts';
 
 const fine = { now: 0, failure: undefined, feeds: [], group: undefined, searchingSince: undefined, missing: [] };
 
@@ -17,8 +17,8 @@ test('says what a consumer waits for that has nothing to read yet', () => {
 });
 
 test('says which brokers are silent, and nothing where there is no need to ask', () => {
-  const feeds = [0, 1, 2].map((partition) => new PartitionFeed(topic('orders', { value: string }), partition, 0));
-  const [silent, asked, paused] = feeds as [PartitionFeed, PartitionFeed, PartitionFeed];
+  const feeds = [0, 1, 2].map((partition) => new PartitionBuffer(topic('orders', { value: string }), partition, 0));
+  const [silent, asked, paused] = feeds as [PartitionBuffer, PartitionBuffer, PartitionBuffer];
   const group = { id: 'billing', heardAt: 0 };
   paused.isPaused = true;
   const healthAt = (now: number) => healthOf({ ...fine, now, feeds, group });

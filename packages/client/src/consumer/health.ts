@@ -1,6 +1,6 @@
 /** What keeps a consumer from reading, for a health check: it goes on trying, so nothing else would say so. */
 import type { Millis } from '@tidelog/core';
-import type { PartitionFeed } from './partition-feed.ts';
+import type { PartitionBuffer } from './partition-buffer.ts';
 
 export interface ConsumerHealth {
   readonly isHealthy: boolean;
@@ -11,7 +11,7 @@ export interface ConsumerHealth {
 export interface Vitals {
   readonly now: Millis;
   readonly failure: unknown;
-  readonly feeds: readonly PartitionFeed[];
+  readonly feeds: readonly PartitionBuffer[];
   /** When its coordinator last answered; undefined without a group, or before it was asked. */
   readonly group: { readonly id: string; readonly heardAt: Millis } | undefined;
   /** When it began to look for a broker; undefined when it has found one. */

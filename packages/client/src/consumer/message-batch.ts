@@ -1,6 +1,6 @@
 /** Messages of one partition, in order, as loops and handlers get them. */
 import { bytesOf, messageOf, type Message, type OnInvalid } from './message.ts';
-import type { HandedOut, PartitionFeed } from './partition-feed.ts';
+import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
 
 export interface MessageBatch<M> extends Iterable<M> {
   readonly topic: string;
@@ -28,7 +28,7 @@ export async function messagesOf(
   return messages;
 }
 
-export function batchOf<M>(feed: PartitionFeed, messages: readonly M[]): MessageBatch<M> {
+export function batchOf<M>(feed: PartitionBuffer, messages: readonly M[]): MessageBatch<M> {
   const { topic, partition, lag = 0 } = feed;
   return {
     topic: topic.name,

@@ -4,7 +4,7 @@
  */
 import type { BatchRecord } from '@tidelog/protocol';
 import { bytesOf, messageOf, type Message, type OnInvalid } from './message.ts';
-import type { HandedOut } from './partition-feed.ts';
+import type { HandedOut } from './partition-buffer.ts';
 
 type Turn<M> = IteratorResult<M, void>;
 

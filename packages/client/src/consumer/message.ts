@@ -1,7 +1,7 @@
 /** A record as a handler gets it: with the types of its topic, and where it stood. */
 import type { BatchRecord, RecordHeader } from '@tidelog/protocol';
 import { KafkaError } from '../kafka-error.ts';
-import type { PartitionFeed } from './partition-feed.ts';
+import type { PartitionBuffer } from './partition-buffer.ts';
 
 export interface Message<Key = Buffer | null, Value = Buffer | null> {
   readonly topic: string;
@@ -24,7 +24,7 @@ class ReceivedMessage implements Message<unknown, unknown> {
   readonly value: unknown;
   readonly #record: BatchRecord;
 
-  constructor(feed: PartitionFeed, record: BatchRecord, key: unknown, value: unknown) {
+  constructor(feed: PartitionBuffer, record: BatchRecord, key: unknown, value: unknown) {
     this.topic = feed.topic.name;
     this.partition = feed.partition;
     this.offset = record.offset;
@@ -43,45 +43,45 @@ class ReceivedMessage implements Message<unknown, unknown> {
 export type OnInvalid = (error: unknown, message: Message) => void | Promise<void>;
 
 /** As it came. */
-export function bytesOf({ topic, partition }: PartitionFeed, record: BatchRecord): Message {
+export function bytesOf({ topic, partition }: PartitionBuffer, record: BatchRecord): Message {
   const { offset, timestamp, key, value, headers } = record;
   return { topic: topic.name, partition, offset, timestamp, key, value, headers };
 }
 
 /**
  * Deserializes a record; at once where the topic's serdes are synchronous. Throws, or rejects with, INVALID_RECORD when
- * they refuse it.
+ * they reject it.
  */
 export function messageOf(
-  feed: PartitionFeed,
+  feed: PartitionBuffer,
   record: BatchRecord,
 ): Message<unknown, unknown> | Promise<Message<unknown, unknown>> {
   try {
     const key = keyOf(feed, record);
     const value = valueOf(feed, record);
     if (!(key instanceof Promise) && !(value instanceof Promise)) return new ReceivedMessage(feed, record, key, value);
-    const refuse = (cause: unknown): never => {
-      throw refusal(feed, record, cause);
+    const reject = (cause: unknown): never => {
+      throw rejection(feed, record, cause);
     };
-    return Promise.all([key, value]).then((both) => new ReceivedMessage(feed, record, ...both), refuse);
+    return Promise.all([key, value]).then((both) => new ReceivedMessage(feed, record, ...both), reject);
   } catch (error) {
-    throw refusal(feed, record, error);
+    throw rejection(feed, record, error);
   }
 }
 
-function keyOf({ topic, keyContext, parseKey }: PartitionFeed, record: BatchRecord): unknown {
+function keyOf({ topic, keyContext, parseKey }: PartitionBuffer, record: BatchRecord): unknown {
   const { memory, keyAt, keyLength } = record;
   if (keyLength < 0 || parseKey === undefined) return topic.key.deserialize(record.key, keyContext);
   return parseKey(memory.toString('utf8', keyAt, keyAt + keyLength));
 }
 
-function valueOf({ topic, valueContext, parseValue }: PartitionFeed, record: BatchRecord): unknown {
+function valueOf({ topic, valueContext, parseValue }: PartitionBuffer, record: BatchRecord): unknown {
   const { memory, valueAt, valueLength } = record;
   if (valueLength < 0 || parseValue === undefined) return topic.value.deserialize(record.value, valueContext);
   return parseValue(memory.toString('utf8', valueAt, valueAt + valueLength));
 }
 
-function refusal(feed: PartitionFeed, { offset }: BatchRecord, cause: unknown): KafkaError {
+function rejection(feed: PartitionBuffer, { offset }: BatchRecord, cause: unknown): KafkaError {
   const why = cause instanceof Error ? cause.message : String(cause);
   return new KafkaError('INVALID_RECORD', `Cannot read the record at offset ${offset} of ${feed.name}: ${why}`, {
     cause,

@@ -2,7 +2,7 @@
 import type { Millis } from '@tidelog/core';
 import type { TypedTopic } from '../serde/topic.ts';
 import type { Assignment } from './core/assignment.ts';
-import type { Assignor, OwnWordsAssignor } from './core/assignors/assignor.ts';
+import type { Assignor, RawAssignor } from './core/assignors/assignor.ts';
 import type { Message, OnInvalid } from './message.ts';
 
 /**
@@ -45,7 +45,7 @@ export interface ConsumerOptions<Choice = TopicChoice> {
    */
   readonly protocol?: 'auto' | 'consumer' | 'classic' | undefined;
   /** Of the classic protocol, in the order of preference; default cooperative-sticky. */
-  readonly assignors?: readonly (Assignor | OwnWordsAssignor)[] | undefined;
+  readonly assignors?: readonly (Assignor | RawAssignor)[] | undefined;
   /** Makes this a static member, which keeps its partitions over a restart (group.instance.id). */
   readonly instanceId?: string | undefined;
   /** Reads from replicas in the same rack where the brokers allow it (client.rack). */

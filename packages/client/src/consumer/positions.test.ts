@@ -8,7 +8,7 @@ import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import { Feeds } from './feeds.ts';
-import { PartitionFeed } from './partition-feed.ts';
+import { PartitionBuffer } from './partition-buffer.ts';
 import { Positions } from './positions.ts';
 
 const shared = shareCluster({ brokers: 3 });
@@ -35,7 +35,7 @@ test('a position is checked with the next leader when the first one is lost mean
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ moved: { partitions: 1, replicationFactor: 3 } });
   await cluster.topic('moved');
-  const feed = new PartitionFeed(topic('moved', { value: string }), 0, 0);
+  const feed = new PartitionBuffer(topic('moved', { value: string }), 0, 0);
   feed.seek(0, 0);
   const checked = Promise.withResolvers<void>();
   const positions = positionsIn(cluster, checked.resolve, checked.reject);
@@ -49,7 +49,7 @@ test('a position is checked with the next leader when the first one is lost mean
 
 test('a topic that was made anew is not begun again where a broker has taken it for the old one', () => {
   const { cluster } = shared.kafka;
-  const feed = new PartitionFeed(topic('anew', { value: string }), 0, 0);
+  const feed = new PartitionBuffer(topic('anew', { value: string }), 0, 0);
   const positions = positionsIn(cluster);
   const hear = (topicId: string): number | undefined => {
     const answer = { errorCode: 0, name: 'anew', topicId, isInternal: false, partitions: [] };
@@ -73,7 +73,7 @@ test('a position that was reset and then chosen is found again where the group s
     ['a', 'b', 'c'].map((value) => ({ value })),
   );
   await admin.resetOffsets('chooser', { chosen: { 0: 2 } });
-  const feed = new PartitionFeed(topic('chosen', { value: string }), 0, 0);
+  const feed = new PartitionBuffer(topic('chosen', { value: string }), 0, 0);
   const feeds = new Feeds();
   feeds.add([feed]);
   let found = Promise.withResolvers<void>();
@@ -109,7 +109,7 @@ test.each([
   const some = (length: number) => Array.from({ length }, () => ({ key: null, value: Buffer.from('x'), timestamp: 1 }));
   await admin.createTopics({ [name]: { partitions: 1, replicationFactor: 1 } });
   await shared.kafka.producer().send(name, some(5));
-  const feed = new PartitionFeed(topic(name), 0, 0);
+  const feed = new PartitionBuffer(topic(name), 0, 0);
   feed.seek(0);
   feed.accept(
     { records: Chunks.of(buildBatch({ records: some(10) })), abortedTransactions: null },
@@ -144,7 +144,7 @@ test.each(['known', 'unknown'])('the offsets of a forbidden topic that is %s are
   ]);
   await expect.poll(() => owner.admin.listTopics()).not.toContain('secret');
   const feeds = new Feeds();
-  feeds.add([new PartitionFeed(topic('secret'), 0, 0)]);
+  feeds.add([new PartitionBuffer(topic('secret'), 0, 0)]);
   const tried = Promise.withResolvers<unknown>();
   const positions = new Positions({
     cluster: kafka.cluster,

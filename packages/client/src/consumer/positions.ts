@@ -12,13 +12,13 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/patience.ts';
+import { sleep } from '../cluster/retry-deadline.ts';
 import { to } from '../cluster/target.ts';
-import { isWorthRetrying, refused } from '../kafka-error.ts';
+import { isWorthRetrying, rejected } from '../kafka-error.ts';
 import type { MemberPlace } from './committer.ts';
 import type { Feeds } from './feeds.ts';
 import type { StartAt } from './options.ts';
-import type { PartitionFeed } from './partition-feed.ts';
+import type { PartitionBuffer } from './partition-buffer.ts';
 
 export interface PositionsOptions {
   readonly cluster: Cluster;
@@ -48,17 +48,17 @@ export class Positions {
   readonly #options: PositionsOptions;
   #isRunning = false;
   #isClosed = false;
-  readonly #checking = new Set<PartitionFeed>();
+  readonly #checking = new Set<PartitionBuffer>();
   /** Partitions whose committed offset is no good any more. */
-  readonly #reset = new WeakSet<PartitionFeed>();
+  readonly #reset = new WeakSet<PartitionBuffer>();
   /** Where they were read when it became unknown what the group has committed: maybe nothing, as before. */
-  readonly #readAt = new WeakMap<PartitionFeed, number>();
+  readonly #readAt = new WeakMap<PartitionBuffer, number>();
   /** How far topics were read that gave way to others of their name. */
-  readonly #left = new WeakMap<PartitionFeed, Map<Uuid, number>>();
+  readonly #left = new WeakMap<PartitionBuffer, Map<Uuid, number>>();
   /** By name, the topics that reading began in. A group may give their successors as new partitions. */
   readonly #firstIds = new Map<string, Uuid>();
   /** Lost again since the answers were asked for that are awaited now, which mean nothing for them. */
-  readonly #lostSince = new Set<PartitionFeed>();
+  readonly #lostSince = new Set<PartitionBuffer>();
 
   constructor(options: PositionsOptions) {
     this.#options = options;
@@ -72,7 +72,7 @@ export class Positions {
   }
 
   /** Reading goes on where the group says by now, but not before the first message that is not processed. */
-  findAgain(feed: PartitionFeed, unprocessed = feed.committable): void {
+  findAgain(feed: PartitionBuffer, unprocessed = feed.committable): void {
     this.#reset.delete(feed);
     if (unprocessed !== undefined) this.#readAt.set(feed, unprocessed);
     feed.lose();
@@ -81,7 +81,7 @@ export class Positions {
   }
 
   /** Of these feeds the topic may have been deleted and made again: then it is read anew, wherever the old one was. */
-  renew(feeds: readonly PartitionFeed[]): void {
+  renew(feeds: readonly PartitionBuffer[]): void {
     const { metadata, logger } = this.#options.cluster;
     for (const feed of feeds) {
       const { topicId: former = zeroUuid, committable } = feed;
@@ -103,7 +103,7 @@ export class Positions {
   }
 
   /** The position is outside of the log: it is where `from` says, whatever was committed. */
-  reset(feed: PartitionFeed): void {
+  reset(feed: PartitionBuffer): void {
     const { cluster } = this.#options;
     cluster.logger.warn(
       { partition: feed.name, offset: feed.position },
@@ -119,7 +119,7 @@ export class Positions {
    * After an election: whether the new leader has what was fetched. If its log is shorter, reading goes on at its end,
    * or at the first record before that which is not processed.
    */
-  check(feed: PartitionFeed): void {
+  check(feed: PartitionBuffer): void {
     if (this.#checking.has(feed)) return;
     this.#checking.add(feed);
     this.#check(feed)
@@ -138,11 +138,11 @@ export class Positions {
     this.#isClosed = true;
   }
 
-  async #check(feed: PartitionFeed): Promise<void> {
+  async #check(feed: PartitionBuffer): Promise<void> {
     const { cluster } = this.#options;
     const { topic, partition, position, positionEpoch: leaderEpoch } = feed;
     let currentLeaderEpoch = -1;
-    // Made anew for each attempt: the next leader refuses the epoch of the one that was lost meanwhile.
+    // Made anew for each attempt: the next leader rejects the epoch of the one that was lost meanwhile.
     const answer = await cluster.ask(to.leader(topic.name, partition), OffsetForLeaderEpoch, () => {
       currentLeaderEpoch = cluster.metadata.image.leaderOf(topic.name, partition)?.leaderEpoch ?? -1;
       return { topics: [{ topic: topic.name, partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }] };
@@ -150,7 +150,8 @@ export class Positions {
     const found = answer.topics[0]?.partitions[0];
     // Meanwhile it may have been told to read elsewhere.
     if (found === undefined || position === undefined || feed.position !== position) return;
-    if (found.errorCode !== ErrorCode.NONE) throw refused(`Cannot check the position in ${feed.name}`, found.errorCode);
+    if (found.errorCode !== ErrorCode.NONE)
+      throw rejected(`Cannot check the position in ${feed.name}`, found.errorCode);
     const isShorter = found.endOffset >= 0 && found.endOffset < position;
     // Where to go on depends on what handlers finish: it is checked again when they have.
     const idle = isShorter ? feed.idle() : undefined;
@@ -174,7 +175,7 @@ export class Positions {
     }
   }
 
-  async #try(lost: readonly PartitionFeed[]): Promise<void> {
+  async #try(lost: readonly PartitionBuffer[]): Promise<void> {
     const { cluster, onFound } = this.#options;
     this.#lostSince.clear();
     try {
@@ -188,19 +189,19 @@ export class Positions {
     if (lost.some((feed) => this.#isLost(feed))) await sleep(cluster.world, retryMs);
   }
 
-  #isLost({ position, firstEnd }: PartitionFeed): boolean {
+  #isLost({ position, firstEnd }: PartitionBuffer): boolean {
     return position === undefined || (this.#options.stopAtEnd && firstEnd === undefined);
   }
 
-  async #findAll(lost: readonly PartitionFeed[]): Promise<void> {
+  async #findAll(lost: readonly PartitionBuffer[]): Promise<void> {
     const { groupId, stopAtEnd } = this.#options;
     if (stopAtEnd) await allOf(lost.map((feed) => this.#findEnd(feed)));
     const asked = groupId === undefined ? [] : lost.filter((feed) => !this.#reset.has(feed));
     const committed =
       groupId === undefined || asked.length === 0
-        ? new Map<PartitionFeed, Offset>()
+        ? new Map<PartitionBuffer, Offset>()
         : await this.#committed(groupId, asked);
-    const fresh: PartitionFeed[] = [];
+    const fresh: PartitionBuffer[] = [];
     for (const feed of lost) {
       this.#noteTopic(feed.topic.name);
       const found = committed.get(feed);
@@ -217,7 +218,7 @@ export class Positions {
   }
 
   /** What the group has committed, -1 for nothing; without those for which the coordinator could not say it now. */
-  async #committed(groupId: string, feeds: readonly PartitionFeed[]): Promise<Map<PartitionFeed, Offset>> {
+  async #committed(groupId: string, feeds: readonly PartitionBuffer[]): Promise<Map<PartitionBuffer, Offset>> {
     const { cluster, member } = this.#options;
     const { memberId, epoch } = member();
     const byTopic = Map.groupBy(feeds, ({ topic }) => topic.name);
@@ -240,13 +241,13 @@ export class Positions {
           },
     );
     const group = answer.groups?.[0] ?? answer;
-    const found = new Map<PartitionFeed, Offset>();
+    const found = new Map<PartitionBuffer, Offset>();
     // The member's epoch has moved on meanwhile: asked again in a moment, with the new one. Never a reason to begin
     // anew.
     const isStale = group.errorCode === ErrorCode.STALE_MEMBER_EPOCH || group.errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (isStale) return found;
     if (group.errorCode !== ErrorCode.NONE)
-      throw refused(`Cannot read the offsets of group ${groupId}`, group.errorCode);
+      throw rejected(`Cannot read the offsets of group ${groupId}`, group.errorCode);
     for (const { name, topicId, partitions } of topicsIn(group)) {
       const topic = name === '' ? metadata.image.nameOf(topicId) : name;
       for (const { partitionIndex, errorCode, committedOffset, committedLeaderEpoch, metadata: note } of partitions) {
@@ -262,17 +263,17 @@ export class Positions {
   }
 
   /** False when its consumer has said meanwhile where to read. */
-  #isAwaited(feed: PartitionFeed): boolean {
+  #isAwaited(feed: PartitionBuffer): boolean {
     return feed.position === undefined && !this.#lostSince.has(feed);
   }
 
-  /** A leader that is new may name an earlier end in its answers to fetches, but refuses to say it when it is asked. */
-  async #findEnd(feed: PartitionFeed): Promise<void> {
+  /** A leader that is new may name an earlier end in its answers to fetches, but rejects to say it when it is asked. */
+  async #findEnd(feed: PartitionBuffer): Promise<void> {
     feed.firstEnd ??= (await this.#at(feed, latest))?.offset;
   }
 
   /** Where `from` says. */
-  async #begin(feed: PartitionFeed): Promise<void> {
+  async #begin(feed: PartitionBuffer): Promise<void> {
     const timestamp = this.#timestamp(feed);
     // For a time that no record has yet. Asked for afterwards, the end would be behind what is written in between.
     const end = timestamp < 0 ? undefined : await this.#at(feed, latest);
@@ -293,7 +294,7 @@ export class Positions {
     return topicId !== zeroUuid && topicId !== (this.#firstIds.get(name) ?? topicId);
   }
 
-  #timestamp(feed: PartitionFeed): number {
+  #timestamp(feed: PartitionBuffer): number {
     const { name: topic } = feed.topic;
     const { from: choice, cluster } = this.#options;
     const from = typeof choice === 'function' ? choice(topic) : choice;
@@ -306,7 +307,7 @@ export class Positions {
    * The first offset of a time; undefined when no record is as late. One attempt: a partition without a leader must not
    * hold up the others.
    */
-  async #at({ topic, partition, name }: PartitionFeed, timestamp: number): Promise<Offset | undefined> {
+  async #at({ topic, partition, name }: PartitionBuffer, timestamp: number): Promise<Offset | undefined> {
     const { cluster, isReadCommitted } = this.#options;
     const topics = [{ name: topic.name, partitions: [{ partitionIndex: partition, timestamp }] }];
     const request = { replicaId: -1, isolationLevel: isReadCommitted ? 1 : 0, topics };
@@ -315,7 +316,7 @@ export class Positions {
       const answer = await cluster.send(leader, ListOffsets, request);
       const found = answer.topics[0]?.partitions[0];
       if (found === undefined) return undefined;
-      if (found.errorCode !== ErrorCode.NONE) throw refused(`Cannot find an offset in ${name}`, found.errorCode);
+      if (found.errorCode !== ErrorCode.NONE) throw rejected(`Cannot find an offset in ${name}`, found.errorCode);
       return found.offset < 0 ? undefined : found;
     } catch (error) {
       cluster.doubt(leader);
@@ -325,7 +326,7 @@ export class Positions {
 }
 
 function throwIfFinal(what: string, errorCode: number = ErrorCode.NONE): void {
-  if (errorCode !== ErrorCode.NONE && !isRetriable(errorCode)) throw refused(what, errorCode);
+  if (errorCode !== ErrorCode.NONE && !isRetriable(errorCode)) throw rejected(what, errorCode);
 }
 
 /** Waits for all of them, whatever becomes of one. Rejects with a failure, if there is one with what no retry mends. */

@@ -4,12 +4,12 @@
  */
 import type { Logger } from '@tidelog/core';
 import { KafkaError } from '../kafka-error.ts';
-import type { Intake } from './intake.ts';
-import type { HandedOut } from './partition-feed.ts';
+import type { ConsumerRuntime } from './consumer-runtime.ts';
+import type { HandedOut } from './partition-buffer.ts';
 
 export interface RunLoopOptions {
   readonly logger: Logger;
-  readonly intake: Intake;
+  readonly intake: ConsumerRuntime;
   readonly concurrency: number;
   readonly signal: AbortSignal | undefined;
 }

@@ -1,6 +1,6 @@
 import { AddPartitionsToTxn, EndTxn, Produce } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import type { Exchange } from '../cluster/exchange.ts';
+import type { RequestEvent } from '../cluster/request-event.ts';
 import type { Message } from '../consumer/message.ts';
 import { Kafka } from '../kafka.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
@@ -17,7 +17,7 @@ test('a cluster below transaction.version 2 is told where a transaction writes, 
   await shared.kafka.producer().send('orders', orders);
 
   const spoken = new Map<string, number | undefined>();
-  const onEnded = ({ api, version }: Exchange): void => void spoken.set(api.name, version);
+  const onEnded = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, watcher: { onEnded } });
   const producer = kafka.producer({ transactionalId: 'billing' });
   const onPurpose = producer.transaction(async (transaction) => {

@@ -34,7 +34,7 @@ export interface ProducerOptions {
   readonly maxRequestBytes?: number | undefined;
   /** Requests to a broker at a time (max.in.flight.requests.per.connection); default 5, which is the most. */
   readonly maxInFlight?: number | undefined;
-  /** How much waits in memory before `send` waits and `enqueue` refuses (buffer.memory); default 32 MiB. */
+  /** How much waits in memory before `send` waits and `enqueue` rejects (buffer.memory); default 32 MiB. */
   readonly maxBufferedBytes?: number | undefined;
   /**
    * So long after its batch was begun a record is given up, all attempts included (delivery.timeout.ms); a request that

@@ -14,9 +14,9 @@ import {
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/core/backoff.ts';
-import { sleep } from '../cluster/patience.ts';
+import { sleep } from '../cluster/retry-deadline.ts';
 import { to } from '../cluster/target.ts';
-import { check, isWorthRetrying, KafkaError, refused } from '../kafka-error.ts';
+import { check, isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
 import type { Accumulator, PlannedRequest, Sendable } from './core/accumulator.ts';
 import type { Batch, BatchPlace, Identity } from './core/batch.ts';
 import type { PartitionQueue } from './core/partition-queue.ts';
@@ -232,16 +232,16 @@ export class ProduceSender {
     const { errorCode } = answer;
     if (errorCode === ErrorCode.NONE) return this.#deliver(part, answer.baseOffset, answer);
     const { topic, partition } = queue;
-    const error = refused(`Cannot write to ${topic}-${partition}`, errorCode, answer.errorMessage);
+    const error = rejected(`Cannot write to ${topic}-${partition}`, errorCode, answer.errorMessage);
     const outcome = produceOutcome(errorCode, batch.count);
     // Only the coordinator raises the epoch of a transaction, and it does so by ending it.
     const isOver = outcome === 'newEpoch' && this.#options.place !== undefined && queue.isNext(batch);
-    switch (isOver ? 'refused' : outcome) {
+    switch (isOver ? 'rejected' : outcome) {
       case 'delivered':
         return this.#deliver(part, answer.baseOffset, answer);
       case 'split':
         return accumulator.split(part, splitBatch(batch));
-      case 'refused':
+      case 'rejected':
         accumulator.settled(part, { delivered: false });
         return this.#giveUp(batch, error);
       case 'newEpoch':

@@ -61,7 +61,7 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('compresses with %s, small
   expect((await readValues(kafka.cluster, `packed-${codec}`))[0]).toEqual(values);
 });
 
-test('enqueue makes no promise, refuses what the memory does not take, and flush answers for all', async () => {
+test('enqueue makes no promise, rejects what the memory does not take, and flush answers for all', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer({ maxBufferedBytes: 100_000 });
   await createTopic(kafka, 'hot', 4);
@@ -82,7 +82,7 @@ test('enqueue makes no promise, refuses what the memory does not take, and flush
   }
 });
 
-test('a batch that is too large for its topic is sent in parts; a record that is too large is refused', async () => {
+test('a batch that is too large for its topic is sent in parts; a record that is too large is rejected', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'small', 1, { 'max.message.bytes': 5000 });
   const producer = kafka.producer();
@@ -137,7 +137,7 @@ test('a record that cannot be delivered is given up in time, and says why', asyn
   await expect(sent).rejects.toMatchObject({ code: 'TIMED_OUT', message: expect.stringContaining('127.0.0.1:1') });
 });
 
-test('options and records that cannot be are refused with what would be right', async () => {
+test('options and records that cannot be are rejected with what would be right', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   expect(() => kafka.producer({ acks: 1, idempotent: true })).toThrow("an idempotent producer needs acks 'all'");
   expect(() => kafka.producer({ lingerMs: -1 })).toThrow('lingerMs is a number from 0 on');
@@ -157,14 +157,14 @@ test.each([0, 1] as const)('acks %s: the record arrives', async (acks) => {
   await expect.poll(async () => (await readValues(kafka.cluster, name))[0], { timeout: 60_000 }).toEqual(['x']);
 });
 
-test('a record that cannot be written is refused alone, and not with the others of its batch', async () => {
+test('a record that cannot be written is rejected alone, and not with the others of its batch', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'strange', 1);
   const producer = kafka.producer();
-  const refusing = topic('strange', { value: { ...string, serialize: () => Promise.reject(new Error('no schema')) } });
+  const rejecting = topic('strange', { value: { ...string, serialize: () => Promise.reject(new Error('no schema')) } });
   const sent = [
-    producer.send(refusing, { value: 'x' }),
-    producer.send(refusing, { value: 'y' }),
+    producer.send(rejecting, { value: 'x' }),
+    producer.send(rejecting, { value: 'y' }),
     producer.send('strange', { value: 'a' }),
     producer.send('strange', { value: 'x', headers: { attempt: 1 as never } }),
     producer.send('strange', { value: 'x', timestamp: 1_700_000_000.5 }),
@@ -196,7 +196,7 @@ test('with acks 0 nothing that was sent is lost when the producer closes, howeve
   await expect.poll(end).toEqual({ 0: 40 });
 });
 
-test('who hears that a record was refused can write the next one at once', async () => {
+test('who hears that a record was rejected can write the next one at once', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   const producer = kafka.producer();
   const serialize = (value: string): Promise<Buffer> => {
@@ -255,7 +255,7 @@ test('a flush does not wait for records that come after it', async () => {
   expect(wasFlushed).toBe(true);
 });
 
-test('what a serde does not make bytes of is refused alone', async () => {
+test('what a serde does not make bytes of is rejected alone', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await createTopic(kafka, 'untyped', 1);
   const producer = kafka.producer();
@@ -266,8 +266,8 @@ test('what a serde does not make bytes of is refused alone', async () => {
     producer.send(later, { value: 'x' }),
     producer.send('untyped', { value: 'b' }),
   ]);
-  const refusal = { reason: { name: 'TypeError' } };
-  expect(ends).toMatchObject([{ value: { offset: 0 } }, refusal, refusal, { value: { offset: 1 } }]);
+  const rejection = { reason: { name: 'TypeError' } };
+  expect(ends).toMatchObject([{ value: { offset: 0 } }, rejection, rejection, { value: { offset: 1 } }]);
 });
 
 test('a partition that another client has added takes records', async () => {

@@ -4,7 +4,7 @@
  */
 import type { Codec } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { untilAborted } from '../cluster/patience.ts';
+import { untilAborted } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { produceChannel, traceProduce } from '../telemetry/tracing.ts';
 import { Accumulator } from './core/accumulator.ts';
@@ -127,7 +127,7 @@ export class Producer implements AsyncDisposable {
 
   /**
    * Accepts a record and leaves it at that: `flush` says whether it arrived. False when the memory is full now: wait
-   * for `ready()` before the next one, which is refused otherwise.
+   * for `ready()` before the next one, which is rejected otherwise.
    */
   enqueue<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>): boolean {
     if (this.#accumulator.isFull) {

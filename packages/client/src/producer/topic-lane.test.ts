@@ -33,8 +33,8 @@ test('records that wait for memory are given up together, and not one buffer aft
   const sent = Array.from({ length: 10 }, () => producer.send('crowded', { value: 'x' }).catch((one: unknown) => one));
   const ends = await Promise.all(sent);
   // One has the memory, and one more may get it at the moment when the time of all is over.
-  const refused = ends.filter((end) => /within 100 ms.*maxBufferedBytes/.test(String(end)));
-  expect(refused.length).toBeGreaterThanOrEqual(8);
+  const rejected = ends.filter((end) => /within 100 ms.*maxBufferedBytes/.test(String(end)));
+  expect(rejected.length).toBeGreaterThanOrEqual(8);
   expect(ends).toMatchObject(sent.map(() => ({ code: 'TIMED_OUT' })));
   await producer.ready();
 });

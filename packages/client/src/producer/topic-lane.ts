@@ -7,7 +7,7 @@ import { must, type Millis, type World } from '@tidelog/core';
 import type { Codec } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';
-import { within } from '../cluster/patience.ts';
+import { within } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
 import type { Accumulator } from './core/accumulator.ts';
 import type { Bytes, Receipt, RecordParts } from './core/batch.ts';
@@ -46,7 +46,7 @@ export interface TopicLaneOptions {
   readonly room: () => Promise<void>;
   /** Something is in a batch that was not there before, or waits no more. */
   readonly onChange: () => void;
-  /** A record that nobody holds a receipt for was refused before it came into a batch. */
+  /** A record that nobody holds a receipt for was rejected before it came into a batch. */
   readonly onLost: (error: Error) => void;
 }
 
@@ -112,7 +112,7 @@ export class TopicLane {
       this.#append({ ...record, key, value }, record.partition, receipt);
       return;
     }
-    // A serde that refuses is heard when it is its record's turn; until then nobody listens.
+    // A serde that rejects is heard when it is its record's turn; until then nobody listens.
     for (const part of [key, value]) if (part instanceof Promise) part.catch(() => undefined);
     const size = recordOverhead + sizeOf(key) + sizeOf(value);
     this.#options.accumulator.waitingBytes += size;

@@ -3,15 +3,11 @@
  * 4.0, and newer ones below transaction.version 2. Only what the coordinator was told of gets a marker at the end.
  */
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
+import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to } from '../cluster/target.ts';
-import { check, refused } from '../kafka-error.ts';
+import { check, rejected } from '../kafka-error.ts';
 import type { Identity } from './core/batch.ts';
-
-export interface PartitionName {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 /** From the next version on only brokers send it, for several transactions at once. */
 const maxVersion = 3;
@@ -28,7 +24,7 @@ export class TransactionScope {
   }
 
   /** Resolves when these partitions are in it, and in the order of the calls: nothing may overtake what waits here. */
-  addPartitions(identity: Identity, wanted: readonly PartitionName[]): Promise<void> {
+  addPartitions(identity: Identity, wanted: readonly TopicPartition[]): Promise<void> {
     const add = (): Promise<void> => this.#add(identity, wanted);
     this.#last = this.#last.then(add, add);
     return this.#last;
@@ -46,7 +42,7 @@ export class TransactionScope {
     this.#partitions.clear();
   }
 
-  async #add({ producerId, epoch }: Identity, wanted: readonly PartitionName[]): Promise<void> {
+  async #add({ producerId, epoch }: Identity, wanted: readonly TopicPartition[]): Promise<void> {
     const fresh = wanted.filter((one) => !this.#partitions.has(nameOf(one)));
     if (fresh.length === 0) return;
     const byTopic = Map.groupBy(fresh, ({ topic }) => topic);
@@ -65,9 +61,9 @@ export class TransactionScope {
     const codes = results.map(({ partitionErrorCode }) => partitionErrorCode).filter((code) => code !== ErrorCode.NONE);
     // Those of the others say only that they were left out for its sake.
     const code = codes.find((one) => one !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? codes[0];
-    if (code !== undefined) throw refused(`Cannot write in a transaction of ${this.#transactionalId}`, code);
+    if (code !== undefined) throw rejected(`Cannot write in a transaction of ${this.#transactionalId}`, code);
     for (const one of fresh) this.#partitions.add(nameOf(one));
   }
 }
 
-const nameOf = ({ topic, partition }: PartitionName): string => `${topic}-${partition}`;
+const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;

@@ -1,7 +1,7 @@
 /** transaction.version changes under producers that go on as they began. */
 import { EndTxn, Produce } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import type { Exchange } from '../cluster/exchange.ts';
+import type { RequestEvent } from '../cluster/request-event.ts';
 import { Kafka } from '../kafka.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
@@ -41,7 +41,7 @@ test.each(changes)('from $from to $to: an open transaction commits, and its prod
   await changeTo(from);
   await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
   const spoken = new Map<string, number | undefined>();
-  const onEnded = ({ api, version }: Exchange): void => void spoken.set(api.name, version);
+  const onEnded = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, watcher: { onEnded } });
   const producer = kafka.producer({ transactionalId: name });
   await producer.transaction(async (transaction) => {
@@ -72,15 +72,15 @@ test.each(changes)('from $from to $to: a successor aborts what is open, and fenc
   await changeTo(from);
   await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
   await using kafka = new Kafka(shared.servers.bootstrap);
-  let refusal: unknown;
+  let rejection: unknown;
   const open = kafka.producer({ transactionalId: name }).transaction(async (transaction) => {
     await Promise.all([0, 1].map((partition) => transaction.send(name, { partition, value: 'never seen' })));
     await changeTo(to);
     await kafka.producer({ transactionalId: name }).transaction((next) => next.send(name, { value: 'young' }));
-    refusal = await transaction.send(name, { partition: 0, value: 'late' }).catch((error: unknown) => error);
+    rejection = await transaction.send(name, { partition: 0, value: 'late' }).catch((error: unknown) => error);
   });
   await expect(open).rejects.toMatchObject({ code: 'PRODUCER_FENCED', fatal: true });
-  expect(refusal).toMatchObject({ code: 'INVALID_PRODUCER_EPOCH' });
+  expect(rejection).toMatchObject({ code: 'INVALID_PRODUCER_EPOCH' });
   await expectEnded(name, 'CompleteCommit');
   expect(await committedIn(name)).toEqual(['young']);
 });

@@ -116,7 +116,7 @@ class DeafCluster extends Cluster {
   deafFor = 0;
   /** So many commits the brokers do not hear of. */
   muteFor = 0;
-  /** Refuses the next records after a while, as a leader does that has too few replicas at the moment. */
+  /** Rejects the next records after a while, as a leader does that has too few replicas at the moment. */
   isShortOfReplicas = false;
   /** Runs when the brokers have answered the next EndTxn; what it throws comes instead of the answer. */
   afterEnd: (() => unknown) | undefined;
@@ -134,9 +134,9 @@ class DeafCluster extends Cluster {
     this.isShortOfReplicas = false;
     await new Promise((resolve) => setTimeout(resolve, 100));
     const { topicData } = request as RequestInputOf<typeof Produce>;
-    const refused = { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, currentLeader: { leaderId: -1, leaderEpoch: -1 } };
+    const rejected = { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, currentLeader: { leaderId: -1, leaderEpoch: -1 } };
     const responses = topicData.map(({ name, topicId, partitionData }) => {
-      return { name, topicId, partitionResponses: partitionData.map(({ index }) => ({ index, ...refused })) };
+      return { name, topicId, partitionResponses: partitionData.map(({ index }) => ({ index, ...rejected })) };
     });
     return { responses, nodeEndpoints: [] } as unknown as ResponseOf<A>;
   }
@@ -222,7 +222,7 @@ test('a commit without an answer is no failure that one may repeat, and leaves n
   await expectIn(kafka, 'unsure', ['a', 'b', 'c', 'd']);
 });
 
-test('a producer that is replaced before it asks again does not take its commit for refused', async () => {
+test('a producer that is replaced before it asks again does not take its commit for rejected', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ replaced: {} });
   await using cluster = deafCluster();
@@ -244,13 +244,13 @@ test('what is enqueued while a transaction is aborted is not committed with the 
   await kafka.admin.createTopics({ leaked: {} });
   await using cluster = deafCluster();
   await using producer = new Producer(cluster, { transactionalId: 'leaked', lingerMs: 60_000 });
-  let refusal: unknown;
+  let rejection: unknown;
   // As the part of a Promise.all does that has not failed.
   cluster.afterEnd = () => {
     try {
       producer.enqueue('leaked', { value: 'late' });
     } catch (error) {
-      refusal = error;
+      rejection = error;
     }
   };
   const aborted = producer.transaction(() => {
@@ -261,7 +261,7 @@ test('what is enqueued while a transaction is aborted is not committed with the 
   await producer.transaction(() => producer.enqueue('leaked', { value: 'b' }));
   await expect.poll(() => valuesIn(kafka, 'leaked'), { timeout: 60_000 }).toContain('b');
   expect(await valuesIn(kafka, 'leaked')).toEqual(['b']);
-  expect(refusal).toMatchObject({ code: 'INVALID_ARGUMENT' });
+  expect(rejection).toMatchObject({ code: 'INVALID_ARGUMENT' });
 });
 
 /** As after a week in which nobody used the id. */

@@ -1,7 +1,7 @@
 /** What a function given to `producer.transaction` may do: write records, and say how far a group has read. */
 import { KafkaError } from '../kafka-error.ts';
 import type { AnyTopic, Delivery, RecordFor } from './record.ts';
-import type { GroupMemberPlace, OffsetToCommit, TransactionalId } from './transactional-id.ts';
+import type { ConsumerGroupMetadata, OffsetToCommit, TransactionalId } from './transactional-id.ts';
 
 export interface TransactionOptions {
   readonly place: TransactionalId;
@@ -33,12 +33,12 @@ export class Transaction {
 
   /** Writes a record. Nobody has to wait for it: the commit does, and a record that fails aborts the transaction. */
   send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>): Promise<Delivery> {
-    return this.#isEnding ? this.#refuse() : this.#options.send(topic, record, this.fail);
+    return this.#isEnding ? this.#reject() : this.#options.send(topic, record, this.fail);
   }
 
   /** The group goes on reading there when the transaction is committed. */
-  commitOffsets(groupId: string, offsets: readonly OffsetToCommit[], member?: GroupMemberPlace): Promise<void> {
-    if (this.#isEnding) return this.#refuse();
+  commitOffsets(groupId: string, offsets: readonly OffsetToCommit[], member?: ConsumerGroupMetadata): Promise<void> {
+    if (this.#isEnding) return this.#reject();
     const commit = this.#follow(this.#options.place.commitOffsets(groupId, offsets, member));
     this.#commits.push(commit);
     return commit;
@@ -53,10 +53,10 @@ export class Transaction {
   }
 
   /** It must not get into the producer's next transaction. Where all else was committed somebody has to hear of it. */
-  #refuse(): Promise<never> {
+  #reject(): Promise<never> {
     const text = 'This transaction has ended: its function has to wait for whatever writes in it';
-    const refusal = Promise.reject(new KafkaError('INVALID_ARGUMENT', text));
-    return this.#isCommitted ? refusal : this.#follow(refusal);
+    const rejection = Promise.reject(new KafkaError('INVALID_ARGUMENT', text));
+    return this.#isCommitted ? rejection : this.#follow(rejection);
   }
 
   #follow<T>(promise: Promise<T>): Promise<T> {

@@ -8,14 +8,14 @@
  *
  * Older clusters have one epoch for many transactions, and are told where each of them writes (TransactionScope).
  */
-import { must, type Millis } from '@tidelog/core';
+import { must, type Millis, type TopicPartition } from '@tidelog/core';
 import { EndTxn, ErrorCode, InitProducerId, TxnOffsetCommit } from '@tidelog/protocol';
 import { describeFeatures } from '../admin/features.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { to, type Target } from '../cluster/target.ts';
-import { check, isWorthRetrying, KafkaError, refused } from '../kafka-error.ts';
+import { check, isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
 import type { Identity } from './core/batch.ts';
-import { TransactionScope, type PartitionName } from './transaction-scope.ts';
+import { TransactionScope } from './transaction-scope.ts';
 
 /** Where a group goes on reading. */
 export interface OffsetToCommit {
@@ -30,7 +30,7 @@ export interface OffsetToCommit {
 }
 
 /** Says for which member of the group the offsets are committed, so that one that was replaced cannot (KIP-447). */
-export interface GroupMemberPlace {
+export interface ConsumerGroupMetadata {
   readonly memberId: string;
   readonly epoch: number;
 }
@@ -57,7 +57,7 @@ export class TransactionalId {
   #identity: Identity | undefined;
   /** Of a transaction whose end was not answered. */
   #unanswered: Identity | undefined;
-  /** Of an id that was forgotten: whoever names it is refused where another producer has the place by now (KIP-360). */
+  /** Of an id that was forgotten: whoever names it is rejected where another producer has the place by now (KIP-360). */
   #former: Identity | undefined;
   /** Of clusters that want to be told where a transaction writes. One epoch lasts there until something is aborted. */
   #scope: TransactionScope | undefined;
@@ -98,7 +98,7 @@ export class TransactionalId {
     } catch (error) {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#tooLate(error);
-      // That a repetition is refused, as when another producer has the place by now, says nothing of the first attempt.
+      // That a repetition is rejected, as when another producer has the place by now, says nothing of the first attempt.
       if (attempts === 1 && !isWorthRetrying(error)) throw error;
       const text = `Nobody knows yet whether the transaction of ${this.id} was committed`;
       const todo = 'Look at what it has written, or at the offsets of its group, before you do it again';
@@ -116,7 +116,7 @@ export class TransactionalId {
     return this.#scope && older.produce;
   }
 
-  async enter(partitions: readonly PartitionName[]): Promise<void> {
+  async enter(partitions: readonly TopicPartition[]): Promise<void> {
     await this.#scope?.addPartitions(must(this.#identity), partitions);
   }
 
@@ -136,7 +136,7 @@ export class TransactionalId {
     } catch (error) {
       const code = error instanceof KafkaError ? error.code : undefined;
       if (code === 'INVALID_TXN_STATE') {
-        // It was committed. Who says so once more is told the next epoch; InitProducerId would refuse an epoch that is
+        // It was committed. Who says so once more is told the next epoch; InitProducerId would reject an epoch that is
         // over where the coordinator was replaced since (KAFKA-20357).
         await this.#end(identity, true).catch((failure: unknown) => this.#neverBegun(failure));
       } else if (code === 'INVALID_PRODUCER_ID_MAPPING') {
@@ -172,7 +172,11 @@ export class TransactionalId {
     this.#scope?.clear();
   }
 
-  async commitOffsets(groupId: string, offsets: readonly OffsetToCommit[], member?: GroupMemberPlace): Promise<void> {
+  async commitOffsets(
+    groupId: string,
+    offsets: readonly OffsetToCommit[],
+    member?: ConsumerGroupMetadata,
+  ): Promise<void> {
     // A transaction that has nothing else was never begun, and cannot be committed.
     if (offsets.length === 0) return;
     this.isUsed = true;
@@ -198,7 +202,7 @@ export class TransactionalId {
     const answer = await this.#cluster.ask(to.group(groupId), TxnOffsetCommit, request, options);
     for (const { partitions } of answer.topics) {
       for (const { errorCode } of partitions) {
-        if (errorCode !== ErrorCode.NONE) throw refused(`Cannot commit offsets of group ${groupId}`, errorCode);
+        if (errorCode !== ErrorCode.NONE) throw rejected(`Cannot commit offsets of group ${groupId}`, errorCode);
       }
     }
   }

@@ -61,7 +61,7 @@ test('records go through a schema registry and back, in order', async () => {
   expect(server.asked.filter((url) => url.startsWith('/subjects'))).toHaveLength(1);
 });
 
-test('a value whose schema is not there is refused, and a later one asks again', async () => {
+test('a value whose schema is not there is rejected, and a later one asks again', async () => {
   await using server = await listeningRegistry();
   const serde = kafkajsRegistry<Order>(new SchemaRegistry({ host: server.host, retry: { maxRetryTimeInSecs: 0 } }));
   const write = async (): Promise<unknown> =>

@@ -18,14 +18,14 @@ describe.each<[string, Serde<never>, unknown, string]>([
     expect(await serde.deserialize(written, context)).toEqual(value);
   });
 
-  test('refuses a record without a value, and says how to allow it', () => {
+  test('rejects a record without a value, and says how to allow it', () => {
     expect(() => serde.deserialize(null, context)).toThrow('The record has no value. Where that is allowed, wrap');
     expect(nullable(serde).deserialize(null, context)).toBeNull();
     expect(nullable(serde).serialize(null, context)).toBeNull();
   });
 });
 
-test('a number of the wrong size is refused', () => {
+test('a number of the wrong size is rejected', () => {
   expect(() => int32.deserialize(Buffer.alloc(8), context)).toThrow('The value has 8 bytes and not 4');
 });
 

@@ -53,7 +53,7 @@ test('clients of one registry count what they send, receive and miss, each under
 
   await writer.admin.createTopics({ narrow: { partitions: 1, config: { 'max.message.bytes': 100 } } });
   await expect(writer.producer().send('narrow', { value: 'x'.repeat(1000) })).rejects.toThrow('MESSAGE_TOO_LARGE');
-  const refused = 'kafka_client_request_errors_total{client_id="writer",request="Produce",error="MESSAGE_TOO_LARGE"}';
-  expect(await valueOf(refused)).toBe(1);
+  const rejected = 'kafka_client_request_errors_total{client_id="writer",request="Produce",error="MESSAGE_TOO_LARGE"}';
+  expect(await valueOf(rejected)).toBe(1);
   expect(await register.metrics()).not.toContain('topic="narrow"');
 });

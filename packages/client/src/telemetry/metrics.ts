@@ -15,7 +15,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import type { Exchange, ExchangeWatcher } from '../cluster/exchange.ts';
+import type { ExchangeWatcher, RequestEvent } from '../cluster/request-event.ts';
 import type { PartitionLag } from '../consumer/consumer.ts';
 import { asKafkaError, KafkaError } from '../kafka-error.ts';
 
@@ -70,7 +70,7 @@ class Instruments {
     this.bytesReceived = this.#counter(`${received}_bytes_consumed_total`, 'Bytes of these records', 'topic');
     const rebalances = 'How often a group has given a consumer its partitions';
     this.rebalances = this.#counter('kafka_consumer_coordinator_rebalance_total', rebalances);
-    const errors = 'Requests, or partitions in them, that failed or were refused; most are tried again';
+    const errors = 'Requests, or partitions in them, that failed or were rejected; most are tried again';
     this.errors = this.#counter('kafka_client_request_errors_total', errors, 'request', 'error');
     const latency = this.#options(
       'kafka_client_request_duration_seconds',
@@ -147,11 +147,11 @@ export class ClientMetrics implements ExchangeWatcher {
     return () => void lagSources.delete(source);
   }
 
-  onSent(exchange: Exchange): void {
+  onSent(exchange: RequestEvent): void {
     this.#next?.onSent?.(exchange);
   }
 
-  onEnded(exchange: Exchange): void {
+  onEnded(exchange: RequestEvent): void {
     this.#next?.onEnded?.(exchange);
     if (exchange.isAbandoned === true) return;
     const { latency, errors, rebalances } = this.#instruments;
@@ -180,7 +180,7 @@ export class ClientMetrics implements ExchangeWatcher {
 }
 
 /** Why there is no answer, or what it says as a whole. */
-function errorOf({ error, response }: Exchange): string | undefined {
+function errorOf({ error, response }: RequestEvent): string | undefined {
   if (response === undefined) {
     const known = asKafkaError(error);
     return known instanceof KafkaError ? known.code : 'UNKNOWN';
@@ -190,7 +190,7 @@ function errorOf({ error, response }: Exchange): string | undefined {
 }
 
 /** In both protocols of groups. */
-function isAssignment({ api, response }: Exchange): boolean {
+function isAssignment({ api, response }: RequestEvent): boolean {
   if (api.name === SyncGroup.name) return true;
   if (api.name !== ConsumerGroupHeartbeat.name) return false;
   return (response as ResponseOf<typeof ConsumerGroupHeartbeat>).assignment !== null;
@@ -203,7 +203,7 @@ interface Transfer {
 }
 
 /** What came of each partition that was written or read. */
-function transfersOf({ api, request, response }: Exchange, nameOf: ClientMetricsOptions['nameOf']): Transfer[] {
+function transfersOf({ api, request, response }: RequestEvent, nameOf: ClientMetricsOptions['nameOf']): Transfer[] {
   if (api.name === Produce.name) {
     const { topicData } = request as RequestOf<typeof Produce>;
     return (response as ResponseOf<typeof Produce>).responses.flatMap(({ name, topicId, partitionResponses }) => {

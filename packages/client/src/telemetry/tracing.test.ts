@@ -65,7 +65,7 @@ test('failures are told, and end for the application as they do without a trace'
   produced.length = 0;
   await expect(producer.send('failing', { value: 'x', partition: -1 })).rejects.toThrow('has the partitions 0 to');
   expect(produced.map(({ step }) => step)).toEqual(['start', 'error', 'end']);
-  // The cluster refuses the topic later, when nobody holds a receipt for the record.
+  // The cluster rejects the topic later, when nobody holds a receipt for the record.
   produced.length = 0;
   producer.enqueue('not a name', { value: 'x' });
   await expect(producer.flush()).rejects.toThrow('1 record was not delivered');

@@ -8,11 +8,11 @@ import { boolean, className, double, doubleMax, int, list, long, longMax, string
 export const logConfigs = {
   'alter.config.policy.class.name': className(null, {
     importance: 'low',
-    doc: 'Plug-in that may refuse config changes.',
+    doc: 'Plug-in that may reject config changes.',
   }),
   'auto.create.topics.enable': boolean(true, { importance: 'high', doc: 'Create topics that clients ask for.' }),
   'cordoned.log.dirs': list([], { update: 'per-broker', doc: 'Log directories that get no new replicas.' }),
-  'create.topic.policy.class.name': className(null, { importance: 'low', doc: 'Plug-in that may refuse new topics.' }),
+  'create.topic.policy.class.name': className(null, { importance: 'low', doc: 'Plug-in that may reject new topics.' }),
   'log.cleanup.policy': list(['delete'], {
     oneOf: ['compact', 'delete'],
     update: 'cluster-wide',
@@ -130,7 +130,7 @@ export const logConfigs = {
     min: 1,
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'In-sync replicas without which acks=all is refused.',
+    doc: 'In-sync replicas without which acks=all is rejected.',
   }),
   'num.partitions': int(1, { min: 1, doc: 'Partitions of topics that are created without a number.' }),
   'num.recovery.threads.per.data.dir': int(2, {

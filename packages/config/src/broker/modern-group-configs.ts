@@ -75,7 +75,7 @@ export const modernGroupConfigs = {
     min: 1,
     importance: 'low',
     internal: true,
-    doc: 'How often initialising a share partition is tried again.',
+    doc: 'How often initializing a share partition is tried again.',
   }),
   'group.share.max.assignment.interval.ms': int(15_000, {
     min: 0,

@@ -41,7 +41,7 @@ export const tidelogConfigs = {
     validator: { kind: 'diskSpace' },
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'What stays free of a disk: bytes or a share, of several the least. Then producers are refused.',
+    doc: 'What stays free of a disk: bytes or a share, of several the least. Then producers are rejected.',
   }),
   'sasl.users.file': string(null, { doc: 'Users and their passwords, name=password a line, for PLAIN and SCRAM.' }),
   'sasl.node.user': string(null, { doc: 'The user of sasl.users.file as whom this node logs in at others.' }),

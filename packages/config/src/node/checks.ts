@@ -1,6 +1,6 @@
 /**
  * Checks that need each other's results, so that all that is wrong with a node's settings is told at once. What rests
- * on a result that was refused is left out, as it would only repeat the refusal.
+ * on a result that was rejected is left out, as it would only repeat the rejection.
  */
 import { ConfigError } from '../config-value.ts';
 import { originOf, type PropertySources } from './properties.ts';
@@ -31,7 +31,7 @@ export class SettingsError extends Error {
 export class Checks {
   readonly #objections = new Set<ConfigError>();
 
-  /** Runs a check; the result is there for other checks, which end where they ask for one that was refused. */
+  /** Runs a check; the result is there for other checks, which end where they ask for one that was rejected. */
   run<T>(check: () => T): () => T {
     try {
       const value = check();
@@ -45,7 +45,7 @@ export class Checks {
     }
   }
 
-  /** Throws when a check has refused something. */
+  /** Throws when a check has rejected something. */
   finish(warnings: readonly string[]): void {
     if (this.#objections.size > 0) throw new SettingsError([...this.#objections], warnings);
   }

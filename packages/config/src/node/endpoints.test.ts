@@ -12,7 +12,7 @@ test.each([
   ['localhost:9092', 'listeners: "localhost:9092" is not NAME://host:port'],
   ['A://:70000', 'listeners: 70000 is not a port (0 to 65535)'],
   ['A://:1,A://:2', 'listeners: the listener A is there twice; give each its own name'],
-])('%s is refused', (list, message) => {
+])('%s is rejected', (list, message) => {
   expect(() => parseEndpoints(list, 'listeners')).toThrow(message);
 });
 

@@ -7,7 +7,7 @@ import { unreadKey } from '../unread-keys.ts';
 import type { ConfigReader } from './config-reader.ts';
 
 /** Throws for a key that protects something, is set, and is read by nothing. */
-export function refuseUnprotected(reader: ConfigReader, key: string): void {
+export function rejectUnprotected(reader: ConfigReader, key: string): void {
   const unread = unreadKey(key);
   if (unread?.protects !== true || reader.texts.get(key)?.trim() === '') return;
   throw new ConfigError(key, `${key} is set, but ${unread.why}`);

@@ -190,9 +190,9 @@ test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, stat
     await app.close();
     return [answer.statusCode, answer.body];
   };
-  const refused = isList === true ? [200, '[]'] : [403, expect.stringContaining(`${needs[1]}_AUTHORIZATION_FAILED`)];
-  expect(await ask()).toEqual(refused);
-  expect(await ask(['ALLOW', 'LITERAL', needs], ['DENY', 'PREFIXED', needs])).toEqual(refused);
+  const rejected = isList === true ? [200, '[]'] : [403, expect.stringContaining(`${needs[1]}_AUTHORIZATION_FAILED`)];
+  expect(await ask()).toEqual(rejected);
+  expect(await ask(['ALLOW', 'LITERAL', needs], ['DENY', 'PREFIXED', needs])).toEqual(rejected);
   const seen = isList === true ? expect.stringContaining('"orders"') : expect.any(String);
   expect(await ask(['ALLOW', 'PREFIXED', needs])).toEqual([status, seen]);
   // Of a topic that is named in full, the one that does not exist is not among the allowed ones.

@@ -225,7 +225,7 @@ test('a reset that does not say where to moves nothing, and a topic that is name
   expect(twice).toMatchObject({ status: 200, body: [{ topic: 'twice', partition: 0 }] });
 });
 
-test('what is no id of a broker is refused at once', async () => {
+test('what is no id of a broker is rejected at once', async () => {
   expect(await call('/brokers/first/configs')).toMatchObject({ status: 400, body: { title: 'INVALID_REQUEST' } });
 });
 
@@ -303,7 +303,7 @@ test('answers are what the OpenAPI document says of them', async () => {
   }
 });
 
-test('a refusal says what happened and what to do', async () => {
+test('a rejection says what happened and what to do', async () => {
   expect(await call('/topics/none')).toMatchObject({
     status: 404,
     body: { title: 'UNKNOWN_TOPIC_OR_PARTITION', detail: expect.stringContaining('Create the topic first') },

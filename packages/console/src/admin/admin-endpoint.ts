@@ -11,7 +11,7 @@ import type { Finding } from '@tidelog/operations';
 import { httpsOptions, listen, type HttpListener } from '@tidelog/security';
 import type { FastifyInstance } from 'fastify';
 import type { EventHistory } from '../events/event-history.ts';
-import { refusalOf } from './core/guard.ts';
+import { rejectionOf } from './core/guard.ts';
 import { problemOf, sendProblem } from './problems.ts';
 import type { AdminIdentity } from './viewer.ts';
 
@@ -130,8 +130,8 @@ function protect(api: FastifyInstance, token: string | undefined): void {
   api.addHook('onRequest', (request, reply, done) => {
     const { host, origin, authorization, 'sec-fetch-site': site } = request.headers;
     const facts = { host, origin, site: site?.toString(), token: /^Bearer (.+)$/.exec(authorization ?? '')?.[1] };
-    const refusal = refusalOf(facts, isToken);
-    if (refusal === undefined) return done();
-    sendProblem(reply, refusal);
+    const rejection = rejectionOf(facts, isToken);
+    if (rejection === undefined) return done();
+    sendProblem(reply, rejection);
   });
 }

@@ -44,7 +44,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
         body: OffsetReset,
         gives: Type.Array(MovedOffset),
       }),
-      preValidation: refuseNull,
+      preValidation: rejectNull,
     },
     (request) => {
       const { params, body: reset } = request;
@@ -54,7 +54,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
 }
 
 /** Validation would take null for 0 or false: for the first offset, or for the real thing instead of a dry run. */
-async function refuseNull({ body }: FastifyRequest): Promise<void> {
+async function rejectNull({ body }: FastifyRequest): Promise<void> {
   const [name] = Object.entries(body ?? {}).find(([, value]) => value === null) ?? [];
   if (name !== undefined)
     throw new KafkaError('INVALID_REQUEST', `"${name}" is null: give it a value, or leave it out`);

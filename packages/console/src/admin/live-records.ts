@@ -26,7 +26,7 @@ export interface LiveWanted extends LiveChoice {
   /** The id of the last event that the reader had. */
   readonly lastId: string;
   /** Why the reader may not go on: the topic is read as the node, which no change of ACLs stops. */
-  readonly refusal: () => Problem | undefined;
+  readonly rejection: () => Problem | undefined;
 }
 
 /** Each may have a few megabytes in memory. */
@@ -91,9 +91,9 @@ async function* eventsOf(consumer: Consumer, wanted: LiveWanted, places: Map<num
   yield eventText('start', {}, placesText(places));
   try {
     for await (const { partition, messages } of consumer.batches({ maxMessages: 200 })) {
-      const refusal = wanted.refusal();
-      if (refusal !== undefined) {
-        yield eventText('problem', refusal);
+      const rejection = wanted.rejection();
+      if (rejection !== undefined) {
+        yield eventText('problem', rejection);
         return;
       }
       const found = fits === undefined ? messages : messages.filter(fits);

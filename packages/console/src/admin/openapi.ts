@@ -6,7 +6,7 @@ import { describe } from './route.ts';
 
 const description =
   'What the console does, for programs. Writes take the header `content-type: application/json`; where `admin.token` ' +
-  'is set, everything takes `authorization: Bearer <token>`. What is refused comes as a problem (RFC 9457).';
+  'is set, everything takes `authorization: Bearer <token>`. What is rejected comes as a problem (RFC 9457).';
 
 export async function addOpenApi(api: FastifyInstance): Promise<void> {
   await api.register(swagger, {

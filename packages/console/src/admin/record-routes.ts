@@ -27,8 +27,8 @@ export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: Admin
       contentType: 'text/event-stream',
     }),
     ({ params, query, headers, ip }, reply) => {
-      const refusal = () => viewerOf({ ip }).refuse({ operation: 'READ', on: 'TOPIC' }, params.topic);
-      return live.send({ ...query, ...params, refusal, lastId: String(headers['last-event-id'] ?? '') }, reply);
+      const rejection = () => viewerOf({ ip }).reject({ operation: 'READ', on: 'TOPIC' }, params.topic);
+      return live.send({ ...query, ...params, rejection, lastId: String(headers['last-event-id'] ?? '') }, reply);
     },
   );
   const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });

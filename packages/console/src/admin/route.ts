@@ -1,6 +1,6 @@
 /**
  * What a route says of itself: what it does, for the OpenAPI document, and what it takes to be allowed, for the hook
- * that runs before it. One that says nothing is refused when the API opens.
+ * that runs before it. One that says nothing is rejected when the API opens.
  */
 import type { Drains, Finding, GroupReader } from '@tidelog/operations';
 import type { RouteShorthandOptions } from 'fastify';

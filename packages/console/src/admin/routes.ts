@@ -59,9 +59,9 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     const { needs = 'nothing' } = request.routeOptions.config;
     const { topic, group } = request.params as { topic?: string; group?: string };
     const name = topic ?? group ?? (request.body as NewTopic | undefined)?.name;
-    const refusal = needs === 'nothing' ? undefined : context.viewerOf(request).refuse(needs, name);
-    if (refusal === undefined) done();
-    else sendProblem(reply, refusal);
+    const rejection = needs === 'nothing' ? undefined : context.viewerOf(request).reject(needs, name);
+    if (rejection === undefined) done();
+    else sendProblem(reply, rejection);
   });
   addClusterRoutes(app, context);
   addTopicRoutes(app, context);

@@ -3,7 +3,7 @@
  * for as long as somebody looks and a while longer. Nobody who never opens the console pays for it.
  */
 import type { Cluster } from '@tidelog/client';
-import type { Timer } from '@tidelog/core';
+import type { Timer, TopicPartition } from '@tidelog/core';
 import {
   earliest,
   latest,
@@ -14,7 +14,6 @@ import {
   readLogDirs,
   type LagReader,
   type Sight,
-  type TopicPartition,
 } from '@tidelog/operations';
 import type { GroupHistory, TrafficView } from '@tidelog/operations/views';
 import { GroupLooks } from './core/group-looks.ts';

@@ -51,8 +51,8 @@ export class Viewer implements Sight {
     return this.#authorizer.authorize(this.#context, operation, resource, 'filter');
   }
 
-  /** Why a request is refused; undefined when it is not. */
-  refuse({ operation, on }: Need, name = ''): Problem | undefined {
+  /** Why a request is rejected; undefined when it is not. */
+  reject({ operation, on }: Need, name = ''): Problem | undefined {
     const resource: Resource = on === 'CLUSTER' ? clusterResource : { type: on, name };
     const countsOnCluster = operation === 'CREATE' || (operation === 'DELETE' && on === 'TOPIC');
     if (countsOnCluster && this.may(operation, clusterResource)) return undefined;

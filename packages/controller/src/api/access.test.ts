@@ -203,7 +203,7 @@ function start() {
     image = delta.apply({ offset: image.offset + 1, epoch: 1 });
     authorizer.onMetadata(image, delta);
   };
-  /** The answer, and what it refuses. */
+  /** The answer, and what it rejects. */
   const ask = async <A extends Api>(api: A, request: RequestInputOf<A>, principal: string) => {
     const version = api.latestStable;
     const bytes = api.request.encode(request, version).toBuffer();
@@ -216,7 +216,7 @@ function start() {
     harness.quorum.commit();
     const answer = await asked;
     const codes = [...JSON.stringify(answer).matchAll(/"errorCode":(\d+)/g)].map(([, code]) => errorName(Number(code)));
-    return { answer, refusals: new Set(codes.filter((code) => code.endsWith('AUTHORIZATION_FAILED'))) };
+    return { answer, rejections: new Set(codes.filter((code) => code.endsWith('AUTHORIZATION_FAILED'))) };
   };
   return { harness, grant, ask };
 }
@@ -237,14 +237,14 @@ test.each(cases)('%s needs %s: %s', async (_, need, principal, { api, request })
   const { harness, grant, ask } = start();
   if (api === DeleteTopics) await createOrders({ harness, grant, ask });
   const isNamed = api === CreateTopics || api === DeleteTopics;
-  const refused = new Set([`${isNamed ? 'TOPIC' : need.split(' ')[1]}_AUTHORIZATION_FAILED`]);
+  const rejected = new Set([`${isNamed ? 'TOPIC' : need.split(' ')[1]}_AUTHORIZATION_FAILED`]);
   grant(principal);
-  expect((await ask(api, request as never, principal)).refusals).toEqual(refused);
+  expect((await ask(api, request as never, principal)).rejections).toEqual(rejected);
   grant(principal, [need, 'ALLOW', 'LITERAL'], [need, 'DENY', 'PREFIXED']);
-  expect((await ask(api, request as never, principal)).refusals).toEqual(refused);
+  expect((await ask(api, request as never, principal)).rejections).toEqual(rejected);
   for (const pattern of ['LITERAL', 'PREFIXED'] as const) {
     grant(principal, [need, 'ALLOW', pattern]);
-    expect((await ask(api, request as never, principal)).refusals).toEqual(new Set());
+    expect((await ask(api, request as never, principal)).rejections).toEqual(new Set());
   }
 });
 

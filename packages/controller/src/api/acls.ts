@@ -1,7 +1,7 @@
 /** DescribeAcls, CreateAcls and DeleteAcls v1-3, for those who may describe and alter the cluster. */
 import { handler } from '@tidelog/net';
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@tidelog/protocol';
-import { answerDescribeAcls, refuseAclRequest } from '@tidelog/security';
+import { answerDescribeAcls, rejectAclRequest } from '@tidelog/security';
 import { decideCreateAcls, type CreateAclsResponse } from '../core/decisions/create-acls.ts';
 import { decideDeleteAcls, type DeleteAclsResponse } from '../core/decisions/delete-acls.ts';
 import { pipelined, type ControllerDeps } from './controller-deps.ts';
@@ -18,15 +18,15 @@ export const createAcls = handler(
   CreateAcls,
   [1, 3],
   ({ controller, authorizer }: ControllerDeps, request, context) => {
-    const refuse = (why: CreateAclsResponse['results'][number]): CreateAclsResponse => {
+    const reject = (why: CreateAclsResponse['results'][number]): CreateAclsResponse => {
       return { results: request.creations.map(() => why) };
     };
     return controller.write(
       (state) => {
-        const refused = refuseAclRequest(authorizer, context, 'ALTER');
-        return refused === undefined ? decideCreateAcls(state, request) : { records: [], response: refuse(refused) };
+        const rejected = rejectAclRequest(authorizer, context, 'ALTER');
+        return rejected === undefined ? decideCreateAcls(state, request) : { records: [], response: reject(rejected) };
       },
-      (errorCode, errorMessage) => refuse({ errorCode, errorMessage }),
+      (errorCode, errorMessage) => reject({ errorCode, errorMessage }),
     );
   },
   pipelined,
@@ -36,15 +36,15 @@ export const deleteAcls = handler(
   DeleteAcls,
   [1, 3],
   ({ controller, authorizer }: ControllerDeps, request, context) => {
-    const refuse = (why: CreateAclsResponse['results'][number]): DeleteAclsResponse => {
+    const reject = (why: CreateAclsResponse['results'][number]): DeleteAclsResponse => {
       return { filterResults: request.filters.map(() => ({ ...why, matchingAcls: [] })) };
     };
     return controller.write(
       (state) => {
-        const refused = refuseAclRequest(authorizer, context, 'ALTER');
-        return refused === undefined ? decideDeleteAcls(state, request) : { records: [], response: refuse(refused) };
+        const rejected = rejectAclRequest(authorizer, context, 'ALTER');
+        return rejected === undefined ? decideDeleteAcls(state, request) : { records: [], response: reject(rejected) };
       },
-      (errorCode, errorMessage) => refuse({ errorCode, errorMessage }),
+      (errorCode, errorMessage) => reject({ errorCode, errorMessage }),
     );
   },
   { ...pipelined, large: true },

@@ -1,7 +1,7 @@
 /** AlterConfigs v0-2, the legacy one that replaces all configs of a resource. */
 import { handler } from '@tidelog/net';
 import { AlterConfigs } from '@tidelog/protocol';
-import { decideAlterConfigs, refusedResources } from '../core/decisions/alter-configs.ts';
+import { decideAlterConfigs, rejectedResources } from '../core/decisions/alter-configs.ts';
 import { alterAllowed } from './config-access.ts';
 import { pipelined, type ControllerDeps } from './controller-deps.ts';
 
@@ -10,7 +10,7 @@ export const alterConfigs = handler(
   [0, 2],
   (deps: ControllerDeps, request, context) =>
     deps.controller.write(alterAllowed({ deps, context, request }, decideAlterConfigs), (errorCode, errorMessage) =>
-      refusedResources(request.resources, { errorCode, errorMessage }),
+      rejectedResources(request.resources, { errorCode, errorMessage }),
     ),
   pipelined,
 );

@@ -21,7 +21,7 @@ export const brokerRegistration = handler(
           logger.info({ brokerId, incarnationId, brokerEpoch }, 'a broker registers');
         } else {
           const fields = { brokerId, incarnationId, error: errorName(errorCode), detail };
-          logger.warn(fields, 'a broker was refused registration');
+          logger.warn(fields, 'a broker was rejected registration');
         }
         return decision;
       },

@@ -5,7 +5,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { clusterResource, type Resource } from '@tidelog/security';
 import type { ConfigResource } from '../core/config-changes.ts';
 import type { Decision, DecisionContext } from '../core/decision.ts';
-import { refusedResources, type AlterConfigsResponse } from '../core/decisions/alter-configs.ts';
+import { rejectedResources, type AlterConfigsResponse } from '../core/decisions/alter-configs.ts';
 import type { ControllerDeps } from './controller-deps.ts';
 
 interface AlterRequest<R> {
@@ -13,22 +13,22 @@ interface AlterRequest<R> {
   readonly validateOnly: boolean;
 }
 
-/** Decides about the resources that the client may alter, and refuses the others. */
+/** Decides about the resources that the client may alter, and rejects the others. */
 export function alterAllowed<R extends ConfigResource>(
   { deps, context, request }: { deps: ControllerDeps; context: RequestContext; request: AlterRequest<R> },
   decide: (state: DecisionContext, request: AlterRequest<R>) => Decision<AlterConfigsResponse>,
 ): (state: DecisionContext) => Decision<AlterConfigsResponse> {
   return (state) => {
     const resources: R[] = [];
-    const refused: AlterConfigsResponse['responses'][number][] = [];
+    const rejected: AlterConfigsResponse['responses'][number][] = [];
     for (const resource of request.resources) {
       const [asked, errorCode] = protectedBy(resource);
       if (deps.authorizer.authorize(context, 'ALTER_CONFIGS', asked)) resources.push(resource);
       else
-        refused.push(...refusedResources([resource], { errorCode, errorMessage: 'Authorization failed.' }).responses);
+        rejected.push(...rejectedResources([resource], { errorCode, errorMessage: 'Authorization failed.' }).responses);
     }
     const { response, ...decision } = decide(state, { ...request, resources });
-    return { ...decision, response: { ...response, responses: [...response.responses, ...refused] } };
+    return { ...decision, response: { ...response, responses: [...response.responses, ...rejected] } };
   };
 }
 

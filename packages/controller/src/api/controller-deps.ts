@@ -1,5 +1,5 @@
 /**
- * What the controller's handlers need, and the one way in which most of them work: a decision, or a refusal in the
+ * What the controller's handlers need, and the one way in which most of them work: a decision, or a rejection in the
  * shape of the API's own response.
  */
 import type { Logger } from '@tidelog/core';
@@ -12,7 +12,7 @@ import type { TokenSecret } from '@tidelog/security/sasl';
 import type { Decision, DecisionContext } from '../core/decision.ts';
 
 /** What a handler answers in the place of a decision: NOT_CONTROLLER, or what else kept it from being made. */
-export type Refuse<Response> = (errorCode: ErrorCode, errorMessage: string) => Response;
+export type Reject<Response> = (errorCode: ErrorCode, errorMessage: string) => Response;
 
 export interface DecisionMaker {
   readonly isActive: boolean;
@@ -22,7 +22,7 @@ export interface DecisionMaker {
   activation(): Promise<void> | undefined;
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
-    refuse: Refuse<Response>,
+    reject: Reject<Response>,
   ): Response | Promise<Response>;
   connectionLost(brokerId: number, connectionId: number): void;
 }
@@ -44,7 +44,7 @@ export interface ControllerDeps {
 /** The level of kraft.version, which the quorum keeps in its own records. For whoever decides. */
 export interface KraftVersion {
   /** Why it can not be raised to that; undefined when it can. */
-  refuse(version: number): string | undefined;
+  reject(version: number): string | undefined;
   /** Appends what raises it. */
   raise(version: number): void;
 }
@@ -66,12 +66,12 @@ export interface ClusterRequest {
 export function writeFor<Response>(
   { deps, context, operation }: ClusterRequest,
   decide: (state: DecisionContext) => Decision<Response>,
-  refuse: Refuse<Response>,
+  reject: Reject<Response>,
 ): Response | Promise<Response> {
   return deps.controller.write((state) => {
     if (deps.authorizer.authorize(context, operation, clusterResource)) return decide(state);
-    return { records: [], response: refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, mayNot(context, operation)) };
-  }, refuse);
+    return { records: [], response: reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, mayNot(context, operation)) };
+  }, reject);
 }
 
 export function mayNot({ principal }: RequestContext, operation: Operation): string {

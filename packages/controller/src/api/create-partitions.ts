@@ -22,8 +22,8 @@ export const createPartitions = handler(
         const forbidden = new Set([...names].filter((name) => !may('ALTER', name)));
         const topics = request.topics.filter(({ name }) => !forbidden.has(name));
         const { response, ...decision } = decideCreatePartitions(state, { ...request, topics });
-        const refused = Array.from(forbidden, (name) => ({ name, ...topicForbidden }));
-        return { ...decision, response: { ...response, results: [...response.results, ...refused] } };
+        const rejected = Array.from(forbidden, (name) => ({ name, ...topicForbidden }));
+        return { ...decision, response: { ...response, results: [...response.results, ...rejected] } };
       },
       (errorCode, errorMessage) => ({
         results: request.topics.map(({ name }) => ({ name, errorCode, errorMessage })),

@@ -1,7 +1,7 @@
 /** CreateTopics v2-7: of the topics that are named, those that the client may create. */
 import { handler } from '@tidelog/net';
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
-import { decideCreateTopics, refusedTopic } from '../core/decisions/create-topics.ts';
+import { decideCreateTopics, rejectedTopic } from '../core/decisions/create-topics.ts';
 import { pipelined, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 import { topicAccess, topicForbidden } from './topic-access.ts';
@@ -26,11 +26,11 @@ export const createTopics = handler(
           const isHidden = topic.errorCode === ErrorCode.NONE && !may('DESCRIBE_CONFIGS', topic.name);
           return isHidden ? { ...topic, ...hiddenConfigs } : topic;
         });
-        const refused = Array.from(forbidden, (name) => refusedTopic(name, topicForbidden));
-        return { ...decision, response: { ...response, topics: [...decided, ...refused] } };
+        const rejected = Array.from(forbidden, (name) => rejectedTopic(name, topicForbidden));
+        return { ...decision, response: { ...response, topics: [...decided, ...rejected] } };
       },
       (errorCode, errorMessage) => ({
-        topics: request.topics.map(({ name }) => refusedTopic(name, { errorCode, errorMessage })),
+        topics: request.topics.map(({ name }) => rejectedTopic(name, { errorCode, errorMessage })),
       }),
     ),
   pipelined,

@@ -30,12 +30,12 @@ test('a token is for who has logged in with a password, for others by CREATE_TOK
     principalName: 'alice',
     tokenRequesterPrincipalName: 'admin',
   });
-  const refused = [
+  const rejected = [
     [await create(alice, 'bob'), ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED],
     [await create({ ...alice, isByToken: true }), ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED],
     [await create({ principal: 'User:ANONYMOUS' }), ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED],
   ] as const;
-  for (const [answer, errorCode] of refused) expect(answer).toMatchObject({ errorCode, tokenId: '' });
+  for (const [answer, errorCode] of rejected) expect(answer).toMatchObject({ errorCode, tokenId: '' });
 });
 
 test('who shows another HMAC has no token', async () => {

@@ -108,11 +108,11 @@ function change(
   { deps: { controller, tokenSecret }, context, hmac, periodMs }: Change,
   decide: (state: DecisionContext, change: TokenChange) => Decision<Expiry>,
 ): Expiry | Promise<Expiry> {
-  const refuse = (errorCode: ErrorCode): Expiry => ({ errorCode, expiryTimestampMs: -1 });
-  if (!mayHandleTokens(context)) return refuse(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
-  if (tokenSecret === undefined) return refuse(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
+  const reject = (errorCode: ErrorCode): Expiry => ({ errorCode, expiryTimestampMs: -1 });
+  if (!mayHandleTokens(context)) return reject(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+  if (tokenSecret === undefined) return reject(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
   return controller.write((state) => {
     const token = tokenSecret.find(state.image.delegationTokens.values(), hmac);
     return decide(state, { token, principal: context.principal, periodMs });
-  }, refuse);
+  }, reject);
 }

@@ -27,17 +27,17 @@ export const deleteTopics = handler(
       (known) => {
         const state = { ...known, partitionQuota: partitionQuotaOf(deps, context, strictSince) };
         const may = topicAccess(deps, context);
-        const refused: DeletableTopicResult[] = [];
+        const rejected: DeletableTopicResult[] = [];
         const isAllowed = (topic: WantedTopic): boolean => {
-          const answer = refuse(state, may, topic);
-          if (answer !== undefined) refused.push(answer);
+          const answer = reject(state, may, topic);
+          if (answer !== undefined) rejected.push(answer);
           return answer === undefined;
         };
         const topics = request.topics.filter(isAllowed);
         const topicNames = request.topicNames.filter((name) => isAllowed({ name, topicId: zeroUuid }));
         const decision = decideDeleteTopics(state, { ...request, topics, topicNames }, context.apiVersion);
         const { response } = decision;
-        return { ...decision, response: { ...response, responses: [...response.responses, ...refused] } };
+        return { ...decision, response: { ...response, responses: [...response.responses, ...rejected] } };
       },
       (errorCode, errorMessage) => ({
         responses: wantedTopics(request).map((topic) => ({ ...topic, errorCode, errorMessage })),
@@ -49,7 +49,7 @@ export const deleteTopics = handler(
 type WantedTopic = DeleteTopicsRequest['topics'][number];
 
 /** The answer for a topic that may not be deleted; undefined where the decision may say what it knows. */
-function refuse(
+function reject(
   { image }: DecisionContext,
   may: TopicAccess,
   { name, topicId }: WantedTopic,

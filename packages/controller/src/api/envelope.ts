@@ -2,7 +2,7 @@
  * Envelope v0 (KIP-590): a broker hands on what a client asked, with who the client is and where it came from. The
  * request inside goes through the same dispatch as one that came by itself, and its whole answer goes back inside.
  *
- * Refuses envelopes that no broker sent, requests that are not for forwarding, and principals that cannot be read.
+ * Rejects envelopes that no broker sent, requests that are not for forwarding, and principals that cannot be read.
  */
 import { Chunks, type Clock } from '@tidelog/core';
 import { bind, handler, type BoundHandler, type Dispatcher, type RequestContext } from '@tidelog/net';
@@ -62,15 +62,15 @@ const envelope = handler(
     const activation = controller.activation();
     if (activation !== undefined) await activation;
     const epoch = controller.activeEpoch;
-    if (epoch === undefined) return refused(ErrorCode.NOT_CONTROLLER);
+    if (epoch === undefined) return rejected(ErrorCode.NOT_CONTROLLER);
     // Whoever may send an envelope may be anybody: only brokers may.
     if (!context.isPrivileged || !authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource)) {
-      return refused(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+      return rejected(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
     const answer = await open(deps, request, context);
     if (controller.activeEpoch === epoch || doneWithTheAnswer.has(nameOf(request) ?? '')) return answer;
     // Whoever forwards tries again at the next controller rather than telling the client.
-    return refused(ErrorCode.NOT_CONTROLLER);
+    return rejected(ErrorCode.NOT_CONTROLLER);
   },
   pipelined,
 );
@@ -79,7 +79,7 @@ export function envelopeHandler(deps: EnvelopeDeps): BoundHandler {
   return bind(envelope, deps);
 }
 
-function refused(errorCode: ErrorCode): Answer {
+function rejected(errorCode: ErrorCode): Answer {
   return { responseData: null, errorCode };
 }
 
@@ -92,9 +92,10 @@ function nameOf({ requestData }: EnvelopeRequest): string | undefined {
 
 async function open(deps: EnvelopeDeps, request: EnvelopeRequest, context: RequestContext): Promise<Answer> {
   const user = userOf(request.requestPrincipal);
-  if (user === undefined) return refused(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
+  if (user === undefined) return rejected(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
   const remoteAddress = addressOf(request.clientHostAddress);
-  if (remoteAddress === undefined || !forwardable.has(nameOf(request) ?? '')) return refused(ErrorCode.INVALID_REQUEST);
+  if (remoteAddress === undefined || !forwardable.has(nameOf(request) ?? ''))
+    return rejected(ErrorCode.INVALID_REQUEST);
   return dispatch(deps, request.requestData, { user, remoteAddress, context });
 }
 
@@ -121,19 +122,19 @@ function dispatch({ dispatcher, clock }: EnvelopeDeps, requestData: Buffer, send
         resolve({ responseData, errorCode: ErrorCode.NONE });
       },
       onCallFailed: (_call: unknown, stage: string) =>
-        resolve(refused(stage === 'decode' ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_SERVER_ERROR)),
+        resolve(rejected(stage === 'decode' ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_SERVER_ERROR)),
     };
     let call: ReturnType<Dispatcher['open']>;
     try {
       call = dispatcher.open(Chunks.of(requestData), owner, context.receivedAt);
     } catch {
       // Its header is broken, or its version is not served here.
-      resolve(refused(ErrorCode.UNSUPPORTED_VERSION));
+      resolve(rejected(ErrorCode.UNSUPPORTED_VERSION));
       return;
     }
     context.onClose(() => {
       call.abandon();
-      resolve(refused(ErrorCode.REQUEST_TIMED_OUT));
+      resolve(rejected(ErrorCode.REQUEST_TIMED_OUT));
     });
     call.start(clock.monotonic());
   });

@@ -1,7 +1,7 @@
 /** IncrementalAlterConfigs v0-1. */
 import { handler } from '@tidelog/net';
 import { IncrementalAlterConfigs } from '@tidelog/protocol';
-import { decideIncrementalAlterConfigs, refusedResources } from '../core/decisions/alter-configs.ts';
+import { decideIncrementalAlterConfigs, rejectedResources } from '../core/decisions/alter-configs.ts';
 import { alterAllowed } from './config-access.ts';
 import { pipelined, type ControllerDeps } from './controller-deps.ts';
 
@@ -11,7 +11,7 @@ export const incrementalAlterConfigs = handler(
   (deps: ControllerDeps, request, context) =>
     deps.controller.write(
       alterAllowed({ deps, context, request }, decideIncrementalAlterConfigs),
-      (errorCode, errorMessage) => refusedResources(request.resources, { errorCode, errorMessage }),
+      (errorCode, errorMessage) => rejectedResources(request.resources, { errorCode, errorMessage }),
     ),
   pipelined,
 );

@@ -23,7 +23,7 @@ async function start(): Promise<{ harness: ShellHarness; waits: number[]; as: (v
 const topics = (...names: string[]) =>
   names.map((name) => ({ name, numPartitions: 130, replicationFactor: 1, assignments: [], configs: [] }));
 
-test('who has made too many partitions is refused, and may go on after a while', async () => {
+test('who has made too many partitions is rejected, and may go on after a while', async () => {
   const { harness, waits, as } = await start();
   const create = async (names: string[], version: number, validateOnly = false): Promise<(number | undefined)[]> => {
     const answer = harness.ask(CreateTopics, { topics: topics(...names), timeoutMs: 0, validateOnly }, as(version));
@@ -37,8 +37,8 @@ test('who has made too many partitions is refused, and may go on after a while',
   expect(harness.controller.image.topics.get('b')).toBeUndefined();
 
   const deletion = { topics: [], topicNames: ['a'], timeoutMs: 0 };
-  const refused = await harness.ask(DeleteTopics, deletion, as(5));
-  expect(refused.responses[0]?.errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+  const rejected = await harness.ask(DeleteTopics, deletion, as(5));
+  expect(rejected.responses[0]?.errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   const enlarged = { topics: [{ name: 'a', count: 131, assignments: null }], timeoutMs: 0, validateOnly: false };
   expect((await harness.ask(CreatePartitions, enlarged, as(3))).results[0]?.errorCode).toBe(
     ErrorCode.THROTTLING_QUOTA_EXCEEDED,

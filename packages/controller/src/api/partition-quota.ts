@@ -1,11 +1,11 @@
 /**
  * The quota `controller_mutation_rate` of clients that make or delete partitions (KIP-599). A request that finds it
- * used up is refused, from the version on in which clients know that error; older ones are let through, and wait then.
+ * used up is rejected, from the version on in which clients know that error; older ones are let through, and wait then.
  */
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { PartitionQuota } from '../core/decision.ts';
-import { refusal } from '../core/refusal.ts';
+import { rejection } from '../core/rejection.ts';
 import type { ControllerDeps } from './controller-deps.ts';
 
 const quota = 'controller_mutation_rate';
@@ -24,7 +24,7 @@ export function partitionQuotaOf(
       if (owedMs > 0) {
         context.throttle(owedMs);
         const detail = `The quota ${quota} of this client is used up: try again in ${Math.ceil(owedMs)} ms.`;
-        return refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED, detail);
+        return rejection(ErrorCode.THROTTLING_QUOTA_EXCEEDED, detail);
       }
       const waitMs = quotas.charge(quota, context, partitions);
       if (!isStrict) context.throttle(waitMs);

@@ -22,22 +22,22 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
   const served = <A extends Api>(
     api: A,
     versions: VersionRange,
-    { answer, operation, refused, ...options }: Served<A>,
+    { answer, operation, rejected, ...options }: Served<A>,
   ): BoundHandler => {
     const handle = (_: undefined, request: RequestOf<A>, context: RequestContext): Promise<ResponseInputOf<A>> =>
-      authorizer.authorize(context, operation, clusterResource) ? answer(request, context) : Promise.resolve(refused);
+      authorizer.authorize(context, operation, clusterResource) ? answer(request, context) : Promise.resolve(rejected);
     return bind(handler(api, versions, handle, options), undefined);
   };
   const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-  const byNodes = { operation: 'CLUSTER_ACTION', refused: { errorCode, topics: [] } } as const;
-  const byOperators = { operation: 'ALTER', refused: { errorCode, errorMessage: null } } as const;
+  const byNodes = { operation: 'CLUSTER_ACTION', rejected: { errorCode, topics: [] } } as const;
+  const byOperators = { operation: 'ALTER', rejected: { errorCode, errorMessage: null } } as const;
   return [
     served(Vote, [0, 2], { ...byNodes, answer: handlers.vote }),
     served(BeginQuorumEpoch, [0, 1], { ...byNodes, answer: handlers.beginQuorumEpoch }),
     served(EndQuorumEpoch, [0, 1], { ...byNodes, answer: handlers.endQuorumEpoch }),
     served(Fetch, [4, 18], {
       operation: 'CLUSTER_ACTION',
-      refused: { errorCode, responses: [] },
+      rejected: { errorCode, responses: [] },
       answer: handlers.fetch,
       pipelined: true,
     }),
@@ -46,12 +46,12 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
     served(RemoveRaftVoter, [0, 0], { ...byOperators, answer: handlers.removeRaftVoter }),
     served(UpdateRaftVoter, [0, 0], {
       operation: 'CLUSTER_ACTION',
-      refused: { errorCode },
+      rejected: { errorCode },
       answer: handlers.updateRaftVoter,
     }),
     served(DescribeQuorum, [0, 2], {
       operation: 'DESCRIBE',
-      refused: { errorCode, errorMessage: null, topics: [] },
+      rejected: { errorCode, errorMessage: null, topics: [] },
       answer: handlers.describeQuorum,
     }),
   ];
@@ -60,6 +60,6 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
 interface Served<A extends Api> {
   readonly operation: Operation;
   readonly answer: RaftHandler<A>;
-  readonly refused: ResponseInputOf<A>;
+  readonly rejected: ResponseInputOf<A>;
   readonly pipelined?: boolean;
 }

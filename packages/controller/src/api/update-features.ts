@@ -33,9 +33,9 @@ function decide(
 ): Decision<UpdateFeaturesResponse> {
   const update = request.featureUpdates.find(({ feature }) => feature === quorumFeature);
   if (update === undefined) return decideUpdateFeatures(context, request, apiVersion);
-  const refusal = kraftVersion.refuse(update.maxVersionLevel);
-  if (refusal !== undefined) {
-    const errorMessage = `No feature was changed, because of ${quorumFeature}: ${refusal}.`;
+  const rejection = kraftVersion.reject(update.maxVersionLevel);
+  if (rejection !== undefined) {
+    const errorMessage = `No feature was changed, because of ${quorumFeature}: ${rejection}.`;
     const response = { errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage, results: [] };
     return { records: [], response };
   }

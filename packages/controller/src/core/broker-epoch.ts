@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
-import { refusal, type Verdict } from './refusal.ts';
+import { rejection, type Verdict } from './rejection.ts';
 
 export interface BrokerIdentity {
   readonly brokerId: number;
@@ -15,9 +15,9 @@ export function judgeBrokerEpoch({ image }: Pick<DecisionContext, 'image'>, iden
   const { brokerId, brokerEpoch } = identity;
   const broker = image.cluster.broker(brokerId);
   if (broker === undefined) {
-    return refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${brokerId} is registered.`);
+    return rejection(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${brokerId} is registered.`);
   }
   if (broker.epoch === brokerEpoch) return undefined;
   const detail = `Expected broker epoch ${broker.epoch} of broker ${brokerId}, but got ${brokerEpoch}`;
-  return refusal(ErrorCode.STALE_BROKER_EPOCH, detail);
+  return rejection(ErrorCode.STALE_BROKER_EPOCH, detail);
 }

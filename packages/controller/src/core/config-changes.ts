@@ -1,6 +1,6 @@
 /**
  * Dynamic configs of one resource: from operations to the texts that will be set, judged as a whole, and to records for
- * what differs. Refuses unknown resources and keys, values that are not allowed, and lists where there is none.
+ * what differs. Rejects unknown resources and keys, values that are not allowed, and lists where there is none.
  */
 import {
   configDefinitions,
@@ -17,7 +17,7 @@ import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
-import { refusal, type Refusal, type Verdict } from './refusal.ts';
+import { rejection, type Rejection, type Verdict } from './rejection.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface ConfigResource {
@@ -42,12 +42,12 @@ export type TopicConfigs = readonly { readonly name: string; readonly value: str
 export function judgeTopicConfigs(configs: TopicConfigs): Verdict {
   if (configs.length === 0) return undefined;
   if (hasDuplicates(configs.map(({ name }) => name))) {
-    return refusal(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
+    return rejection(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
   }
   const texts = new Map<string, string>();
   for (const { name, value } of configs) {
     if (value === null) {
-      return refusal(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${name}`);
+      return rejection(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${name}`);
     }
     texts.set(name, value);
   }
@@ -60,7 +60,7 @@ export function planConfigChanges(
   resource: ConfigResource,
   changes: readonly ConfigChange[],
   { replace }: { readonly replace: boolean },
-): MetadataRecord[] | Refusal {
+): MetadataRecord[] | Rejection {
   const { resourceType, resourceName } = resource;
   const table = tableOf(resourceType);
   const verdict = judgeResource(context, resource) ?? judgeNames(changes);
@@ -69,11 +69,11 @@ export function planConfigChanges(
   const current = context.image.configs.get(resourceType, resourceName);
   const next = new Map(replace ? [] : current);
   for (const change of changes) {
-    const refused = applyChange(next, change, table);
-    if (refused !== undefined) return refused;
+    const rejected = applyChange(next, change, table);
+    if (rejected !== undefined) return rejected;
   }
-  const refused = judgeElr(context, resource, current, next) ?? judged(() => validate(context, resource, next));
-  return refused ?? differences(resource, current, next);
+  const rejected = judgeElr(context, resource, current, next) ?? judged(() => validate(context, resource, next));
+  return rejected ?? differences(resource, current, next);
 }
 
 function tableOf(resourceType: number): ConfigTable | undefined {
@@ -91,23 +91,23 @@ function tableOf(resourceType: number): ConfigTable | undefined {
   }
 }
 
-function unsupportedType(resourceType: number): Refusal {
+function unsupportedType(resourceType: number): Rejection {
   const name = resourceType === ConfigResourceType.BROKER_LOGGER ? 'BROKER_LOGGER' : String(resourceType);
-  return refusal(ErrorCode.INVALID_REQUEST, `Unexpected resource type ${name}.`);
+  return rejection(ErrorCode.INVALID_REQUEST, `Unexpected resource type ${name}.`);
 }
 
 function judgeResource({ image }: DecisionContext, { resourceType, resourceName }: ConfigResource): Verdict {
   switch (resourceType) {
     case ConfigResourceType.TOPIC:
       return image.topics.get(resourceName) === undefined
-        ? refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${resourceName}' does not exist.`)
+        ? rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${resourceName}' does not exist.`)
         : undefined;
     case ConfigResourceType.BROKER:
       return judgeBrokerName(image.cluster, resourceName);
     case ConfigResourceType.GROUP:
     case ConfigResourceType.CLIENT_METRICS:
       return resourceName === ''
-        ? refusal(ErrorCode.INVALID_REQUEST, 'The resource name must not be empty.')
+        ? rejection(ErrorCode.INVALID_REQUEST, 'The resource name must not be empty.')
         : undefined;
     default:
       return unsupportedType(resourceType);
@@ -117,25 +117,25 @@ function judgeResource({ image }: DecisionContext, { resourceType, resourceName 
 function judgeBrokerName(cluster: DecisionContext['image']['cluster'], name: string): Verdict {
   if (name === '') return undefined;
   if (!/^\d{1,10}$/.test(name)) {
-    return refusal(ErrorCode.INVALID_REQUEST, 'Unable to parse broker name as a base 10 number.');
+    return rejection(ErrorCode.INVALID_REQUEST, 'Unable to parse broker name as a base 10 number.');
   }
   const id = Number(name);
   // A broker looks for its configs under one name.
-  if (name !== String(id)) return refusal(ErrorCode.INVALID_REQUEST, `Name the broker ${id}, not ${name}.`);
+  if (name !== String(id)) return rejection(ErrorCode.INVALID_REQUEST, `Name the broker ${id}, not ${name}.`);
   if (cluster.broker(id) !== undefined || cluster.controllers.has(id)) return undefined;
-  return refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${id} found.`);
+  return rejection(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${id} found.`);
 }
 
 function judgeNames(changes: readonly ConfigChange[]): Verdict {
   if (hasDuplicates(changes.map(({ name }) => name))) {
-    return refusal(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
+    return rejection(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
   }
   const withoutValue = changes.find((change) => {
     return change.value === null && change.configOperation !== ConfigOperation.DELETE;
   });
   return withoutValue === undefined
     ? undefined
-    : refusal(ErrorCode.INVALID_REQUEST, `Null value not supported for : ${withoutValue.name}`);
+    : rejection(ErrorCode.INVALID_REQUEST, `Null value not supported for : ${withoutValue.name}`);
 }
 
 function applyChange(texts: Map<string, string>, change: ConfigChange, table: ConfigTable): Verdict {
@@ -153,7 +153,7 @@ function applyChange(texts: Map<string, string>, change: ConfigChange, table: Co
       const definition = table.get(name);
       const verb = configOperation === ConfigOperation.APPEND ? 'APPEND to' : 'SUBTRACT from';
       if (definition?.type !== 'list') {
-        return refusal(ErrorCode.INVALID_CONFIG, `Can't ${verb} key ${name} because its type is not LIST.`);
+        return rejection(ErrorCode.INVALID_CONFIG, `Can't ${verb} key ${name} because its type is not LIST.`);
       }
       const before = elements(texts.get(name) ?? definition.default ?? '');
       const given = elements(value);
@@ -161,13 +161,13 @@ function applyChange(texts: Map<string, string>, change: ConfigChange, table: Co
       const after = configOperation === ConfigOperation.SUBTRACT ? kept : [...new Set([...before, ...given])];
       const text = after.join(',');
       if (Buffer.byteLength(text) > valueMaxBytes) {
-        return refusal(ErrorCode.INVALID_CONFIG, `The value of ${name} would be longer than ${valueMaxBytes} bytes.`);
+        return rejection(ErrorCode.INVALID_CONFIG, `The value of ${name} would be longer than ${valueMaxBytes} bytes.`);
       }
       texts.set(name, text);
       return undefined;
     }
     default:
-      return refusal(ErrorCode.INVALID_REQUEST, `Unknown config operation ${configOperation} for key ${name}`);
+      return rejection(ErrorCode.INVALID_REQUEST, `Unknown config operation ${configOperation} for key ${name}`);
   }
 }
 
@@ -191,11 +191,11 @@ function judgeElr(
   if (before === after) return undefined;
   if (resourceName !== '') {
     const detail = `Broker-level ${minInSyncReplicasKey} cannot be altered while ELR is enabled.`;
-    return refusal(ErrorCode.INVALID_CONFIG, detail);
+    return rejection(ErrorCode.INVALID_CONFIG, detail);
   }
   if (after !== undefined) return undefined;
   const detail = `Cluster-level ${minInSyncReplicasKey} cannot be removed while ELR is enabled.`;
-  return refusal(ErrorCode.INVALID_CONFIG, detail);
+  return rejection(ErrorCode.INVALID_CONFIG, detail);
 }
 
 function validate(
@@ -226,7 +226,7 @@ function judged(check: () => unknown): Verdict {
     check();
     return undefined;
   } catch (error) {
-    if (error instanceof ConfigError) return refusal(ErrorCode.INVALID_CONFIG, error.message);
+    if (error instanceof ConfigError) return rejection(ErrorCode.INVALID_CONFIG, error.message);
     throw error;
   }
 }

@@ -7,7 +7,7 @@ import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { ControllerConfig } from './controller-config.ts';
 import type { PartitionIndex } from './partition-index.ts';
-import type { Verdict } from './refusal.ts';
+import type { Verdict } from './rejection.ts';
 import type { TopicCollisions } from './topic-names.ts';
 
 /** What a decision may look at. */

@@ -4,7 +4,7 @@
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
-import { refusal, type Verdict } from './refusal.ts';
+import { rejection, type Verdict } from './rejection.ts';
 
 /** INVALID_REPLICA_ASSIGNMENT unless the brokers exist, each once, and as many as `replicationFactor` if given. */
 export function judgeAssignment(
@@ -12,7 +12,7 @@ export function judgeAssignment(
   brokerIds: readonly number[],
   replicationFactor?: number,
 ): Verdict {
-  const invalid = (detail: string): Verdict => refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
+  const invalid = (detail: string): Verdict => rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
   if (brokerIds.length === 0) return invalid('The manual partition assignment includes an empty replica list.');
   if (hasDuplicates(brokerIds)) {
     return invalid('The manual partition assignment includes a broker more than once.');

@@ -36,7 +36,7 @@ describe('placement', () => {
     for (const count of all.values()) expect(Math.abs(count - 300)).toBeLessThanOrEqual(30);
   });
 
-  it('does not repeat the same pairs of neighbours for ever', () => {
+  it('does not repeat the same pairs of neighbors for ever', () => {
     const pairs = new Set(place(brokers({ a: [1, 2, 3, 4, 5] }), 100, 2).map((replicas) => replicas.join('-')));
     expect(pairs.size).toBeGreaterThan(10);
   });
@@ -50,7 +50,7 @@ describe('placement', () => {
     ['brokers that are all fenced', brokers({ a: [1, 2] }, [1, 2]), 1],
     ['no brokers', [], 1],
     ['no replicas', brokers({ a: [1] }), 0],
-  ])('refuses %s', (_what, usable, replicationFactor) => {
+  ])('rejects %s', (_what, usable, replicationFactor) => {
     expect(() => place(usable, 1, replicationFactor)).toThrow(PlacementError);
   });
 });

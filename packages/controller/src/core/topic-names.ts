@@ -5,13 +5,13 @@
 import { topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import { refusal, type Verdict } from './refusal.ts';
+import { rejection, type Verdict } from './rejection.ts';
 
 const metadataTopic = '__cluster_metadata';
 
 export function judgeTopicName(name: string): Verdict {
   const detail = whyInvalid(name);
-  return detail === undefined ? undefined : refusal(ErrorCode.INVALID_TOPIC_EXCEPTION, detail);
+  return detail === undefined ? undefined : rejection(ErrorCode.INVALID_TOPIC_EXCEPTION, detail);
 }
 
 function whyInvalid(name: string): string | undefined {
@@ -33,13 +33,13 @@ export class TopicCollisions {
   /** Another name that this one would collide with. */
   find(name: string): string | undefined {
     if (!canCollide(name)) return undefined;
-    for (const other of this.#names.get(normalised(name)) ?? []) if (other !== name) return other;
+    for (const other of this.#names.get(normalized(name)) ?? []) if (other !== name) return other;
     return undefined;
   }
 
   add(name: string): void {
     if (!canCollide(name)) return;
-    const key = normalised(name);
+    const key = normalized(name);
     const names = this.#names.get(key);
     if (names === undefined) this.#names.set(key, new Set([name]));
     else names.add(name);
@@ -47,7 +47,7 @@ export class TopicCollisions {
 
   remove(name: string): void {
     if (!canCollide(name)) return;
-    const key = normalised(name);
+    const key = normalized(name);
     const names = this.#names.get(key);
     names?.delete(name);
     if (names?.size === 0) this.#names.delete(key);
@@ -64,6 +64,6 @@ function canCollide(name: string): boolean {
   return name.includes('.') || name.includes('_');
 }
 
-function normalised(name: string): string {
+function normalized(name: string): string {
   return name.replaceAll('.', '_');
 }

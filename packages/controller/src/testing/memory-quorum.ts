@@ -19,7 +19,7 @@ type UsedOfNode =
   | 'subscribe'
   | 'createSnapshot'
   | 'resign'
-  | 'refuseKraftVersion'
+  | 'rejectKraftVersion'
   | 'upgradeKraftVersion';
 
 export class MemoryQuorum {
@@ -147,7 +147,7 @@ export class MemoryQuorum {
       state: () => this.#state(),
       leaderEndpoint: () => (this.#epoch === 0 ? undefined : { nodeId: this.#leads ? 1 : 2, host: 'host', port: 9093 }),
       resign: () => this.follow(),
-      refuseKraftVersion: ({ version }) => (version < this.kraftVersion ? 'it can not be lowered' : undefined),
+      rejectKraftVersion: ({ version }) => (version < this.kraftVersion ? 'it can not be lowered' : undefined),
       upgradeKraftVersion: ({ version }) => {
         this.kraftVersion = version;
         this.#add([]);

@@ -4,7 +4,7 @@
  * commit.
  *
  *   decide, decide ─▶ pending ─(end of turn)─▶ append ─▶ in flight ─(high watermark)─▶ release answers
- *                        │ refused: roll back, fail        │ failed: the shard is lost and loaded anew
+ *                        │ rejected: roll back, fail        │ failed: the shard is lost and loaded anew
  *
  * What is decided in a transaction leaves at once. A decision that may wait causes no append of its own unless nothing
  * else comes for some milliseconds.
@@ -114,7 +114,7 @@ export class ShardWriter {
       return;
     }
     this.#pending.push(decision);
-    // The log may refuse it for its producer's sake, which must not take back what others decide after it.
+    // The log may reject it for its producer's sake, which must not take back what others decide after it.
     if (decision.producer !== undefined) this.flush();
     else if (decision.mayWait) this.#flushLater();
     else this.#flushAtEndOfTurn();
@@ -128,7 +128,7 @@ export class ShardWriter {
     for (let at = 0; at < decisions.length && !this.#closed;) {
       const end = endOfBatch(decisions, at, limit);
       const error = this.#append(decisions.slice(at, end), limit);
-      if (error !== ErrorCode.NONE) return this.#refuse(decisions.slice(at), error);
+      if (error !== ErrorCode.NONE) return this.#reject(decisions.slice(at), error);
       at = end;
     }
   }
@@ -230,7 +230,7 @@ export class ShardWriter {
       waiter,
       ...(verificationGuard !== undefined && { verificationGuard }),
     });
-    return outcome.kind === 'refused' ? outcome.error : ErrorCode.NONE;
+    return outcome.kind === 'rejected' ? outcome.error : ErrorCode.NONE;
   }
 
   /** Decisions without records wait for what was decided before them, with a deadline of their own. */
@@ -276,7 +276,7 @@ export class ShardWriter {
   }
 
   /** Undoes the decisions, and what was decided after them and stood on them. */
-  #refuse(decisions: readonly Decision[], error: ErrorCode): void {
+  #reject(decisions: readonly Decision[], error: ErrorCode): void {
     const lost = [...decisions, ...this.#pending];
     this.#pending = [];
     if (!this.#closed) {

@@ -118,7 +118,7 @@ export class Shard<Input, Rec> {
   }
 
   /**
-   * What the log says already: no decision before it may take it back when the log refuses that, and nobody hears of
+   * What the log says already: no decision before it may take it back when the log rejects that, and nobody hears of
    * it before it is committed.
    */
   learn(input: Input): void {

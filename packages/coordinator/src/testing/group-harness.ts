@@ -92,7 +92,7 @@ export class GroupHarness {
     for (const decision of held) this.#release(decision);
   }
 
-  /** What was held is refused, and undone. */
+  /** What was held is rejected, and undone. */
   fail(error: ErrorCode): void {
     const held = this.#held;
     this.#held = [];

@@ -37,7 +37,7 @@ export interface RandomGroupOptions {
   readonly mostConsumers: number;
   readonly longestPauseMs: number;
   /** What a fenced member is told. */
-  readonly refusals: readonly string[];
+  readonly rejections: readonly string[];
 }
 
 export abstract class RandomGroupHistory<Consumer> {
@@ -106,7 +106,7 @@ export abstract class RandomGroupHistory<Consumer> {
   protected tryToCommit(spec: CommitSpec & { readonly partition: number }, { mayNot }: { mayNot: boolean }): boolean {
     const { memberId, partition, offset } = spec;
     const told = commitOffset(this.#options.harness, spec);
-    if (mayNot) this.mustBeRefused(spec, told);
+    if (mayNot) this.mustBeRejected(spec, told);
     if (told !== 'NONE') return false;
     const before = this.committed[partition] ?? -1;
     assert(offset > before, () => `${memberId} commits ${offset} for ${partition} behind ${before}`);
@@ -114,8 +114,8 @@ export abstract class RandomGroupHistory<Consumer> {
     return true;
   }
 
-  protected mustBeRefused({ memberId, partition }: CommitSpec, told: string): void {
-    assert(this.#options.refusals.includes(told), () => `${memberId} is told ${told} for a commit of ${partition}`);
+  protected mustBeRejected({ memberId, partition }: CommitSpec, told: string): void {
+    assert(this.#options.rejections.includes(told), () => `${memberId} is told ${told} for a commit of ${partition}`);
   }
 
   protected committedOffset(partition: number): number {
@@ -141,7 +141,7 @@ export abstract class RandomGroupHistory<Consumer> {
     }
   }
 
-  /** Those who speak meanwhile are answered late, or told that their append was refused. */
+  /** Those who speak meanwhile are answered late, or told that their append was rejected. */
   #failAppends(): void {
     const { harness } = this.#options;
     harness.holds = true;

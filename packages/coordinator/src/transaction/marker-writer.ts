@@ -194,7 +194,7 @@ export class MarkerWriter {
     if (!isFinal(error)) return false;
     const { job, topic, partition } = marker;
     const { transactionalId } = job;
-    const text = 'a marker was refused: another coordinator or a newer transaction has taken over';
+    const text = 'a marker was rejected: another coordinator or a newer transaction has taken over';
     this.#deps.logger.warn({ transactionalId, topic, partition, error: errorName(error) }, text);
     return true;
   }

@@ -49,7 +49,7 @@ export class PartitionMarkers {
     const append = { topic, partition, records: Chunks.of(batch), timeoutMs, transactionVersion };
     const { outcome, committed } = replicas.appendAndCommit(append);
     // In the order of the log: when a repeated marker is committed, the next transaction may have offsets here.
-    if (outcome.kind !== 'refused' && isOffsets) groups.transactionEnded(partition, { producerId, isCommit });
+    if (outcome.kind !== 'rejected' && isOffsets) groups.transactionEnded(partition, { producerId, isCommit });
     return await committed;
   }
 }

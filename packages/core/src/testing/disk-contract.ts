@@ -1,5 +1,5 @@
 /**
- * What every Disk must do, as tests that the Node disk and the simulated one both run. Only behaviour that callers rely
+ * What every Disk must do, as tests that the Node disk and the simulated one both run. Only behavior that callers rely
  * on is here; what a crash leaves behind is the simulated disk's own test.
  */
 import { expect, test } from 'vitest';

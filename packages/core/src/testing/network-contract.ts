@@ -111,7 +111,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await listening.close();
   });
 
-  test(`${name}: a closed listener accepts no more, its connections live on; a port in use is refused`, async () => {
+  test(`${name}: a closed listener accepts no more, its connections live on; a port in use is rejected`, async () => {
     const under = make();
     const accepted: Probe[] = [];
     const listening = await listen(under, accepted);

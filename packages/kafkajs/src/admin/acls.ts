@@ -126,5 +126,5 @@ function wireFilter({ resourceType, resourcePatternType, operation, permissionTy
 
 function checkAll(answers: readonly { readonly errorCode: number; readonly errorMessage: string | null }[]): void {
   const failed = answers.find(({ errorCode }) => errorCode !== 0);
-  if (failed !== undefined) throw protocolError(failed.errorCode, failed.errorMessage ?? 'The ACLs were refused');
+  if (failed !== undefined) throw protocolError(failed.errorCode, failed.errorMessage ?? 'The ACLs were rejected');
 }

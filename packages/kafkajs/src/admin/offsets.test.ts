@@ -6,7 +6,7 @@ let servers: TestCluster;
 beforeAll(async () => void (servers = await createCluster({ brokers: 1 })));
 afterAll(async () => await servers[Symbol.asyncDispose]());
 
-test('deleteTopicRecords deletes nothing where a partition is missing, and says what was refused', async () => {
+test('deleteTopicRecords deletes nothing where a partition is missing, and says what was rejected', async () => {
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
   const topic = 'deleted';

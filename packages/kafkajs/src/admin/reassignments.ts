@@ -47,7 +47,7 @@ export function reassignmentAdmin(open: OpenClient): ReassignmentAdmin {
       const answer = await explaining(() => {
         return cluster.ask(to.controller, AlterPartitionReassignments, { topics: request, timeoutMs });
       });
-      if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'Reassignment refused');
+      if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'Reassignment rejected');
       const errors = answer.responses.flatMap(({ name, partitions }) => {
         const failed = partitions.filter(({ errorCode }) => errorCode !== 0);
         return failed.map(({ partitionIndex, errorCode, errorMessage }) => {
@@ -66,7 +66,7 @@ export function reassignmentAdmin(open: OpenClient): ReassignmentAdmin {
       const answer = await explaining(() => {
         return cluster.ask(to.controller, ListPartitionReassignments, { topics: wanted, timeoutMs });
       });
-      if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'The list was refused');
+      if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'The list was rejected');
       return { topics: answer.topics.map(({ name: topic, partitions }) => ({ topic, partitions: [...partitions] })) };
     },
   };

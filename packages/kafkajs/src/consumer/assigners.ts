@@ -5,7 +5,7 @@
  * kafkajs calls its round robin `RoundRobinAssigner`, all other clients `roundrobin`. Who offers both can be in a group
  * with either, so that one kind of member after the other can be replaced.
  */
-import { roundRobin as clientRoundRobin, type Kafka, type OwnWordsAssignor } from '@tidelog/client';
+import { roundRobin as clientRoundRobin, type Kafka, type RawAssignor } from '@tidelog/client';
 import type { Logger } from '../logger.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
 import { clusterFor, type Cluster } from './cluster.ts';
@@ -67,14 +67,14 @@ export interface AssignorsOptions {
 }
 
 /** In the order of preference. A group uses a name that all members offer: the common one once others have joined. */
-export function assignorsOf({ partitionAssigners, kafka, groupId, logger }: AssignorsOptions): OwnWordsAssignor[] {
+export function assignorsOf({ partitionAssigners, kafka, groupId, logger }: AssignorsOptions): RawAssignor[] {
   return partitionAssigners.flatMap((create) => {
     const assigner = create({ cluster: clusterFor(kafka), groupId, logger });
     return create === roundRobin ? [assignorOf(assigner), assignorOf(assigner, 'roundrobin')] : [assignorOf(assigner)];
   });
 }
 
-function assignorOf(assigner: Assigner, name = assigner.name): OwnWordsAssignor {
+function assignorOf(assigner: Assigner, name = assigner.name): RawAssignor {
   return {
     name,
     protocol: 'eager',

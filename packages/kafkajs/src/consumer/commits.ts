@@ -55,7 +55,7 @@ export class Commits {
     return Boolean(interval) && Date.now() >= this.#lastAt + (interval ?? 0);
   }
 
-  /** A refusal says that the partitions are another member's, who reads from the last commit on. */
+  /** A rejection says that the partitions are another member's, who reads from the last commit on. */
   async #commitQuietly(): Promise<void> {
     await this.#commit().catch(() => undefined);
     const again = this.#state === 'again';

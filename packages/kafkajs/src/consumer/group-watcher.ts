@@ -1,5 +1,5 @@
 /** Sees in the requests of a consumer what happens to its place in the group, and tells the program's listeners. */
-import type { Exchange, ExchangeWatcher } from '@tidelog/client';
+import type { RequestEvent, ExchangeWatcher } from '@tidelog/client';
 import type { Events } from '../events.ts';
 import type { TopicOffsets } from '../producer/transaction.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
@@ -32,12 +32,12 @@ export class GroupWatcher implements ExchangeWatcher {
     this.#options = options;
   }
 
-  readonly onSent = ({ api, nodeId = -1, sentAt = 0 }: Exchange): void => {
+  readonly onSent = ({ api, nodeId = -1, sentAt = 0 }: RequestEvent): void => {
     if (api.name === 'Fetch') this.#options.events.emit('consumer.fetch_start', { nodeId });
     if (api.name === 'JoinGroup') this.#joinedSince ||= sentAt;
   };
 
-  readonly onEnded = (exchange: Exchange): void => {
+  readonly onEnded = (exchange: RequestEvent): void => {
     if (exchange.response === undefined) return;
     switch (exchange.api.name) {
       case 'Fetch':
@@ -57,11 +57,11 @@ export class GroupWatcher implements ExchangeWatcher {
     }
   };
 
-  #onFetched({ nodeId = -1, sentAt = 0, endedAt = 0 }: Exchange): void {
+  #onFetched({ nodeId = -1, sentAt = 0, endedAt = 0 }: RequestEvent): void {
     this.#options.events.emit('consumer.fetch', { numberOfBatches: 0, duration: endedAt - sentAt, nodeId });
   }
 
-  #onBeaten({ request, response }: Exchange): void {
+  #onBeaten({ request, response }: RequestEvent): void {
     const { groupId, events } = this.#options;
     const { memberId, generationId: groupGenerationId } = request as Beat;
     const { errorCode } = response as CodedAnswer;
@@ -69,7 +69,7 @@ export class GroupWatcher implements ExchangeWatcher {
     if (errorCode === rebalanceInProgress) events.emit('consumer.rebalancing', { groupId, memberId });
   }
 
-  #onCommitted({ request, response }: Exchange): void {
+  #onCommitted({ request, response }: RequestEvent): void {
     const { groupId, events } = this.#options;
     const { topics: answers } = response as { readonly topics: readonly { partitions: readonly CodedAnswer[] }[] };
     if (answers.some(({ partitions }) => partitions.some(({ errorCode }) => errorCode !== 0))) return;

@@ -21,14 +21,14 @@ export function checkPlace(
   { mayBeNamed }: { readonly mayBeNamed: boolean },
 ): void {
   const { topic, partition, offset, metadata = null } = place;
-  const refuse = (text: string): never => {
+  const reject = (text: string): never => {
     throw new KafkaJSNonRetriableError(text);
   };
-  if (!topic) refuse(`a topic is needed, not ${topic}`);
+  if (!topic) reject(`a topic is needed, not ${topic}`);
   partitionIn(partition);
-  if (!/^-?\d+$/.test(offset)) refuse(`an offset is a whole number, not ${offset}`);
-  if (Number(offset) < (mayBeNamed ? -2 : 0)) refuse(`the offset ${offset} is below zero`);
+  if (!/^-?\d+$/.test(offset)) reject(`an offset is a whole number, not ${offset}`);
+  if (Number(offset) < (mayBeNamed ? -2 : 0)) reject(`the offset ${offset} is below zero`);
   if (metadata !== null && typeof metadata !== 'string') {
-    refuse(`an offset's metadata is text or null, not ${String(metadata)}`);
+    reject(`an offset's metadata is text or null, not ${String(metadata)}`);
   }
 }

@@ -39,7 +39,7 @@ export interface ProducerConfig {
 /** What one `send` takes from its message to the client. */
 type SendAll = (topic: string, records: ReturnType<typeof recordOf>[]) => Promise<Delivery[]>;
 
-/** kafkajs takes records of any size, and leaves it to the brokers to refuse them. */
+/** kafkajs takes records of any size, and leaves it to the brokers to reject them. */
 const maxRequestBytes = 100 * 1024 * 1024;
 
 export class Producer {

@@ -23,7 +23,7 @@ import {
   type Codec,
 } from '@tidelog/protocol';
 import type { LogConfig } from './log-config.ts';
-import type { AppendOptions, RecordError, Refused } from './outcomes.ts';
+import type { AppendOptions, RecordError, Rejected } from './outcomes.ts';
 import type { TransactionMarker } from './producer-entry.ts';
 
 /** A batch on its way into the log. */
@@ -48,8 +48,8 @@ export interface CheckedBatch {
 
 const noRecordErrors: readonly RecordError[] = [];
 
-export function refuse(error: ErrorCode, detail: string, recordErrors = noRecordErrors): Refused {
-  return { kind: 'refused', error, detail, recordErrors };
+export function reject(error: ErrorCode, detail: string, recordErrors = noRecordErrors): Rejected {
+  return { kind: 'rejected', error, detail, recordErrors };
 }
 
 /**
@@ -60,15 +60,15 @@ const decompressedGrowthMax = 32;
 const decompressedBytesMin = 16 * 1024 * 1024;
 
 /** Checks a client's batch, and applies the topic's timestamp type and codec to it. */
-export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Refused {
+export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Rejected {
   const header = options.header ?? readBatchHeader(records, 0);
-  if (header === undefined) return refuse(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes hold no batch`);
+  if (header === undefined) return reject(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes hold no batch`);
   const { maxMessageBytes } = config;
   const unframed = validateClientFrame(header, { available: records.byteLength, maxMessageBytes });
-  if (unframed !== undefined) return refuse(unframed.error, unframed.detail);
-  if (!verifyCrc(records, 0, header)) return refuse(ErrorCode.CORRUPT_MESSAGE, 'the checksum is not that of the bytes');
+  if (unframed !== undefined) return reject(unframed.error, unframed.detail);
+  if (!verifyCrc(records, 0, header)) return reject(ErrorCode.CORRUPT_MESSAGE, 'the checksum is not that of the bytes');
   const wrong = validateClientHeader(header);
-  if (wrong !== undefined) return refuse(wrong.error, wrong.detail);
+  if (wrong !== undefined) return reject(wrong.error, wrong.detail);
   const byCreateTime = config.messageTimestampType === 'CreateTime';
   const errors = validateRecords(records, header, {
     requireKeys: config.cleanupPolicy.includes('compact'),
@@ -81,7 +81,7 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
     maxBytes: Math.max(decompressedBytesMin, decompressedGrowthMax * maxMessageBytes),
     decompressed: options.decompressed,
   });
-  if (errors.error !== ErrorCode.NONE) return refuse(errors.error, errors.detail, errors.recordErrors);
+  if (errors.error !== ErrorCode.NONE) return reject(errors.error, errors.detail, errors.recordErrors);
   const stamped = stampTime(records, header, config, options, errors.maxTimestamp);
   return fits(recompressed(stamped, config), config);
 }
@@ -91,10 +91,10 @@ export function checkCoordinatorBatch(
   records: Chunks,
   config: LogConfig,
   options: AppendOptions,
-): CheckedBatch | Refused {
+): CheckedBatch | Rejected {
   const header = readBatchHeader(records, 0);
   if (header?.magic !== 2 || header.sizeInBytes !== records.byteLength || header.recordCount < 1) {
-    return refuse(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes are not exactly one batch`);
+    return reject(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes are not exactly one batch`);
   }
   return fits(recompressed(stampTime(records, header, config, options, header.maxTimestamp), config), config);
 }
@@ -139,14 +139,14 @@ function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch {
   return { ...batch, records: rebuilt, header: readBatchHeader(rebuilt, 0) ?? header };
 }
 
-function fits(batch: CheckedBatch, config: LogConfig): CheckedBatch | Refused {
+function fits(batch: CheckedBatch, config: LogConfig): CheckedBatch | Rejected {
   const size = batch.header.sizeInBytes;
   if (size > config.maxMessageBytes) {
     const detail = `batch of ${size} bytes; max.message.bytes is ${config.maxMessageBytes}`;
-    return refuse(ErrorCode.MESSAGE_TOO_LARGE, detail);
+    return reject(ErrorCode.MESSAGE_TOO_LARGE, detail);
   }
   if (size > config.segmentBytes) {
-    return refuse(ErrorCode.RECORD_LIST_TOO_LARGE, `batch of ${size} bytes; segment.bytes is ${config.segmentBytes}`);
+    return reject(ErrorCode.RECORD_LIST_TOO_LARGE, `batch of ${size} bytes; segment.bytes is ${config.segmentBytes}`);
   }
   return batch;
 }
@@ -184,7 +184,7 @@ export interface ReplicatedRun {
   readonly byteLength: number;
 }
 
-export function checkReplicated(records: Chunks, options: AppendOptions, nextOffset: number): ReplicatedRun | Refused {
+export function checkReplicated(records: Chunks, options: AppendOptions, nextOffset: number): ReplicatedRun | Rejected {
   const batches: AdmittedBatch[] = [];
   let at = 0;
   let expected = nextOffset;
@@ -195,7 +195,7 @@ export function checkReplicated(records: Chunks, options: AppendOptions, nextOff
     const wrong = wrongWithReplicated(header, expected);
     if (wrong !== undefined) return wrong;
     if (!verifyCrc(records, at, header)) {
-      return refuse(ErrorCode.CORRUPT_MESSAGE, `the checksum of the batch at offset ${header.baseOffset} is wrong`);
+      return reject(ErrorCode.CORRUPT_MESSAGE, `the checksum of the batch at offset ${header.baseOffset} is wrong`);
     }
     const marker = readMarker(records, at, header);
     batches.push(admitted(header, header.baseOffset, header.partitionLeaderEpoch, marker));
@@ -205,13 +205,13 @@ export function checkReplicated(records: Chunks, options: AppendOptions, nextOff
   return { kind: 'run', batches, byteLength: at };
 }
 
-function wrongWithReplicated(header: BatchHeader, expected: number): Refused | undefined {
+function wrongWithReplicated(header: BatchHeader, expected: number): Rejected | undefined {
   const { baseOffset, lastOffsetDelta, magic, batchLength } = header;
   if (magic !== 2 || batchLength < 49 || lastOffsetDelta < 0 || !Number.isSafeInteger(baseOffset)) {
-    return refuse(ErrorCode.CORRUPT_MESSAGE, `a malformed batch header where offset ${expected} was expected`);
+    return reject(ErrorCode.CORRUPT_MESSAGE, `a malformed batch header where offset ${expected} was expected`);
   }
   if (baseOffset < expected) {
-    return refuse(ErrorCode.OFFSET_OUT_OF_RANGE, `batch at offset ${baseOffset}; the log goes on at ${expected}`);
+    return reject(ErrorCode.OFFSET_OUT_OF_RANGE, `batch at offset ${baseOffset}; the log goes on at ${expected}`);
   }
   return undefined;
 }

@@ -3,9 +3,9 @@
  * partition, the clean shutdown marker. Line 0 is the version, line 1 the count, then one entry per line. A file that
  * does not parse reads as undefined.
  */
-import type { Millis } from '@tidelog/core';
+import type { Millis, TopicPartition } from '@tidelog/core';
 import type { EpochStart } from './leader-epochs.ts';
-import { partitionDirectoryName, type TopicPartition } from './segment-names.ts';
+import { partitionDirectoryName } from './segment-names.ts';
 
 export interface CheckpointEntry extends TopicPartition {
   readonly offset: number;

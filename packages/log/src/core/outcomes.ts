@@ -1,5 +1,5 @@
 /**
- * What a partition's log answers: data, never exceptions. A refusal carries the protocol's error code, a detail for the
+ * What a partition's log answers: data, never exceptions. A rejection carries the protocol's error code, a detail for the
  * log and the console, and Kafka's per-batch record errors (KIP-467).
  */
 import type { Chunks, Millis } from '@tidelog/core';
@@ -60,14 +60,14 @@ export interface Duplicate {
   readonly logAppendTimeMs: number;
 }
 
-export interface Refused {
-  readonly kind: 'refused';
+export interface Rejected {
+  readonly kind: 'rejected';
   readonly error: ErrorCode;
   readonly detail: string;
   readonly recordErrors: readonly RecordError[];
 }
 
-export type AppendOutcome = Accepted | Duplicate | Refused;
+export type AppendOutcome = Accepted | Duplicate | Rejected;
 
 export interface ReadOptions {
   readonly offset: number;

@@ -3,13 +3,13 @@
  * the caller), epoch, transaction verification (KIP-890), sequence. A producer that the partition has never seen, or
  * has forgotten, may begin with any sequence. UNKNOWN_PRODUCER_ID is never the answer, and neither is
  * DUPLICATE_SEQUENCE_NUMBER, which clients take for an acknowledgement: that a sequence is below the last one does not
- * say that it was ever stored, because what came before it may have been refused.
+ * say that it was ever stored, because what came before it may have been rejected.
  */
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import type { VerificationGuard } from './outcomes.ts';
 import { isNextSequence, lastSequenceOf, type ProducerEntry, type TransactionMarker } from './producer-entry.ts';
 
-export interface Refusal {
+export interface Rejection {
   readonly error: ErrorCode;
   readonly detail: string;
 }
@@ -31,22 +31,22 @@ export interface BatchContext {
 }
 
 /** Before all else: a producer whose transaction was ended over its head is to know that it was, and may go on. */
-export function checkEpoch(header: BatchHeader, entry: ProducerEntry | undefined): Refusal | undefined {
+export function checkEpoch(header: BatchHeader, entry: ProducerEntry | undefined): Rejection | undefined {
   if (entry === undefined || header.producerEpoch >= entry.producerEpoch) return undefined;
-  return refusal(ErrorCode.INVALID_PRODUCER_EPOCH, header, `epoch is below the log's ${entry.producerEpoch}`);
+  return rejection(ErrorCode.INVALID_PRODUCER_EPOCH, header, `epoch is below the log's ${entry.producerEpoch}`);
 }
 
-export function checkDataBatch(header: BatchHeader, context: BatchContext): Refusal | undefined {
+export function checkDataBatch(header: BatchHeader, context: BatchContext): Rejection | undefined {
   const { entry } = context;
   const wrong = context.checkSequence ? checkSequence(header, context) : undefined;
   if (wrong !== undefined) return wrong;
   if (entry !== undefined && entry.currentTxnFirstOffset >= 0 && !header.isTransactional) {
-    return refusal(ErrorCode.INVALID_TXN_STATE, header, 'a batch outside the transaction that is open');
+    return rejection(ErrorCode.INVALID_TXN_STATE, header, 'a batch outside the transaction that is open');
   }
   return undefined;
 }
 
-function checkSequence(header: BatchHeader, { entry, verification }: BatchContext): Refusal | undefined {
+function checkSequence(header: BatchHeader, { entry, verification }: BatchContext): Rejection | undefined {
   const first = header.baseSequence;
   if (entry === undefined) {
     // Only here: where the log knows what comes next, the lowest one may be of a late repetition of what it has.
@@ -68,25 +68,25 @@ export function checkMarker(
   header: BatchHeader,
   marker: TransactionMarker,
   log: { readonly entry: ProducerEntry | undefined; readonly transactionVersion: number },
-): Refusal | undefined {
+): Rejection | undefined {
   const { entry, transactionVersion } = log;
   if (entry === undefined) return undefined;
   const isRepetition = header.producerEpoch === entry.producerEpoch && entry.currentTxnFirstOffset < 0;
   const lowest = transactionVersion >= 2 && !isRepetition ? entry.producerEpoch + 1 : entry.producerEpoch;
   if (header.producerEpoch < lowest) {
-    return refusal(ErrorCode.INVALID_PRODUCER_EPOCH, header, `marker's epoch is below ${lowest}`);
+    return rejection(ErrorCode.INVALID_PRODUCER_EPOCH, header, `marker's epoch is below ${lowest}`);
   }
   if (marker.coordinatorEpoch < entry.coordinatorEpoch) {
     const detail = `coordinator epoch ${marker.coordinatorEpoch} is below ${entry.coordinatorEpoch}`;
-    return refusal(ErrorCode.TRANSACTION_COORDINATOR_FENCED, header, detail);
+    return rejection(ErrorCode.TRANSACTION_COORDINATOR_FENCED, header, detail);
   }
   return undefined;
 }
 
-function outOfOrder(header: BatchHeader, detail: string): Refusal {
-  return refusal(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, header, detail);
+function outOfOrder(header: BatchHeader, detail: string): Rejection {
+  return rejection(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, header, detail);
 }
 
-function refusal(error: ErrorCode, header: BatchHeader, detail: string): Refusal {
+function rejection(error: ErrorCode, header: BatchHeader, detail: string): Rejection {
   return { error, detail: `producer ${header.producerId} epoch ${header.producerEpoch}: ${detail}` };
 }

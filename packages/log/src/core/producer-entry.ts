@@ -4,7 +4,7 @@
  */
 import type { BatchHeader } from '@tidelog/protocol';
 
-/** How many batches a repetition is recognised by; no client has more than five requests in flight. */
+/** How many batches a repetition is recognized by; no client has more than five requests in flight. */
 const cachedBatches = 5;
 const sequenceMax = 0x7fff_ffff;
 

@@ -110,8 +110,8 @@ test('a coordinator that was replaced ends no transaction', () => {
   end(producers, 0, 0);
   producers.onBatch(data(0), 1);
   const former = { ...marker, coordinatorEpoch: 0 };
-  const refusal = producers.check(markerOf(0), { ...checks, marker: former, transactionVersion: 0 });
-  expect(refusal?.error).toBe(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
+  const rejection = producers.check(markerOf(0), { ...checks, marker: former, transactionVersion: 0 });
+  expect(rejection?.error).toBe(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
 });
 
 test('a late batch begins no transaction where its producer was forgotten (KAFKA-18202)', () => {

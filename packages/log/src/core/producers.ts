@@ -12,7 +12,7 @@
 import { must } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import type { AppendOrigin, ProducerState, VerificationGuard } from './outcomes.ts';
-import { checkDataBatch, checkEpoch, checkMarker, type Refusal, type Verification } from './producer-checks.ts';
+import { checkDataBatch, checkEpoch, checkMarker, type Rejection, type Verification } from './producer-checks.ts';
 import { ProducerHistory } from './producer-history.ts';
 import {
   findDuplicate,
@@ -24,7 +24,7 @@ import {
   type TransactionMarker,
 } from './producer-entry.ts';
 
-/** No batch follows one that the coordinator refuses, and a client can invent any number of producer ids. */
+/** No batch follows one that the coordinator rejects, and a client can invent any number of producer ids. */
 const verificationsMax = 10_000;
 
 export interface OpenTransaction {
@@ -99,7 +99,7 @@ export class Producers {
     return entry && findDuplicate(entry, header);
   }
 
-  check(header: BatchHeader, checks: ProducerChecks): Refusal | undefined {
+  check(header: BatchHeader, checks: ProducerChecks): Rejection | undefined {
     const entry = this.#entries.get(header.producerId);
     if (checks.marker !== undefined) return checkMarker(header, checks.marker, { entry, ...checks });
     const outdated = checkEpoch(header, entry);

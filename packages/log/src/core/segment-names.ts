@@ -1,4 +1,5 @@
 /** The names of files and directories as Kafka gives them. Pure text; nothing here touches a disk. */
+import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 
 export const suffixes = {
   log: '.log',
@@ -24,11 +25,6 @@ export const directoryFiles = {
 
 export const epochFileName = 'leader-epoch-checkpoint';
 export const partitionMetadataFileName = 'partition.metadata';
-
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
 
 /** `00000000000000012345`, which sorts as the number does. */
 export function offsetName(offset: number): string {

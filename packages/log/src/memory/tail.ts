@@ -6,7 +6,7 @@
  */
 import { Chunks } from '@tidelog/core';
 import type { AdmittedBatch } from '../core/admission.ts';
-import { UseOrder, type Used } from '../core/use-order.ts';
+import { LruList, type Used } from '../core/lru-list.ts';
 import { largeBytes, TailMemory, type Block } from './tail-memory.ts';
 
 /** Of the budget, what may lie ready for the next appends. */
@@ -61,7 +61,7 @@ export class TailBudget {
   readonly #max: number;
   readonly maxPerLog: number;
   readonly memory: TailMemory;
-  readonly #tails = new UseOrder<Tail>();
+  readonly #tails = new LruList<Tail>();
   bytes = 0;
 
   constructor({ total, perLog }: { readonly total: number; readonly perLog: number }) {

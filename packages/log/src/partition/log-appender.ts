@@ -10,10 +10,10 @@ import {
   checkCoordinatorBatch,
   checkReplicated,
   readMarker,
-  refuse,
+  reject,
   type AdmittedBatch,
 } from '../core/admission.ts';
-import type { AppendOptions, AppendOutcome, Refused } from '../core/outcomes.ts';
+import type { AppendOptions, AppendOutcome, Rejected } from '../core/outcomes.ts';
 import type { TransactionMarker } from '../core/producer-entry.ts';
 import type { EndedTransaction } from '../core/producers.ts';
 import { shouldRoll, type Incoming } from '../core/roll.ts';
@@ -34,22 +34,22 @@ export class LogAppender {
 
   append(records: Chunks, options: AppendOptions): AppendOutcome {
     const { offline, context } = this.#state;
-    if (offline !== undefined) return refuse(ErrorCode.KAFKA_STORAGE_ERROR, offline.message);
-    if (this.#state.gone) return refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
+    if (offline !== undefined) return reject(ErrorCode.KAFKA_STORAGE_ERROR, offline.message);
+    if (this.#state.gone) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
     if (this.#state.producers.isLost) {
-      return refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'after a truncation the producers are being read from the log');
+      return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'after a truncation the producers are being read from the log');
     }
     const { limits, pendingBytes } = context;
     if (this.#writer.pendingBytes > limits.pendingBytesMax || pendingBytes > limits.pendingBytesTotalMax) {
       const detail = `${this.#writer.pendingBytes} bytes, ${pendingBytes} of all logs, wait for the disk to keep up`;
-      return refuse(ErrorCode.KAFKA_STORAGE_ERROR, detail);
+      return reject(ErrorCode.KAFKA_STORAGE_ERROR, detail);
     }
     try {
       const assigned = options.origin === 'client' || options.origin === 'coordinator';
       return assigned ? this.#appendAssigned(records, options) : this.#appendReplicated(records, options);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      return refuse(ErrorCode.KAFKA_STORAGE_ERROR, `${error.code} at ${error.path}`);
+      return reject(ErrorCode.KAFKA_STORAGE_ERROR, `${error.code} at ${error.path}`);
     }
   }
 
@@ -59,7 +59,7 @@ export class LogAppender {
     const checked = isClient
       ? checkClientBatch(records, config, options)
       : checkCoordinatorBatch(records, config, options);
-    if (checked.kind === 'refused') return checked;
+    if (checked.kind === 'rejected') return checked;
     const { header } = checked;
     const marker = readMarker(checked.records, 0, header);
     const known = header.hasProducerId ? this.#askProducers(header, marker, options) : undefined;
@@ -82,7 +82,7 @@ export class LogAppender {
     };
   }
 
-  /** A repetition's answer, or a refusal; undefined when the batch may be appended. */
+  /** A repetition's answer, or a rejection; undefined when the batch may be appended. */
   #askProducers(
     header: BatchHeader,
     marker: TransactionMarker | undefined,
@@ -102,20 +102,20 @@ export class LogAppender {
       transactionVersion: options.transactionVersion ?? 0,
       marker,
     });
-    return wrong && refuse(wrong.error, wrong.detail);
+    return wrong && reject(wrong.error, wrong.detail);
   }
 
   #appendReplicated(records: Chunks, options: AppendOptions): AppendOutcome {
     const { next } = this.#state.offsets;
     const run = checkReplicated(records, options, this.#expectedFirst(records));
-    if (run.kind === 'refused') return run;
+    if (run.kind === 'rejected') return run;
     const first = run.batches[0];
     const last = run.batches.at(-1);
     if (first === undefined || last === undefined) {
       return { kind: 'accepted', firstOffset: next, lastOffset: next - 1, ...nothingAppended };
     }
     const gap = options.origin === 'raft' && first.firstOffset !== next;
-    if (gap) return this.#refuseGap(first.firstOffset);
+    if (gap) return this.#rejectGap(first.firstOffset);
     if (first.firstOffset < this.#state.active.baseOffset) this.#beginAt(first, records);
     let maxTimestamp = -1;
     for (const batch of run.batches) if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
@@ -162,9 +162,9 @@ export class LogAppender {
     state.segments = [fresh];
   }
 
-  #refuseGap(firstOffset: number): Refused {
+  #rejectGap(firstOffset: number): Rejected {
     const { next } = this.#state.offsets;
-    return refuse(ErrorCode.OFFSET_OUT_OF_RANGE, `batch at offset ${firstOffset}; the log goes on at ${next}`);
+    return reject(ErrorCode.OFFSET_OUT_OF_RANGE, `batch at offset ${firstOffset}; the log goes on at ${next}`);
   }
 
   #rollFor(firstOffset: number, incoming: Incoming & { readonly wallNow: number }): void {

@@ -3,7 +3,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { batch, LogFixture, readAll, topicId } from '../testing/log-fixture.ts';
 
-test('checkpoints that a full disk refuses leave no clean stop behind, and no record is lost', async () => {
+test('checkpoints that a full disk rejects leave no clean stop behind, and no record is lost', async () => {
   const fixture = await LogFixture.open();
   fixture.put(fixture.log(), ['a', 'b']);
   fixture.put(await fixture.restart(), ['c', 'd']);

@@ -229,7 +229,7 @@ test('nothing is deleted by the defaults before the settings of the topic are kn
   expect(fixture.store.get('t', 0)?.logStartOffset).toBe(1);
 });
 
-test('a batch that was refused is not taken for stored because a later one of its producer is', async () => {
+test('a batch that was rejected is not taken for stored because a later one of its producer is', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.world.disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);

@@ -41,7 +41,7 @@ test('max.message.bytes holds for what a producer sent and for what became of it
   expect(fixture.put(log, compressible)).toMatchObject({ error: ErrorCode.MESSAGE_TOO_LARGE });
   const packed = batch(compressible, { codec: 'gzip' });
   expect(packed.byteLength).toBeLessThan(500);
-  expect(fixture.append(log, packed)).toMatchObject({ kind: 'refused', error: ErrorCode.MESSAGE_TOO_LARGE });
+  expect(fixture.append(log, packed)).toMatchObject({ kind: 'rejected', error: ErrorCode.MESSAGE_TOO_LARGE });
   expect(fixture.put(log, ['small'], { codec: 'gzip' })).toMatchObject({ kind: 'accepted', firstOffset: 0 });
   expect(readBatchHeader(await stored(fixture, log), 0)?.codec).toBe('none');
 });
@@ -56,7 +56,7 @@ test('bits of the header that flipped on the way give an answer that a client re
   }
 });
 
-test('a batch that is larger than a segment is refused', async () => {
+test('a batch that is larger than a segment is rejected', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
   expect(fixture.put(fixture.log(), compressible)).toMatchObject({ error: ErrorCode.RECORD_LIST_TOO_LARGE });
 });
@@ -86,7 +86,7 @@ test('under CreateTime a client may not claim LogAppendTime, nor a time outside 
   const fixture = await LogFixture.open({ config: { messageTimestampAfterMaxMs: 1000 } });
   const log = fixture.log();
   const now = fixture.world.clock.wall();
-  const invalid = { kind: 'refused', error: ErrorCode.INVALID_TIMESTAMP };
+  const invalid = { kind: 'rejected', error: ErrorCode.INVALID_TIMESTAMP };
   expect(fixture.append(log, batch(['early'], { timestamp: 1 }))).toMatchObject({ kind: 'accepted' });
   expect(fixture.append(log, batch(['late'], { timestamp: now + 5000 }))).toMatchObject(invalid);
   const claimed = batch(['a'], { timestamp: now, timestampType: 'LogAppendTime', maxTimestamp: now });
@@ -108,8 +108,8 @@ test('a follower takes offsets and epochs as they are, up to the epoch that it a
   expect(repeated).toMatchObject({ error: ErrorCode.OFFSET_OUT_OF_RANGE });
   const damaged = from(6, 2);
   damaged[63] = (damaged[63] ?? 0) ^ 1;
-  const refused = fixture.append(log, Chunks.of(damaged), { origin: 'replication', leaderEpoch: 2 });
-  expect(refused).toMatchObject({ error: ErrorCode.CORRUPT_MESSAGE });
+  const rejected = fixture.append(log, Chunks.of(damaged), { origin: 'replication', leaderEpoch: 2 });
+  expect(rejected).toMatchObject({ error: ErrorCode.CORRUPT_MESSAGE });
 });
 
 test('the quorum takes no gap', async () => {

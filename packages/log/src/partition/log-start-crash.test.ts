@@ -17,7 +17,7 @@ async function makeDurable({ world, store }: LogFixture, log: PartitionLog): Pro
   await world.run(store.checkpoint());
 }
 
-/** No file operation after so many has an effect. Answers whether one was refused. */
+/** No file operation after so many has an effect. Answers whether one was rejected. */
 function dieAfter({ world }: LogFixture, operations: number): () => boolean {
   let count = 0;
   world.disk.fault = () => (count++ >= operations ? 'EIO' : undefined);
@@ -138,7 +138,7 @@ test.each(['name', 'write'])('a log begins within a batch after a failed %s', as
   for (let n = 0, died = true; died; n++) {
     const { fixture, appendAcrossStart } = await begunAnew();
     fixture.world.disk.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
-    expect(appendAcrossStart()).toBe('refused');
+    expect(appendAcrossStart()).toBe('rejected');
     const end = dieAfter(fixture, n);
     appendAcrossStart();
     fixture.world.turn();

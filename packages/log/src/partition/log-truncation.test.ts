@@ -73,8 +73,8 @@ const ends = {
   'the process dies': { syncsOnly: false, keep: undefined },
   'power fails': { syncsOnly: false, keep: 0 },
   'power fails, and some of what was written is there': { syncsOnly: false, keep: 0.5 },
-  'the disk refuses syncs until power fails': { syncsOnly: true, keep: 0 },
-  'the disk refuses syncs until power fails, and some of what was written is there': { syncsOnly: true, keep: 0.5 },
+  'the disk rejects syncs until power fails': { syncsOnly: true, keep: 0 },
+  'the disk rejects syncs until power fails, and some of what was written is there': { syncsOnly: true, keep: 0.5 },
 } as const;
 
 /** Every operation is tried with STEP=1; an ordinary run takes each of them in one of the ways to fail. */
@@ -131,7 +131,7 @@ test('after a truncation below the high watermark nothing is appended before pro
   log.updateHighWatermark(10);
   const cut = log.truncateTo(5);
   const early = fixture.append(log, batch(['v4'], producer(4)), { leaderEpoch: 1 });
-  expect([early.kind, log.logEndOffset, log.lastStableOffset]).toEqual(['refused', 5, 0]);
+  expect([early.kind, log.logEndOffset, log.lastStableOffset]).toEqual(['rejected', 5, 0]);
   await fixture.world.run(cut);
   const repeated = fixture.append(log, batch(['v4'], producer(4)), { leaderEpoch: 1 });
   expect([repeated.kind, log.lastStableOffset]).toEqual(['duplicate', 5]);

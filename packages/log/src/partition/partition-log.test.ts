@@ -146,7 +146,7 @@ test('a sync that fails takes the directory offline and is not repeated', async 
   expect(fixture.events).toEqual(['written 1', `failed ${ErrorCode.KAFKA_STORAGE_ERROR}`]);
   expect(seen).toEqual(['/data']);
   expect(syncs).toBe(1);
-  expect(fixture.append(log, batch(['b']))).toMatchObject({ kind: 'refused', error: ErrorCode.KAFKA_STORAGE_ERROR });
+  expect(fixture.append(log, batch(['b']))).toMatchObject({ kind: 'rejected', error: ErrorCode.KAFKA_STORAGE_ERROR });
   expect(log.read({ offset: 0, maxBytes: 10, minOneBatch: true, upTo: 1 })).toMatchObject({ kind: 'error' });
 });
 
@@ -203,7 +203,7 @@ test('a leadership without a record is forgotten when its log is held against an
   expect(log.logEndOffset).toBe(2);
 });
 
-test('a repetition is answered with the first offset, a gap in the sequence is refused', async () => {
+test('a repetition is answered with the first offset, a gap in the sequence is rejected', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const produce = (baseSequence: number) =>

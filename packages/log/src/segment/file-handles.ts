@@ -4,7 +4,7 @@
  * half of them are given back and the open is tried once more.
  */
 import { DiskError, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
-import { UseOrder, type Used } from '../core/use-order.ts';
+import { LruList, type Used } from '../core/lru-list.ts';
 
 interface Handle extends Used<Handle> {
   readonly path: string;
@@ -18,7 +18,7 @@ interface Handle extends Used<Handle> {
 export class FileHandles {
   readonly #disk: Disk;
   readonly #max: number;
-  readonly #order = new UseOrder<Handle>();
+  readonly #order = new LruList<Handle>();
   readonly #open = new Map<string, Handle>();
 
   constructor(disk: Disk, max: number) {

@@ -1,7 +1,7 @@
 /**
  * How much room there is on the disk of a log directory. Whoever asks for the directory's status has it looked at (each
  * heartbeat does), and so has who writes as much as there was room for: no burst of writes fills it between two looks.
- * It refuses nothing: that is for the owners of the logs.
+ * It rejects nothing: that is for the owners of the logs.
  */
 import { DiskError, type Logger, type World } from '@tidelog/core';
 import { bytesToKeep, bytesUntilLess, nextRoom, type Room } from '../core/free-space.ts';
@@ -61,6 +61,7 @@ export class DiskRoom {
     const { logger, path: directory } = this.#options;
     const fields = { directory, freeBytes: free, keptBytes: Math.round(keep) };
     if (isAmple) logger.info(fields, 'there is room on the disk again: producers are served');
-    else logger.warn(fields, 'the disk is nearly full (log.min.free.space): producers are refused until there is room');
+    else
+      logger.warn(fields, 'the disk is nearly full (log.min.free.space): producers are rejected until there is room');
   }
 }

@@ -1,12 +1,12 @@
 /** What all logs of a store share. */
 import type { Logger, World } from '@tidelog/core';
-import type { AgingClock } from './aging-clock.ts';
-import type { FileHandles } from '../segment/file-handles.ts';
-import type { IndexCache } from '../segment/index-cache.ts';
 import type { ReadAhead } from '../memory/read-ahead.ts';
 import type { ReadBuffers } from '../memory/read-buffers.ts';
-import type { Slots } from './slots.ts';
 import type { TailBudget } from '../memory/tail.ts';
+import type { FileHandles } from '../segment/file-handles.ts';
+import type { IndexCache } from '../segment/index-cache.ts';
+import type { AgingClock } from './aging-clock.ts';
+import type { Semaphore } from './semaphore.ts';
 import type { TurnEnd } from './turn-end.ts';
 
 export interface LogStoreStats {
@@ -32,9 +32,9 @@ export interface LogContext {
   /** Whatever is deleted for its age asks this clock. */
   readonly aging: AgingClock;
   /** Each lookup by time reads a mebibyte at a time: one request may ask for every partition. */
-  readonly lookups: Slots;
+  readonly lookups: Semaphore;
   /** Files that are removed, over all logs: one at a time, so that requests find threads of the pool. */
-  readonly removals: Slots;
+  readonly removals: Semaphore;
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;
   /** Accepted bytes of all logs that wait to be written. */
@@ -50,7 +50,7 @@ export interface ProducerRules {
 }
 
 export interface LogLimits {
-  /** Accepted bytes of one log that may wait to be written; beyond, appends are refused. */
+  /** Accepted bytes of one log that may wait to be written; beyond, appends are rejected. */
   readonly pendingBytesMax: number;
   /** The same for all logs together. */
   readonly pendingBytesTotalMax: number;

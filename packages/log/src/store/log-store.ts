@@ -24,7 +24,7 @@ import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { pause } from '../shared/pause.ts';
-import { Slots } from '../shared/slots.ts';
+import { Semaphore } from '../shared/semaphore.ts';
 import { TurnEnd } from '../shared/turn-end.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { Departures } from './departures.ts';
@@ -377,8 +377,8 @@ function makeContext({ world, logger, config }: LogStoreOptions, aging: AgingClo
     },
     turn: new TurnEnd(world),
     aging,
-    lookups: new Slots(lookupsAtATime),
-    removals: new Slots(1),
+    lookups: new Semaphore(lookupsAtATime),
+    removals: new Semaphore(1),
     pendingBytes: 0,
     producerRules: {
       producerIdExpirationMs: config.producerIdExpirationMs ?? 86_400_000,

@@ -2,7 +2,7 @@
  * Finds the logs of a directory and opens them: one after the other after a clean stop (they cost a few file names
  * each), several at a time where they have to be scanned, always giving the loop a turn in between.
  */
-import { zeroUuid } from '@tidelog/core';
+import { zeroUuid, type TopicPartition } from '@tidelog/core';
 import { decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import {
@@ -10,14 +10,13 @@ import {
   parsePartitionDirectory,
   partitionDirectoryName,
   partitionMetadataFileName,
-  type TopicPartition,
 } from '../core/segment-names.ts';
-import type { DirectoryHealth } from '../shared/directory-health.ts';
-import type { LogContext } from '../shared/log-context.ts';
-import { readIfThere, type DirectoryFacts } from './directory-files.ts';
 import { loadLog } from '../partition/log-loader.ts';
 import { LogState } from '../partition/log-state.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
+import type { LogContext } from '../shared/log-context.ts';
 import { pause } from '../shared/pause.ts';
+import { readIfThere, type DirectoryFacts } from './directory-files.ts';
 
 /** How long the loop is held at most between two pauses, in milliseconds. */
 const sliceMs = 10;

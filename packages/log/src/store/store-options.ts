@@ -19,7 +19,7 @@ export interface LogStoreConfig {
   readonly producerIdExpirationMs?: number;
   /** num.recovery.threads.per.data.dir: logs recovered at a time in one directory. Default 2. */
   readonly recoveryConcurrency?: number;
-  /** Accepted bytes of all logs that may wait for the disk; beyond, appends are refused. Default 512 MiB. */
+  /** Accepted bytes of all logs that may wait for the disk; beyond, appends are rejected. Default 512 MiB. */
   readonly pendingBytesTotalMax?: number;
   /** transaction.partition.verification.enable. Default true. */
   readonly transactionVerification?: boolean;

@@ -1,6 +1,6 @@
 /**
  * What registration records make of brokers and controllers. A change that names another broker epoch than the
- * registered one belongs to an incarnation that is gone, and is refused.
+ * registered one belongs to an incarnation that is gone, and is rejected.
  */
 import type { BrokerImage, ControllerImage } from '../image/cluster-image.ts';
 import type {

@@ -127,13 +127,13 @@ test.each([
   ['the removal of an unknown topic', { type: 'removeTopic', topicId: 'b8tRS7h4TJ2Vt43Dp85v2A' }],
   ['a change of an unknown broker', fullRecords.brokerRegistrationChange],
   ['the removal of an unknown ACL', fullRecords.removeAccessControlEntry],
-] as [string, MetadataRecord][])('%s is refused', (_, record) => {
+] as [string, MetadataRecord][])('%s is rejected', (_, record) => {
   const delta = new MetadataDelta(withTopic());
   expect(() => delta.replay(record)).toThrow(ReplayError);
   expect(delta.apply(provenance).topics).toBe(delta.image.topics);
 });
 
-test('a change by a broker incarnation that is gone is refused', () => {
+test('a change by a broker incarnation that is gone is rejected', () => {
   const image = replayAll(emptyMetadataImage, [fullRecords.registerBroker]);
   const stale = { ...fullRecords.brokerRegistrationChange, brokerEpoch: 1 };
   expect(() => new MetadataDelta(image).replay(stale)).toThrow(/in epoch/);

@@ -1,5 +1,5 @@
 /**
- * What changes about topics between two images. It refuses records about topics and partitions that are not there.
+ * What changes about topics between two images. It rejects records about topics and partitions that are not there.
  */
 import type { Uuid } from '@tidelog/core';
 import { DenseMap } from '../dense-map.ts';

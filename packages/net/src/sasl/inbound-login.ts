@@ -7,7 +7,7 @@ import type { Chunks, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/
 import { ErrorCode, type ResponseInputOf, type SaslAuthenticate, type SaslHandshake } from '@tidelog/protocol';
 import type { NetworkMetrics } from '../network-metrics.ts';
 import type { Peer } from '../peer.ts';
-import { RefusedRequestError } from '../refused-request-error.ts';
+import { RejectedRequestError } from '../rejected-request-error.ts';
 import { requestOf } from './bare-messages.ts';
 import { LoginState } from './core/login-state.ts';
 import type { ServerStep } from './core/server-exchange.ts';
@@ -74,12 +74,12 @@ export class InboundLogin implements PendingLogin {
   admit(frame: Chunks, now: Millis): Chunks {
     const request = this.isBare && this.#exchange !== undefined ? requestOf(frame) : frame;
     if (this.#state.isOpen(now)) return request;
-    const refusal =
+    const rejection =
       request.byteLength < 8
         ? 'the client sends something that is no request'
-        : this.#state.refusalOf(request.contiguous(0, 2).readInt16BE(0), now);
-    if (refusal === undefined) return request;
-    throw new RefusedRequestError('login', refusal);
+        : this.#state.rejectionOf(request.contiguous(0, 2).readInt16BE(0), now);
+    if (rejection === undefined) return request;
+    throw new RejectedRequestError('login', rejection);
   }
 
   /** `isBare`: the messages of the mechanism come, and are answered, without a request around them. */
@@ -141,7 +141,7 @@ export class InboundLogin implements PendingLogin {
     metrics.failedLogins.add(1, { listener: peer.listenerName });
     this.#complain(detail, { mechanism, ...(user !== undefined && { user: shown(user) }) });
     end();
-    const errorMessage = `The login by ${mechanism} was refused: check the user and the password or token`;
+    const errorMessage = `The login by ${mechanism} was rejected: check the user and the password or token`;
     const answer = { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, authBytes: noBytes };
     return new Promise((resolve) => deadlines.after(sasl.failedDelayMs, () => resolve(answer)));
   }
@@ -149,7 +149,7 @@ export class InboundLogin implements PendingLogin {
   #complain(detail: string, fields: Readonly<Record<string, unknown>> = {}): void {
     const { log, peer } = this.#options;
     const { connectionId, listenerName, remoteAddress } = peer;
-    log.write('warn', 'login', { connectionId, listenerName, remoteAddress, ...fields }, `login refused: ${detail}`);
+    log.write('warn', 'login', { connectionId, listenerName, remoteAddress, ...fields }, `login rejected: ${detail}`);
   }
 }
 

@@ -23,15 +23,15 @@ export interface OutboundLogin {
 export async function logIn({ mechanism, server, ask }: OutboundLogin): Promise<Millis> {
   const { errorCode, mechanisms } = await ask(SaslHandshake, { mechanism: mechanism.name });
   if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
-    throw refused(server, errorCode, `it does not take ${mechanism.name}, but ${mechanisms.join(', ')}`);
+    throw rejected(server, errorCode, `it does not take ${mechanism.name}, but ${mechanisms.join(', ')}`);
   }
-  if (errorCode !== ErrorCode.NONE) throw refused(server, errorCode, 'this listener does not ask for SASL');
+  if (errorCode !== ErrorCode.NONE) throw rejected(server, errorCode, 'this listener does not ask for SASL');
   const steps = mechanism.login(server);
   let lifetimeMs = 0;
   for (let step = await next(server, steps); step.done !== true;) {
     const answer = await ask(SaslAuthenticate, { authBytes: Buffer.from(step.value) });
     if (answer.errorCode !== ErrorCode.NONE) {
-      throw refused(server, answer.errorCode, answer.errorMessage ?? `the login by ${mechanism.name} failed`);
+      throw rejected(server, answer.errorCode, answer.errorMessage ?? `the login by ${mechanism.name} failed`);
     }
     lifetimeMs = answer.sessionLifetimeMs;
     step = await next(server, steps, answer.authBytes);
@@ -49,11 +49,15 @@ async function next(
     return await (answer === undefined ? steps.next(Buffer.alloc(0)) : steps.next(answer));
   } catch (error) {
     if (error instanceof NetworkError) throw error;
-    throw refused(server, ErrorCode.SASL_AUTHENTICATION_FAILED, error instanceof Error ? error.message : String(error));
+    throw rejected(
+      server,
+      ErrorCode.SASL_AUTHENTICATION_FAILED,
+      error instanceof Error ? error.message : String(error),
+    );
   }
 }
 
-function refused({ host, port }: ServerAddress, errorCode: number, detail: string): NetworkError {
+function rejected({ host, port }: ServerAddress, errorCode: number, detail: string): NetworkError {
   return new NetworkError(
     'login',
     `no login at ${host}:${port}: ${detail}`,

@@ -108,10 +108,10 @@ test('nobody negotiates anew within a connection (CVE-2011-1473)', async () => {
   const stream = connectTls({ ...client, host: '127.0.0.1', port: listener.port, maxVersion: 'TLSv1.2' });
   await once(stream, 'secureConnect');
   const outcome = new Promise((resolve) => {
-    for (const event of ['error', 'close']) stream.on(event, () => resolve('refused'));
-    stream.resume().renegotiate({}, (error) => resolve(error === null ? 'negotiated' : 'refused'));
+    for (const event of ['error', 'close']) stream.on(event, () => resolve('rejected'));
+    stream.resume().renegotiate({}, (error) => resolve(error === null ? 'negotiated' : 'rejected'));
   });
-  expect(await outcome).toBe('refused');
+  expect(await outcome).toBe('rejected');
   await until(() => listener.connectionCount === 0);
   expect(log.complaints).toEqual(['connection closed: it wants another TLS handshake on the same connection']);
   expect(await ask(client)).toBe('User:alice');

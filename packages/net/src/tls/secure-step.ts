@@ -9,7 +9,7 @@ import { handshakeAdvice, type HandshakeAdvice } from './core/handshake-advice.t
 
 /**
  * Turns an accepted socket into one that carries the frames of a known peer. Called in the accepting turn; `done` gets
- * the peer's principal, or undefined when the peer was refused and its socket destroyed.
+ * the peer's principal, or undefined when the peer was rejected and its socket destroyed.
  */
 export type SecureStep = (socket: Socket, done: (principal: string | undefined) => void) => void;
 
@@ -45,7 +45,7 @@ export function tlsStep({ tls, listenerName, logins, log }: TlsStepOptions): Sec
       remoteAddress,
       dropLogin: (reason: keyof typeof dropped) => socket.destroy(new Error(dropped[reason])),
     };
-    const refuse = (kind: string, why: string): void => {
+    const reject = (kind: string, why: string): void => {
       const fields = { listener: listenerName, remoteAddress };
       log.write('warn', `tls-${kind}`, fields, `a client could not connect: ${why}`);
     };
@@ -54,7 +54,7 @@ export function tlsStep({ tls, listenerName, logins, log }: TlsStepOptions): Sec
       const certificate = peer?.certificate;
       const principal = certificate === undefined ? anonymous : tls.principalOf(certificate);
       if (principal !== undefined) return done(principal);
-      refuse(
+      reject(
         'name',
         `no rule of ssl.principal.mapping.rules has a name for ${certificate?.subject.replaceAll('\n', ',')}`,
       );
@@ -68,7 +68,7 @@ export function tlsStep({ tls, listenerName, logins, log }: TlsStepOptions): Sec
         logins.remove(pending);
         if (reason !== undefined) {
           const { kind, text } = adviceOn(reason);
-          refuse(kind, text);
+          reject(kind, text);
         }
         done(undefined);
       },

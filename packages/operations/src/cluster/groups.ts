@@ -1,8 +1,9 @@
 /** Groups with what they are behind. All groups of a coordinator are asked for in one request. */
 import { check, to, type Cluster, type Kafka } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, ListGroups, OffsetFetch, type ResponseOf } from '@tidelog/protocol';
 import type { GroupOffset, GroupSummary, GroupView } from '../views/groups.ts';
-import { latest, nameOf, offsetsAt, type TopicPartition } from './offsets.ts';
+import { latest, nameOf, offsetsAt } from './offsets.ts';
 import type { ReadUpTo, UnreadTimes } from './unread-times.ts';
 import type { Sight } from './visibility.ts';
 

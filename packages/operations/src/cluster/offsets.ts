@@ -1,11 +1,7 @@
 /** Where partitions begin and end, asked of all their leaders at once: one request to each of them. */
 import { to, type Cluster } from '@tidelog/client';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
-
-export interface TopicPartition {
-  readonly topic: string;
-  readonly partition: number;
-}
+import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 
 export const earliest = -2;
 export const latest = -1;

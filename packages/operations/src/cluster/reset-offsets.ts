@@ -1,9 +1,10 @@
 /** Moves the offsets of a group that has no members, or tells where they would go. */
 import { KafkaError, type Kafka, type PartitionOffsets } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import type { MovedOffset, OffsetReset } from '../views/groups.ts';
 import { offsetAfter } from './core/reset-offset.ts';
 import { committedBy } from './groups.ts';
-import { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf, type TopicPartition } from './offsets.ts';
+import { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf } from './offsets.ts';
 import { topicNow } from './topics.ts';
 import type { Sight } from './visibility.ts';
 

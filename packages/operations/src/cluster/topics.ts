@@ -1,5 +1,5 @@
 /** Topics as the API shows and makes them. */
-import { check, refused, to, type Cluster, type Partition, type Topic } from '@tidelog/client';
+import { check, rejected, to, type Cluster, type Partition, type Topic } from '@tidelog/client';
 import { must } from '@tidelog/core';
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
 import type { NewTopic, TopicSummary, TopicView } from '../views/topics.ts';
@@ -21,7 +21,7 @@ export async function topicNow(cluster: Cluster, name: string): Promise<Topic> {
   await cluster.metadata.refresh([name]);
   const topic = cluster.metadata.topic(name);
   if (topic !== undefined) return topic;
-  throw refused(`No topic ${name}`, cluster.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  throw rejected(`No topic ${name}`, cluster.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 }
 
 /** Rejects when there is no such topic. */

@@ -3,8 +3,9 @@
  * is read once and remembered: what is at an offset does not change.
  */
 import { to, type Cluster } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, Fetch, readBatchHeader } from '@tidelog/protocol';
-import { nameOf, type TopicPartition } from './offsets.ts';
+import { nameOf } from './offsets.ts';
 
 export interface ReadUpTo extends TopicPartition {
   /** The next offset to be read. */

@@ -81,21 +81,21 @@ const QuorumMember = Type.Object({
 });
 export type QuorumMember = Shape<typeof QuorumMember>;
 
-const RefusedVote = Type.Object({
-  time: time('When it was refused for the last time'),
+const RejectedVote = Type.Object({
+  time: time('When it was rejected for the last time'),
   candidate: Type.Integer({ description: 'The node that asked to be elected' }),
   voter: Type.Integer(),
   epoch: count(),
   reason: Type.String(),
 });
-export type RefusedVote = Shape<typeof RefusedVote>;
+export type RejectedVote = Shape<typeof RejectedVote>;
 
 export const QuorumView = Type.Object({
   leaderId: Type.Integer({ description: '-1 while nobody leads' }),
   epoch: count(),
   highWatermark: Type.Integer({ description: 'What a majority has' }),
   members: Type.Array(QuorumMember),
-  refusedVotes: Type.Array(RefusedVote, { description: 'As the leader knows them, the newest first' }),
+  rejectedVotes: Type.Array(RejectedVote, { description: 'As the leader knows them, the newest first' }),
 });
 export type QuorumView = Shape<typeof QuorumView>;
 

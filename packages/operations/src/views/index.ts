@@ -8,7 +8,7 @@ export {
   type BrokerView,
   type PartitionList,
   type QuorumMember,
-  type RefusedVote,
+  type RejectedVote,
 } from './cluster.ts';
 export {
   GroupHistory,

@@ -6,7 +6,7 @@ import { array, int16, int32, int64, records, string, struct, uuid } from '../sc
 // v4   KAFKA_STORAGE_ERROR may come back
 // v5   log start offset in the response
 // v7   zstd is accepted
-// v8   which records of a batch were refused, and why (KIP-467)
+// v8   which records of a batch were rejected, and why (KIP-467)
 // v9   flexible encoding
 // v10  the current leader and its address with NOT_LEADER_OR_FOLLOWER (KIP-951)
 // v11  TRANSACTION_ABORTABLE may come back (KIP-890)

@@ -26,7 +26,7 @@ export function fuzzBatch(random: SeededRandom): Outcome {
   const chunks = scattered(bytes, random);
   for (const { header, bytes: slice } of batchesOf(chunks)) verifyCrc(slice, 0, header);
   const header = readBatchHeader(chunks);
-  if (header === undefined) return 'refused';
+  if (header === undefined) return 'rejected';
   validateClientFrame(header, { available: bytes.length, maxMessageBytes: maxBytes });
   validateClientHeader(header);
   const options = { requireKeys: random.below(2) === 0, timestampWindow: { earliest: 0, latest: 2e12 }, maxBytes };
@@ -35,7 +35,7 @@ export function fuzzBatch(random: SeededRandom): Outcome {
   if (JSON.stringify(judged) !== JSON.stringify(again))
     throw failure(`judged by its pieces ${JSON.stringify([judged, again])}`, bytes);
   const records = read(chunks, bytes);
-  if (judged.error !== ErrorCode.NONE) return 'refused';
+  if (judged.error !== ErrorCode.NONE) return 'rejected';
   if (records !== header.recordCount) throw failure(`valid, and gives ${String(records)} records`, bytes);
   return 'accepted';
 }

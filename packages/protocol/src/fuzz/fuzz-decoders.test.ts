@@ -7,10 +7,10 @@ test('every message and version, and record batches, survive spoilt bytes', asyn
   const rounds = messageTargets * 4;
   const report = await fuzzDecoders({ seed: 2026, rounds });
   const { messages, batches } = report;
-  expect(messages.accepted + messages.refused + batches.accepted + batches.refused).toBe(rounds);
-  for (const { accepted, refused } of [messages, batches]) {
+  expect(messages.accepted + messages.rejected + batches.accepted + batches.rejected).toBe(rounds);
+  for (const { accepted, rejected } of [messages, batches]) {
     expect(accepted).toBeGreaterThan(rounds / 50);
-    expect(refused).toBeGreaterThan(rounds / 50);
+    expect(rejected).toBeGreaterThan(rounds / 50);
   }
 });
 
@@ -27,5 +27,5 @@ test('a seed says what happens, in one slice or in many', async () => {
 
 test('messages and batches take turns', () => {
   const { messages, batches } = fuzzRounds({ seed: 1, rounds: 400, first: 1000 });
-  expect([messages.accepted + messages.refused, batches.accepted + batches.refused]).toEqual([300, 100]);
+  expect([messages.accepted + messages.rejected, batches.accepted + batches.rejected]).toEqual([300, 100]);
 });

@@ -33,5 +33,5 @@ function merged(a: FuzzReport, b: FuzzReport): FuzzReport {
 }
 
 function added(a: FuzzReport['messages'], b: FuzzReport['messages']): FuzzReport['messages'] {
-  return { accepted: a.accepted + b.accepted, refused: a.refused + b.refused };
+  return { accepted: a.accepted + b.accepted, rejected: a.rejected + b.rejected };
 }

@@ -8,7 +8,7 @@ import type { Message } from '../schema/message.ts';
 import { allMessages, plain, sampleValue, versionsOf } from '../testing/sample-value.ts';
 import { mutate, scattered } from './mutate.ts';
 
-export type Outcome = 'accepted' | 'refused';
+export type Outcome = 'accepted' | 'rejected';
 
 interface Target {
   readonly message: Message;
@@ -29,10 +29,10 @@ export function fuzzMessage(index: number, random: SeededRandom): Outcome {
   const bytes = random.below(20) === 0 ? random.bytes(random.below(300)) : mutate(good, random);
   const name = `${message.name} v${version}`;
   const value = attempt(name, () => message.decode(scattered(bytes, random), version));
-  if (value === undefined) return 'refused';
+  if (value === undefined) return 'rejected';
   // A string that was not UTF-8 is longer when it is written again, and may then be too long.
   const again = attempt(name, () => message.encode(value, version));
-  if (again === undefined) return 'refused';
+  if (again === undefined) return 'rejected';
   const once = JSON.stringify(plain(value));
   const twice = JSON.stringify(plain(message.decode(Chunks.of(again.toBuffer()), version)));
   if (once !== twice) throw new Error(`${name}: what was decoded does not come back: ${bytes.toString('hex')}`);

@@ -17,15 +17,15 @@ export interface FuzzOptions {
 export interface FuzzReport {
   readonly seed: number;
   readonly rounds: number;
-  readonly messages: { readonly accepted: number; readonly refused: number };
-  readonly batches: { readonly accepted: number; readonly refused: number };
+  readonly messages: { readonly accepted: number; readonly rejected: number };
+  readonly batches: { readonly accepted: number; readonly rejected: number };
   readonly slowestRoundMs: number;
   readonly slowestRound: number;
 }
 
 export function fuzzRounds({ seed, rounds, first = 0 }: FuzzOptions): FuzzReport {
-  const messages = { accepted: 0, refused: 0 };
-  const batches = { accepted: 0, refused: 0 };
+  const messages = { accepted: 0, rejected: 0 };
+  const batches = { accepted: 0, rejected: 0 };
   let slowestRoundMs = 0;
   let slowestRound = first;
   for (let round = first; round < first + rounds; round++) {

@@ -8,7 +8,7 @@
  *   17 crc u32 (bytes 21..end) |                        | 61 records
  *
  * Reading checks nothing: a header is what its bytes say, and validate-header.ts judges it. An int64 beyond 2^53 reads
- * as the nearest double, which that check refuses.
+ * as the nearest double, which that check rejects.
  */
 import type { Chunks } from '@tidelog/core';
 import { codecOf, type Codec } from './codec.ts';

@@ -5,8 +5,8 @@
  *   82 'SNAPPY' 00 | version i32 = 1 | compatible i32 = 1 | { length i32 | block }*
  *
  * A block says first how long it becomes. No element gives more than 64 bytes for 3, so a claim beyond 22 times the
- * block is a lie, and is refused before anything is allocated. No client makes blocks of less than a kibibyte but the
- * last of a flush, and each costs a call, so a stream of many tiny ones is refused too.
+ * block is a lie, and is rejected before anything is allocated. No client makes blocks of less than a kibibyte but the
+ * last of a flush, and each costs a call, so a stream of many tiny ones is rejected too.
  */
 import { nativeLibrary } from '@tidelog/core';
 import type * as snappy from 'snappy';

@@ -22,7 +22,7 @@ const engine = new KeptEngine({
   codec,
   open: () => zlib.createZstdDecompress({ params }),
   finish: zlib.constants.ZSTD_e_end,
-  refusesRest: true,
+  rejectsRest: true,
 });
 
 export function zstdCompress(bytes: Buffer, level: number = defaultLevel): Buffer {
@@ -63,7 +63,7 @@ function decompressOptions(claimed: number, maxOutputLength: number): zlib.ZstdO
   return { chunkSize: chunkForClaimed(claimed), maxOutputLength: Math.max(1, maxOutputLength), params };
 }
 
-/** How much there is to be expected. Refuses a claim of too much. */
+/** How much there is to be expected. Rejects a claim of too much. */
 function claimedBy(bytes: Buffer, maxOutputLength: number): number {
   const contentSize = contentSizeOf(bytes);
   if (contentSize !== undefined && contentSize > maxOutputLength) throw tooLarge(codec, maxOutputLength);

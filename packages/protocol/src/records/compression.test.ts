@@ -38,7 +38,7 @@ describe.each(codecs)('%s', (codec) => {
 });
 
 describe.each(packing)('hostile %s', (codec) => {
-  test('a byte beyond the cap is refused', async () => {
+  test('a byte beyond the cap is rejected', async () => {
     const packed = compress(codec, payload(400_000));
     expect(codeOf(() => decompress(codec, packed, 399_999))).toBe(ErrorCode.INVALID_RECORD);
     await expect(decompressAsync(codec, packed, 399_999)).rejects.toMatchObject({ code: ErrorCode.INVALID_RECORD });
@@ -130,20 +130,20 @@ describe('snappy', () => {
     expect(decompress('snappy', bare, 100).toString()).toBe('hello hello hello hello');
   });
 
-  test('a claim that no block can keep is refused before it is allocated', () => {
+  test('a claim that no block can keep is rejected before it is allocated', () => {
     const liar = Buffer.from([0x80, 0x80, 0x80, 0x80, 0x04, 0x00, 0x61]);
     expect(codeOf(() => decompress('snappy', liar, 2 ** 32))).toBe(ErrorCode.CORRUPT_MESSAGE);
     expect(codeOf(() => decompress('snappy', liar, mebibyte))).toBe(ErrorCode.INVALID_RECORD);
   });
 
-  test('a stream of very many tiny blocks is refused before they are read', async () => {
+  test('a stream of very many tiny blocks is rejected before they are read', async () => {
     const head = compress('snappy', Buffer.from('a')).subarray(0, 16);
     const tiny = Buffer.from([0, 0, 0, 3, 1, 0, 0x41]);
     const stream = (blocks: number): Buffer => Buffer.concat([head, ...Array<Buffer>(blocks).fill(tiny)]);
     expect(decompress('snappy', stream(16), mebibyte).length).toBe(16);
     expect(codeOf(() => decompress('snappy', stream(17), mebibyte))).toBe(ErrorCode.CORRUPT_MESSAGE);
-    const refused = decompressAsync('snappy', stream(100_000), mebibyte);
-    await expect(refused).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
+    const rejected = decompressAsync('snappy', stream(100_000), mebibyte);
+    await expect(rejected).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
   });
 
   test('block lengths of a framing that lies are corrupt', () => {
@@ -157,7 +157,7 @@ describe('snappy', () => {
 });
 
 describe('zstd', () => {
-  test('a window beyond 128 MiB is refused', () => {
+  test('a window beyond 128 MiB is rejected', () => {
     const frame = Buffer.from('28b52ffd00a8010000', 'hex');
     expect(codeOf(() => decompress('zstd', frame, mebibyte))).toBe(ErrorCode.CORRUPT_MESSAGE);
   });

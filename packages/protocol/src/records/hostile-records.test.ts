@@ -21,8 +21,8 @@ function answer(bytes: Buffer, maxMessageBytes = 1 << 20): string {
   const chunks = Chunks.of(bytes);
   const header = must(readBatchHeader(chunks));
   const limits = { available: bytes.length, maxMessageBytes };
-  const refused = validateClientFrame(header, limits) ?? validateClientHeader(header);
-  return errorName(refused?.error ?? check(bytes).error);
+  const rejected = validateClientFrame(header, limits) ?? validateClientHeader(header);
+  return errorName(rejected?.error ?? check(bytes).error);
 }
 
 function check(bytes: Buffer, requireKeys = false): RecordErrors {
@@ -194,9 +194,9 @@ test('a batch full of bad records does not become a response full of errors', ()
   expect(check(buildBatch({ records }), true).recordErrors.length).toBe(1000);
 });
 
-test('mutated batches are judged alike in any pieces, and read or refused, never anything else', () => {
+test('mutated batches are judged alike in any pieces, and read or rejected, never anything else', () => {
   const random = new SeededRandom(77);
-  let refused = 0;
+  let rejected = 0;
   for (let round = 0; round < 4000; round++) {
     const built = buildBatch(randomBatch(random, 6));
     const bytes = forged(built, (copy) => {
@@ -206,7 +206,7 @@ test('mutated batches are judged alike in any pieces, and read or refused, never
     const options = { requireKeys: false, maxBytes: 1 << 20 };
     const result = validateRecords(Chunks.of(bytes), header, options);
     expect(validateRecords(inPieces(bytes, random, 64), header, options)).toEqual(result);
-    if (result.error !== ErrorCode.NONE) refused++;
+    if (result.error !== ErrorCode.NONE) rejected++;
     try {
       const offsets = [...recordsOf(Chunks.of(bytes))].map(({ offset, headers }) => [offset, headers.length]);
       if (result.error === ErrorCode.NONE) expect(offsets.length).toBe(header.recordCount);
@@ -214,16 +214,16 @@ test('mutated batches are judged alike in any pieces, and read or refused, never
       if (result.error === ErrorCode.NONE || !(error instanceof ProtocolError)) throw error;
     }
   }
-  expect(refused).toBeGreaterThan(500);
+  expect(rejected).toBeGreaterThan(500);
 });
 
-test('bytes behind a zstd frame are refused: consumers would stop at them for good', () => {
+test('bytes behind a zstd frame are rejected: consumers would stop at them for good', () => {
   const batch = buildBatch({ records: [record('a')], codec: 'zstd' });
   expect(answer(forged(batch, (copy) => Buffer.concat([copy, Buffer.from('no frame')])))).toBe('CORRUPT_MESSAGE');
   expect(answer(batch)).toBe('NONE');
 });
 
-test("LZ4 blocks that lean on each other are refused: Java's consumer does not read them", () => {
+test("LZ4 blocks that lean on each other are rejected: Java's consumer does not read them", () => {
   const batch = buildBatch({ records: [record('a')], codec: 'lz4' });
   const linked = forged(batch, (copy) => {
     const frame = copy.subarray(batchHeaderLength);

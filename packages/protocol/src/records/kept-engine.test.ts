@@ -53,6 +53,6 @@ function resultOf(run: () => Buffer | undefined): string {
   try {
     return run()?.toString('latin1') ?? 'no engine';
   } catch {
-    return 'refused';
+    return 'rejected';
   }
 }

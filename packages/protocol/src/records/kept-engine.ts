@@ -33,7 +33,7 @@ export interface KeptEngineOptions {
   /** The flush flag that says that no more input comes. */
   readonly finish: number;
   /** The engine stops in silence at bytes that are not of its format, and other readers of that format fail there. */
-  readonly refusesRest?: boolean;
+  readonly rejectsRest?: boolean;
 }
 
 export class KeptEngine {
@@ -53,7 +53,7 @@ export class KeptEngine {
     this.#stream ??= this.#open();
     if (this.#stream === undefined) return undefined;
     const { _handle: engine, _writeState: left } = this.#stream;
-    const { codec, finish, refusesRest = false } = this.#options;
+    const { codec, finish, rejectsRest = false } = this.#options;
     // A byte more than allowed shows that there is more.
     const most = maxOutputLength + 1;
     let out = memoryOf(Math.min(claimed + 1, most));
@@ -72,7 +72,7 @@ export class KeptEngine {
     // Now, because an engine may hold as much memory as a frame has asked for.
     engine.reset();
     if (length === most) throw tooLarge(codec, maxOutputLength);
-    if (refusesRest && taken < bytes.length) throw corrupt(codec, 'bytes follow the frame');
+    if (rejectsRest && taken < bytes.length) throw corrupt(codec, 'bytes follow the frame');
     return out.subarray(0, length);
   }
 

@@ -2,7 +2,7 @@
  * Reads LZ4 frames (format 1.6): blocks that stand alone or lean on each other, with and without checksums and content
  * size. Written by hand because the library can neither bound its output nor, measured here, keep up: on JSON it reads
  * 0.2 GB/s, this 1 GB/s. The tokens are added up first, so that what is allocated is what is needed, and below the cap.
- * Refuses dictionaries, reserved bits, a checksum that is wrong, and bytes behind the frame.
+ * Rejects dictionaries, reserved bits, a checksum that is wrong, and bytes behind the frame.
  *
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
@@ -19,7 +19,7 @@ const flags = {
   blockChecksum: 0x10,
   contentSize: 0x08,
   contentChecksum: 0x04,
-  refused: 0x03,
+  rejected: 0x03,
 } as const;
 const minMatch = 4;
 /** From here on a native copy beats a loop. */
@@ -70,7 +70,7 @@ function readFrame(bytes: Buffer): Frame {
   const flag = bytes[4] as number;
   const descriptor = bytes[5] as number;
   const sizeCode = descriptor >> 4;
-  if (flag >> 6 !== 1 || (flag & flags.refused) !== 0) throw corrupt(codec, `frame flags ${flag}`);
+  if (flag >> 6 !== 1 || (flag & flags.rejected) !== 0) throw corrupt(codec, `frame flags ${flag}`);
   if (sizeCode < 4 || sizeCode > 7 || (descriptor & 0x0f) !== 0) throw corrupt(codec, `block descriptor ${descriptor}`);
   const hasContentSize = (flag & flags.contentSize) !== 0;
   const start = hasContentSize ? 15 : 7;

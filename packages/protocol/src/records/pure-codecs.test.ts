@@ -39,7 +39,7 @@ test('snappy blocks read back, here and with the library', () => {
   }
 });
 
-test('damaged snappy blocks are refused, or give as much as they claim', () => {
+test('damaged snappy blocks are rejected, or give as much as they claim', () => {
   const input = text(2000);
   const block = writeSnappyBlock(input);
   for (let i = 0; i < 2000; i++) {

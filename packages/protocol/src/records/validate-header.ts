@@ -18,7 +18,7 @@ export interface HeaderLimits {
   readonly maxMessageBytes: number;
 }
 
-/** What a broker refuses before it looks at what the crc covers; undefined when there is one whole batch. */
+/** What a broker rejects before it looks at what the crc covers; undefined when there is one whole batch. */
 export function validateClientFrame(header: BatchHeader, limits: HeaderLimits): BatchError | undefined {
   if (header.magic !== 2) return invalid(`record format ${header.magic}; only 2 is accepted`);
   if (header.sizeInBytes < batchHeaderLength || header.sizeInBytes > limits.available) {
@@ -34,7 +34,7 @@ export function validateClientFrame(header: BatchHeader, limits: HeaderLimits): 
   return undefined;
 }
 
-/** What a broker refuses in a client's batch; undefined when the header is fit to be appended. */
+/** What a broker rejects in a client's batch; undefined when the header is fit to be appended. */
 export function validateClientHeader(header: BatchHeader): BatchError | undefined {
   return validateCounts(header) ?? validateProducer(header) ?? validateAttributes(header);
 }

@@ -1,7 +1,7 @@
 /**
  * Judges the records of a batch that a client sent, without making anything of them: they are as many as declared, in
  * order, well formed, with keys where the topic is compacted and timestamps inside the window. Compressed records are
- * decompressed under a cap first. Any bad record refuses the whole batch; the records at fault are named by their index
+ * decompressed under a cap first. Any bad record rejects the whole batch; the records at fault are named by their index
  * (KIP-467), at most a thousand of them. A bad timestamp decides the code when both kinds occur.
  */
 import { Chunks } from '@tidelog/core';
@@ -57,15 +57,15 @@ const noErrors: readonly RecordError[] = [];
 export function validateRecords(batch: Chunks, header: BatchHeader, options: ValidationOptions): RecordErrors {
   if (header.sizeInBytes !== batch.byteLength || batch.byteLength < batchHeaderLength) {
     const detail = `a batch of ${header.sizeInBytes} bytes in ${batch.byteLength}`;
-    return refused(ErrorCode.CORRUPT_MESSAGE, detail);
+    return rejected(ErrorCode.CORRUPT_MESSAGE, detail);
   }
   const wrong = validateCounts(header) ?? validateTimestamps(header);
-  if (wrong !== undefined) return refused(wrong.error, wrong.detail);
+  if (wrong !== undefined) return rejected(wrong.error, wrong.detail);
   if ((header.attributes & 7) === 0) return validatePayload(batch, batchHeaderLength, header, options);
   const { maxBytes, decompressed = { bytes: 0, maxBytes } } = options;
   const left = decompressed.bytes === 0 ? maxBytes : decompressed.maxBytes - decompressed.bytes;
   const allowed = Math.min(maxBytes, left);
-  if (allowed <= 0) return refused(ErrorCode.KAFKA_STORAGE_ERROR, tooMuchAtOnce);
+  if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, tooMuchAtOnce);
   let payload: Buffer;
   try {
     payload = recordsPayload(batch, header, allowed, decompressBriefly);
@@ -74,11 +74,11 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
     // It may have come as far as the limit.
     decompressed.bytes += allowed;
     const isOthersFault = error.code === ErrorCode.INVALID_RECORD && allowed < maxBytes;
-    return isOthersFault ? refused(ErrorCode.KAFKA_STORAGE_ERROR, tooMuchAtOnce) : refused(error.code, error.detail);
+    return isOthersFault ? rejected(ErrorCode.KAFKA_STORAGE_ERROR, tooMuchAtOnce) : rejected(error.code, error.detail);
   }
   decompressed.bytes += payload.length;
   if (header.codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength)) {
-    return refused(ErrorCode.INVALID_RECORD, "lz4: blocks that lean on each other, which Java's consumer cannot read");
+    return rejected(ErrorCode.INVALID_RECORD, "lz4: blocks that lean on each other, which Java's consumer cannot read");
   }
   return validatePayload(Chunks.of(payload), 0, header, options);
 }
@@ -141,6 +141,6 @@ function isBadTime(timestamp: number, window: TimestampWindow | undefined): bool
   return window !== undefined && (timestamp < window.earliest || timestamp > window.latest);
 }
 
-function refused(error: ErrorCode, detail: string): RecordErrors {
+function rejected(error: ErrorCode, detail: string): RecordErrors {
   return { error, detail, recordErrors: noErrors, maxTimestamp: -1 };
 }

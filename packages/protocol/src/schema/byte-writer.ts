@@ -5,7 +5,7 @@
  *   slab  [ used ][ run 1 ][ run 2 ]             result  run 1, records, run 2
  *                          ↑ records go here
  *
- * Every method refuses a value that its type cannot carry with a ProtocolError, so a bad value never becomes bytes that
+ * Every method rejects a value that its type cannot carry with a ProtocolError, so a bad value never becomes bytes that
  * the peer misreads. An int64 of ±(2^53 - 1) is what the reader saturates to and is written as Long.MAX or MIN_VALUE.
  */
 import { Chunks, writeUuid, type Uuid } from '@tidelog/core';

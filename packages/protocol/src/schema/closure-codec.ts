@@ -2,7 +2,7 @@
  * The codec for processes that may not generate code from strings: a tree of closures, built from the same plan as the
  * compiled one and two to three times slower. It also serves as that one's independent check.
  */
-import { defaultOf, isDefault, methodOf, refuse, refuseStruct, type Codec, type Struct } from './codec.ts';
+import { defaultOf, isDefault, methodOf, reject, rejectStruct, type Codec, type Struct } from './codec.ts';
 import type { FieldPlan, MessagePlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Reader } from './reader.ts';
 import type { Writer } from './writer.ts';
@@ -90,7 +90,7 @@ function structWriter(struct: StructPlan): Write {
   const writes = struct.fields.filter((field) => field.tag < 0 || !field.present).map(fieldWriter);
   const writeTags = tagsWriter(struct);
   return (writer, given) => {
-    if (given === null || typeof given !== 'object') refuseStruct(given);
+    if (given === null || typeof given !== 'object') rejectStruct(given);
     const value = given as Struct;
     for (const write of writes) write(writer, value);
     writeTags(writer, value);
@@ -114,10 +114,10 @@ export function tagsWriter(struct: StructPlan): WriteField {
 export function fieldWriter(field: FieldPlan): WriteField {
   const { name } = field;
   if (!field.present) {
-    if (!field.refuses) return () => {};
+    if (!field.rejects) return () => {};
     return (_, struct) => {
       const value = struct[name] ?? undefined;
-      if (!isDefault(field, value)) refuse(name);
+      if (!isDefault(field, value)) reject(name);
     };
   }
   const write = valueWriter(field);

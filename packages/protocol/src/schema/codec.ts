@@ -57,12 +57,12 @@ function isDefaultStruct(struct: StructPlan, value: Struct): boolean {
   return struct.fields.every((field) => isDefault(field, value[field.name]));
 }
 
-/** Refuses a value of a field that this version does not carry. */
-export function refuse(name: string): never {
+/** Rejects a value of a field that this version does not carry. */
+export function reject(name: string): never {
   throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `${name} is set, but this version cannot carry it`);
 }
 
-/** Refuses what should be a structure. */
-export function refuseStruct(value: unknown): never {
+/** Rejects what should be a structure. */
+export function rejectStruct(value: unknown): never {
   throw new ProtocolError(ErrorCode.INVALID_REQUEST, `${String(value)} is not a structure`);
 }

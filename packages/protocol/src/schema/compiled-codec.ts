@@ -10,7 +10,7 @@
  * anything else reaches the code as a constant in `k`, never as text.
  */
 import { Chunks } from '@tidelog/core';
-import { methodOf, refuse, refuseStruct, type Codec } from './codec.ts';
+import { methodOf, reject, rejectStruct, type Codec } from './codec.ts';
 import type { FieldPlan, MessagePlan, StructPlan, ValuePlan } from './plan.ts';
 
 let allowed: boolean | undefined;
@@ -41,8 +41,8 @@ function compile(build: (source: Source) => string): unknown {
   const source = new Source();
   const entry = build(source);
   const body = `'use strict';\n${source.text}\nreturn ${entry};`;
-  const make = new Function('k', 'refuse', 'refuseStruct', body) as (...context: unknown[]) => unknown;
-  return make(source.constants, refuse, refuseStruct);
+  const make = new Function('k', 'reject', 'rejectStruct', body) as (...context: unknown[]) => unknown;
+  return make(source.constants, reject, rejectStruct);
 }
 
 class Source {
@@ -90,9 +90,9 @@ class Source {
 
   writer(struct: StructPlan): string {
     return this.#define(`w${struct.id}`, 'w, o', () => {
-      const lines = [`if (o === null || typeof o !== 'object') refuseStruct(o);`];
+      const lines = [`if (o === null || typeof o !== 'object') rejectStruct(o);`];
       for (const field of struct.fields) {
-        if (!field.present) lines.push(this.#refusal(field));
+        if (!field.present) lines.push(this.#rejection(field));
         else if (field.tag < 0) lines.push(this.#writeField(field));
       }
       if (struct.flexible) lines.push(this.#writeTags(struct.tagged));
@@ -106,10 +106,10 @@ class Source {
     return `{ let v = o.${field.name}; v = ${value}; ${this.#write(field, 'v')} }`;
   }
 
-  #refusal(field: FieldPlan): string {
-    if (!field.refuses) return '';
+  #rejection(field: FieldPlan): string {
+    if (!field.rejects) return '';
     const differs = `v !== undefined && v !== null && !(${this.#isDefault(field, 'v')})`;
-    return `{ const v = o.${field.name}; if (${differs}) refuse(${JSON.stringify(field.name)}); }`;
+    return `{ const v = o.${field.name}; if (${differs}) reject(${JSON.stringify(field.name)}); }`;
   }
 
   #writeTags(tagged: readonly FieldPlan[]): string {

@@ -39,7 +39,7 @@ export interface FieldOptions {
   readonly default?: number | boolean | string | null;
   /** Carried in the tagged section under this number, and only when it differs from its default. */
   readonly tag?: number;
-  /** A version that cannot carry the field drops its value; without it the encoder of a request refuses. */
+  /** A version that cannot carry the field drops its value; without it the encoder of a request rejects. */
   readonly ignorable?: true;
   /** Keeps the pre-flexible encoding in flexible versions (the client id of the request header). */
   readonly neverFlexible?: true;

@@ -1,4 +1,4 @@
-/** What a message promises beyond its bytes: refusals, sharing of memory, saturation, and its types. */
+/** What a message promises beyond its bytes: rejections, sharing of memory, saturation, and its types. */
 import { spawnSync } from 'node:child_process';
 import { Chunks } from '@tidelog/core';
 import { expect, expectTypeOf, test } from 'vitest';
@@ -78,7 +78,7 @@ test('one shape over all versions, with defaults for what a version does not car
   }
 });
 
-test('a request refuses what its version cannot carry, unless it may be ignored', () => {
+test('a request rejects what its version cannot carry, unless it may be ignored', () => {
   const encode = (value: Partial<RequestOf<typeof Sample>>, version: number) =>
     codeOf(() => Sample.request.encode({ name: 'n', payload: null, ...value }, version));
   expect(encode({ retries: 5 }, 0)).toBe(ErrorCode.UNSUPPORTED_VERSION);
@@ -124,7 +124,7 @@ test.each<[string, unknown]>([
   ['an object for a list', { list: {} }],
   ['null for a string', { text: null }],
   ['nothing at all', null],
-])('an encoder refuses %s', (_, value) => {
+])('an encoder rejects %s', (_, value) => {
   for (const version of [0, 1])
     expect(codeOf(() => Scalars.encode(value as object, version))).toBe(ErrorCode.INVALID_REQUEST);
 });

@@ -1,4 +1,4 @@
-/** A declaration that makes no sense is refused when its first codec is made, not when a peer misreads it. */
+/** A declaration that makes no sense is rejected when its first codec is made, not when a peer misreads it. */
 import { expect, test } from 'vitest';
 import { int32, string, type Fields } from './field.ts';
 import { planMessage } from './plan.ts';

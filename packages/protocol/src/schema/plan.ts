@@ -1,7 +1,7 @@
 /**
  * What one version of a message looks like, worked out from its declaration: which fields are there, which may be null,
  * how each is encoded, what an absent one reads as. Both codecs are made from a plan and from nothing else, and this is
- * where a wrong declaration is refused: a name that is not an identifier, a tag used twice or outside a flexible
+ * where a wrong declaration is rejected: a name that is not an identifier, a tag used twice or outside a flexible
  * version.
  */
 import { assert, zeroUuid, Chunks } from '@tidelog/core';
@@ -28,8 +28,8 @@ export interface FieldPlan extends ValuePlan {
   readonly tag: number;
   /** An encoder may be given no value and takes the default. */
   readonly omittable: boolean;
-  /** The encoder refuses a value other than the default although this version does not carry it. */
-  readonly refuses: boolean;
+  /** The encoder rejects a value other than the default although this version does not carry it. */
+  readonly rejects: boolean;
   /** A fresh one per use where it is `undefined`: an empty array or a structure of defaults. */
   readonly default: number | boolean | string | null | Buffer | Chunks | undefined;
 }
@@ -123,7 +123,7 @@ class Planner {
       present,
       tag,
       omittable: tag >= 0 || fallback !== undefined || 'since' in field.options || 'until' in field.options,
-      refuses: !present && this.#strict && ignorable !== true,
+      rejects: !present && this.#strict && ignorable !== true,
       default: fallback === undefined ? implicitDefault(field.kind, value.nullable) : fallback,
     };
   }
@@ -200,7 +200,7 @@ export interface MessageDeclaration {
   readonly versions: VersionRange;
   readonly flexibleSince: number;
   readonly fields: Fields;
-  /** The encoder refuses a value that the version cannot carry, unless its field is ignorable (requests and data). */
+  /** The encoder rejects a value that the version cannot carry, unless its field is ignorable (requests and data). */
   readonly strict?: boolean;
   /** The decoder reads at most this many bytes (headers). */
   readonly maxBytes?: number;

@@ -3,7 +3,7 @@
  *
  * Nothing is allocated from a claimed length: a length has to fit in what is left, a count times the least size of an
  * element too, and the estimated heap of all elements draws on one budget per message (CVE-2026-111108). Lengths below
- * -1, null where the schema has none, and tagged fields of another size than they claim are refused.
+ * -1, null where the schema has none, and tagged fields of another size than they claim are rejected.
  */
 import type { Chunks } from '@tidelog/core';
 import { ByteReader, malformed } from './byte-reader.ts';

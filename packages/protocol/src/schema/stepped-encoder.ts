@@ -3,7 +3,7 @@
  * every element of a list. Structures without a list inside are written whole, by the codec that is used everywhere.
  */
 import { closureCodec, fieldWriter, tagsWriter, type Write } from './closure-codec.ts';
-import { defaultOf, methodOf, refuseStruct, type Struct, type SteppedEncode } from './codec.ts';
+import { defaultOf, methodOf, rejectStruct, type Struct, type SteppedEncode } from './codec.ts';
 import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Writer } from './writer.ts';
@@ -17,7 +17,7 @@ export function steppedEncoder(struct: StructPlan): SteppedEncode {
     .map((field): EncodeField => (listedStruct(field) === undefined ? fieldWriter(field) : listEncoder(field)));
   const writeTags = tagsWriter(struct);
   return function* (writer, given) {
-    if (given === null || typeof given !== 'object') refuseStruct(given);
+    if (given === null || typeof given !== 'object') rejectStruct(given);
     const value = given as Struct;
     for (const part of parts) {
       const steps = part(writer, value);

@@ -8,11 +8,11 @@ import type { Leader } from './states.ts';
 
 export function handleDescribeQuorum(member: Member, token: number): void {
   const { role, log } = member;
-  const refusedVotes = member.refusedVotes.asOf(member.now);
+  const rejectedVotes = member.rejectedVotes.asOf(member.now);
   const nodes = log.voters.voters.map(({ id, endpoints }) => ({ id, endpoints }));
   if (role.role !== 'leader') {
     const info = member.leaderInfo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    const nobody = { highWatermark: -1, voters: [], observers: [], nodes, refusedVotes };
+    const nobody = { highWatermark: -1, voters: [], observers: [], nodes, rejectedVotes };
     member.answer(token, { ...info, ...nobody, kind: 'describeQuorum' });
     return;
   }
@@ -27,7 +27,7 @@ export function handleDescribeQuorum(member: Member, token: number): void {
     voters,
     observers,
     nodes,
-    refusedVotes,
+    rejectedVotes,
   };
   member.answer(token, answer);
 }

@@ -1,7 +1,7 @@
 /**
  * Elections: pre-votes (KIP-996), votes (Raft 5.2, 5.4.1), and what is learnt from an answer of another epoch. A
  * pre-vote asks "would you?" without touching anybody's epoch, so a member may ask early and often: a voter whose
- * leader lives refuses, and nothing is disturbed. That is why a start, or a leader whose connection broke, leads to an
+ * leader lives rejects, and nothing is disturbed. That is why a start, or a leader whose connection broke, leads to an
  * election within milliseconds here, where Kafka waits for its timeouts.
  */
 import { ErrorCode, errorName } from '@tidelog/protocol';
@@ -26,23 +26,27 @@ export function handleVote(member: Member, token: number, request: VoteRequest):
 }
 
 function answerVote(member: Member, request: VoteRequest): VoteResponse {
-  const refusal = (error?: ErrorCode): VoteResponse => ({ ...member.leaderInfo(error), kind: 'vote', granted: false });
-  const refused = (reason: string): void =>
-    member.noteRefusedVote({ candidate: request.candidate.id, voter: member.local.id, reason });
-  if (request.epoch < member.epoch) return refusal(ErrorCode.FENCED_LEADER_EPOCH);
+  const rejection = (error?: ErrorCode): VoteResponse => ({
+    ...member.leaderInfo(error),
+    kind: 'vote',
+    granted: false,
+  });
+  const rejected = (reason: string): void =>
+    member.noteRejectedVote({ candidate: request.candidate.id, voter: member.local.id, reason });
+  if (request.epoch < member.epoch) return rejection(ErrorCode.FENCED_LEADER_EPOCH);
   // A candidate's epoch is above its log's; somebody who asks for a pre-vote may still be in the epoch of its log.
   const epochsFit = request.preVote ? request.lastEpoch <= request.epoch : request.lastEpoch < request.epoch;
-  if (!epochsFit || request.candidate.id < 0 || request.lastOffset < 0) return refusal(ErrorCode.INVALID_REQUEST);
+  if (!epochsFit || request.candidate.id < 0 || request.lastOffset < 0) return rejection(ErrorCode.INVALID_REQUEST);
   if (request.epoch > member.epoch) becomeUnattached(member, { epoch: request.epoch });
   if (request.voter !== undefined && !mayBeReplica(request.voter, member.local)) {
-    refused('it means another disk than this node has: the voters have to be changed');
-    return refusal(ErrorCode.INVALID_VOTER_KEY);
+    rejected('it means another disk than this node has: the voters have to be changed');
+    return rejection(ErrorCode.INVALID_VOTER_KEY);
   }
   onLogSeen(member, request.candidate.id, request.lastOffset === 0);
   const reason = whyNot(member, request) ?? whyNoVote(member, request);
   if (reason !== undefined) {
-    refused(reason);
-    return refusal();
+    rejected(reason);
+    return rejection();
   }
   if (!request.preVote) giveVote(member, request);
   return { ...member.leaderInfo(), kind: 'vote', granted: true };
@@ -87,7 +91,7 @@ export function pollElection(member: Member, role: Prospective | Candidate): voi
   if (decide(member, role)) return;
   const preVote = role.role === 'prospective';
   for (const peer of member.peers) {
-    if (role.votes.granted.has(peer.nodeId) || role.votes.refused.has(peer.nodeId)) continue;
+    if (role.votes.granted.has(peer.nodeId) || role.votes.rejected.has(peer.nodeId)) continue;
     const voter = member.log.voters.get(peer.nodeId);
     member.send(peer, {
       kind: 'vote',
@@ -116,7 +120,7 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
     return true;
   }
   // A candidate that has lost waits as well: those who lose together and start over at once would tie for ever.
-  const lost = role.role === 'prospective' && count(role.votes.refused) > voters.size - voters.majority;
+  const lost = role.role === 'prospective' && count(role.votes.rejected) > voters.size - voters.majority;
   if (!lost && member.now < role.electionDeadline) return false;
   member.lostElections++;
   if (role.role === 'candidate') becomeProspective(member);
@@ -139,8 +143,8 @@ export function onVoteResponse(member: Member, call: Call, response: VoteRespons
     role.votes.granted.set(peer, { id: peer, directoryId: voter?.directoryId ?? member.local.directoryId });
     return;
   }
-  role.votes.refused.add(peer);
-  member.noteRefusedVote({ candidate: member.local.id, voter: peer, reason: reasonIn(response) });
+  role.votes.rejected.add(peer);
+  member.noteRejectedVote({ candidate: member.local.id, voter: peer, reason: reasonIn(response) });
   if (role.role === 'candidate') {
     // Two candidates have split the votes, or one is behind: rather than for the whole timeout, wait a random moment.
     role.electionDeadline = Math.min(role.electionDeadline, member.electionBackoff(member.lostElections + 1));
@@ -155,7 +159,7 @@ function reasonIn({ error, leaderId }: VoteResponse): string {
 }
 
 /**
- * What an answer (or a refusal) tells about epoch and leader. True when it made the member change its state, after
+ * What an answer (or a rejection) tells about epoch and leader. True when it made the member change its state, after
  * which the answer itself is of no more use.
  */
 export function learnLeader(member: Member, info: LeaderInfo, endpoints?: readonly Endpoint[]): boolean {

@@ -46,7 +46,7 @@ export type RaftInput =
       readonly voters: VoterSet | undefined;
       readonly kraftVersion: number;
     }
-  | { readonly kind: 'snapshotRefused'; readonly id: OffsetAndEpoch; readonly detail: string };
+  | { readonly kind: 'snapshotRejected'; readonly id: OffsetAndEpoch; readonly detail: string };
 
 export type RaftEffect =
   | { readonly kind: 'persistQuorumState'; readonly state: QuorumState }
@@ -73,7 +73,7 @@ export type RaftEffect =
       readonly position: number;
       readonly bytes: Buffer;
     }
-  /** Syncs, verifies and publishes it; `snapshotInstalled` or `snapshotRefused` comes back. */
+  /** Syncs, verifies and publishes it; `snapshotInstalled` or `snapshotRejected` comes back. */
   | { readonly kind: 'installSnapshot'; readonly id: OffsetAndEpoch; readonly size: number }
   | { readonly kind: 'discardSnapshotPart'; readonly id: OffsetAndEpoch }
   | { readonly kind: 'note'; readonly level: 'info' | 'warn'; readonly message: string; readonly fields: NoteFields }

@@ -17,7 +17,7 @@ import {
   type PeerAddress,
   type ReplicaKey,
 } from './replica-key.ts';
-import { RefusedVotes, type RefusedVote } from './refused-votes.ts';
+import { RejectedVotes, type RejectedVote } from './rejected-votes.ts';
 import type { RoleState } from './states.ts';
 
 /** What the core takes of the RaftConfig. */
@@ -79,7 +79,7 @@ export class Member {
   hasTakenPart: boolean;
   /** Voters whose logs were empty when they were last heard of; kept by a fresh voter only. */
   readonly emptyLogs = new Set<number>();
-  readonly refusedVotes = new RefusedVotes();
+  readonly rejectedVotes = new RejectedVotes();
   #out: RaftEffect[] = [];
   #persisted: QuorumState;
   #announced = { leaderId: -1, epoch: -1 };
@@ -190,9 +190,9 @@ export class Member {
   }
 
   /** This member was asked for its vote, or asked for one. */
-  noteRefusedVote(refused: Pick<RefusedVote, 'candidate' | 'voter' | 'reason'>): void {
-    if (!this.refusedVotes.add({ ...refused, epoch: this.epoch }, this.now)) return;
-    this.note('info', 'a vote was refused', refused);
+  noteRejectedVote(rejected: Pick<RejectedVote, 'candidate' | 'voter' | 'reason'>): void {
+    if (!this.rejectedVotes.add({ ...rejected, epoch: this.epoch }, this.now)) return;
+    this.note('info', 'a vote was rejected', rejected);
   }
 
   /** An answer's words about who leads. */

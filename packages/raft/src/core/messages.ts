@@ -5,7 +5,7 @@
 import type { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
-import type { RefusedVotes } from './refused-votes.ts';
+import type { RejectedVotes } from './rejected-votes.ts';
 import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
 import type { VersionRange } from './voter-set.ts';
 
@@ -140,7 +140,7 @@ export interface DescribeQuorumResponse extends LeaderInfo {
   readonly voters: readonly DescribedReplica[];
   readonly observers: readonly DescribedReplica[];
   readonly nodes: readonly { readonly id: number; readonly endpoints: readonly Endpoint[] }[];
-  readonly refusedVotes: ReturnType<RefusedVotes['asOf']>;
+  readonly rejectedVotes: ReturnType<RejectedVotes['asOf']>;
 }
 
 /** Asks a node that wants to be a voter which levels of kraft.version it speaks. */

@@ -31,7 +31,7 @@ import {
   onFetchSnapshotResponse,
   onSnapshotInstalled,
   onSnapshotPartOpened,
-  onSnapshotRefused,
+  onSnapshotRejected,
 } from './snapshot-fetch.ts';
 import { restore } from './restore.ts';
 import type { Leader, RoleState } from './states.ts';
@@ -109,7 +109,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
   }
 
   /** Why kraft.version can not be raised to that in the epoch; undefined when it can, or is there already. */
-  refuseKraftVersion({ epoch, version }: { readonly epoch: number; readonly version: number }): string | undefined {
+  rejectKraftVersion({ epoch, version }: { readonly epoch: number; readonly version: number }): string | undefined {
     const leader = this.#leaderOf(epoch);
     if (leader === undefined) return `this node does not lead the quorum in epoch ${epoch}`;
     const plan = planKraftVersion(this.#member, leader, version);
@@ -172,8 +172,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
         return onSnapshotPartOpened(member, input.id, input.position);
       case 'snapshotInstalled':
         return onSnapshotInstalled(member, input);
-      case 'snapshotRefused':
-        return onSnapshotRefused(member, input.id, input.detail);
+      case 'snapshotRejected':
+        return onSnapshotRejected(member, input.id, input.detail);
       default:
         return unreachable(input);
     }

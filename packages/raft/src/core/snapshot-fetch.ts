@@ -102,8 +102,8 @@ function restartLog(
   member.emit({ kind: 'commit', highWatermark: log.highWatermark });
 }
 
-export function onSnapshotRefused(member: Member, id: OffsetAndEpoch, detail: string): void {
-  member.note('warn', 'a fetched snapshot was refused; it will be fetched anew', { offset: id.offset, detail });
+export function onSnapshotRejected(member: Member, id: OffsetAndEpoch, detail: string): void {
+  member.note('warn', 'a fetched snapshot was rejected; it will be fetched anew', { offset: id.offset, detail });
   const { role, now, config } = member;
   if (transferOf(member, id) === undefined || role.role !== 'follower') return;
   role.snapshot = undefined;

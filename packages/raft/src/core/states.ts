@@ -26,7 +26,7 @@ export interface Follower {
   readonly voted: ReplicaKey | undefined;
   /** When the leader counts as lost. */
   fetchDeadline: number;
-  /** From then on it refuses pre-votes: its leader lives. */
+  /** From then on it rejects pre-votes: its leader lives. */
   hasFetched: boolean;
   /** Fetches that failed since the last one that worked, and since when. */
   failures: number;
@@ -70,7 +70,7 @@ export interface Candidate {
 
 export interface Votes {
   readonly granted: Map<number, ReplicaKey>;
-  readonly refused: Set<number>;
+  readonly rejected: Set<number>;
 }
 
 export interface Leader {

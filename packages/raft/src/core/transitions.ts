@@ -1,10 +1,10 @@
 /**
  * The only places where a member's state becomes another one.
  *
- *                        ┌────────────── refused, or time is up ─────────────┐
+ *                        ┌────────────── rejected, or time is up ─────────────┐
  *                        ▼                                                    │
  *   Unattached ──▶ Prospective ── majority of pre-votes ──▶ Candidate ────────┤
- *     ▲    │ time     ▲   │ refused                            │ majority     │
+ *     ▲    │ time     ▲   │ rejected                            │ majority     │
  *     │    │ is up    │   ▼                                    ▼              │
  *     │    └──────▶ Follower (where it had a leader)         Leader            │
  *     │ leader found  ▲                                        │ quorum lost,  │
@@ -84,7 +84,7 @@ export function becomeProspective(member: Member): void {
     epoch: role.epoch,
     leader: role.role === 'follower' ? role : undefined,
     voted: voteOf(member),
-    votes: { granted: new Map([[local.id, local]]), refused: new Set() },
+    votes: { granted: new Map([[local.id, local]]), rejected: new Set() },
     electionDeadline: member.randomDeadline(member.config.electionTimeoutMs),
   });
 }
@@ -96,7 +96,7 @@ export function becomeCandidate(member: Member): void {
   become(member, {
     role: 'candidate',
     epoch: role.epoch + 1,
-    votes: { granted: new Map([[local.id, local]]), refused: new Set() },
+    votes: { granted: new Map([[local.id, local]]), rejected: new Set() },
     electionDeadline: member.randomDeadline(member.config.electionTimeoutMs),
   });
 }

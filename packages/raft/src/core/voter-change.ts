@@ -21,14 +21,14 @@ import type { Leader, VoterChange } from './states.ts';
 import { supportedKraftVersions, type VersionRange, type Voter, type VoterSet } from './voter-set.ts';
 
 type ChangeKind = VoterChangeResponse['kind'];
-type Refusal = { readonly error: ErrorCode; readonly detail: string } | undefined;
+type Rejection = { readonly error: ErrorCode; readonly detail: string } | undefined;
 
 export function handleAddVoter(member: Member, token: number, request: AddVoterRequest): void {
   const { voter, endpoints, ackWhenCommitted } = request;
   const { role, log } = member;
-  if (role.role !== 'leader') return refuseAsNoLeader(member, token, 'addVoter');
-  const refusal = refuseChange(member, role);
-  if (refusal !== undefined) return respond(member, token, 'addVoter', refusal);
+  if (role.role !== 'leader') return rejectAsNoLeader(member, token, 'addVoter');
+  const rejection = rejectChange(member, role);
+  if (rejection !== undefined) return respond(member, token, 'addVoter', rejection);
   if (voter.id < 0 || !isReachable(member, request)) {
     return respond(member, token, 'addVoter', invalid(`a voter needs an id and ${neededListener(member)}`));
   }
@@ -44,9 +44,9 @@ export function handleAddVoter(member: Member, token: number, request: AddVoterR
 
 export function handleRemoveVoter(member: Member, token: number, { voter }: RemoveVoterRequest): void {
   const { role, log } = member;
-  if (role.role !== 'leader') return refuseAsNoLeader(member, token, 'removeVoter');
-  const refusal = refuseChange(member, role);
-  if (refusal !== undefined) return respond(member, token, 'removeVoter', refusal);
+  if (role.role !== 'leader') return rejectAsNoLeader(member, token, 'removeVoter');
+  const rejection = rejectChange(member, role);
+  if (rejection !== undefined) return respond(member, token, 'removeVoter', rejection);
   const known = log.voters.get(voter.id);
   if (known === undefined || known.directoryId !== voter.directoryId) {
     const detail = `${replicaName(voter)} is not a voter`;
@@ -81,8 +81,8 @@ export function handleUpdateVoter(member: Member, token: number, request: Update
     role.voterUpdates.set(voter.id, { ...voter, endpoints, kraftVersions });
     return respond(member, token, 'updateVoter');
   }
-  const refusal = refuseChange(member, role) ?? refuseVersions(member, kraftVersions);
-  if (refusal !== undefined) return respond(member, token, 'updateVoter', refusal);
+  const rejection = rejectChange(member, role) ?? rejectVersions(member, kraftVersions);
+  if (rejection !== undefined) return respond(member, token, 'updateVoter', rejection);
   const updated: Voter = { ...voter, endpoints, kraftVersions };
   appendVoters(member, role, log.voters.with(updated));
   respond(member, token, 'updateVoter');
@@ -184,7 +184,7 @@ function tryAdd(member: Member, role: Leader, change: VoterChange & { readonly k
   const { voter, endpoints, kraftVersions } = change;
   const pending = role.voterChange;
   if (pending === undefined) return;
-  const unfit = refuseVersions(member, kraftVersions) ?? refuseChange(member, role, pending);
+  const unfit = rejectVersions(member, kraftVersions) ?? rejectChange(member, role, pending);
   if (unfit !== undefined) return finish(member, role, pending, unfit);
   if (!isCaughtUp(member, role, voter)) return;
   pending.offset = appendVoters(member, role, member.log.voters.with({ ...voter, endpoints, kraftVersions }));
@@ -192,9 +192,9 @@ function tryAdd(member: Member, role: Leader, change: VoterChange & { readonly k
   if (!change.ackWhenCommitted) finish(member, role, pending);
 }
 
-function finish(member: Member, role: Leader, change: VoterChange, refusal?: Refusal): void {
+function finish(member: Member, role: Leader, change: VoterChange, rejection?: Rejection): void {
   role.voterChange = undefined;
-  respond(member, change.token, change.kind, refusal);
+  respond(member, change.token, change.kind, rejection);
 }
 
 function appendVoters(member: Member, role: Leader, voters: VoterSet): number {
@@ -207,7 +207,7 @@ function appendVoters(member: Member, role: Leader, voters: VoterSet): number {
   return offset;
 }
 
-function refuseChange(member: Member, role: Leader, own?: VoterChange): Refusal {
+function rejectChange(member: Member, role: Leader, own?: VoterChange): Rejection {
   const { log } = member;
   if (!isHighWatermarkKnown(member, role)) return timedOut('the leader does not know yet what is committed');
   if (log.kraftVersion < 1) {
@@ -221,26 +221,26 @@ function refuseChange(member: Member, role: Leader, own?: VoterChange): Refusal 
   return undefined;
 }
 
-function refuseVersions({ log }: Member, { min, max }: { min: number; max: number }): Refusal {
+function rejectVersions({ log }: Member, { min, max }: { min: number; max: number }): Rejection {
   if (min <= log.kraftVersion && log.kraftVersion <= max) return undefined;
   return invalid(`the voter speaks kraft.version ${min} to ${max}, in force is ${log.kraftVersion}`);
 }
 
-function timedOut(detail: string): Refusal {
+function timedOut(detail: string): Rejection {
   return { error: ErrorCode.REQUEST_TIMED_OUT, detail };
 }
 
-function invalid(detail: string): Refusal {
+function invalid(detail: string): Rejection {
   return { error: ErrorCode.INVALID_REQUEST, detail };
 }
 
-function refuseAsNoLeader(member: Member, token: number, kind: ChangeKind): void {
+function rejectAsNoLeader(member: Member, token: number, kind: ChangeKind): void {
   respond(member, token, kind, {
     error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
     detail: 'this node does not lead the quorum',
   });
 }
 
-function respond(member: Member, token: number, kind: ChangeKind, refusal?: Refusal): void {
-  member.answer(token, { ...member.leaderInfo(refusal?.error), kind, detail: refusal?.detail });
+function respond(member: Member, token: number, kind: ChangeKind, rejection?: Rejection): void {
+  member.answer(token, { ...member.leaderInfo(rejection?.error), kind, detail: rejection?.detail });
 }

@@ -1,6 +1,6 @@
 /** DescribeQuorum v0-2 on the wire. Ages, which are on the monotonic clock, become times of day here. */
 import { ErrorCode, errorName, type DescribeQuorum, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import type { RefusedVote, RefusedVotes } from '../core/refused-votes.ts';
+import type { RejectedVote, RejectedVotes } from '../core/rejected-votes.ts';
 import type { DescribedReplica, DescribeQuorumResponse } from '../core/messages.ts';
 import { listenersOf, metadataTopic, onlyPartition } from './common.ts';
 
@@ -12,7 +12,7 @@ export function writeDescribeResponse(
   answer: DescribeQuorumResponse,
   wallNow: number,
 ): ResponseInputOf<typeof DescribeQuorum> {
-  const { error, leaderId, leaderEpoch, highWatermark, voters, observers, nodes, refusedVotes } = answer;
+  const { error, leaderId, leaderEpoch, highWatermark, voters, observers, nodes, rejectedVotes } = answer;
   const timeOf = (ageMs: number): number => (ageMs === Infinity ? -1 : Math.floor(wallNow - ageMs));
   const replica = ({ id, directoryId, logEndOffset, lastFetchAgeMs, lastCaughtUpAgeMs }: DescribedReplica) => ({
     replicaId: id,
@@ -24,7 +24,7 @@ export function writeDescribeResponse(
   const partition = {
     partitionIndex: 0,
     errorCode: error,
-    errorMessage: error === ErrorCode.NONE ? refusalsText(refusedVotes, wallNow) : errorName(error),
+    errorMessage: error === ErrorCode.NONE ? rejectionsText(rejectedVotes, wallNow) : errorName(error),
     leaderId,
     leaderEpoch,
     highWatermark,
@@ -39,20 +39,20 @@ export function writeDescribeResponse(
   };
 }
 
-export interface ToldRefusal extends RefusedVote {
+export interface ToldRejection extends RejectedVote {
   /** Milliseconds since 1970. */
   readonly time: number;
 }
 
 /** Kafka has no field for them, and shows this one only with an error. */
-function refusalsText(refused: ReturnType<RefusedVotes['asOf']>, wallNow: number): string | null {
-  if (refused.length === 0) return null;
+function rejectionsText(rejected: ReturnType<RejectedVotes['asOf']>, wallNow: number): string | null {
+  if (rejected.length === 0) return null;
   return JSON.stringify(
-    refused.map(({ ageMs, ...one }): ToldRefusal => ({ ...one, time: Math.floor(wallNow - ageMs) })),
+    rejected.map(({ ageMs, ...one }): ToldRejection => ({ ...one, time: Math.floor(wallNow - ageMs) })),
   );
 }
 
 /** From the message of a partition that is described without an error; a quorum of Kafka tells none. */
-export function refusalsIn(message: string | null): readonly ToldRefusal[] {
-  return message?.startsWith('[') === true ? (JSON.parse(message) as readonly ToldRefusal[]) : [];
+export function rejectionsIn(message: string | null): readonly ToldRejection[] {
+  return message?.startsWith('[') === true ? (JSON.parse(message) as readonly ToldRejection[]) : [];
 }

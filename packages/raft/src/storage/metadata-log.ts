@@ -49,7 +49,7 @@ export class MetadataLog {
     const bytes = encodeBatch(batch, timestamp);
     const outcome = this.#log.append(bytes, { origin: 'raft', leaderEpoch: batch.epoch, wallNow: timestamp });
     assert(outcome.kind !== 'duplicate', 'the metadata log has no idempotent producers');
-    if (outcome.kind === 'refused') {
+    if (outcome.kind === 'rejected') {
       this.#lose(batch.baseOffset, outcome.detail);
       return undefined;
     }

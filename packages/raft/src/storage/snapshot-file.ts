@@ -1,7 +1,7 @@
 /**
  * Reading a snapshot: record batches one after the other, the first framed by a SnapshotHeader, the last by a
  * SnapshotFooter (KIP-630). A file that is cut off, has a wrong checksum, lacks header or footer, or goes on behind the
- * footer is refused as a whole.
+ * footer is rejected as a whole.
  */
 import { Chunks, type Disk } from '@tidelog/core';
 import { batchHeaderLength, readBatchHeader, recordsOf, verifyCrc, type BatchHeader } from '@tidelog/protocol';

@@ -47,7 +47,7 @@ test.each([
   ['{"leaderEpoch":1,"data_version":9}', 'data_version 9'],
   ['{"leaderEpoch":"x","data_version":1}', 'leaderEpoch'],
   ['{"votedId":1,"votedDirectoryId":"?","data_version":1}', 'votedDirectoryId'],
-])('a damaged quorum-state %j is refused', (text, complaint) => {
+])('a damaged quorum-state %j is rejected', (text, complaint) => {
   const { disk } = emptyDisk();
   disk.replaceFile('/a/quorum-state', Buffer.from(text));
   expect(() => new QuorumStateFile(disk, directory).read()).toThrow(complaint);
@@ -81,7 +81,7 @@ test('a fetched snapshot is put together from its pieces, goes on after a restar
   expect(second.load()).toEqual([id]);
 });
 
-test('a snapshot that is cut off, changed anywhere or longer than it says is refused and removed', async () => {
+test('a snapshot that is cut off, changed anywhere or longer than it says is rejected and removed', async () => {
   const { id, bytes } = await someSnapshot();
   const world = emptyDisk();
   const store = new SnapshotStore(world, directory);

@@ -103,7 +103,7 @@ export class DirectTransport implements Transport {
 
   async send<A extends Api>({ to, api, request }: TransportCall<A>): Promise<ResponseOf<A>> {
     const node = this.nodes.get(to.port);
-    if (node === undefined || this.cut.has(to.port)) throw new Error(`port ${to.port} refuses connections`);
+    if (node === undefined || this.cut.has(to.port)) throw new Error(`port ${to.port} rejects connections`);
     const apiVersion = api.latestStable;
     const decoded = api.request.decode(api.request.encode(request, apiVersion), apiVersion);
     const response = await answer(node, api, decoded, {

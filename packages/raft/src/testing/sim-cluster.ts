@@ -288,8 +288,8 @@ export class SimCluster {
     const target = this.#target(to);
     this.#transmit(member, target, () => {
       if (target.core === undefined) {
-        const refused = { kind: 'requestFailed', correlation, detail: 'refused' } as const;
-        this.#at(member, 1, () => this.step(member, refused), life);
+        const rejected = { kind: 'requestFailed', correlation, detail: 'rejected' } as const;
+        this.#at(member, 1, () => this.step(member, rejected), life);
         return;
       }
       const token = this.#nextToken++;

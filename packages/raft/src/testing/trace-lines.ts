@@ -49,7 +49,7 @@ function describeRequest(request: Extract<RaftEffect, { kind: 'send' }>['request
 function describeAnswer(answer: Answer): string {
   const error = answer.error === ErrorCode.NONE ? '' : ` error=${answer.error}`;
   const who = `leader=${answer.leaderId}@${answer.leaderEpoch}`;
-  if (answer.kind === 'vote') return `vote ${answer.granted ? 'granted' : 'refused'} ${who}${error}`;
+  if (answer.kind === 'vote') return `vote ${answer.granted ? 'granted' : 'rejected'} ${who}${error}`;
   if (answer.kind !== 'fetch') return `${answer.kind} ${who}${error}`;
   const { read, diverging, snapshotId, highWatermark } = answer;
   const what = read

@@ -1,6 +1,6 @@
 /**
  * Which tokens of OAUTHBEARER are good: signed by a key of the issuer's (a JWKS at a URL or in a file), for this
- * cluster and in time. Everything that cannot be checked is refused. Only signatures that need the issuer's private key
+ * cluster and in time. Everything that cannot be checked is rejected. Only signatures that need the issuer's private key
  * count, so that neither `alg=none` nor a public key taken for a shared secret opens anything.
  */
 import { fileURLToPath } from 'node:url';
@@ -82,10 +82,10 @@ export function tokenCheck(reader: ConfigReader, listener: string, world: World)
       const currentDate = new Date(world.clock.wall());
       const { payload } = await jwtVerify(token, await getKey, { ...options, currentDate });
       const user = payload[userClaim];
-      if (typeof user !== 'string' || user === '') return { refused: `the token's ${userClaim} is not a name` };
+      if (typeof user !== 'string' || user === '') return { rejected: `the token's ${userClaim} is not a name` };
       return { user, expiresAt: (payload.exp ?? 0) * 1000 };
     } catch (error) {
-      return { refused: reasonOf(error) };
+      return { rejected: reasonOf(error) };
     }
   };
 }

@@ -42,7 +42,7 @@ export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): 
     const all = reader.list(key).map((mechanism) => mechanismOf(mechanism, key));
     for (const mechanism of all) {
       for (const plugIn of plugInsOf(mechanism)) {
-        refuseForeignCode(reader, reader.saslKeyFor({ listener: name, mechanism }, plugIn));
+        rejectForeignCode(reader, reader.saslKeyFor({ listener: name, mechanism }, plugIn));
       }
     }
     if (all.includes('OAUTHBEARER')) checkTokenSettings(reader, name);
@@ -53,7 +53,7 @@ export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): 
     offered.set(name, all);
   }
   // Principals are named at every listener, also at one without a login.
-  for (const name of own) refuseForeignCode(reader, reader.keyFor(name, 'principal.builder.class'));
+  for (const name of own) rejectForeignCode(reader, reader.keyFor(name, 'principal.builder.class'));
   return { offered, used };
 }
 
@@ -79,7 +79,7 @@ function plugInsOf(mechanism: SaslMechanism): readonly string[] {
 const known = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|authenticator)\./;
 
 /** A class that decides who may log in cannot run here, and without it others could. */
-function refuseForeignCode(reader: ConfigReader, key: string): void {
+function rejectForeignCode(reader: ConfigReader, key: string): void {
   const value = reader.texts.get(key)?.trim() ?? '';
   if (value === '' || known.test(value)) return;
   throw new ConfigError(key, `${key}: code in Java that decides who may log in cannot run here: leave it out`);

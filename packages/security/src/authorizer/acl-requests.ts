@@ -7,17 +7,17 @@ import { ErrorCode, lazyList, type DescribeAcls, type ResponseInputOf } from '@t
 import { clusterResource, type AuthorizationContext, type Authorizer, type Operation } from './authorizer.ts';
 import { aclMatcher, type AclFilter } from './core/acl-filter.ts';
 
-export interface AclRefusal {
+export interface AclRejection {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string;
 }
 
 /** Why a request about ACLs is not served at all; undefined when it is. */
-export function refuseAclRequest(
+export function rejectAclRequest(
   authorizer: Authorizer,
   context: AuthorizationContext,
   operation: Operation,
-): AclRefusal | undefined {
+): AclRejection | undefined {
   if (authorizer.allowsAll) {
     const errorMessage = 'No Authorizer is configured: set authorizer.class.name on brokers and controllers.';
     return { errorCode: ErrorCode.SECURITY_DISABLED, errorMessage };
@@ -39,8 +39,8 @@ export function answerDescribeAcls(
   filter: AclFilter,
   context: AuthorizationContext,
 ): Response {
-  const refused = refuseAclRequest(authorizer, context, 'DESCRIBE');
-  if (refused !== undefined) return { ...refused, resources: [] };
+  const rejected = rejectAclRequest(authorizer, context, 'DESCRIBE');
+  if (rejected !== undefined) return { ...rejected, resources: [] };
   const isWanted = aclMatcher(filter);
   if (isWanted === undefined) return { ...unknownFilter, resources: [] };
   const byPattern = new Map<string, AclImage[]>();
@@ -58,7 +58,7 @@ export function answerDescribeAcls(
   return { errorCode: ErrorCode.NONE, errorMessage: null, resources };
 }
 
-export const unknownFilter: AclRefusal = {
+export const unknownFilter: AclRejection = {
   errorCode: ErrorCode.INVALID_REQUEST,
   errorMessage: 'The filter has a resource type, pattern type, operation or permission type that is not known here.',
 };

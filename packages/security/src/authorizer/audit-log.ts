@@ -1,5 +1,5 @@
 /**
- * What was refused (info) and allowed (debug), for whoever has to answer for it or to find out why a client is refused.
+ * What was rejected (info) and allowed (debug), for whoever has to answer for it or to find out why a client is rejected.
  * A client that tries again and again is one line a second, which says how often; so many different lines a second are
  * written at most, and the next one says how many were left out.
  */

@@ -1,4 +1,4 @@
-/** Who decides who may do what, as `server.properties` has it. An authorizer that is not known is refused. */
+/** Who decides who may do what, as `server.properties` has it. An authorizer that is not known is rejected. */
 import { allowEveryoneKey, authorizerKeys, ConfigError, superUsersKey, type ConfigReader } from '@tidelog/config';
 import { superUsersOf } from './standard-authorizer.ts';
 
@@ -44,7 +44,7 @@ export function authorizerWarnings(
   if (nodeListeners.length === 0 || allowEveryoneIfNoAclFound) return [];
   const listeners = nodeListeners.join(' and ');
   return [
-    `other nodes come as ${anonymous} over the PLAINTEXT listener ${listeners}, and are refused unless an ACL allows ` +
+    `other nodes come as ${anonymous} over the PLAINTEXT listener ${listeners}, and are rejected unless an ACL allows ` +
       `it CLUSTER_ACTION: let them authenticate, or add ${anonymous} to ${superUsersKey}`,
   ];
 }

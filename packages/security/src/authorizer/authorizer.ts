@@ -22,7 +22,7 @@ export interface AuthorizationContext {
 }
 
 /**
- * Why somebody asks: for `access` to what the request names, or to `filter` what is shown of many. Only a refused
+ * Why somebody asks: for `access` to what the request names, or to `filter` what is shown of many. Only a rejected
  * access is an attempt that an operator wants to hear of.
  */
 export type Purpose = 'access' | 'filter';

@@ -52,7 +52,7 @@ test('before the ACLs are loaded only super users pass', () => {
   expect([may('admin'), may('alice'), may('bob')]).toEqual([true, true, false]);
 });
 
-test('a refusal is one line that names who, what and why, and says how often', () => {
+test('a rejection is one line that names who, what and why, and says how often', () => {
   const { may, load, lines, after } = start();
   load();
   for (let i = 0; i < 100; i++) may('bob');
@@ -75,7 +75,7 @@ test('a refusal is one line that names who, what and why, and says how often', (
   ]);
 });
 
-test('many different refusals are few lines', () => {
+test('many different rejections are few lines', () => {
   const { may, load, lines } = start();
   load();
   for (let i = 0; i < 10_000; i++) may('bob', `topic-${i}`);
@@ -94,6 +94,6 @@ test('what is allowed is said where debug lines are written', () => {
   ]);
 });
 
-test('a super user that is no principal is refused, with what to write', () => {
+test('a super user that is no principal is rejected, with what to write', () => {
   expect(() => superUsersOf('admin')).toThrow('"admin" is no principal: write User:admin');
 });

@@ -116,7 +116,7 @@ export class ClientQuotas implements MetadataPublisher {
 
   /**
    * A connection from that address was accepted: how long it has to wait before it is served. Those that would wait for
-   * longer than that do not count: they are refused.
+   * longer than that do not count: they are rejected.
    */
   connectionWaitMs(remoteAddress: string, patienceMs: Millis): Millis {
     if (this.#connections.isOff) return 0;

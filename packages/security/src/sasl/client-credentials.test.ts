@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { clientCredentials } from './client-credentials.ts';
 
-test('a token is asked for once as long as it is good, and again after a refusal', async () => {
+test('a token is asked for once as long as it is good, and again after a rejection', async () => {
   const asked: string[] = [];
   const server = createServer((request, response) => {
     const isKnown = request.headers.authorization === `Basic ${Buffer.from('me:hush').toString('base64')}`;

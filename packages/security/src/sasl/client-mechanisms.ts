@@ -67,8 +67,8 @@ export function bearerLogin(token: (server: ServerAddress) => Promise<Token>): C
         const text = error instanceof Error ? error.message : String(error);
         throw new NetworkError('connect', `no token for ${server.host}:${server.port} could be had: ${text}`, error);
       });
-      const refusal = yield bearerMessage(value, extensions);
-      if (refusal.length > 0) yield bearerRegret;
+      const rejection = yield bearerMessage(value, extensions);
+      if (rejection.length > 0) yield bearerRegret;
     },
   };
 }

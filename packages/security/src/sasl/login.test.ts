@@ -41,7 +41,7 @@ const sasl: SaslOptions = {
     plainMechanism((user) => users.get(user)),
     scramMechanism('SCRAM-SHA-512', { users: scramUsers, tokens, random: world.random }),
     bearerMechanism(async (token) => {
-      if (token !== 'good') return { refused: 'the token is not good' };
+      if (token !== 'good') return { rejected: 'the token is not good' };
       return { user: 'carol', expiresAt: world.clock.wall() + 60_000 };
     }),
   ],
@@ -166,7 +166,7 @@ test('a login that fails is told once, with what to do, and nothing is served', 
     expect(error.message).toContain('check the user and the password or token');
   }
   expect(running.bench.started).toEqual([]);
-  expect(running.log.complaints[0]).toBe('login refused: the password is wrong');
+  expect(running.log.complaints[0]).toBe('login rejected: the password is wrong');
 });
 
 test('a login that fails is answered late, and the connection ends', async () => {
@@ -179,7 +179,7 @@ test('a login that fails is answered late, and the connection ends', async () =>
   await until(() => client.ended);
 });
 
-test('a mechanism that is not offered is refused with those that are', async () => {
+test('a mechanism that is not offered is rejected with those that are', async () => {
   const error = await errorOf(
     connection(await start(), { ...plainLogin(alice), name: 'GSSAPI' }).send(Heartbeat, beat),
   );
@@ -187,14 +187,14 @@ test('a mechanism that is not offered is refused with those that are', async () 
   expect(error.message).toContain('PLAIN, SCRAM-SHA-512, OAUTHBEARER');
 });
 
-test('SASL where none is asked for is refused, and the other way round', async () => {
+test('SASL where none is asked for is rejected, and the other way round', async () => {
   const plaintext = await startListener();
   toClose.push({ close: () => plaintext.listener.stop({ graceMs: 0 }) });
   const error = await errorOf(connection(plaintext, plainLogin(alice)).send(Heartbeat, beat));
   expect(error.message).toContain('does not ask for SASL');
   const running = await start();
-  const refusal = await errorOf(connection(running, undefined).send(Heartbeat, beat));
-  expect(refusal.message).toContain('closed the connection at the first request: it may ask for a login');
+  const rejection = await errorOf(connection(running, undefined).send(Heartbeat, beat));
+  expect(rejection.message).toContain('closed the connection at the first request: it may ask for a login');
   expect(running.log.complaints[0]).toContain('the client has not logged in: its security.protocol has no SASL');
 });
 
@@ -277,7 +277,7 @@ test('who logs in again goes on as the same user, or not at all (KIP-368)', asyn
   expect(await logIn(client, 'bob')).toMatchObject({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED });
   await until(() => client.ended);
   expect(running.log.complaints).toEqual([
-    'login refused: the connection belongs to User:alice and cannot go over to User:bob',
+    'login rejected: the connection belongs to User:alice and cannot go over to User:bob',
   ]);
 });
 

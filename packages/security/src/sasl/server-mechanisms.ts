@@ -9,7 +9,7 @@ import {
   type ServerMechanism,
   type ServerStep,
 } from '@tidelog/net';
-import { bearerRefusal, bearerRegret, readBearerMessage } from './core/oauthbearer.ts';
+import { bearerRejection, bearerRegret, readBearerMessage } from './core/oauthbearer.ts';
 import { checkPlain } from './core/plain.ts';
 import type { ScramCredential, ScramHash, ScramMechanism } from './core/scram-messages.ts';
 import { ScramServer, tokenIdOf, type ScramUsers } from './core/scram-server.ts';
@@ -89,10 +89,10 @@ class ScramExchange implements ServerExchange {
   }
 }
 
-/** What a token says, once it has been checked; or why it is refused. */
+/** What a token says, once it has been checked; or why it is rejected. */
 export type TokenVerdict =
   | { readonly user: string; /** In milliseconds since 1970. */ readonly expiresAt: number }
-  | { readonly refused: string };
+  | { readonly rejected: string };
 
 export type CheckToken = (token: string) => Promise<TokenVerdict>;
 
@@ -102,16 +102,16 @@ export function bearerMechanism(check: CheckToken): ServerMechanism {
 
 class BearerExchange implements ServerExchange {
   readonly #check: CheckToken;
-  #refusal: string | undefined;
+  #rejection: string | undefined;
 
   constructor(check: CheckToken) {
     this.#check = check;
   }
 
   respond(bytes: Buffer): ServerStep | Promise<ServerStep> {
-    if (this.#refusal !== undefined) {
+    if (this.#rejection !== undefined) {
       const isRegret = bytes.equals(bearerRegret);
-      return failed(isRegret ? this.#refusal : `${this.#refusal} (and the client did not take that for an answer)`);
+      return failed(isRegret ? this.#rejection : `${this.#rejection} (and the client did not take that for an answer)`);
     }
     const message = readBearerMessage(bytes);
     return message === undefined ? failed('the OAUTHBEARER message is malformed') : this.#judge(message);
@@ -119,9 +119,9 @@ class BearerExchange implements ServerExchange {
 
   async #judge({ token, authorizationId }: { token: string; authorizationId: string }): Promise<ServerStep> {
     const verdict = await this.#check(token);
-    if ('refused' in verdict) {
-      this.#refusal = verdict.refused;
-      return challenge(bearerRefusal);
+    if ('rejected' in verdict) {
+      this.#rejection = verdict.rejected;
+      return challenge(bearerRejection);
     }
     const { user, expiresAt } = verdict;
     if (authorizationId === '' || authorizationId === user) return authenticated(user, { expiresAt });

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 
 const key = 'listener.name.plaintext.ssl.keystore';
 
-test('a running broker takes another certificate, and refuses one that it cannot use', async () => {
+test('a running broker takes another certificate, and rejects one that it cannot use', async () => {
   const settings = {
     'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
     'ssl.keystore.type': 'PEM',

@@ -1,6 +1,6 @@
 /**
  * IncrementalAlterConfigs or AlterConfigs that sets other certificates for a listener of this broker: they are tried
- * here before the controller hears of them, as in Kafka. What cannot be used is refused, with the reason, and not
+ * here before the controller hears of them, as in Kafka. What cannot be used is rejected, with the reason, and not
  * written down.
  */
 import { ConfigError, ConfigResourceType, type ConfigTexts } from '@tidelog/config';

@@ -64,5 +64,5 @@ test('the warning comes once a day', async () => {
 
 test('of a certificate that has expired the warning says so', async () => {
   const warningsAt = await watched();
-  expect(await warningsAt(expiresAt + 1)).toEqual([expect.stringContaining('has expired, and clients refuse it')]);
+  expect(await warningsAt(expiresAt + 1)).toEqual([expect.stringContaining('has expired, and clients reject it')]);
 });

@@ -43,7 +43,7 @@ export function watchCertificates(
     const today = Math.floor(now / dayMs);
     if (days >= warnBeforeDays || toldOn.get(listener) === today) return;
     toldOn.set(listener, today);
-    const when = days < 0 ? 'has expired, and clients refuse it' : `expires in ${days} days`;
+    const when = days < 0 ? 'has expired, and clients reject it' : `expires in ${days} days`;
     logger.warn({ listener }, `the certificate of ${listener} ${when}: replace its file, which is read while running`);
   };
   const refresh = async (listener: string, certificates: ListenerCertificates): Promise<void> => {

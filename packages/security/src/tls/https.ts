@@ -46,7 +46,7 @@ function renewCertificates(server: Server, { options }: ListenerTls): void {
 
 /**
  * A connection too many takes the place of the one that has been idle longest, or where none is idle of the one whose
- * last answer is oldest. Refusing it would let silent connections lock out the liveness probe.
+ * last answer is oldest. Rejecting it would let silent connections lock out the liveness probe.
  */
 function limitConnections(server: FastifyInstance['server']): void {
   // Longest idle first. By their addresses, since with TLS a request has another socket than its connection.

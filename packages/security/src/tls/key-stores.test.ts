@@ -93,6 +93,6 @@ test.each([
     'is not PEM, which ssl.truststore.type says',
   ],
   [{ 'ssl.truststore.certificates': 'nothing' }, 'there is no certificate in it'],
-])('%o is refused with a reason', async (settings, reason) => {
+])('%o is rejected with a reason', async (settings, reason) => {
   await expect(stores(settings)).rejects.toThrow(reason);
 });

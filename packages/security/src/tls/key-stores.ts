@@ -1,6 +1,6 @@
 /**
  * Who this side is and whom it trusts, from what the `ssl.keystore.*` and `ssl.truststore.*` keys name: PEM in a file
- * or in the settings, or PKCS#12. Java's own format (JKS) is refused with the way to convert it.
+ * or in the settings, or PKCS#12. Java's own format (JKS) is rejected with the way to convert it.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { ConfigError } from '@tidelog/config';
@@ -40,24 +40,24 @@ export function storeFiles(ssl: SslTexts): string[] {
 async function readKeyStore(ssl: SslTexts, readFile: ReadFile): Promise<KeyStoreContent | undefined> {
   const inline = ssl.of('ssl.keystore.key');
   const key = inline === '' ? 'ssl.keystore.location' : 'ssl.keystore.key';
-  const refuse = (why: string): never => refused(ssl, key, why);
+  const reject = (why: string): never => rejected(ssl, key, why);
   const text = inline === '' ? undefined : `${inline}\n${ssl.of('ssl.keystore.certificate.chain')}`;
   const content = text === undefined ? await readFileOf(files.keystore, ssl, readFile) : contentOfPem(text);
   if (content === undefined) return undefined;
-  if (content.key === undefined) return refuse('there is no private key in it');
-  if (content.certificates.length === 0) return refuse('there is no certificate with the private key');
+  if (content.key === undefined) return reject('there is no private key in it');
+  if (content.certificates.length === 0) return reject('there is no certificate with the private key');
   // Decrypted here: whether the password fits is told at the start, and the key is read only once.
   const passphrase = ssl.of('ssl.key.password') || ssl.of('ssl.keystore.password');
   try {
     const secret = createPrivateKey({ key: content.key, ...(passphrase !== '' && { passphrase }) });
     const [certificate = ''] = content.certificates;
     if (!new X509Certificate(certificate).checkPrivateKey(secret)) {
-      return refuse('the first certificate does not belong to the private key');
+      return reject('the first certificate does not belong to the private key');
     }
     return { ...content, key: secret.export({ type: 'pkcs8', format: 'pem' }) };
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    return refuse(`the private key cannot be read (ssl.key.password?): ${textOf(error)}`);
+    return reject(`the private key cannot be read (ssl.key.password?): ${textOf(error)}`);
   }
 }
 
@@ -66,7 +66,7 @@ async function readTrustStore(ssl: SslTexts, readFile: ReadFile): Promise<KeySto
   const content = inline === '' ? await readFileOf(files.truststore, ssl, readFile) : contentOfPem(inline);
   if (content?.certificates.length !== 0) return content;
   const key = inline === '' ? 'ssl.truststore.location' : 'ssl.truststore.certificates';
-  return refused(ssl, key, 'there is no certificate in it');
+  return rejected(ssl, key, 'there is no certificate in it');
 }
 
 const javaKeyStore = 0xfe_ed_fe_ed;
@@ -78,15 +78,15 @@ async function readFileOf(
 ): Promise<KeyStoreContent | undefined> {
   const path = ssl.of(keys.location);
   if (path === '') return undefined;
-  const refuse = (why: string): never => refused(ssl, keys.location, `${path} ${why}`);
+  const reject = (why: string): never => rejected(ssl, keys.location, `${path} ${why}`);
   let bytes: Buffer;
   try {
     bytes = readFile(path);
   } catch (error) {
-    return refuse(`cannot be read: ${textOf(error)}`);
+    return reject(`cannot be read: ${textOf(error)}`);
   }
   if (bytes.length > 4 && bytes.readUInt32BE(0) === javaKeyStore) {
-    return refuse(
+    return reject(
       'is in a format that only Java reads (JKS). Convert it, and name the new file: keytool -importkeystore ' +
         `-srckeystore ${path} -destkeystore ${path.replace(/\.jks$/, '')}.p12 -deststoretype PKCS12`,
     );
@@ -94,13 +94,13 @@ async function readFileOf(
   const blocks = contentOfPem(bytes.toString('latin1'));
   const isPem = blocks.key !== undefined || blocks.certificates.length > 0;
   if (isPem !== (ssl.of(keys.type).toUpperCase() === 'PEM')) {
-    return refuse(isPem ? `is PEM: set ${keys.type}=PEM` : `is not PEM, which ${keys.type} says`);
+    return reject(isPem ? `is PEM: set ${keys.type}=PEM` : `is not PEM, which ${keys.type} says`);
   }
   if (isPem) return blocks;
   try {
     return await readPkcs12(bytes, ssl.of(keys.password));
   } catch (error) {
-    return refuse(`cannot be read as PKCS#12 (${keys.password}?): ${textOf(error)}`);
+    return reject(`cannot be read as PKCS#12 (${keys.password}?): ${textOf(error)}`);
   }
 }
 
@@ -110,7 +110,7 @@ function contentOfPem(text: string): KeyStoreContent {
   return { key, certificates: blocks.filter(({ label }) => label === 'CERTIFICATE').map(({ text }) => text) };
 }
 
-function refused(ssl: SslTexts, key: string, why: string): never {
+function rejected(ssl: SslTexts, key: string, why: string): never {
   const name = ssl.nameOf(key);
   throw new ConfigError(name, `${name}: ${why}`);
 }

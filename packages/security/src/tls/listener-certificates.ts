@@ -129,14 +129,14 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslT
 
 /** A certificate that was mixed up with another one would lock out everybody who looks at the name. */
 function checkSameName(ssl: SslTexts, before: X509Certificate, after: X509Certificate): void {
-  const refuse = (key: string, what: string): never => {
+  const reject = (key: string, what: string): never => {
     throw new ConfigError(key, `the new certificate ${what} than the old one: set ${key}=true if that is meant`);
   };
   const isAllowed = (key: string): boolean => ssl.of(key).toLowerCase() === 'true';
   if (before.subject !== after.subject && !isAllowed('ssl.allow.dn.changes')) {
-    refuse('ssl.allow.dn.changes', 'has another name');
+    reject('ssl.allow.dn.changes', 'has another name');
   }
   const names = (certificate: X509Certificate): string[] => certificate.subjectAltName?.split(', ') ?? [];
   const isMissing = names(before).some((name) => !names(after).includes(name));
-  if (isMissing && !isAllowed('ssl.allow.san.changes')) refuse('ssl.allow.san.changes', 'has fewer alternative names');
+  if (isMissing && !isAllowed('ssl.allow.san.changes')) reject('ssl.allow.san.changes', 'has fewer alternative names');
 }

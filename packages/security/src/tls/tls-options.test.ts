@@ -36,7 +36,7 @@ test.each([
     'has no version with a cipher of ssl.cipher.suites',
   ],
   [{ 'ssl.cipher.suites': 'TLS_NOTHING' }, 'ssl.cipher.suites has TLS_NOTHING, which OpenSSL does not know'],
-])('%o is refused', (settings, reason) => {
+])('%o is rejected', (settings, reason) => {
   const ssl = sslTexts(new Map(Object.entries(settings)));
   expect(() => clientTlsOptions(ssl, {})).toThrow(reason);
 });

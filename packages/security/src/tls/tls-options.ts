@@ -41,18 +41,18 @@ function defaultCiphers(): string[] {
 function algorithms(ssl: SslTexts): Pick<TlsOptions, 'minVersion' | 'maxVersion' | 'ciphers'> {
   const enabled = listOf(ssl, 'ssl.enabled.protocols');
   const strange = enabled.filter((version) => !versions.some((safe) => safe === version));
-  if (strange.length > 0) refuse(ssl, 'ssl.enabled.protocols', `has ${strange.join(', ')}, which is not safe`);
+  if (strange.length > 0) reject(ssl, 'ssl.enabled.protocols', `has ${strange.join(', ')}, which is not safe`);
   const suites = listOf(ssl, 'ssl.cipher.suites').map(openSslName);
   const known = nodeTls().getCiphers();
   const unknown = suites.filter((suite) => !known.includes(suite.toLowerCase()));
-  if (unknown.length > 0) refuse(ssl, 'ssl.cipher.suites', `has ${unknown.join(', ')}, which OpenSSL does not know`);
+  if (unknown.length > 0) reject(ssl, 'ssl.cipher.suites', `has ${unknown.join(', ')}, which OpenSSL does not know`);
   const ciphers = suites.length > 0 ? suites : defaultCiphers();
   // A version whose ciphers are all left out would come with its default ones.
   const allowed = versions.filter((version) => enabled.includes(version) && ciphers.some(isOf(version)));
   const [minVersion] = allowed;
   const maxVersion = allowed.at(-1);
   if (minVersion === undefined || maxVersion === undefined) {
-    return refuse(ssl, 'ssl.enabled.protocols', 'has no version with a cipher of ssl.cipher.suites');
+    return reject(ssl, 'ssl.enabled.protocols', 'has no version with a cipher of ssl.cipher.suites');
   }
   return { minVersion, maxVersion, ciphers: ciphers.join(':') };
 }
@@ -67,7 +67,7 @@ function listOf(ssl: SslTexts, key: string): string[] {
     .filter((item) => item !== '');
 }
 
-function refuse(ssl: SslTexts, key: string, why: string): never {
+function reject(ssl: SslTexts, key: string, why: string): never {
   const name = ssl.nameOf(key);
   throw new ConfigError(name, `${name} ${why}`);
 }

@@ -65,24 +65,24 @@ test('a token of the issuer, for this cluster and in time, is good until it expi
   expect(await check(await signed({ inSeconds: -10 }))).toMatchObject({ user: 'alice' });
 });
 
-test('a token that is expired, for others, of others or nameless is refused', async () => {
-  const refusal = async (wanted: Claims): Promise<unknown> => await check(await signed(wanted));
-  expect(await refusal({ inSeconds: -60 })).toEqual({ refused: 'the token has expired' });
-  expect(await refusal({ audience: 'mail' })).toEqual({ refused: "the token's aud is not the expected one" });
-  expect(await refusal({ issuer: 'https://x' })).toEqual({ refused: "the token's iss is not the expected one" });
-  expect(await refusal({ subject: '' })).toEqual({ refused: "the token's sub is not a name" });
+test('a token that is expired, for others, of others or nameless is rejected', async () => {
+  const rejection = async (wanted: Claims): Promise<unknown> => await check(await signed(wanted));
+  expect(await rejection({ inSeconds: -60 })).toEqual({ rejected: 'the token has expired' });
+  expect(await rejection({ audience: 'mail' })).toEqual({ rejected: "the token's aud is not the expected one" });
+  expect(await rejection({ issuer: 'https://x' })).toEqual({ rejected: "the token's iss is not the expected one" });
+  expect(await rejection({ subject: '' })).toEqual({ rejected: "the token's sub is not a name" });
 });
 
-test('alg=none, a key taken for a shared secret, and the signature of another key are refused', async () => {
-  const untrusted = { refused: 'the token is not signed in a way that can be trusted (its alg)' };
-  expect(await check(claims(new UnsecuredJWT({}), {}).encode())).toHaveProperty('refused');
+test('alg=none, a key taken for a shared secret, and the signature of another key are rejected', async () => {
+  const untrusted = { rejected: 'the token is not signed in a way that can be trusted (its alg)' };
+  expect(await check(claims(new UnsecuredJWT({}), {}).encode())).toHaveProperty('rejected');
   const publicKey = Buffer.from(own.publicKey.export({ type: 'spki', format: 'pem' }));
   const confused = claims(new SignJWT({}), {}).setProtectedHeader({ alg: 'HS256', kid: 'own' });
   expect(await check(await confused.sign(publicKey))).toEqual(untrusted);
-  expect(await check(await signed({}, foreign.privateKey))).toEqual({ refused: "the token's signature is wrong" });
+  expect(await check(await signed({}, foreign.privateKey))).toEqual({ rejected: "the token's signature is wrong" });
   const stranger = await signed({}, foreign.privateKey, 'other');
-  expect(await check(stranger)).toEqual({ refused: "the token is signed by a key that is not among the issuer's" });
-  for (const junk of ['', 'a.b.c', 'good']) expect(await check(junk)).toHaveProperty('refused');
+  expect(await check(stranger)).toEqual({ rejected: "the token is signed by a key that is not among the issuer's" });
+  for (const junk of ['', 'a.b.c', 'good']) expect(await check(junk)).toHaveProperty('rejected');
 });
 
 test('keys come by HTTP too, and without them nobody gets in', async () => {
@@ -94,7 +94,7 @@ test('keys come by HTTP too, and without them nobody gets in', async () => {
   expect(await check(await signed(), url)).toMatchObject({ user: 'alice' });
   await new Promise((closed) => void server.close(closed));
   server.closeAllConnections();
-  expect(await check(await signed(), url)).toHaveProperty('refused');
+  expect(await check(await signed(), url)).toHaveProperty('rejected');
 });
 
 test('a listener whose tokens could not be checked does not open', () => {
@@ -114,6 +114,6 @@ test('a listener whose tokens could not be checked does not open', () => {
 
 test("the audience of a listener's mechanism replaces that of the node", async () => {
   const narrower = { 'listener.name.client.oauthbearer.sasl.oauthbearer.expected.audience': 'shop' };
-  expect(await check(await signed(), narrower)).toEqual({ refused: "the token's aud is not the expected one" });
+  expect(await check(await signed(), narrower)).toEqual({ rejected: "the token's aud is not the expected one" });
   expect(await check(await signed({ audience: 'shop' }), narrower)).toMatchObject({ user: 'alice' });
 });

@@ -52,7 +52,7 @@ test('the limits of a broker can be changed while it runs', async () => {
   const isClosed = async (): Promise<boolean> => {
     const socket = connect({ host, port: Number(port) });
     sockets.push(socket.on('error', () => undefined));
-    // One that is refused is closed at once, one that is let in waits for a request.
+    // One that is rejected is closed at once, one that is let in waits for a request.
     return Promise.race([
       once(socket, 'close').then(() => true),
       new Promise<false>((resolve) => void setTimeout(() => resolve(false), 100)),

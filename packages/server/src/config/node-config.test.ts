@@ -110,7 +110,7 @@ test("Kafka's authorizer is read with its own keys, as a copied server.propertie
   ]);
 });
 
-test('nodes that would refuse each other are warned of at the start', () => {
+test('nodes that would reject each other are warned of at the start', () => {
   const { warnings } = nodeConfigOf(texts({ ...combined, ...standard, 'super.users': 'User:admin' }));
   expect(warnings).toEqual([expect.stringContaining('other nodes come as User:ANONYMOUS over the PLAINTEXT listener')]);
 });

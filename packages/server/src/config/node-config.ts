@@ -12,7 +12,7 @@ import {
   parseHostPorts,
   parsePort,
   parseVoters,
-  refuseUnprotected,
+  rejectUnprotected,
   type Endpoint,
   type Properties,
   type Voter,
@@ -67,13 +67,13 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     }),
   );
   const quorum = checks.run(() => quorumOf(reader));
-  checks.run(() => refuseVotingBroker(nodeId(), roles(), quorum()));
+  checks.run(() => rejectVotingBroker(nodeId(), roles(), quorum()));
   const logDirs = checks.run(() => logDirsOf(reader));
   const httpListener = checks.run(() => httpListenerOf(reader, 'http.listeners'));
   const adminListener = checks.run(() => httpListenerOf(reader, 'admin.listeners'));
   const authorizer = checks.run(() => authorizerSettingsOf(reader));
   checks.run(() => limitsByAddress(reader.optionalString('max.connections.per.ip.overrides') ?? ''));
-  for (const key of reader.texts.keys()) checks.run(() => refuseUnprotected(reader, key));
+  for (const key of reader.texts.keys()) checks.run(() => rejectUnprotected(reader, key));
   reader.checkAll(checks);
   checks.finish(reader.warnings);
   const nodeListeners = [controllerListenerNames()[0] ?? '', interBrokerListenerName()].filter((name) => {
@@ -149,13 +149,13 @@ function splitListeners(
 ): { readonly broker: readonly Endpoint[]; readonly controller: readonly Endpoint[] } {
   const controller = listeners.filter(({ listenerName }) => controllerNames.includes(listenerName));
   const broker = listeners.filter(({ listenerName }) => !controllerNames.includes(listenerName));
-  const refuse = (why: string): never => {
+  const reject = (why: string): never => {
     throw new ConfigError('listeners', `listeners must ${why}`);
   };
-  if (isController && controller.length === 0) refuse(`have ${controllerNames[0]}, because this node is a controller`);
-  if (!isController && controller.length > 0) refuse(`not have ${controllerNames[0]}: this node is no controller`);
-  if (isBroker && broker.length === 0) refuse('have one for brokers and clients, such as PLAINTEXT://:9092');
-  if (!isBroker && broker.length > 0) refuse(`not have ${broker[0]?.listenerName}: this node is only a controller`);
+  if (isController && controller.length === 0) reject(`have ${controllerNames[0]}, because this node is a controller`);
+  if (!isController && controller.length > 0) reject(`not have ${controllerNames[0]}: this node is no controller`);
+  if (isBroker && broker.length === 0) reject('have one for brokers and clients, such as PLAINTEXT://:9092');
+  if (!isBroker && broker.length > 0) reject(`not have ${broker[0]?.listenerName}: this node is only a controller`);
   return { broker, controller };
 }
 
@@ -225,7 +225,7 @@ function quorumOf(reader: ConfigReader): NodeConfig['quorum'] {
 }
 
 /** The quorum tells static voters by their ids alone. */
-function refuseVotingBroker(nodeId: number, { isController }: Roles, quorum: NodeConfig['quorum']): void {
+function rejectVotingBroker(nodeId: number, { isController }: Roles, quorum: NodeConfig['quorum']): void {
   if (isController || quorum.kind !== 'static' || quorum.voters.every((voter) => voter.nodeId !== nodeId)) return;
   throw new ConfigError(
     'node.id',

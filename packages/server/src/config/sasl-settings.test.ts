@@ -38,7 +38,7 @@ async function open(settings: Readonly<Record<string, string>>): Promise<NodeSas
 async function objection(settings: Readonly<Record<string, string>>): Promise<string> {
   const error: unknown = await open(settings).catch((reason: unknown) => reason);
   if (error instanceof SettingsError || error instanceof ConfigError) return error.message;
-  throw new Error('nothing was refused');
+  throw new Error('nothing was rejected');
 }
 
 /** The last step that a mechanism of the server answers with to one of a client. */
@@ -87,7 +87,7 @@ test('a file of users is enough for PLAIN and SCRAM, a JAAS file of old settings
   expect(await meet(old.outbound('CONTROLLER'), old.inbound('CONTROLLER')?.mechanisms)).toBe('content');
 });
 
-test('what cannot be enforced is refused with what to do', async () => {
+test('what cannot be enforced is rejected with what to do', async () => {
   const jaas = 'listener.name.broker.plain.sasl.jaas.config';
   expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not offered');
   expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('lacks PLAIN');
@@ -141,7 +141,7 @@ test.each([
   ['principal.builder.class', {}],
   ['listener.name.ssl.principal.builder.class', { listeners: 'SSL://localhost:9092' }],
   ['listener.name.ssl.ssl.engine.factory.class', { listeners: 'SSL://localhost:9092' }],
-])('a foreign class in %s is refused', async (key, settings) => {
+])('a foreign class in %s is rejected', async (key, settings) => {
   expect(await objection({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*cannot run here`));
 });
 

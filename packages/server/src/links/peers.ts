@@ -20,7 +20,7 @@ export interface PeersOptions {
   readonly image: () => MetadataImage;
 }
 
-/** Between nodes, whatever a frame can hold: an answer that is refused is asked for again and again. */
+/** Between nodes, whatever a frame can hold: an answer that is rejected is asked for again and again. */
 export const maxResponseBytes = 0x7fffffff;
 
 export class Peers implements PeerConnections {

@@ -41,7 +41,7 @@ function exposeDirectories(metrics: Metrics, store: LogStore): void {
   metrics.gaugeOf(
     {
       name: 'tidelog_log_directory_nearly_full',
-      help: '1 while less of the disk is free than log.min.free.space says, and producers are refused.',
+      help: '1 while less of the disk is free than log.min.free.space says, and producers are rejected.',
       labels,
     },
     byPath(({ room }) => (room === 'ample' ? 0 : 1)),

@@ -56,13 +56,13 @@ export const ledPartitionNames: readonly Naming<Replica>[] = [
         },
       ],
       kafka_cluster_partition_atminisr: [
-        '1: one replica less, and acks=all is refused.',
+        '1: one replica less, and acks=all is rejected.',
         ({ core }) => {
           return Number(core.leader?.inSync.committed.length === core.leader?.effectiveMinInsyncReplicas);
         },
       ],
       kafka_cluster_partition_underminisr: [
-        '1: acks=all is refused.',
+        '1: acks=all is rejected.',
         ({ core }) => {
           return Number(core.leader?.hasEnoughReplicas === false);
         },

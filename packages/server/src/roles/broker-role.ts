@@ -2,7 +2,7 @@
 import { Broker } from '@tidelog/broker';
 import { ConfigResourceType } from '@tidelog/config';
 import { resourceOfKey, type MetadataImage } from '@tidelog/metadata';
-import { ConnectionGate, Dispatcher, KafkaListener, type BoundHandler, type ConnectionLimits } from '@tidelog/net';
+import { ConnectionLimiter, Dispatcher, KafkaListener, type BoundHandler, type ConnectionLimits } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
 import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
 import { brokerConfig, networkLimits } from '../config/settings.ts';
@@ -140,9 +140,9 @@ async function startListeners(
 function gateOf(
   { loader }: NodeParts,
   limitsBy: (image: MetadataImage) => ConnectionLimits,
-  behind?: ConnectionGate,
-): ConnectionGate {
-  const gate = new ConnectionGate(limitsBy(loader.image), behind);
+  behind?: ConnectionLimiter,
+): ConnectionLimiter {
+  const gate = new ConnectionLimiter(limitsBy(loader.image), behind);
   loader.addPublisher({
     name: 'limits on connections',
     onMetadata(image, { changes }) {

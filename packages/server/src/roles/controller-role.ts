@@ -1,6 +1,6 @@
 /** The controller role: decides while its node leads the quorum, and serves the controller listener. */
 import { Controller, quorumHandlers } from '@tidelog/controller';
-import { ConnectionGate, Dispatcher, KafkaListener } from '@tidelog/net';
+import { ConnectionLimiter, Dispatcher, KafkaListener } from '@tidelog/net';
 import { readFirstUsers } from '@tidelog/security';
 import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
 import { controllerConfig, networkLimits } from '../config/settings.ts';
@@ -44,7 +44,10 @@ export async function startController(parts: NodeParts): Promise<RunningControll
       port,
       name: listenerName,
       limits: networkLimits(config),
-      gate: new ConnectionGate(ownConnectionLimits(config, listenerName), new ConnectionGate(connectionLimits(config))),
+      gate: new ConnectionLimiter(
+        ownConnectionLimits(config, listenerName),
+        new ConnectionLimiter(connectionLimits(config)),
+      ),
       budgets: parts.budgets,
       isPrivileged: true,
       ...parts.security.inbound(listenerName),

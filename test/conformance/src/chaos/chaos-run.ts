@@ -11,7 +11,7 @@ import { ChaosCluster } from './chaos-cluster.ts';
 import { faults } from './faults.ts';
 import { check, type Finding, type Observed } from './history.ts';
 import { nodeIds, type Links } from './links.ts';
-import { Producer, Reader, readEverything, RefusedProducer } from './load.ts';
+import { Producer, Reader, readEverything, RejectedProducer } from './load.ts';
 import { NamespaceLinks } from './namespace-links.ts';
 import { ProxyLinks } from './proxy-links.ts';
 import { readReplica } from './replica-logs.ts';
@@ -33,8 +33,8 @@ export interface ChaosResult {
   readonly sent: number;
   readonly acknowledged: number;
   readonly read: number;
-  /** How many sends were refused, as they had to be. */
-  readonly refused: number;
+  /** How many sends were rejected, as they had to be. */
+  readonly rejected: number;
   /** For each fault, the longest time in which a partition acknowledged nothing, in milliseconds. */
   readonly recoveryMs: readonly number[];
   readonly findings: readonly Finding[];
@@ -80,7 +80,7 @@ async function run(cluster: ChaosCluster, options: RunOptions): Promise<ChaosRes
   await Promise.all(nodeIds.map((id) => cluster.ready(id)));
   await createTopic(bootstrap, partitions);
   const producer = new Producer({ bootstrap, topic, ratePerSecond, partitions });
-  const refused = new RefusedProducer({ bootstrap, topic });
+  const rejected = new RejectedProducer({ bootstrap, topic });
   const reader = new Reader({ bootstrap, topic, file: join(directory, 'during') });
   const counts = new Map<string, number>();
   const recoveryMs: number[] = [];
@@ -100,7 +100,7 @@ async function run(cluster: ChaosCluster, options: RunOptions): Promise<ChaosRes
       log(`  ${producer.acknowledged} acknowledged, a partition without one for up to ${longestMs} ms`);
       await pause(300 + random.below(1500));
     }
-    refused.kill();
+    rejected.kill();
     const produced = await producer.finish();
     const final = await readEverything({ bootstrap, topic, file: join(directory, 'final') });
     const during = await reader.finish();
@@ -114,13 +114,13 @@ async function run(cluster: ChaosCluster, options: RunOptions): Promise<ChaosRes
       sent,
       acknowledged: acknowledged.length,
       read: final.length,
-      refused: refused.refused,
+      rejected: rejected.rejected,
       recoveryMs,
       findings,
     };
   } finally {
     producer.kill();
-    refused.kill();
+    rejected.kill();
     await reader.finish().catch(() => undefined);
   }
 }

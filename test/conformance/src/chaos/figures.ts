@@ -8,7 +8,7 @@ export function figuresOf({
   sent,
   acknowledged,
   read,
-  refused,
+  rejected,
   recoveryMs,
   findings,
 }: ChaosResult): string[] {
@@ -22,7 +22,7 @@ export function figuresOf({
     `chaos records_sent=${sent}`,
     `chaos records_acknowledged=${acknowledged}`,
     `chaos records_read=${read}`,
-    `chaos records_refused=${refused}`,
+    `chaos records_rejected=${rejected}`,
     `chaos recovery_ms_p50=${at(0.5)} recovery_ms_max=${at(1)}`,
     ...anomalies.map((kind) => `chaos ${kind}=${findings.filter(({ anomaly }) => anomaly === kind).length}`),
   ];

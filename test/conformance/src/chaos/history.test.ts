@@ -35,8 +35,8 @@ const injected: [Anomaly, Partial<History>][] = [
   ['poll-skip', { during: records('0', '1', '2').toSpliced(1, 1) }],
   ['poll-skip', { during: records('0', '1', '2').slice(1) }],
   ['phantom', { replicas: new Map([[3, records('0', '1', '2', '3')]]) }],
-  ['G1a', { final: records('0', '1', '2', 'refused-7xxx'), replicas: new Map() }],
-  ['G1a', { replicas: new Map([[1, records('0', '1', '2', 'refused-7xxx')]]) }],
+  ['G1a', { final: records('0', '1', '2', 'rejected-7xxx'), replicas: new Map() }],
+  ['G1a', { replicas: new Map([[1, records('0', '1', '2', 'rejected-7xxx')]]) }],
 ];
 
 test.each(injected)('%s is found', (anomaly, history) => {

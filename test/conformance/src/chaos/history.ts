@@ -1,7 +1,7 @@
 /**
  * What a run's history is checked for, in the words of the Jepsen Kafka checker. Every record's value is its number,
  * sent once, in order, by an idempotent producer; a partition is a totally ordered log. A second producer sends what
- * brokers must refuse.
+ * brokers must reject.
  *
  *   lost-write            acknowledged, and not there
  *   undelivered           the producer gave up, although everything was repaired long before its time was up
@@ -11,7 +11,7 @@
  *   poll-skip             a reader was not given what lies between two records that it was given
  *   unseen                read during the run, and gone at the end
  *   phantom               never sent, or in a replica's files and served to nobody
- *   G1a                   refused, and read all the same
+ *   G1a                   rejected, and read all the same
  */
 export interface Observed {
   readonly partition: number;
@@ -51,8 +51,8 @@ export const anomalies = [
 
 export type Anomaly = (typeof anomalies)[number];
 
-/** Marks what is sent to be refused. */
-export const refusedPrefix = 'refused-';
+/** Marks what is sent to be rejected. */
+export const rejectedPrefix = 'rejected-';
 
 export interface Finding {
   readonly anomaly: Anomaly;
@@ -68,7 +68,7 @@ export function check(history: History): Finding[] {
     ...skipped(history),
     ...inconsistent(history),
     ...unseen(history),
-    ...refusedAndRead(history),
+    ...rejectedAndRead(history),
   ];
 }
 
@@ -83,7 +83,7 @@ function lostAndRepeated({ acknowledged, final, sent, allDelivered }: History): 
     const other = firstPlace.get(record.value);
     if (other === undefined) firstPlace.set(record.value, placeOf(record));
     else found.push({ anomaly: 'duplicate', detail: `${record.value} is at ${other} and at ${placeOf(record)}` });
-    if (!(Number(record.value) < sent) && !wasRefused(record)) {
+    if (!(Number(record.value) < sent) && !wasRejected(record)) {
       found.push({ anomaly: 'phantom', detail: `${record.value} was never sent` });
     }
   }
@@ -176,13 +176,13 @@ function unseen({ during, final }: History): Finding[] {
     .map((record) => ({ anomaly: 'unseen', detail: `${placeOf(record)} was read during the run and is gone` }));
 }
 
-const wasRefused = ({ value }: Observed): boolean => value.startsWith(refusedPrefix);
+const wasRejected = ({ value }: Observed): boolean => value.startsWith(rejectedPrefix);
 
 /** The producer of these was told that they were not written. */
-function refusedAndRead({ during, final, replicas }: History): Finding[] {
-  const everywhere = [during, final, ...replicas.values()].flat().filter(wasRefused);
+function rejectedAndRead({ during, final, replicas }: History): Finding[] {
+  const everywhere = [during, final, ...replicas.values()].flat().filter(wasRejected);
   const places = new Map(everywhere.map((record) => [placeOf(record), record.value]));
   return [...places].map(([place, value]) => {
-    return { anomaly: 'G1a', detail: `${value.slice(0, 20)} was refused and is at ${place}` };
+    return { anomaly: 'G1a', detail: `${value.slice(0, 20)} was rejected and is at ${place}` };
   });
 }

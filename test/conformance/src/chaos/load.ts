@@ -7,7 +7,7 @@ import { closeSync, createReadStream, globSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { findLibrdkafka } from '@tidelog/testing';
-import { refusedPrefix, type Acknowledged, type Observed } from './history.ts';
+import { rejectedPrefix, type Acknowledged, type Observed } from './history.ts';
 import { Outage } from './outage.ts';
 
 /** As far as the producer goes back to try again; a run's faults are over long before. */
@@ -112,16 +112,16 @@ export class Producer {
   }
 }
 
-const refusedEveryMs = 1000;
+const rejectedEveryMs = 1000;
 /** More than max.message.bytes allows, which is 1,048,588 by default. */
-const refusedBytes = 1_100_000;
+const rejectedBytes = 1_100_000;
 
-/** Sends what is too large, so that brokers refuse it for certain: it must be read by nobody. */
-export class RefusedProducer {
+/** Sends what is too large, so that brokers reject it for certain: it must be read by nobody. */
+export class RejectedProducer {
   readonly #child: ChildProcess;
   readonly #feeding: NodeJS.Timeout;
   #sent = 0;
-  #refused = 0;
+  #rejected = 0;
 
   constructor({ bootstrap, topic }: { readonly bootstrap: string; readonly topic: string }) {
     const large = ['-X', 'message.max.bytes=4000000', '-X', 'batch.num.messages=1', '-X', 'acks=all'];
@@ -129,17 +129,17 @@ export class RefusedProducer {
     const child = spawn('kcat', args, { stdio: ['pipe', 'ignore', 'pipe'] });
     this.#child = child;
     createInterface({ input: child.stderr }).on('line', (line) => {
-      if (/Delivery failed.*too large/i.test(line)) this.#refused++;
+      if (/Delivery failed.*too large/i.test(line)) this.#rejected++;
     });
     child.stdin.on('error', () => undefined);
     this.#feeding = setInterval(() => {
       if (child.stdin.writableNeedDrain) return;
-      child.stdin.write(`${refusedPrefix}${this.#sent++}`.padEnd(refusedBytes, 'x') + '\n');
-    }, refusedEveryMs);
+      child.stdin.write(`${rejectedPrefix}${this.#sent++}`.padEnd(rejectedBytes, 'x') + '\n');
+    }, rejectedEveryMs);
   }
 
-  get refused(): number {
-    return this.#refused;
+  get rejected(): number {
+    return this.#rejected;
   }
 
   kill(): void {

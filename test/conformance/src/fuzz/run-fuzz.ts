@@ -1,11 +1,11 @@
 /**
  * A fuzz run: a fifth of the time over the decoders in this process, the rest over the socket of a real broker with a
  * well-behaved client beside it. What counts as a failure: an error that no decoder may throw, a broker that ends, a
- * log line with a stack, a neighbour that sees anything but right answers, memory that grows without bound, a turn of
+ * log line with a stack, a neighbor that sees anything but right answers, memory that grows without bound, a turn of
  * the broker's loop that holds everybody up.
  */
 import { fuzzDecoders } from '@tidelog/protocol';
-import { Neighbour } from '../support/neighbour.ts';
+import { Neighbor } from '../support/neighbor.ts';
 import { TidelogCluster, type TidelogProcess } from '../support/tidelog-process.ts';
 import { heldMebibytes, longestTurnMs, residentMebibytes, strangeFiles, suspiciousLines } from '../support/watch.ts';
 import { SocketWalks } from './socket-walks.ts';
@@ -36,8 +36,8 @@ const growthMaxMebibytes = 64;
 const residentGrowthMaxMebibytes = 256;
 const warmUpShare = 1 / 4;
 /** A broker that is held up for longer than this serves nobody well, on a slow machine either. */
-const neighbourP99MaxMs = 500;
-/** Of processor time, from when the neighbour is served: before that modules load. 50 are not reached as a rule. */
+const neighborP99MaxMs = 500;
+/** Of processor time, from when the neighbor is served: before that modules load. 50 are not reached as a rule. */
 const turnMaxMs = 200;
 
 export async function runFuzz(run: FuzzRun): Promise<FuzzRunReport> {
@@ -51,12 +51,12 @@ export async function runFuzz(run: FuzzRun): Promise<FuzzRunReport> {
 async function overDecoders({ seed, durationMs }: FuzzRun, failures: string[]): Promise<string> {
   const end = performance.now() + durationMs / 5;
   let rounds = 0;
-  let refused = 0;
+  let rejected = 0;
   let slowestMs = 0;
   while (performance.now() < end && failures.length === 0) {
     try {
       const report = await fuzzDecoders({ seed, rounds: decoderSlice, first: rounds });
-      refused += report.messages.refused + report.batches.refused;
+      rejected += report.messages.rejected + report.batches.rejected;
       slowestMs = Math.max(slowestMs, report.slowestRoundMs);
     } catch (error) {
       failures.push(String(error));
@@ -64,16 +64,16 @@ async function overDecoders({ seed, durationMs }: FuzzRun, failures: string[]): 
     rounds += decoderSlice;
   }
   const slowest = Math.round(slowestMs);
-  return `decoders: ${rounds} mutations, ${refused} refused, crashes ${failures.length}, slowest ${slowest} ms`;
+  return `decoders: ${rounds} mutations, ${rejected} rejected, crashes ${failures.length}, slowest ${slowest} ms`;
 }
 
 async function overSocket(run: FuzzRun, failures: string[]): Promise<{ text: string; failedWalk: number | undefined }> {
   await using cluster = await TidelogCluster.start({ brokers: 1, probe: true });
   const node = cluster.node(1);
   const pid = node.pid ?? 0;
-  const neighbour = new Neighbour(node.port);
+  const neighbor = new Neighbor(node.port);
   const walks = await SocketWalks.over(node.port, run.seed);
-  await neighbour.served();
+  await neighbor.served();
   const servedAt = Date.now();
   const socketMs = (run.durationMs * 4) / 5;
   const warmAt = performance.now() + socketMs * warmUpShare;
@@ -99,16 +99,16 @@ async function overSocket(run: FuzzRun, failures: string[]): Promise<{ text: str
   if (growth.resident > residentGrowthMaxMebibytes) failures.push(`resident memory grew by ${growth.resident} MiB`);
   const turnMs = longestTurnMs(node.output(), servedAt);
   if (turnMs > turnMaxMs) failures.push(`a turn of the loop took ${turnMs} ms, at most ${turnMaxMs}`);
-  const { failures: seen, rounds, p99Ms, maxMs } = await neighbour.end();
-  failures.push(...seen.map((failure) => `the neighbour: ${failure}`));
-  if (p99Ms > neighbourP99MaxMs) failures.push(`the neighbour: p99 ${p99Ms} ms, at most ${neighbourP99MaxMs}`);
+  const { failures: seen, rounds, p99Ms, maxMs } = await neighbor.end();
+  failures.push(...seen.map((failure) => `the neighbor: ${failure}`));
+  if (p99Ms > neighborP99MaxMs) failures.push(`the neighbor: p99 ${p99Ms} ms, at most ${neighborP99MaxMs}`);
   failures.push(...suspiciousLines(node.output()).map((line) => `the log: ${line.slice(0, 1500)}`));
   failures.push(...strangeFiles(node).map((name) => `a file of ours by a name of theirs: ${JSON.stringify(name)}`));
   const text =
     `socket: ${walks.figures()}, crashes ${ended ? 1 : 0}, ` +
     `RSS growth ${growth.resident} MiB since the warm-up, held ${growth.held} MiB of it, ` +
     `longest turn ${turnMs} ms, ` +
-    `neighbour ${rounds} rounds, p99 ${p99Ms} ms, max ${maxMs} ms`;
+    `neighbor ${rounds} rounds, p99 ${p99Ms} ms, max ${maxMs} ms`;
   return { text, failedWalk: failures.length > 0 ? Math.max(0, next - walksAtOnce) : undefined };
 }
 

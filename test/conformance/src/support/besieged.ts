@@ -1,10 +1,10 @@
 /**
  * One real broker with a well-behaved client beside it that works all the time, and the judgement at the end: the same
- * process lives, the neighbour saw nothing but right answers, the log tells of no bug and fools no terminal, and
+ * process lives, the neighbor saw nothing but right answers, the log tells of no bug and fools no terminal, and
  * nothing was written outside of the data directory; with --all also that memory and the turns of the loop are bounded.
  */
 import { expect } from 'vitest';
-import { Neighbour } from './neighbour.ts';
+import { Neighbor } from './neighbor.ts';
 import { RawClient } from './raw-client.ts';
 import { isAll } from './scale.ts';
 import { TidelogCluster, type TidelogProcess } from './tidelog-process.ts';
@@ -23,7 +23,7 @@ export interface Judgement {
 export class Besieged {
   readonly cluster: TidelogCluster;
   readonly node: TidelogProcess;
-  readonly neighbour: Neighbour;
+  readonly neighbor: Neighbor;
   readonly #pid: number;
   #restingMebibytes = 0;
   #servedAt = 0;
@@ -31,13 +31,13 @@ export class Besieged {
   private constructor(cluster: TidelogCluster) {
     this.cluster = cluster;
     this.node = cluster.node(1);
-    this.neighbour = new Neighbour(this.node.port);
+    this.neighbor = new Neighbor(this.node.port);
     this.#pid = this.node.pid ?? 0;
   }
 
   static async start(settings: Readonly<Record<string, string | number>> = {}): Promise<Besieged> {
     const besieged = new Besieged(await TidelogCluster.start({ brokers: 1, settings, probe: true }));
-    await besieged.neighbour.served();
+    await besieged.neighbor.served();
     besieged.#servedAt = Date.now();
     forgetPeak(besieged.#pid);
     besieged.#restingMebibytes = peakMebibytes(besieged.#pid);
@@ -55,10 +55,10 @@ export class Besieged {
   /** Judges and ends the broker. */
   async judge({ growthMebibytes, expectedErrors = /^$/ }: Judgement): Promise<void> {
     const growth = this.growthMebibytes();
-    const report = await this.neighbour.end();
+    const report = await this.neighbor.end();
     const figures = `${report.rounds} rounds, p50 ${report.p50Ms} ms, p99 ${report.p99Ms} ms, max ${report.maxMs} ms`;
     const turnMs = longestTurnMs(this.node.output(), this.#servedAt);
-    console.log(`neighbour: ${figures}; peak memory grew by ${Math.round(growth)} MiB; longest turn ${turnMs} ms`);
+    console.log(`neighbor: ${figures}; peak memory grew by ${Math.round(growth)} MiB; longest turn ${turnMs} ms`);
     const lines = suspiciousLines(this.node.output()).filter((line) => !expectedErrors.test(line));
     const strange = strangeFiles(this.node);
     const alive = this.node.isRunning;

@@ -19,7 +19,7 @@ export function* lineBatches(path: string, size: number): Generator<Buffer[], vo
   if (batch.length > 0) yield batch;
 }
 
-/** Takes values in the order of their offsets and refuses any other. */
+/** Takes values in the order of their offsets and rejects any other. */
 export class OrderedDigest {
   readonly #hash = createHash('sha256');
   #next = 0;

@@ -76,7 +76,7 @@ export class Prometheus implements AsyncDisposable {
   async #get<Data>(path: string): Promise<Data> {
     const response = await fetch(`http://127.0.0.1:${this.#port}/api/v1/${path}`);
     const answer = (await response.json()) as { readonly data: Data; readonly error?: string };
-    if (!response.ok) throw new Error(`Prometheus refuses ${path}: ${answer.error}`);
+    if (!response.ok) throw new Error(`Prometheus rejects ${path}: ${answer.error}`);
     return answer.data;
   }
 }

@@ -17,7 +17,7 @@ const voterRemoval: Fault = {
     const leader = quorumLeader(cluster);
     const first = leader !== undefined && random.next() < 0.4 ? leader : pick(random, voters);
     const others = voters.filter((voter) => voter !== first);
-    // The second one has to wait for the first: it is refused, or comes later.
+    // The second one has to wait for the first: it is rejected, or comes later.
     const second = random.next() < 0.3 ? pick(random, others) : undefined;
     budget.onVoterRemoval();
     for (const node of [first, second]) remove(context, node);

@@ -32,7 +32,7 @@ export interface PartitionReaderOptions {
   readonly member: GroupMember;
   readonly history: GroupHistory;
   readonly records: (partition: number) => PartitionHistory | undefined;
-  /** A fetch that is refused is repeated instead of reported: a disk of the cluster rots. */
+  /** A fetch that is rejected is repeated instead of reported: a disk of the cluster rots. */
   readonly toleratesRot: () => boolean;
 }
 
@@ -188,7 +188,11 @@ export class PartitionReader {
     const { partition } = owned;
     if (errorCode !== ErrorCode.NONE) {
       if (isRetriable(errorCode) || toleratesRot()) return false;
-      this.#fail('unexpected refusal', partition, `a fetch at ${owned.position} is refused: ${errorName(errorCode)}`);
+      this.#fail(
+        'unexpected rejection',
+        partition,
+        `a fetch at ${owned.position} is rejected: ${errorName(errorCode)}`,
+      );
     }
     if (records === null) return true;
     for (const { header, bytes } of batchesOf(records)) {

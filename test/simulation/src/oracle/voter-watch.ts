@@ -81,9 +81,9 @@ export class VoterWatch {
       }
       return;
     }
-    for (const neighbour of [this.#history[index - 1], known]) {
-      if (neighbour === undefined || difference(neighbour, found) <= 1) continue;
-      this.#fail(`node ${node.id} committed ${describe(found)}, beside ${describe(neighbour)}`);
+    for (const neighbor of [this.#history[index - 1], known]) {
+      if (neighbor === undefined || difference(neighbor, found) <= 1) continue;
+      this.#fail(`node ${node.id} committed ${describe(found)}, beside ${describe(neighbor)}`);
     }
     this.#history.splice(index, 0, found);
   }

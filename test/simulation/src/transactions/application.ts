@@ -2,7 +2,7 @@
  * A process of an application that uses `@tidelog/client`, in a world of its own: it can be paused, go on, and be
  * killed, with its machine or alone.
  */
-import { Kafka, type Assignment, type Consumer, type ConsumerOptions, type Exchange } from '@tidelog/client';
+import { Kafka, type Assignment, type Consumer, type ConsumerOptions, type RequestEvent } from '@tidelog/client';
 import type { Logger, Millis, SeededRandom } from '@tidelog/core';
 import { InitProducerId } from '@tidelog/protocol';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
@@ -52,7 +52,7 @@ export class Application {
       random: random.fork(),
     });
     const brokers = nodes.map(({ hostName }) => `${hostName}:9092`);
-    const onEnded = ({ api, sentAt, error }: Exchange): void => {
+    const onEnded = ({ api, sentAt, error }: RequestEvent): void => {
       if (api === InitProducerId && sentAt !== undefined && error !== undefined) this.lostInitAt = scheduler.now;
     };
     this.kafka = new Kafka({

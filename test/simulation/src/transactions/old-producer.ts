@@ -4,7 +4,7 @@
  * it asks for the next epoch, so that nothing late is taken for the next transaction's (KIP-360).
  */
 import { Chunks } from '@tidelog/core';
-import { check, KafkaError, refused, to, type Cluster } from '@tidelog/client';
+import { check, KafkaError, rejected, to, type Cluster } from '@tidelog/client';
 import {
   AddPartitionsToTxn,
   buildBatch,
@@ -95,7 +95,7 @@ export class OldProducer {
       const results = answer.resultsByTopicV3AndBelow?.flatMap(({ resultsByPartition }) => resultsByPartition) ?? [];
       const code = results.find(({ partitionErrorCode }) => partitionErrorCode !== ErrorCode.NONE)?.partitionErrorCode;
       if (code === undefined) return;
-      const error = refused('Cannot add partitions', code);
+      const error = rejected('Cannot add partitions', code);
       if (!error.retriable || attempt === attempts) throw error;
       this.#cluster.doubt(target);
       await this.#sleep();
@@ -149,5 +149,5 @@ function isOutdated(error: unknown): boolean {
 }
 
 function isPassing(code: number): boolean {
-  return code !== ErrorCode.NONE && new KafkaError(refused('', code).code, '').retriable;
+  return code !== ErrorCode.NONE && new KafkaError(rejected('', code).code, '').retriable;
 }

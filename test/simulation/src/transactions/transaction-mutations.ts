@@ -47,7 +47,7 @@ const lateMarkers = transactionMutation({
 
 const idsTwice = transactionMutation({
   name: 'a producer id is given to two producers (KAFKA-20031)',
-  breaks: [...mixedUp, 'a lone producer is fenced', 'unexpected refusal', 'reordered'],
+  breaks: [...mixedUp, 'a lone producer is fenced', 'unexpected rejection', 'reordered'],
   under: ['kill', 'pause', 'isolation', 'clean restart', 'preferred election', 'connection resets'],
   byHand: true,
   apply: () =>

@@ -57,7 +57,7 @@ export async function write(options: WriterOptions): Promise<void> {
       if (error instanceof OnPurpose) continue;
       if (!(error instanceof KafkaError)) throw error;
       if (!isOld && error.code === 'INVALID_TXN_STATE' && transaction?.outcome === 'aborted') {
-        throw new Violation('unexpected refusal', `${transaction.name}: ${error.message}`);
+        throw new Violation('unexpected rejection', `${transaction.name}: ${error.message}`);
       }
       if (!error.fatal) continue;
       history.onFenced(life, error.message);

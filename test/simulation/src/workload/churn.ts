@@ -146,8 +146,8 @@ export class Churn {
     if (isWritten && !isByName) this.#onAcknowledged({ topicId, partition, offset, value, leader, acks });
     if (isWritten || isRetriable(errorCode)) return isWritten;
     throw new Violation(
-      'unexpected refusal',
-      `${churnTopic}-${partition}: ${value} is refused: ${errorName(errorCode)}`,
+      'unexpected rejection',
+      `${churnTopic}-${partition}: ${value} is rejected: ${errorName(errorCode)}`,
     );
   }
 

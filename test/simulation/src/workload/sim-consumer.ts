@@ -26,7 +26,7 @@ export interface SimConsumerOptions {
   readonly history: PartitionHistory;
   /** Empty: in none. */
   readonly rack: string;
-  /** A fetch that is refused is repeated instead of reported: a disk of the cluster rots. */
+  /** A fetch that is rejected is repeated instead of reported: a disk of the cluster rots. */
   readonly toleratesRot: () => boolean;
   readonly rereads: boolean;
 }
@@ -144,7 +144,10 @@ export class SimConsumer {
     }
     if (fetched.errorCode !== ErrorCode.NONE) {
       if (isRetriable(fetched.errorCode) || this.#options.toleratesRot()) return false;
-      this.#fail('unexpected refusal', `a fetch at ${this.#position} is refused with ${errorName(fetched.errorCode)}`);
+      this.#fail(
+        'unexpected rejection',
+        `a fetch at ${this.#position} is rejected with ${errorName(fetched.errorCode)}`,
+      );
     }
     if (fetched.preferredReadReplica >= 0) {
       this.#readReplica = { nodeId: fetched.preferredReadReplica, until: this.#options.client.now + readReplicaMs };

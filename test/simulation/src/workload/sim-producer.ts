@@ -50,7 +50,7 @@ type Answer = ResponseOf<typeof Produce>['responses'][number]['partitionResponse
 
 const maxWaiting = 30;
 /**
- * A broker recognises the last five batches of a producer. Whoever may have to repeat one must not have sent more than
+ * A broker recognizes the last five batches of a producer. Whoever may have to repeat one must not have sent more than
  * that from it on, whatever of them is acknowledged already.
  */
 const rememberedBatches = 5;
@@ -133,7 +133,7 @@ export class SimProducer {
 
   #pump(): void {
     const { maxInFlight, idempotent } = this.#options;
-    // A partition takes any sequence from a producer that it does not know, as Kafka does: were the first batch refused
+    // A partition takes any sequence from a producer that it does not know, as Kafka does: were the first batch rejected
     // and the second one taken, the first could never follow.
     const most = idempotent && this.acknowledgedBatches > 0 ? maxInFlight : 1;
     if (this.#recovering) return;
@@ -192,7 +192,7 @@ export class SimProducer {
   #isSuccess(batch: Batch, { errorCode, errorMessage }: Answer): boolean {
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return true;
     if (isRetriable(errorCode) && errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return false;
-    // A batch that overtook one that failed is refused; that is what the sequence is for.
+    // A batch that overtook one that failed is rejected; that is what the sequence is for.
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && batch !== this.#queue[0]) return false;
     const { name, topic, partition, history } = this.#options;
     // A replica that was made after a batch was deleted cannot know it for a repetition, as in Kafka.
@@ -202,9 +202,9 @@ export class SimProducer {
     const { nodeId, topicId } = must(batch.sentTo);
     if (isOutOfOrder && history.isDeposed(nodeId, topicId)) return false;
     throw new Violation(
-      isOutOfOrder ? 'acknowledged record lost' : 'unexpected refusal',
+      isOutOfOrder ? 'acknowledged record lost' : 'unexpected rejection',
       `${topic}-${partition}: ${name}'s batch at sequence ${batch.baseSequence}, whose predecessors are all ` +
-        `acknowledged, is refused by node ${nodeId} with ` +
+        `acknowledged, is rejected by node ${nodeId} with ` +
         `${errorName(errorCode)} (${errorMessage ?? 'no detail'})`,
     );
   }

@@ -1,7 +1,7 @@
 /**
  * The network between all machines: links, listening ports, and the making of connections. A connection needs packets
  * both ways, so none is made over a direction that is cut. The kernel of a machine accepts while its process is paused,
- * and refuses for one that is not there; a machine that is down answers nothing.
+ * and rejects for one that is not there; a machine that is down answers nothing.
  */
 import { assert, type SeededRandom } from '@tidelog/core';
 import type { ConnectOptions, ListeningSocket, ListenOptions, Millis, Network, Socket } from '@tidelog/core';
@@ -176,14 +176,14 @@ export class Fabric {
     return client;
   }
 
-  /** The first packet has reached the other machine; false when it refuses. */
+  /** The first packet has reached the other machine; false when it rejects. */
   #handshake(client: SimSocket, from: { host: string; port: number }, to: ConnectOptions): boolean {
     const forth = this.link(from.host, to.host);
     const back = this.link(to.host, from.host);
     const listener = this.#listeners.get(`${to.host}:${to.port}`);
     if (listener === undefined) {
-      const refused = new Error(`ECONNREFUSED ${to.host}:${to.port}`);
-      this.#scheduler.after(back.delayMs(0), undefined, 'packet', () => client.failed(refused));
+      const rejected = new Error(`ECONNREFUSED ${to.host}:${to.port}`);
+      this.#scheduler.after(back.delayMs(0), undefined, 'packet', () => client.failed(rejected));
       return false;
     }
     const server = new SimSocket({

@@ -44,7 +44,7 @@ test('a broker logs as much as it is told to, and says how much that is', async 
   expect(levelOf(logger)).toBe('DEBUG');
 });
 
-test('loggers and levels that do not exist are refused, and so is the level of another broker', async () => {
+test('loggers and levels that do not exist are rejected, and so is the level of another broker', async () => {
   const logger: Logger = { ...silentLogger, level: 'info' };
   expect((await alter(logger, 'INFO', { name: 'kafka.server' }))?.errorMessage).toContain('There is no logger kafka');
   expect((await alter(logger, 'LOUD'))?.errorMessage).toContain('LOUD is no level');

@@ -1,6 +1,6 @@
 /**
  * DeleteRecords v0-2: moves the log start up to an offset (-1: the high watermark) and answers when every live
- * replica has followed. Refuses the coordinators' topics, and those that are compacted only: there the newest record of
+ * replica has followed. Rejects the coordinators' topics, and those that are compacted only: there the newest record of
  * a key must stay.
  */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';

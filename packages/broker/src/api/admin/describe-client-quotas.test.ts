@@ -62,6 +62,6 @@ test.each<[Components, ErrorCode]>([
   [[{ entityType: 'user', matchType: 0, match: null }], ErrorCode.INVALID_REQUEST],
   [[{ entityType: 'user', matchType: 1, match: 'alice' }], ErrorCode.INVALID_REQUEST],
   [[{ entityType: 'user', matchType: 3, match: null }], ErrorCode.INVALID_REQUEST],
-])('refuses %j', (components, errorCode) => {
+])('rejects %j', (components, errorCode) => {
   expect(describe(components, false)).toMatchObject({ errorCode, entries: null });
 });

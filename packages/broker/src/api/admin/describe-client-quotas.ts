@@ -25,8 +25,8 @@ export const describeClientQuotas = handler(
       const errorMessage = `${context.principal} is not allowed DESCRIBE_CONFIGS on the cluster.`;
       return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage, entries: null };
     }
-    const refusal = refusalOf(components);
-    if (refusal !== undefined) return { ...refusal, entries: null };
+    const rejection = rejectionOf(components);
+    if (rejection !== undefined) return { ...rejection, entries: null };
     const entries = [];
     // A strict filter without components asks for entities of no type, of which there are none.
     for (const { entity, values } of image().clientQuotas.entities.values()) {
@@ -44,12 +44,12 @@ function matches(entity: readonly QuotaEntity[], { entityType, matchType, match 
   return part !== undefined && (matchType === matchTypes.any || part.entityName === match);
 }
 
-interface Refusal {
+interface Rejection {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string;
 }
 
-function refusalOf(components: readonly Component[]): Refusal | undefined {
+function rejectionOf(components: readonly Component[]): Rejection | undefined {
   const types = new Set<string>();
   for (const { entityType, matchType, match } of components) {
     if (entityType === '') return invalid('An entity type is empty.');
@@ -67,6 +67,6 @@ function refusalOf(components: readonly Component[]): Refusal | undefined {
   return types.has('ip') && types.size > 1 ? invalid('An ip goes with no other entity type.') : undefined;
 }
 
-function invalid(errorMessage: string): Refusal {
+function invalid(errorMessage: string): Rejection {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
 }

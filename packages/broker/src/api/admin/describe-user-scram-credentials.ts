@@ -15,7 +15,7 @@ interface Info {
   readonly iterations: number;
 }
 
-const refused = {
+const rejected = {
   twice: { errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage: 'The user is named more than once.' },
   unknown: { errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage: 'The user has no SCRAM credentials.' },
 } as const;
@@ -36,8 +36,8 @@ export const describeUserScramCredentials = handler(
     const { once, repeated } = firstOfEach(asked, ({ name }) => name);
     const results = once.map((user) => {
       const credentialInfos = known.get(user.name) ?? [];
-      if (repeated.has(user)) return { user: user.name, ...refused.twice, credentialInfos: [] };
-      if (credentialInfos.length === 0) return { user: user.name, ...refused.unknown, credentialInfos };
+      if (repeated.has(user)) return { user: user.name, ...rejected.twice, credentialInfos: [] };
+      if (credentialInfos.length === 0) return { user: user.name, ...rejected.unknown, credentialInfos };
       return { user: user.name, errorCode: ErrorCode.NONE, errorMessage: null, credentialInfos };
     });
     return { errorCode: ErrorCode.NONE, errorMessage: null, results };

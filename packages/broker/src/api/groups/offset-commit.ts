@@ -1,6 +1,6 @@
 /**
  * OffsetCommit v2-10: topics by name, from v10 on by id. Topics that do not exist, or that the principal may not read,
- * are refused one by one; the rest is committed.
+ * are rejected one by one; the rest is committed.
  */
 import { commitFailure, type CommitResponse, type CommitTopic } from '@tidelog/coordinator';
 import { handler, type RequestContext } from '@tidelog/net';
@@ -23,17 +23,17 @@ export const offsetCommit = handler(
       return commitFailure(request.topics, ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const byId = context.apiVersion >= topicIdsSince;
-    const { topics, refused } = checkOffsetTopics(deps, { request, context, byId });
+    const { topics, rejected } = checkOffsetTopics(deps, { request, context, byId });
     const { apiVersion } = context;
     const failed = (error: ErrorCode): CommitResponse => commitFailure(topics, error);
     const response =
-      topics.length === 0 && refused.length > 0
+      topics.length === 0 && rejected.length > 0
         ? { topics: [] }
         : await coordinator.ask<CommitResponse>(groupId, {
             input: (to) => ({ type: 'commitOffsets', ...member, groupId, to, apiVersion, topics }),
             failed,
           });
-    return { topics: [...response.topics, ...refused] };
+    return { topics: [...response.topics, ...rejected] };
   },
 );
 
@@ -47,31 +47,31 @@ interface OffsetTopicsCheck {
 export function checkOffsetTopics(
   { coordinator, authorizer }: GroupDeps,
   { request, context, byId }: OffsetTopicsCheck,
-): { topics: CommitTopic[]; refused: TopicResult[] } {
+): { topics: CommitTopic[]; rejected: TopicResult[] } {
   const topics: CommitTopic[] = [];
-  const refused: TopicResult[] = [];
+  const rejected: TopicResult[] = [];
   for (const { name, topicId, partitions } of request.topics) {
     const topic = byId ? coordinator.image.topics.getById(topicId) : coordinator.image.topics.get(name);
-    const refuse = (errorCode: ErrorCode, of = partitions): void => {
+    const reject = (errorCode: ErrorCode, of = partitions): void => {
       if (of.length === 0) return;
-      refused.push({ name, topicId, partitions: of.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) });
+      rejected.push({ name, topicId, partitions: of.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) });
     };
     if (!byId && !mayOnTopic(authorizer, context, { operation: 'READ', topic: name })) {
-      refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     } else if (topic === undefined) {
-      refuse(byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      reject(byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     } else if (byId && !mayOnTopic(authorizer, context, { operation: 'READ', topic: topic.name })) {
-      refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     } else {
       const known = partitions.filter(({ partitionIndex }) => topic.partitions.has(partitionIndex));
       if (known.length > 0) topics.push({ name: topic.name, topicId: topic.id, partitions: known });
       if (known.length < partitions.length) {
-        refuse(
+        reject(
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
           partitions.filter(({ partitionIndex }) => !topic.partitions.has(partitionIndex)),
         );
       }
     }
   }
-  return { topics, refused };
+  return { topics, rejected };
 }

@@ -21,9 +21,9 @@ export const offsetDelete = handler(
       failed,
     });
     if (response.errorCode !== ErrorCode.NONE) return response;
-    const refused = request.topics.filter(({ name }) => !may(name));
+    const rejected = request.topics.filter(({ name }) => !may(name));
     const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-    const denied = refused.map(({ name, partitions }) => {
+    const denied = rejected.map(({ name, partitions }) => {
       return { name, partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) };
     });
     return { ...response, topics: [...response.topics, ...denied] };

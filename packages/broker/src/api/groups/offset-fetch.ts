@@ -62,7 +62,7 @@ async function fetchGroup(deps: GroupDeps, { group, requireStable, context }: Gr
   });
   if (asked === undefined) return withoutHidden(deps, response, context);
   return response.errorCode === ErrorCode.NONE
-    ? { ...response, topics: [...response.topics, ...asked.refused] }
+    ? { ...response, topics: [...response.topics, ...asked.rejected] }
     : response;
 }
 
@@ -72,10 +72,10 @@ function resolveTopics(
   { coordinator, authorizer }: GroupDeps,
   asked: AskedTopics,
   context: RequestContext,
-): { topics: NonNullable<FetchInput['topics']>; refused: FetchResponseGroup['topics'] } {
+): { topics: NonNullable<FetchInput['topics']>; rejected: FetchResponseGroup['topics'] } {
   const byId = context.apiVersion >= topicIdsSince;
   const topics: NonNullable<FetchInput['topics']>[number][] = [];
-  const refused: FetchResponseGroup['topics'][number][] = [];
+  const rejected: FetchResponseGroup['topics'][number][] = [];
   const named = asked.map(({ name, topicId, partitionIndexes: partitions }) => {
     return { name: byId ? topicId : name, partitions };
   });
@@ -84,15 +84,15 @@ function resolveTopics(
     const topic = byId ? image.topics.getById(nameOrId) : image.topics.get(nameOrId);
     const name = byId ? topic?.name : nameOrId;
     const topicId = byId ? nameOrId : (topic?.id ?? zeroUuid);
-    const refuse = (error: ErrorCode): void => {
-      refused.push(failedTopic({ name: name ?? '', topicId, partitions }, error));
+    const reject = (error: ErrorCode): void => {
+      rejected.push(failedTopic({ name: name ?? '', topicId, partitions }, error));
     };
-    if (name === undefined) refuse(ErrorCode.UNKNOWN_TOPIC_ID);
+    if (name === undefined) reject(ErrorCode.UNKNOWN_TOPIC_ID);
     else if (!mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic: name })) {
-      refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     } else topics.push({ name, topicId, partitions });
   }
-  return { topics, refused };
+  return { topics, rejected };
 }
 
 /** Of "all topics", those that the principal may not see are left out. */

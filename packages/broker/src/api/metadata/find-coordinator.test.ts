@@ -63,7 +63,7 @@ test('one that goes on loading is not available, so that nobody is sent to it ye
   expect(await find(Infinity)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, nodeId: -1 });
 });
 
-test('a key of a kind that nobody coordinates here is refused for good', async () => {
+test('a key of a kind that nobody coordinates here is rejected for good', async () => {
   const { coordinators } = await ask({ keyType: 2 });
   expect(coordinators).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }]);
 });

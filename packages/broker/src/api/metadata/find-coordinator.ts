@@ -11,7 +11,7 @@ import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { Authorizer } from '@tidelog/security';
 import { addressOf, leaderFor, type NodeAddress } from '../../cluster-view.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
-import { refuseTooMany } from '../request-limits.ts';
+import { checkRequestItemLimit } from '../request-limits.ts';
 
 export interface FindCoordinatorDeps {
   readonly world: Pick<World, 'timers'>;
@@ -50,7 +50,7 @@ const loadLookMs: Millis = 5;
 
 export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: FindCoordinatorDeps, request, context) => {
   const keys = context.apiVersion >= 4 ? [...new Set(request.coordinatorKeys)] : [request.key];
-  refuseTooMany(keys.length, 'keys of coordinators');
+  checkRequestItemLimit(keys.length, 'keys of coordinators');
   const loading = new Map<number, Promise<boolean>>();
   const isServed = (partition: number): Promise<boolean> => {
     const known = loading.get(partition) ?? isServedHere(deps, request.keyType, partition);

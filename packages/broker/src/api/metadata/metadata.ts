@@ -17,7 +17,7 @@ import { leaderError, leaderFor, offlineReplicas, reachableBrokers } from '../..
 import { isInternalTopic } from '../../internal-topics.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
 import { namedOnce } from '../duplicate-items.ts';
-import { refuseTooMany } from '../request-limits.ts';
+import { checkRequestItemLimit } from '../request-limits.ts';
 
 export interface MetadataDeps {
   readonly clusterId: string;
@@ -114,7 +114,7 @@ async function createMissing(
     // A client would ask for an unknown topic again and again, until it gives up without knowing why.
     else errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
-  refuseTooMany(missing.length, 'topics to create');
+  checkRequestItemLimit(missing.length, 'topics to create');
   await Promise.all(missing.map(async (spec) => errors.set(spec.name, await deps.topicCreation.ensure(spec))));
   // It is this broker that asks the controller, so that nobody else can put it to the client's account.
   const made = missing.reduce((total, { name }) => total + (deps.image().topics.get(name)?.partitions.size ?? 0), 0);

@@ -42,7 +42,7 @@ test('produced to and fetched from, they take no places of the topic metrics and
 });
 
 test.each([
-  ['refuses', 'could not create a topic'],
+  ['rejects', 'could not create a topic'],
   ['is away', 'no controller to create a topic'],
 ])('to be created while the controller %s, they cause one warning', async (how, warning) => {
   const lines: string[] = [];
@@ -52,7 +52,7 @@ test.each([
     world: { ...createNodeWorld(), clock: { monotonic: () => 0, wall: () => 0 } },
     logger: { ...silentLogger, warn: (_, message) => lines.push(message) },
     controller: {
-      send: () => (how === 'refuses' ? Promise.resolve({ topics } as never) : Promise.reject(new Error('away'))),
+      send: () => (how === 'rejects' ? Promise.resolve({ topics } as never) : Promise.reject(new Error('away'))),
     },
     image: () => emptyMetadataImage,
     waitMs: 60_000,

@@ -54,10 +54,10 @@ async function addForClient(deps: TransactionDeps, request: Request, context: Re
     const isKnown = replicas.image.topics.get(topic)?.partitions.has(partition) === true;
     return isKnown ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   };
-  const isRefused = topics.some(({ name, partitions }) =>
+  const isRejected = topics.some(({ name, partitions }) =>
     partitions.some((one) => errorOf(name, one) !== ErrorCode.NONE),
   );
-  if (isRefused) {
+  if (isRejected) {
     return resultsOf(topics, (topic, partition) => {
       const error = errorOf(topic, partition);
       return error === ErrorCode.NONE ? ErrorCode.OPERATION_NOT_ATTEMPTED : error;

@@ -12,12 +12,12 @@ export const listTransactions = handler(
     const { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern } = request;
     const isPatternless = transactionalIdPattern === null || transactionalIdPattern === '';
     const pattern = isPatternless ? undefined : compilePattern(transactionalIdPattern);
-    if (!isPatternless && pattern === undefined) return refused(ErrorCode.INVALID_REGULAR_EXPRESSION);
+    if (!isPatternless && pattern === undefined) return rejected(ErrorCode.INVALID_REGULAR_EXPRESSION);
     const unknownStateFilters = stateFilters.filter(
       (state) => !transactionStatuses.includes(state as TransactionStatus),
     );
     const { transactions: all, error } = await transactions.list();
-    if (error !== ErrorCode.NONE) return refused(error);
+    if (error !== ErrorCode.NONE) return rejected(error);
     const wall = world.clock.wall();
     const wanted = all.filter(({ transactionalId, transaction }) => {
       const { status, producerId, startedAt } = transaction;
@@ -37,6 +37,6 @@ export const listTransactions = handler(
   { large: true },
 );
 
-function refused(errorCode: ErrorCode): ResponseInputOf<typeof ListTransactions> {
+function rejected(errorCode: ErrorCode): ResponseInputOf<typeof ListTransactions> {
   return { errorCode, unknownStateFilters: [], transactionStates: [] };
 }

@@ -1,5 +1,10 @@
 /** The dependencies shared by the handlers of the transaction APIs. */
-import type { GroupCoordinator, PartitionMarkers, TransactionCoordinator, TransactionGate } from '@tidelog/coordinator';
+import type {
+  GroupCoordinator,
+  PartitionMarkers,
+  TransactionCoordinator,
+  TransactionVerifier,
+} from '@tidelog/coordinator';
 import type { World } from '@tidelog/core';
 import type { Authorizer } from '@tidelog/security';
 import type { Replicas } from '../../replication/replicas.ts';
@@ -9,7 +14,7 @@ export interface TransactionDeps {
   readonly world: Pick<World, 'clock' | 'timers'>;
   readonly transactions: TransactionCoordinator;
   readonly groups: GroupCoordinator;
-  readonly gate: TransactionGate;
+  readonly gate: TransactionVerifier;
   readonly markers: PartitionMarkers;
   readonly replicas: Replicas;
   readonly topicCreation: TopicCreation;

@@ -112,14 +112,14 @@ test.each([
   [3, 'ILLEGAL_GENERATION'],
   [5, 'ILLEGAL_GENERATION'],
   [6, 'STALE_MEMBER_EPOCH'],
-])('v%i: a member epoch in which the partition was not its own is refused with %s', async (apiVersion, refusal) => {
+])('v%i: a member epoch in which the partition was not its own is rejected with %s', async (apiVersion, rejection) => {
   const former = await subscribe(['kept']);
   const present = await subscribe(['kept', 'gained'], former);
   const future = { ...present, generationIdOrMemberEpoch: present.generationIdOrMemberEpoch + 1 };
   const at = { name: 'gained', apiVersion } as const;
   expect(await commit(present, { ...at, offset: 5 })).toBe('NONE');
-  expect(await commit(former, { ...at, offset: 9 })).toBe(refusal);
-  expect(await commit(future, { ...at, offset: 9 })).toBe(refusal);
+  expect(await commit(former, { ...at, offset: 9 })).toBe(rejection);
+  expect(await commit(future, { ...at, offset: 9 })).toBe(rejection);
   await expectInTheEnd('gained', 5);
 });
 

@@ -34,12 +34,12 @@ export const txnOffsetCommit = handler(
       return commitFailure(request.topics, ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const byId = apiVersion >= topicIdsSince;
-    const { topics, refused } = checkOffsetTopics({ coordinator: groups, authorizer }, { request, context, byId });
-    if (topics.length === 0) return { topics: refused };
+    const { topics, rejected } = checkOffsetTopics({ coordinator: groups, authorizer }, { request, context, byId });
+    if (topics.length === 0) return { topics: rejected };
     await untilServed(deps, groupId);
     const admitted = await admit(deps, request, apiVersion);
     if (admitted.error !== ErrorCode.NONE) {
-      return { topics: [...commitFailure(topics, admitted.error).topics, ...refused] };
+      return { topics: [...commitFailure(topics, admitted.error).topics, ...rejected] };
     }
     const { verificationGuard } = admitted;
     const response = await groups.ask<CommitResponse>(groupId, {
@@ -60,7 +60,7 @@ export const txnOffsetCommit = handler(
     const answered = byId
       ? response.topics
       : response.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(olderCodes) }));
-    return { topics: [...answered, ...refused] };
+    return { topics: [...answered, ...rejected] };
   },
 );
 

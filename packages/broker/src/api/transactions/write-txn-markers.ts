@@ -14,7 +14,7 @@ export const writeTxnMarkers = handler(WriteTxnMarkers, [1, 2], async (deps: Tra
   if (isAllowed) context.exemptFromQuotas();
   const write = async (marker: Marker, { name: topic, partitionIndexes }: Marker['topics'][number]) => {
     const places = partitionIndexes.map((partition) => ({ topic, partition }));
-    const errors = isAllowed ? await Promise.all(deps.markers.write(marker, places)) : places.map(() => refused);
+    const errors = isAllowed ? await Promise.all(deps.markers.write(marker, places)) : places.map(() => rejected);
     const partitions = errors.map((errorCode, at) => ({ partitionIndex: partitionIndexes[at] ?? -1, errorCode }));
     return { name: topic, partitions };
   };
@@ -28,4 +28,4 @@ export const writeTxnMarkers = handler(WriteTxnMarkers, [1, 2], async (deps: Tra
   };
 });
 
-const refused = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+const rejected = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;

@@ -80,7 +80,7 @@ test('a stale epoch makes it register anew', () => {
   expect(run(core, { kind: 'ticked' }, 2060)).toEqual(['sendRegistration']);
 });
 
-test('a registration refused for good ends it', () => {
+test('a registration rejected for good ends it', () => {
   const core = new LifecycleCore({
     heartbeatIntervalMs: 2000,
     sessionTimeoutMs: 9000,

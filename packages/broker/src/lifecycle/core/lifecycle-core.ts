@@ -2,7 +2,7 @@
  * Decides when a broker registers, sends heartbeats and may serve or leave.
  *
  *   starting ──register──▶ registering ──registered──▶ fenced ──heartbeat says unfenced──▶ running
- *                              ▲  │ refused for good ─▶ failed        ▲                       │ shutdownRequested
+ *                              ▲  │ rejected for good ─▶ failed        ▲                       │ shutdownRequested
  *                              └──┴──────── stale epoch ──────────────┴───────────────────────┤
  *                                                                                             ▼
  *                                                     stopped ◀──shouldShutDown── leaving (heartbeats: wantShutDown)

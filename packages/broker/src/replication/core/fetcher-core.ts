@@ -40,7 +40,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   #sessionId = 0;
   #sessionEpoch = 0;
   /** The leader had no slot for a session: every request names everything, and waits. */
-  #sessionRefused = false;
+  #sessionRejected = false;
   /** How many partitions the leader's session holds. */
   #sessionSize = 0;
   #requests = 0;
@@ -193,7 +193,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     // A request about nothing would be answered at once, again and again. The next full one ends the old session.
     if (this.#sessionSize === 0) return void (this.#sessionEpoch = 0);
     // A session that is being made cannot be hurried, so its first request does not wait.
-    const mayWait = !isFull || this.#sessionRefused;
+    const mayWait = !isFull || this.#sessionRejected;
     const { sessionId, sessionEpoch } = { sessionId: this.#sessionId, sessionEpoch: this.#sessionEpoch };
     if (!isFull) this.#sessionEpoch = nextSessionEpoch(sessionEpoch);
     this.#inFlight++;
@@ -242,8 +242,8 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     if (!this.#isCurrent(sequence, out)) return;
     if (answer.failure !== undefined) return this.#restartSession(answer.failure, now, out);
     if (this.#sessionEpoch === 0) {
-      this.#sessionRefused = answer.sessionId === 0;
-      if (!this.#sessionRefused) [this.#sessionId, this.#sessionEpoch] = [answer.sessionId, 1];
+      this.#sessionRejected = answer.sessionId === 0;
+      if (!this.#sessionRejected) [this.#sessionId, this.#sessionEpoch] = [answer.sessionId, 1];
     }
     this.#failures = 0;
     for (const { topicId, partition, data } of answer.partitions) {

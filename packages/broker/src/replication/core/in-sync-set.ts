@@ -4,7 +4,7 @@
  * waits for all of the maximal set, so nothing is acknowledged that one of the possible next leaders lacks.
  *
  *   committed --propose--> pending --accepted--> committed'
- *                              \---refused----> committed
+ *                              \---rejected----> committed
  */
 import { assert } from '@tidelog/core';
 import type { IsrProposal } from './partition-events.ts';
@@ -48,7 +48,7 @@ export class InSyncSet {
     this.#pending = undefined;
   }
 
-  /** The proposal was refused for good: the committed set stands. */
+  /** The proposal was rejected for good: the committed set stands. */
   revert(): void {
     this.commit(this.#committed);
   }

@@ -75,7 +75,7 @@ test('a change counts when the metadata says so, not when the controller answers
   expect(harness.core.leader?.highWatermark).toBe(0);
 });
 
-test('a refused change reverts to the committed ISR', () => {
+test('a rejected change reverts to the committed ISR', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1] });
   harness.fetch(2, 0);
   expect(harness.core.leader?.inSync.maximal).toEqual([1, 2]);
@@ -129,7 +129,7 @@ test('a follower joins only past the start of the leader epoch', () => {
   expect(harness.fetch(2, 50)).toBe('alter isr [1,2]');
 });
 
-test('a deposed leader refuses everybody who waits, then follows', () => {
+test('a deposed leader rejects everybody who waits, then follows', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2] });
   harness.append(10);
   expect(harness.assign({ leader: 2, leaderEpoch: 6 })).toBe('NOT_LEADER_OR_FOLLOWER, follow 2 in 6');
@@ -214,7 +214,7 @@ test('a leadership begins behind what its log has accepted and not written yet',
   expect(harness.core.knowsCommittedEnd).toBe(false);
 });
 
-test('appends that could not be written are refused; those before them, and the end of the log, stay known', () => {
+test('appends that could not be written are rejected; those before them, and the end of the log, stay known', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], log: { logEndOffset: 4, nextOffset: 7 } });
   harness.append(9);
   harness.step({

@@ -21,7 +21,7 @@ import {
   type SyncGroup,
 } from '@tidelog/protocol';
 import { assignmentOf, nothing, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
-import type { Assignor, OwnWordsAssignor, PartitionCounts, Subscriber, WordsOfMember } from './assignors/assignor.ts';
+import type { Assignor, RawAssignor, PartitionCounts, Subscriber, RawSubscription } from './assignors/assignor.ts';
 import {
   retryBackoffMaxMs,
   retryBackoffMs,
@@ -34,7 +34,7 @@ import { assignmentBytes, assignmentIn, noShare, subscriptionBytes, subscription
 
 export interface ClassicMemberOptions extends MemberIdentity {
   /** In the order of preference; all of one kind, eager or cooperative. */
-  readonly assignors: readonly (Assignor | OwnWordsAssignor)[];
+  readonly assignors: readonly (Assignor | RawAssignor)[];
   readonly sessionTimeoutMs: Millis;
   readonly rebalanceTimeoutMs: Millis;
   readonly heartbeatIntervalMs: Millis;
@@ -66,8 +66,8 @@ export type ClassicMemberEffect =
 /** To be left to an assignor with words of its own. */
 export interface ShareEffect {
   readonly kind: 'share';
-  readonly assignor: OwnWordsAssignor;
-  readonly members: readonly WordsOfMember[];
+  readonly assignor: RawAssignor;
+  readonly members: readonly RawSubscription[];
   readonly topics: readonly string[];
 }
 

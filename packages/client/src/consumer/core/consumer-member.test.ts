@@ -34,7 +34,7 @@ class Bench {
     return this.#beaten({ errorCode: ErrorCode.NONE, memberEpoch, assignment });
   }
 
-  refused(errorCode: number): string {
+  rejected(errorCode: number): string {
     return this.#beaten({ errorCode, memberEpoch: 0, assignment: null });
   }
 
@@ -110,7 +110,7 @@ test('says everything anew after a heartbeat that was not answered', () => {
 test('a fenced member loses what it has and joins again', () => {
   const bench = joined();
   bench.wait();
-  expect(bench.refused(ErrorCode.FENCED_MEMBER_EPOCH)).toBe('lose a:0,1');
+  expect(bench.rejected(ErrorCode.FENCED_MEMBER_EPOCH)).toBe('lose a:0,1');
   expect(bench.wait()).toBe('beat@0 owns() wants(a)');
 });
 

@@ -31,7 +31,7 @@ export type MembershipEffect =
   | { readonly kind: 'own'; readonly partitions: Assignment }
   /** What commits are made with from now on. */
   | { readonly kind: 'identify'; readonly memberId: string; readonly epoch: number }
-  /** Out for good: closed, or refused with an error code that no retry mends. */
+  /** Out for good: closed, or rejected with an error code that no retry mends. */
   | { readonly kind: 'end'; readonly errorCode: number };
 
 export interface MemberIdentity {

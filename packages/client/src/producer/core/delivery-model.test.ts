@@ -97,7 +97,7 @@ function run(seed: number, { losesRecords }: { readonly losesRecords: boolean })
       accumulator.settled(part, { delivered: true });
       batch.deliver(result.offset, { logAppendTimeMs: -1, logStartOffset: 0 });
     } else if (outcome === 'split') accumulator.split(part, splitBatch(batch));
-    else if (outcome === 'refused') throw new Error(`refused with ${result.errorCode}`);
+    else if (outcome === 'rejected') throw new Error(`rejected with ${result.errorCode}`);
     else queue.failed(batch, outcome === 'newEpoch' ? 'newEpoch' : 'same', now);
   };
   const arrive = (): void => {

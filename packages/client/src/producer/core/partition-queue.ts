@@ -11,7 +11,7 @@
  * all does not follow what it has, which means that it never took it, all begin again under a new epoch.
  *
  * A broker that knows nothing of a producer takes whatever comes first for the beginning. So the first batch goes
- * alone: were it refused (it may be too large), the second would be in the log before it.
+ * alone: were it rejected (it may be too large), the second would be in the log before it.
  */
 import { assert, type Millis } from '@tidelog/core';
 import type { Batch, Identity } from './batch.ts';

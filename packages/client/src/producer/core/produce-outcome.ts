@@ -9,7 +9,7 @@ export type ProduceOutcome =
   | 'newEpoch'
   /** Too large for the topic. */
   | 'split'
-  | 'refused';
+  | 'rejected';
 
 export function produceOutcome(errorCode: number, recordCount: number): ProduceOutcome {
   switch (errorCode) {
@@ -23,8 +23,8 @@ export function produceOutcome(errorCode: number, recordCount: number): ProduceO
       return 'newEpoch';
     case ErrorCode.MESSAGE_TOO_LARGE:
     case ErrorCode.RECORD_LIST_TOO_LARGE:
-      return recordCount > 1 ? 'split' : 'refused';
+      return recordCount > 1 ? 'split' : 'rejected';
     default:
-      return isRetriable(errorCode) ? 'again' : 'refused';
+      return isRetriable(errorCode) ? 'again' : 'rejected';
   }
 }

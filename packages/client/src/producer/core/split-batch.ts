@@ -1,5 +1,5 @@
 /**
- * What a broker refuses as too large, in two halves: the limit it holds a batch to is the topic's, which nobody told.
+ * What a broker rejects as too large, in two halves: the limit it holds a batch to is the topic's, which nobody told.
  */
 import { Chunks } from '@tidelog/core';
 import { recordsOf } from '@tidelog/protocol';

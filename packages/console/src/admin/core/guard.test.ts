@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { refusalOf, type AdminRequest } from './guard.ts';
+import { rejectionOf, type AdminRequest } from './guard.ts';
 
 const isToken = (text: string): boolean => text === 'secret';
 
 function judged(request: Partial<AdminRequest>, isToken?: (text: string) => boolean): string {
   const whole = { host: 'localhost:8090', origin: undefined, site: undefined, token: undefined, ...request };
-  return refusalOf(whole, isToken)?.title ?? 'allowed';
+  return rejectionOf(whole, isToken)?.title ?? 'allowed';
 }
 
 test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost'])('%s is this machine', (host) => {
@@ -13,13 +13,13 @@ test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost'])('%s i
   expect(judged({ host, origin: `http://${host}`, site: 'same-origin' })).toBe('allowed');
 });
 
-test('a name that somebody has pointed at 127.0.0.1 is refused: pages of its owner could read the answers', () => {
+test('a name that somebody has pointed at 127.0.0.1 is rejected: pages of its owner could read the answers', () => {
   expect(judged({ host: 'evil.example:8090' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: '127.0.0.1.evil.example' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: undefined })).toBe('UNKNOWN_HOST');
 });
 
-test('pages of other sites, and of other ports, are refused whatever they know', () => {
+test('pages of other sites, and of other ports, are rejected whatever they know', () => {
   expect(judged({ origin: 'http://evil.example' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'null' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'http://localhost:3000' })).toBe('OTHER_ORIGIN');

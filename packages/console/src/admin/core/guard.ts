@@ -16,17 +16,17 @@ export interface AdminRequest {
   readonly token: string | undefined;
 }
 
-export interface Refusal {
+export interface Rejection {
   readonly status: 401 | 403;
   readonly title: string;
   readonly detail: string;
 }
 
 /** `isToken`: undefined where none is configured. */
-export function refusalOf(
+export function rejectionOf(
   { host = '', origin, site, token }: AdminRequest,
   isToken: ((text: string) => boolean) | undefined,
-): Refusal | undefined {
+): Rejection | undefined {
   if (origin !== undefined && hostOf(origin) !== host) return foreign(`the page ${origin}`);
   if (site === 'cross-site' || site === 'same-site') return foreign('another page');
   if (isToken === undefined) return isLoopback(nameOf(host)) ? undefined : unknownName(host);
@@ -38,12 +38,12 @@ export function refusalOf(
   return { status: 401, title: 'TOKEN_REQUIRED', detail };
 }
 
-function foreign(who: string): Refusal {
+function foreign(who: string): Rejection {
   const detail = `The request comes from ${who}, not from this console. Behind a proxy: let it pass on the Host header`;
   return { status: 403, title: 'OTHER_ORIGIN', detail };
 }
 
-function unknownName(host: string): Refusal {
+function unknownName(host: string): Rejection {
   const detail = `Without a token the console is there under localhost only, not under "${host}": set admin.token`;
   return { status: 403, title: 'UNKNOWN_HOST', detail };
 }

@@ -1,5 +1,5 @@
 /** The quorum as a row of nodes: the leader first, the others by how far they are behind it. */
-import type { QuorumMember, QuorumView, RefusedVote } from '@tidelog/operations/views';
+import type { QuorumMember, QuorumView, RejectedVote } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { agoText, clockText, countOf, countText } from '../../core/format.ts';
 import { State, type Tone } from '../pieces/state.tsx';
@@ -8,7 +8,7 @@ import { State, type Tone } from '../pieces/state.tsx';
 const silentMs = 10_000;
 
 export function Quorum({ quorum }: { quorum: QuorumView }): JSX.Element {
-  const { leaderId, epoch, highWatermark, members, refusedVotes } = quorum;
+  const { leaderId, epoch, highWatermark, members, rejectedVotes } = quorum;
   const voters = members.filter(({ role }) => role !== 'observer');
   const present = voters.filter((member) => toneOf(member) !== 'bad').length;
   const spare = present - Math.floor(voters.length / 2) - 1;
@@ -35,19 +35,19 @@ export function Quorum({ quorum }: { quorum: QuorumView }): JSX.Element {
       <p class="quiet after">
         Epoch {epoch}; a majority has the metadata up to offset <span class="mono">{countText(highWatermark)}</span>.
       </p>
-      {refusedVotes.length > 0 && <RefusedVotes refused={refusedVotes} />}
+      {rejectedVotes.length > 0 && <RejectedVotes rejected={rejectedVotes} />}
     </>
   );
 }
 
 /** Why it was not another one: mostly since the one that asked had no reason to. */
-function RefusedVotes({ refused }: { refused: readonly RefusedVote[] }): JSX.Element {
+function RejectedVotes({ rejected }: { rejected: readonly RejectedVote[] }): JSX.Element {
   const now = Date.now();
   return (
     <details class="after">
-      <summary>{countOf(refused.length, 'vote')} refused lately</summary>
+      <summary>{countOf(rejected.length, 'vote')} rejected lately</summary>
       <ol class="events">
-        {refused.map(({ time, candidate, voter, epoch, reason }) => (
+        {rejected.map(({ time, candidate, voter, epoch, reason }) => (
           <li key={`${time} ${candidate} ${voter}`}>
             <time dateTime={new Date(time).toISOString()} title={new Date(time).toISOString()} class="mono">
               {clockText(new Date(time), new Date(now))}

@@ -3,7 +3,7 @@
  *
  *   opening → following ⇄ interrupted        goes on by itself, from where it was
  *       ↘         ↓
- *              refused                        asking again would not help
+ *              rejected                        asking again would not help
  *
  * A page that nobody sees does not follow: browsers have few connections for all their tabs.
  */
@@ -16,7 +16,7 @@ import { problemOf } from './ask.ts';
 import { readEvents } from './live-events.ts';
 
 export interface Live {
-  readonly state: 'opening' | 'following' | 'interrupted' | 'refused';
+  readonly state: 'opening' | 'following' | 'interrupted' | 'rejected';
   /** The newest first. */
   readonly records: readonly RecordView[];
   /** How many were left out, because more is written than can be shown. */
@@ -43,9 +43,9 @@ export function useLiveRecords(path: string | undefined): Live {
       while (!signal.aborted) {
         const problem = await readEvents({ path, lastId, signal }, take).catch(problemOf);
         if (signal.aborted) return;
-        const isRefused = problem.status >= 400 && problem.status < 500;
-        setLive((before) => ({ ...before, problem, state: isRefused ? 'refused' : 'interrupted' }));
-        if (isRefused) return;
+        const isRejected = problem.status >= 400 && problem.status < 500;
+        setLive((before) => ({ ...before, problem, state: isRejected ? 'rejected' : 'interrupted' }));
+        if (isRejected) return;
         await new Promise((resolve) => window.setTimeout(resolve, pauseMs));
       }
     };

@@ -1,4 +1,4 @@
-/** Figures over time, drawn by uPlot in the colours of the page, under a title that says what they are now. */
+/** Figures over time, drawn by uPlot in the colors of the page, under a title that says what they are now. */
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
@@ -15,7 +15,7 @@ interface TimeChartProps {
 }
 
 /** Of the first line, the second one, ... */
-const colours = ['--accent', '--quiet'];
+const colors = ['--accent', '--quiet'];
 
 const height = 120;
 /** What may lie between two times on the axis, in seconds. */
@@ -46,7 +46,7 @@ export function TimeChart({ title, times, lines, format, steps }: TimeChartProps
         {title}
         {now.map(({ name, text }, i) => (
           <span key={name} class="quiet line">
-            {now.length > 1 && <i style={{ background: `var(${colours[i]})` }} />}
+            {now.length > 1 && <i style={{ background: `var(${colors[i]})` }} />}
             {text} {name}
           </span>
         ))}
@@ -61,8 +61,8 @@ function optionsFor(
   { count, format, steps }: Pick<TimeChartProps, 'format' | 'steps'> & { readonly count: number },
 ): uPlot.Options {
   // Asked for at each drawing, so that another theme counts.
-  const colour = (name: string) => () => resolved(element, name);
-  const axis = { stroke: colour('--quiet'), font: '12px system-ui, sans-serif', ticks: { show: false } };
+  const color = (name: string) => () => resolved(element, name);
+  const axis = { stroke: color('--quiet'), font: '12px system-ui, sans-serif', ticks: { show: false } };
   return {
     width: element.clientWidth,
     height,
@@ -75,7 +75,7 @@ function optionsFor(
       { ...axis, grid: { show: false }, size: 24, incrs: minutes, values: (_, ticks) => ticks.map(clockText) },
       {
         ...axis,
-        grid: { stroke: colour('--line'), width: 1 },
+        grid: { stroke: color('--line'), width: 1 },
         size: 64,
         space: 32,
         ...(steps && { incrs: [...steps] }),
@@ -85,7 +85,7 @@ function optionsFor(
     ],
     series: [
       {},
-      ...colours.slice(0, count).map((name) => ({ stroke: colour(name), width: 1.5, points: { show: false } })),
+      ...colors.slice(0, count).map((name) => ({ stroke: color(name), width: 1.5, points: { show: false } })),
     ],
   };
 }
@@ -94,7 +94,7 @@ function clockText(seconds: number): string {
   return new Date(seconds * 1000).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
 }
 
-/** Canvas knows nothing of light-dark(): the browser works it out for a property that has a colour. */
+/** Canvas knows nothing of light-dark(): the browser works it out for a property that has a color. */
 function resolved(element: HTMLElement, name: string): string {
   element.style.outlineColor = `var(${name})`;
   return getComputedStyle(element).outlineColor;

@@ -6,7 +6,7 @@ import { State } from '../pieces/state.tsx';
 
 /** Whether what is shown is what is written now. */
 export function LiveState({ live: { state, skipped, problem } }: { live: Live }): JSX.Element {
-  if (state === 'refused' && problem !== undefined) return <ProblemNote problem={problem} />;
+  if (state === 'rejected' && problem !== undefined) return <ProblemNote problem={problem} />;
   return (
     <p class="before" role="status">
       {state === 'opening' && <State tone="quiet">Opening the live view</State>}

@@ -49,7 +49,7 @@ test.each<[string, Partial<Creation>, ErrorCode]>([
   ['a principal without a type', { principal: 'alice' }, ErrorCode.INVALID_REQUEST],
   ['a range of addresses', { host: '10.0.0.0/8' }, ErrorCode.UNSUPPORTED_VERSION],
   ['what looks like a range', { host: 'ten/8' }, ErrorCode.INVALID_REQUEST],
-])('refused: %s', (_, creation, error) => {
+])('rejected: %s', (_, creation, error) => {
   const harness = new CoreHarness();
   expect(create(harness, [creation, {}])).toEqual([error, 0]);
   expect(harness.state.image.acls.size).toBe(1);

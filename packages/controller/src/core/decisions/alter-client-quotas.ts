@@ -5,7 +5,7 @@ import { quotaEntityKey, sortedEntity, type MetadataRecord, type QuotaEntity } f
 import { ErrorCode, type AlterClientQuotas, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf, hasDuplicates } from '../lists.ts';
-import { refusal, type Refusal, type Verdict } from '../refusal.ts';
+import { rejection, type Rejection, type Verdict } from '../rejection.ts';
 
 export type AlterClientQuotasRequest = RequestOf<typeof AlterClientQuotas>;
 type Entry = AlterClientQuotasRequest['entries'][number];
@@ -67,7 +67,7 @@ function judge({ entity, ops }: Entry): Verdict {
   return undefined;
 }
 
-function quotasOf(entity: readonly QuotaEntity[]): ReadonlyMap<string, QuotaKind> | Refusal {
+function quotasOf(entity: readonly QuotaEntity[]): ReadonlyMap<string, QuotaKind> | Rejection {
   if (entity.length === 0) return invalid('Invalid empty client quota entity');
   if (hasDuplicates(entity.map(({ entityType }) => entityType))) {
     return invalid('Invalid client quota entity: an entity type was named more than once');
@@ -90,6 +90,6 @@ function isAddress(text: string): boolean {
   return text.includes(':') && /^[0-9a-fA-F:.]{2,45}$/.test(text);
 }
 
-function invalid(detail: string): Refusal {
-  return refusal(ErrorCode.INVALID_REQUEST, detail);
+function invalid(detail: string): Rejection {
+  return rejection(ErrorCode.INVALID_REQUEST, detail);
 }

@@ -81,7 +81,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(alter(harness, BROKER, '2', [overrides, SET, ''])).toBe(ErrorCode.INVALID_CONFIG);
   });
 
-  const refusals: [string, number, string, Change[], ErrorCode][] = [
+  const rejections: [string, number, string, Change[], ErrorCode][] = [
     ['an unknown topic', TOPIC, 'u', [['retention.ms', SET, '1']], ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['an unknown broker', BROKER, '9', [['log.cleaner.threads', SET, '2']], ErrorCode.BROKER_ID_NOT_REGISTERED],
     ['a broker that is no number', BROKER, 'x', [['log.cleaner.threads', SET, '2']], ErrorCode.INVALID_REQUEST],
@@ -107,14 +107,14 @@ describe('IncrementalAlterConfigs', () => {
     ['min.insync.replicas of one broker', BROKER, '1', [['min.insync.replicas', SET, '1']], ErrorCode.INVALID_CONFIG],
     ['to remove the cluster min ISR', BROKER, '', [['min.insync.replicas', DELETE, null]], ErrorCode.INVALID_CONFIG],
   ];
-  it.each(refusals)('refuses %s, and changes nothing', (_what, type, name, changes, errorCode) => {
+  it.each(rejections)('rejects %s, and changes nothing', (_what, type, name, changes, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(alter(harness, type, name, ...changes)).toBe(errorCode);
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('refuses a resource that comes twice', () => {
+  it('rejects a resource that comes twice', () => {
     const resource = { resourceType: TOPIC, resourceName: 't', configs: [] };
     const request = { resources: [resource, resource], validateOnly: false };
     const { responses } = decideIncrementalAlterConfigs(cluster().context, request).response;

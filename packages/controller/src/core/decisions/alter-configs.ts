@@ -15,7 +15,7 @@ import { ConfigOperation, planConfigChanges, type ConfigChange, type ConfigResou
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { planMinInSyncReplicas } from '../min-in-sync-change.ts';
-import { refusal, type Refusal } from '../refusal.ts';
+import { rejection, type Rejection } from '../rejection.ts';
 import { minInSyncReplicasKey } from '../topic-settings.ts';
 
 export type AlterConfigsResponse = ResponseInputOf<typeof AlterConfigs>;
@@ -49,7 +49,7 @@ export function decideAlterConfigs(
 }
 
 /** The answer when nothing could be decided. */
-export function refusedResources(resources: readonly ConfigResource[], why: Refusal): AlterConfigsResponse {
+export function rejectedResources(resources: readonly ConfigResource[], why: Rejection): AlterConfigsResponse {
   const responses = resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...why }));
   return { responses };
 }
@@ -65,7 +65,7 @@ function decide(
   const responses = resources.map((resource): AlterConfigsResponse['responses'][number] => {
     const { resourceType, resourceName, configs } = resource;
     const planned = duplicates.has(keyOf(resource))
-      ? refusal(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.')
+      ? rejection(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.')
       : planConfigChanges(context, resource, configs, { replace });
     if ('errorCode' in planned) return { resourceType, resourceName, ...planned };
     if (!validateOnly) records.push(...planned);

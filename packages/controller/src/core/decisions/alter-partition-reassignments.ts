@@ -11,7 +11,7 @@ import { without } from '../lists.ts';
 import { judgeAssignment } from '../manual-assignment.ts';
 import type { PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
-import { refusal, type Refusal } from '../refusal.ts';
+import { rejection, type Rejection } from '../rejection.ts';
 import { uncleanElectionEnabled } from '../topic-settings.ts';
 
 export type AlterPartitionReassignmentsRequest = RequestOf<typeof AlterPartitionReassignments>;
@@ -39,7 +39,7 @@ export function decideAlterPartitionReassignments(
       const { partitionIndex } = wish;
       const key = `${name}:${partitionIndex}`;
       const outcome = seen.has(key)
-        ? refusal(ErrorCode.INVALID_REQUEST, 'The partition was named more than once.')
+        ? rejection(ErrorCode.INVALID_REQUEST, 'The partition was named more than once.')
         : reassign(context, { name, wish, allowReplicationFactorChange });
       seen.add(key);
       if ('errorCode' in outcome) return { partitionIndex, ...outcome };
@@ -57,16 +57,16 @@ interface Reassignment {
   readonly allowReplicationFactorChange: boolean;
 }
 
-function reassign(context: DecisionContext, reassignment: Reassignment): readonly MetadataRecord[] | Refusal {
+function reassign(context: DecisionContext, reassignment: Reassignment): readonly MetadataRecord[] | Rejection {
   const { name, wish } = reassignment;
   const topic = context.image.topics.get(name);
   if (topic === undefined) {
-    return refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find a topic named ${name}.`);
+    return rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find a topic named ${name}.`);
   }
   const partitionId = wish.partitionIndex;
   const partition = topic.partitions.get(partitionId);
   if (partition === undefined) {
-    return refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${partitionId}.`);
+    return rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${partitionId}.`);
   }
   const move = { topic, partitionId, partition };
   const target =
@@ -79,10 +79,10 @@ function reassign(context: DecisionContext, reassignment: Reassignment): readonl
 }
 
 /** The replicas from before the move. Those that were being added leave the ISR too. */
-function cancelled(context: DecisionContext, { topic, partitionId, partition }: Move): PartitionTarget | Refusal {
+function cancelled(context: DecisionContext, { topic, partitionId, partition }: Move): PartitionTarget | Rejection {
   const { addingReplicas, removingReplicas } = partition;
   if (addingReplicas.length === 0 && removingReplicas.length === 0) {
-    return refusal(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, 'No partition reassignment is in progress.');
+    return rejection(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, 'No partition reassignment is in progress.');
   }
   const replicas = without(partition.replicas, addingReplicas);
   const isr = without(partition.isr, addingReplicas);
@@ -95,7 +95,7 @@ function cancelled(context: DecisionContext, { topic, partitionId, partition }: 
     const detail =
       `Unable to revert partition assignment for ${topic.name}:${partitionId} because it would require an unclean ` +
       'leader election.';
-    return refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
+    return rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
   }
   return { replicas, isr, addingReplicas: [], removingReplicas: [] };
 }
@@ -104,13 +104,13 @@ function begun(
   context: DecisionContext,
   { partition }: Move,
   { replicas, mayResize }: { readonly replicas: readonly number[]; readonly mayResize: boolean },
-): PartitionTarget | Refusal {
+): PartitionTarget | Rejection {
   const verdict = judgeAssignment(context, replicas);
   if (verdict !== undefined) return verdict;
   const original = without(partition.replicas, partition.addingReplicas);
   if (!mayResize && replicas.length !== original.length) {
     const detail = `The replication factor is ${original.length}, and may not be changed to ${replicas.length}.`;
-    return refusal(ErrorCode.INVALID_REPLICATION_FACTOR, detail);
+    return rejection(ErrorCode.INVALID_REPLICATION_FACTOR, detail);
   }
   const removingReplicas = without(partition.replicas, replicas);
   return {

@@ -63,7 +63,7 @@ describe('AlterPartition', () => {
     expect(harness.nextOffset).toBe(before);
   });
 
-  const refusals: [string, Wish, ErrorCode][] = [
+  const rejections: [string, Wish, ErrorCode][] = [
     ['an unknown topic', { topicId: 'KAFKAKAFKAKAFKAKAFKAKA' }, ErrorCode.UNKNOWN_TOPIC_ID],
     ['an unknown partition', { partition: 7 }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['a newer leader epoch', { leaderEpoch: 2 }, ErrorCode.NOT_CONTROLLER],
@@ -80,7 +80,7 @@ describe('AlterPartition', () => {
     ['recovering with others', { isr: [2, 3], recoveryState: 1 }, ErrorCode.INVALID_REQUEST],
     ['a member of another epoch', { isr: [2, 3], memberEpoch: 999 }, ErrorCode.INELIGIBLE_REPLICA],
   ];
-  it.each(refusals)('refuses %s', (_what, wish, errorCode) => {
+  it.each(rejections)('rejects %s', (_what, wish, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     const { errorCode: whole, topics } = alter(harness, wish);
@@ -88,13 +88,13 @@ describe('AlterPartition', () => {
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('refuses a member that is fenced or shutting down', () => {
+  it('rejects a member that is fenced or shutting down', () => {
     const harness = cluster();
     harness.silence(1);
     expect(alter(harness, { isr: [2, 3, 1] }).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
   });
 
-  it('refuses a member whose directory has failed', () => {
+  it('rejects a member whose directory has failed', () => {
     const harness = cluster();
     const offlineLogDirs = [...(harness.state.image.cluster.broker(3)?.logDirs ?? [])];
     harness.heartbeat(3, { offlineLogDirs });
@@ -102,7 +102,7 @@ describe('AlterPartition', () => {
     expect(alter(harness, { isr: [2, 3] }).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
   });
 
-  it('refuses a former incarnation whole', () => {
+  it('rejects a former incarnation whole', () => {
     expect(alter(cluster(), { brokerEpoch: 999 })).toMatchObject({
       errorCode: ErrorCode.STALE_BROKER_EPOCH,
       topics: [],

@@ -39,7 +39,7 @@ test('a user changes whole or not at all, and others do not wait for that', () =
   expect(Array.from(harness.state.image.scram.credentials, ([, { name }]) => name)).toEqual(['bob']);
 });
 
-test('too few and too many iterations, unknown mechanisms and unknown users are refused', () => {
+test('too few and too many iterations, unknown mechanisms and unknown users are rejected', () => {
   const harness = new CoreHarness();
   const one = (change: object): number | undefined =>
     alter(harness, { upsertions: [{ ...alice, ...change }] })['alice'];

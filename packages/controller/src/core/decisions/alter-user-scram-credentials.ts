@@ -6,7 +6,7 @@ import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type AlterUserScramCredentials, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@tidelog/security/sasl';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { refusal, type Refusal, type Verdict } from '../refusal.ts';
+import { rejection, type Rejection, type Verdict } from '../rejection.ts';
 
 export type AlterUserScramCredentialsRequest = RequestOf<typeof AlterUserScramCredentials>;
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number];
@@ -16,16 +16,16 @@ export function decideAlterUserScramCredentials(
   { image }: DecisionContext,
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
 ): Decision<ResponseInputOf<typeof AlterUserScramCredentials>> {
-  const refusals = new Map<string, Refusal>();
+  const rejections = new Map<string, Rejection>();
   const records = new Map<string, MetadataRecord[]>();
   const seen = new Set<string>();
   const alter = (change: Deletion | Upsertion, verdict: Verdict, record: () => MetadataRecord): void => {
     const { name, mechanism } = change;
     const key = `${mechanism}:${name}`;
-    const refused = seen.has(key) ? twice : verdict;
+    const rejected = seen.has(key) ? twice : verdict;
     seen.add(key);
-    if (refused !== undefined && !refusals.has(name)) refusals.set(name, refused);
-    records.set(name, [...(records.get(name) ?? []), ...(refused === undefined ? [record()] : [])]);
+    if (rejected !== undefined && !rejections.has(name)) rejections.set(name, rejected);
+    records.set(name, [...(records.get(name) ?? []), ...(rejected === undefined ? [record()] : [])]);
   };
   for (const deletion of deletions) {
     const { name, mechanism } = deletion;
@@ -36,21 +36,21 @@ export function decideAlterUserScramCredentials(
   }
   for (const upsertion of upsertions) alter(upsertion, judgeUpsertion(upsertion), () => recordOf(upsertion));
   const results = Array.from(records.keys(), (user) => {
-    return { user, errorCode: ErrorCode.NONE, errorMessage: null, ...refusals.get(user) };
+    return { user, errorCode: ErrorCode.NONE, errorMessage: null, ...rejections.get(user) };
   });
   return {
-    records: [...records].flatMap(([user, changes]) => (refusals.has(user) ? [] : changes)),
+    records: [...records].flatMap(([user, changes]) => (rejections.has(user) ? [] : changes)),
     response: { results },
   };
 }
 
-const twice = refusal(ErrorCode.DUPLICATE_RESOURCE, 'A credential cannot be altered twice in one request.');
-const unknown = refusal(ErrorCode.RESOURCE_NOT_FOUND, 'The user has no credential for this mechanism.');
+const twice = rejection(ErrorCode.DUPLICATE_RESOURCE, 'A credential cannot be altered twice in one request.');
+const unknown = rejection(ErrorCode.RESOURCE_NOT_FOUND, 'The user has no credential for this mechanism.');
 
 function judge({ name, mechanism }: Deletion): Verdict {
-  if (name === '') return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The name of a user must not be empty.');
+  if (name === '') return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The name of a user must not be empty.');
   if (scramMechanisms[mechanism] !== undefined) return undefined;
-  return refusal(ErrorCode.UNSUPPORTED_SASL_MECHANISM, `There is no SCRAM mechanism ${mechanism}.`);
+  return rejection(ErrorCode.UNSUPPORTED_SASL_MECHANISM, `There is no SCRAM mechanism ${mechanism}.`);
 }
 
 function judgeUpsertion(upsertion: Upsertion): Verdict {
@@ -59,11 +59,11 @@ function judgeUpsertion(upsertion: Upsertion): Verdict {
   const verdict = judge(upsertion);
   if (verdict !== undefined) return verdict;
   if (iterations < min || iterations > max) {
-    return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, `Iterations must be between ${min} and ${max}.`);
+    return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, `Iterations must be between ${min} and ${max}.`);
   }
   const byteLength = scramMechanisms[mechanism] && scramHashes[scramMechanisms[mechanism]].byteLength;
   if (salt.length > 0 && saltedPassword.length === byteLength) return undefined;
-  return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The salt is empty, or the salted password has another length.');
+  return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The salt is empty, or the salted password has another length.');
 }
 
 function recordOf({ name, mechanism, salt, saltedPassword, iterations }: Upsertion): MetadataRecord {

@@ -18,7 +18,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.heartbeat(1, { fence: true })).toMatchObject({ isCaughtUp: true, isFenced: true });
   });
 
-  it('refuses unknown brokers and other epochs', () => {
+  it('rejects unknown brokers and other epochs', () => {
     const harness = new CoreHarness();
     harness.register(1);
     expect(harness.heartbeat(2).errorCode).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED);

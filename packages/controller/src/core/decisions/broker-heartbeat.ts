@@ -12,7 +12,7 @@
  * until then it may take itself for the leader of what others lead. One that is in thousands of ISRs leaves them in
  * parts, one with each heartbeat: a decision must not hold the loop for long.
  * A broker whose disk is nearly full keeps its place in every ISR, and leads where no other in-sync replica has room.
- * Refuses an unknown broker and an epoch that is not its registration's.
+ * Rejects an unknown broker and an epoch that is not its registration's.
  */
 import type { BrokerImage, MetadataRecord } from '@tidelog/metadata';
 import { type BrokerHeartbeat, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';

@@ -29,7 +29,7 @@ describe('AllocateProducerIds', () => {
     ]);
   });
 
-  it('refuses a former incarnation', () => {
+  it('rejects a former incarnation', () => {
     expect(allocate(cluster(), 999)).toEqual([ErrorCode.STALE_BROKER_EPOCH, -1]);
   });
 });
@@ -64,10 +64,10 @@ describe('UpdateFeatures', () => {
     const harness = cluster();
     harness.createTopic('t', { assignments: [[2]] });
     harness.silence(2);
-    const refused = update(harness, elr, 0, 2);
+    const rejected = update(harness, elr, 0, 2);
     harness.heartbeat(2);
     expect(harness.partition('t').leader).toBe(2);
-    expect([refused, update(harness, elr, 0, 2)]).toEqual([ErrorCode.INVALID_UPDATE_VERSION, 0]);
+    expect([rejected, update(harness, elr, 0, 2)]).toEqual([ErrorCode.INVALID_UPDATE_VERSION, 0]);
   });
 
   it.each([
@@ -77,14 +77,14 @@ describe('UpdateFeatures', () => {
     ['an unsafe downgrade of the metadata', 'metadata.version', 29, 3, ErrorCode.INVALID_UPDATE_VERSION],
     ['metadata that eligible replicas do not fit into', 'metadata.version', 20, 2, ErrorCode.INVALID_UPDATE_VERSION],
     ['an unknown way', 'metadata.version', 29, 9, ErrorCode.INVALID_REQUEST],
-  ])('refuses %s', (_what, feature, level, upgradeType, errorCode) => {
+  ])('rejects %s', (_what, feature, level, upgradeType, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(update(harness, feature, level, upgradeType)).toBe(errorCode);
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('refuses a level that a broker does not support', () => {
+  it('rejects a level that a broker does not support', () => {
     const harness = new CoreHarness({ bootstrapFeatures: new Map([['metadata.version', 25]]) });
     const old = { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 26 };
     const others = [elr, 'group.version', 'transaction.version'].map((name) => {
@@ -112,7 +112,7 @@ describe('AlterClientQuotas', () => {
     expect(harness.state.image.clientQuotas.get(alice)).toBeUndefined();
   });
 
-  const refusals: [string, Entity, string, number][] = [
+  const rejections: [string, Entity, string, number][] = [
     ['no entity', [], 'producer_byte_rate', 1],
     ['an unknown type', [{ entityType: 'planet', entityName: 'x' }], 'producer_byte_rate', 1],
     ['an empty name', [{ entityType: 'user', entityName: '' }], 'producer_byte_rate', 1],
@@ -126,7 +126,7 @@ describe('AlterClientQuotas', () => {
     ['an address that is none', [{ entityType: 'ip', entityName: '1.2.3.400' }], 'connection_creation_rate', 1],
     ['a user with an address', [...alice, { entityType: 'ip', entityName: '::1' }], 'connection_creation_rate', 1],
   ];
-  it('refuses an entity that is named twice, in whatever order, and changes nothing of it', () => {
+  it('rejects an entity that is named twice, in whatever order, and changes nothing of it', () => {
     const harness = cluster();
     const app = { entityType: 'client-id', entityName: 'app' };
     const ops = [{ key: 'producer_byte_rate', value: 1, remove: false }];
@@ -139,7 +139,7 @@ describe('AlterClientQuotas', () => {
     expect(harness.state.image.clientQuotas.entities.size).toBe(1);
   });
 
-  it.each(refusals)('refuses %s', (_what, entity, key, value) => {
+  it.each(rejections)('rejects %s', (_what, entity, key, value) => {
     expect(alter(cluster(), entity, key, value)).toBe(ErrorCode.INVALID_REQUEST);
   });
 });

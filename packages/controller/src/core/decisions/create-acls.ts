@@ -1,5 +1,5 @@
 /**
- * CreateAcls: each entry is added or refused for its own reason. One that is there already is no error, and no other.
+ * CreateAcls: each entry is added or rejected for its own reason. One that is there already is no error, and no other.
  */
 import { randomUuid } from '@tidelog/core';
 import type { AclImage, MetadataRecord } from '@tidelog/metadata';
@@ -16,14 +16,14 @@ import {
 } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { refusal, type Verdict } from '../refusal.ts';
+import { rejection, type Verdict } from '../rejection.ts';
 
 export type CreateAclsRequest = RequestOf<typeof CreateAcls>;
 type Creation = CreateAclsRequest['creations'][number];
 
 export type CreateAclsResponse = ResponseInputOf<typeof CreateAcls>;
 
-/** Kafka's limit on the records of one operation: a request that needs more is refused as a whole. */
+/** Kafka's limit on the records of one operation: a request that needs more is rejected as a whole. */
 export const aclsPerRequestMax = 10_000;
 
 export function decideCreateAcls(
@@ -41,7 +41,7 @@ export function decideCreateAcls(
     const content = contentOf(acl);
     if (verdict !== undefined || existing.has(content)) continue;
     if (records.length === aclsPerRequestMax) {
-      const why = refusal(ErrorCode.POLICY_VIOLATION, `Over ${aclsPerRequestMax} new ACLs: send fewer at a time`);
+      const why = rejection(ErrorCode.POLICY_VIOLATION, `Over ${aclsPerRequestMax} new ACLs: send fewer at a time`);
       return { records: [], response: { results: creations.map(() => why) } };
     }
     records.push({ type: 'accessControlEntry', id: randomUuid(random), ...acl });
@@ -58,7 +58,7 @@ function contentOf(acl: Omit<AclImage, 'id'>): string {
 
 function judge(creation: Omit<Creation, 'resourcePatternType'>, patternType: number): Verdict {
   const { resourceType, resourceName, principal, operation, permissionType, host } = creation;
-  const invalid = (detail: string): Verdict => refusal(ErrorCode.INVALID_REQUEST, detail);
+  const invalid = (detail: string): Verdict => rejection(ErrorCode.INVALID_REQUEST, detail);
   if (!isSpecific(AclResourceType, resourceType)) return invalid(`Invalid resourceType ${resourceType}`);
   if (patternType !== AclPatternType.LITERAL && patternType !== AclPatternType.PREFIXED) {
     return invalid(`Invalid patternType ${patternType}: an ACL is LITERAL or PREFIXED`);
@@ -73,7 +73,7 @@ function judge(creation: Omit<Creation, 'resourcePatternType'>, patternType: num
   if (!host.includes('/')) return host === '' ? invalid('The host is empty: * stands for all') : undefined;
   // What brokers of an older level took for the name of one host would let nobody in, or keep nobody out.
   return /^[\da-f.:]+\/\d{1,3}$/i.test(host)
-    ? refusal(ErrorCode.UNSUPPORTED_VERSION, 'Ranges of addresses need metadata.version 4.4-IV1: name each host')
+    ? rejection(ErrorCode.UNSUPPORTED_VERSION, 'Ranges of addresses need metadata.version 4.4-IV1: name each host')
     : invalid(`${host} is no host`);
 }
 

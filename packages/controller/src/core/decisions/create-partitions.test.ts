@@ -47,7 +47,7 @@ describe('CreatePartitions', () => {
     expect(harness.partition('t', 3)).toMatchObject({ replicas: [2, 4], isr: [2], leader: 2 });
   });
 
-  const refusals: [string, number, number[][] | null, ErrorCode][] = [
+  const rejections: [string, number, number[][] | null, ErrorCode][] = [
     ['as many as there are', 2, null, ErrorCode.INVALID_PARTITIONS],
     ['fewer than there are', 1, null, ErrorCode.INVALID_PARTITIONS],
     ['absurdly many', 103, null, ErrorCode.POLICY_VIOLATION],
@@ -56,13 +56,13 @@ describe('CreatePartitions', () => {
     ['an unknown broker', 3, [[1, 9]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['a replica twice', 3, [[1, 1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
   ];
-  it.each(refusals)('refuses %s', (_what, count, assignments, errorCode) => {
+  it.each(rejections)('rejects %s', (_what, count, assignments, errorCode) => {
     const harness = cluster();
     expect(grow(harness, count, assignments)).toBe(errorCode);
     expect(harness.state.image.topics.get('t')?.partitions.size).toBe(2);
   });
 
-  it('refuses an unknown topic and a topic that comes twice', () => {
+  it('rejects an unknown topic and a topic that comes twice', () => {
     const harness = cluster();
     expect(grow(harness, 3, null, 'u')).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const topic = { name: 't', count: 3, assignments: null };

@@ -8,7 +8,7 @@ import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
 import { judgeAssignment } from '../manual-assignment.ts';
 import { newPartitionRecord } from '../new-partition.ts';
-import { refusal, type Refusal, type Verdict } from '../refusal.ts';
+import { rejection, type Rejection, type Verdict } from '../rejection.ts';
 import { noneActive, placePartitions } from './create-topics.ts';
 
 export type CreatePartitionsRequest = RequestOf<typeof CreatePartitions>;
@@ -32,7 +32,7 @@ export function decideCreatePartitions(
     const { name } = topic;
     if (names.has(name)) continue;
     names.add(name);
-    const duplicate = duplicates.has(name) ? refusal(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.') : undefined;
+    const duplicate = duplicates.has(name) ? rejection(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.') : undefined;
     const added = duplicate ?? tooMany ?? addPartitions(context, topic);
     const outcome = 'errorCode' in added ? added : (context.partitionQuota?.take(added.length) ?? added);
     if ('errorCode' in outcome) {
@@ -54,29 +54,29 @@ function judgePartitionTotal({ config, image }: DecisionContext, request: Create
   if (added <= config.maxPartitionsPerRequest) return undefined;
   const { maxPartitionsPerRequest } = config;
   const detail = `Excessively large number of partitions per request: ${added}, at most ${maxPartitionsPerRequest}`;
-  return refusal(ErrorCode.POLICY_VIOLATION, detail);
+  return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }
 
-function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic): PartitionRecord[] | Refusal {
+function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic): PartitionRecord[] | Rejection {
   const { name, count, assignments } = wanted;
   const topic = context.image.topics.get(name);
   if (topic === undefined) {
-    return refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.');
+    return rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.');
   }
   const existing = topic.partitions.size;
-  if (count === existing) return refusal(ErrorCode.INVALID_PARTITIONS, `Topic already has ${count} partition(s).`);
+  if (count === existing) return rejection(ErrorCode.INVALID_PARTITIONS, `Topic already has ${count} partition(s).`);
   if (count < existing) {
     const detail = `The topic ${name} currently has ${existing} partition(s); ${count} would not be an increase.`;
-    return refusal(ErrorCode.INVALID_PARTITIONS, detail);
+    return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
   if (coordinatorTopics.has(name)) {
     const detail = `${name} keeps its ${existing} partition(s): with more, coordinators would not find what it holds.`;
-    return refusal(ErrorCode.INVALID_PARTITIONS, detail);
+    return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
   const added = count - existing;
   if (assignments !== null && assignments.length !== added) {
     const detail = `Attempted to add ${added} partition(s), but ${assignments.length} assignment(s) were specified.`;
-    return refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
+    return rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
   }
   const replicationFactor = replicationFactorOf(topic);
   if (assignments === null) {
@@ -99,7 +99,7 @@ function assigned(
   context: DecisionContext,
   topic: TopicImage,
   assignments: readonly (readonly number[])[],
-): PartitionRecord[] | Refusal {
+): PartitionRecord[] | Rejection {
   const records: PartitionRecord[] = [];
   const from = topic.partitions.size;
   const replicationFactor = replicationFactorOf(topic);
@@ -107,7 +107,7 @@ function assigned(
     const verdict = judgeAssignment(context, replicas, replicationFactor);
     if (verdict !== undefined) return verdict;
     const record = newPartitionRecord(context, { topicId: topic.id, partitionId: from + at, replicas });
-    if (record === undefined) return refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, noneActive(from + at));
+    if (record === undefined) return rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, noneActive(from + at));
     records.push(record);
   }
   return records;

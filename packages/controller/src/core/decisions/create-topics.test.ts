@@ -37,7 +37,7 @@ describe('CreateTopics', () => {
     expect(harness.state.image.topics.get('t')).toBeUndefined();
   });
 
-  const refusals: [string, string, Partial<NewTopic>, ErrorCode][] = [
+  const rejections: [string, string, Partial<NewTopic>, ErrorCode][] = [
     ['an empty name', '', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
     ['a dot', '.', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
     ['two dots', '..', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
@@ -62,7 +62,7 @@ describe('CreateTopics', () => {
     ['uneven assignments', 't', { assignments: [[1, 2], [1]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an assignment to fenced brokers only', 't', { assignments: [[4]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
   ];
-  it('refuses absurdly many partitions also beside a topic with as many fewer than none', () => {
+  it('rejects absurdly many partitions also beside a topic with as many fewer than none', () => {
     const harness = cluster();
     const topic = { replicationFactor: -1, assignments: [], configs: [] };
     const topics = [
@@ -77,7 +77,7 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it.each(refusals)('refuses %s', (_what, name, topic, errorCode) => {
+  it.each(rejections)('rejects %s', (_what, name, topic, errorCode) => {
     const harness = cluster();
     harness.register(4);
     harness.createTopic('taken');
@@ -89,13 +89,13 @@ describe('CreateTopics', () => {
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('refuses a replication factor when all brokers are fenced', () => {
+  it('rejects a replication factor when all brokers are fenced', () => {
     const harness = new CoreHarness();
     harness.register(1);
     expect(harness.createTopic('t').errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
   });
 
-  it('refuses partitions that are assigned twice, or not from zero on', () => {
+  it('rejects partitions that are assigned twice, or not from zero on', () => {
     const create = (...indexes: number[]): number | undefined => {
       const assignments = indexes.map((partitionIndex) => ({ partitionIndex, brokerIds: [1] }));
       const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
@@ -107,7 +107,7 @@ describe('CreateTopics', () => {
     expect(create(1, 0)).toBe(ErrorCode.NONE);
   });
 
-  it('answers a name that comes twice once, and refuses it', () => {
+  it('answers a name that comes twice once, and rejects it', () => {
     const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const request = { topics: [topic, topic, { ...topic, name: 'u' }], timeoutMs: 1, validateOnly: false };
     const { response } = decideCreateTopics(cluster().context, request);
@@ -117,7 +117,7 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it('refuses topics of one request that collide with each other', () => {
+  it('rejects topics of one request that collide with each other', () => {
     const topic = { name: 'x.y', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const request = { topics: [topic, { ...topic, name: 'x_y' }], timeoutMs: 1, validateOnly: false };
     const { response } = decideCreateTopics(cluster().context, request);

@@ -1,5 +1,5 @@
 /**
- * CreateTopics: each topic is created whole (topic, configs, partitions) or refused for its own reason.
+ * CreateTopics: each topic is created whole (topic, configs, partitions) or rejected for its own reason.
  *
  * Checked in Kafka's order: request-wide partition limit, duplicates, names, existing topics, configs, counts and
  * assignments, placement.
@@ -14,7 +14,7 @@ import { duplicatesOf } from '../lists.ts';
 import { judgeAssignment } from '../manual-assignment.ts';
 import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
-import { refusal, type Refusal, type Verdict } from '../refusal.ts';
+import { rejection, type Rejection, type Verdict } from '../rejection.ts';
 import { shownTopicConfigs } from '../shown-configs.ts';
 import { judgeTopicName, TopicCollisions } from '../topic-names.ts';
 
@@ -41,7 +41,7 @@ export function decideCreateTopics(
     const verdict = tooMany ?? judgeTopic(context, topic, { duplicates, created });
     const outcome = verdict ?? createTopic(context, topic);
     if ('errorCode' in outcome) {
-      topics.push(refusedTopic(topic.name, outcome));
+      topics.push(rejectedTopic(topic.name, outcome));
       continue;
     }
     created.add(topic.name);
@@ -51,7 +51,7 @@ export function decideCreateTopics(
   return { records, response: { topics } };
 }
 
-export function refusedTopic(name: string, { errorCode, errorMessage }: Refusal): CreatableTopicResult {
+export function rejectedTopic(name: string, { errorCode, errorMessage }: Rejection): CreatableTopicResult {
   const nothing = { topicId: zeroUuid, numPartitions: -1, replicationFactor: -1, configs: null };
   return { name, errorCode, errorMessage, ...nothing };
 }
@@ -61,13 +61,13 @@ function judgePartitionTotal({ config }: DecisionContext, request: CreateTopicsR
   let total = 0;
   for (const { assignments, numPartitions } of request.topics) {
     const wanted = numPartitions === -1 ? config.numPartitions : numPartitions;
-    // A topic that asks for fewer than none is refused itself; it must not make room for another one.
+    // A topic that asks for fewer than none is rejected itself; it must not make room for another one.
     total += assignments.length > 0 ? assignments.length : Math.max(0, wanted);
   }
   if (total <= config.maxPartitionsPerRequest) return undefined;
   const { maxPartitionsPerRequest } = config;
   const detail = `Excessively large number of partitions per request: ${total}, at most ${maxPartitionsPerRequest}`;
-  return refusal(ErrorCode.POLICY_VIOLATION, detail);
+  return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }
 
 function judgeTopic(
@@ -76,15 +76,15 @@ function judgeTopic(
   { duplicates, created }: { readonly duplicates: ReadonlySet<string>; readonly created: TopicCollisions },
 ): Verdict {
   const { name, configs } = topic;
-  if (duplicates.has(name)) return refusal(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.');
+  if (duplicates.has(name)) return rejection(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.');
   const invalid = judgeTopicName(name);
   if (invalid !== undefined) return invalid;
   if (context.image.topics.get(name) !== undefined) {
-    return refusal(ErrorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
+    return rejection(ErrorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
   }
   const other = context.collisions.find(name) ?? created.find(name);
   if (other !== undefined) {
-    return refusal(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic '${name}' collides with existing topic: ${other}`);
+    return rejection(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic '${name}' collides with existing topic: ${other}`);
   }
   return judgeTopicConfigs(configs);
 }
@@ -94,7 +94,7 @@ interface Created {
   readonly result: CreatableTopicResult;
 }
 
-function createTopic(context: DecisionContext, topic: CreatableTopic): Created | Refusal {
+function createTopic(context: DecisionContext, topic: CreatableTopic): Created | Rejection {
   const { name } = topic;
   const topicId = randomUuid(context.random);
   const partitions = topic.assignments.length > 0 ? assigned(context, topic, topicId) : placed(context, topic, topicId);
@@ -121,12 +121,12 @@ function createTopic(context: DecisionContext, topic: CreatableTopic): Created |
   };
 }
 
-function assigned(context: DecisionContext, topic: CreatableTopic, topicId: Uuid): PartitionRecord[] | Refusal {
-  const given = (what: string): Refusal =>
-    refusal(ErrorCode.INVALID_REQUEST, `A manual partition assignment was specified, but ${what} was not set to -1.`);
+function assigned(context: DecisionContext, topic: CreatableTopic, topicId: Uuid): PartitionRecord[] | Rejection {
+  const given = (what: string): Rejection =>
+    rejection(ErrorCode.INVALID_REQUEST, `A manual partition assignment was specified, but ${what} was not set to -1.`);
   if (topic.replicationFactor !== -1) return given('replication factor');
   if (topic.numPartitions !== -1) return given('numPartitions');
-  const invalid = (detail: string): Refusal => refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
+  const invalid = (detail: string): Rejection => rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
   const records: PartitionRecord[] = [];
   const inOrder = topic.assignments.toSorted((a, b) => a.partitionIndex - b.partitionIndex);
   const replicationFactor = inOrder[0]?.brokerIds.length;
@@ -144,13 +144,13 @@ function assigned(context: DecisionContext, topic: CreatableTopic, topicId: Uuid
   return records;
 }
 
-function placed(context: DecisionContext, topic: CreatableTopic, topicId: Uuid): PartitionRecord[] | Refusal {
+function placed(context: DecisionContext, topic: CreatableTopic, topicId: Uuid): PartitionRecord[] | Rejection {
   if (topic.replicationFactor < -1 || topic.replicationFactor === 0) {
     const detail = 'Replication factor must be larger than 0, or -1 to use the default value.';
-    return refusal(ErrorCode.INVALID_REPLICATION_FACTOR, detail);
+    return rejection(ErrorCode.INVALID_REPLICATION_FACTOR, detail);
   }
   if (topic.numPartitions < -1 || topic.numPartitions === 0) {
-    return refusal(ErrorCode.INVALID_PARTITIONS, 'Number of partitions was set to an invalid non-positive value.');
+    return rejection(ErrorCode.INVALID_PARTITIONS, 'Number of partitions was set to an invalid non-positive value.');
   }
   const { config } = context;
   const replicationFactor = topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor;
@@ -167,10 +167,10 @@ export interface PartitionsToPlace {
 }
 
 /** Places so many new partitions, or says with INVALID_REPLICATION_FACTOR why it cannot be. */
-export function placePartitions(context: DecisionContext, wanted: PartitionsToPlace): PartitionRecord[] | Refusal {
+export function placePartitions(context: DecisionContext, wanted: PartitionsToPlace): PartitionRecord[] | Rejection {
   const { topicId, from, count, replicationFactor } = wanted;
-  const unable = (detail: string): Refusal =>
-    refusal(
+  const unable = (detail: string): Rejection =>
+    rejection(
       ErrorCode.INVALID_REPLICATION_FACTOR,
       `Unable to replicate the partition ${replicationFactor} time(s): ${detail}`,
     );

@@ -24,9 +24,9 @@ export function decideCreateDelegationToken(
 ): Decision<DelegationTokenImage | ErrorCode> {
   const { renewers, maxLifetimeMs } = request;
   if ((image.features.get('metadata.version') ?? 0) < neededMetadataVersion)
-    return refused(ErrorCode.UNSUPPORTED_VERSION);
+    return rejected(ErrorCode.UNSUPPORTED_VERSION);
   if (renewers.some(({ principalType }) => principalType !== userType))
-    return refused(ErrorCode.INVALID_PRINCIPAL_TYPE);
+    return rejected(ErrorCode.INVALID_PRINCIPAL_TYPE);
   const lifetimeMs = shorter(config.tokenMaxLifetimeMs, maxLifetimeMs);
   const maxTimestamp = Math.min(wallNow + lifetimeMs, Number.MAX_SAFE_INTEGER);
   const token = {
@@ -64,13 +64,13 @@ export function decideExpireDelegationToken(context: DecisionContext, change: To
 }
 
 function changed({ wallNow }: DecisionContext, { token, principal }: TokenChange, periodMs: number): Decision<Expiry> {
-  const refuse = (errorCode: ErrorCode): Decision<Expiry> => {
+  const reject = (errorCode: ErrorCode): Decision<Expiry> => {
     return { records: [], response: { errorCode, expiryTimestampMs: -1 } };
   };
-  if (token === undefined) return refuse(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
-  if (hasExpired(token, wallNow)) return refuse(ErrorCode.DELEGATION_TOKEN_EXPIRED);
+  if (token === undefined) return reject(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
+  if (hasExpired(token, wallNow)) return reject(ErrorCode.DELEGATION_TOKEN_EXPIRED);
   if (![token.owner, token.requester, ...token.renewers].includes(principal)) {
-    return refuse(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
+    return reject(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
   }
   const errorCode = ErrorCode.NONE;
   if (periodMs < 0) {
@@ -100,6 +100,6 @@ function shorter(limitMs: number, askedMs: number): number {
   return askedMs > 0 ? Math.min(limitMs, askedMs) : limitMs;
 }
 
-function refused(errorCode: ErrorCode): Decision<ErrorCode> {
+function rejected(errorCode: ErrorCode): Decision<ErrorCode> {
   return { records: [], response: errorCode };
 }

@@ -2,7 +2,7 @@
 import { ErrorCode, type DeleteAcls, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { aclMatcher, unknownFilter } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { refusal } from '../refusal.ts';
+import { rejection } from '../rejection.ts';
 import { aclsPerRequestMax } from './create-acls.ts';
 
 export type DeleteAclsRequest = RequestOf<typeof DeleteAcls>;
@@ -16,13 +16,13 @@ export function decideDeleteAcls(
   { image }: DecisionContext,
   { filters }: DeleteAclsRequest,
 ): Decision<DeleteAclsResponse> {
-  const refuse = (detail: string): Decision<DeleteAclsResponse> => {
-    const result = { ...refusal(ErrorCode.POLICY_VIOLATION, detail), matchingAcls: [] };
+  const reject = (detail: string): Decision<DeleteAclsResponse> => {
+    const result = { ...rejection(ErrorCode.POLICY_VIOLATION, detail), matchingAcls: [] };
     return { records: [], response: { filterResults: filters.map(() => result) } };
   };
   const all = [...image.acls.values()];
   const filtersMax = Math.min(aclsPerRequestMax, Math.ceil(comparisonsMax / all.length));
-  if (filters.length > filtersMax) return refuse(`Over ${filtersMax} filters: send fewer at a time`);
+  if (filters.length > filtersMax) return reject(`Over ${filtersMax} filters: send fewer at a time`);
   const deleted = new Set<string>();
   const filterResults: DeleteAclsResponse['filterResults'][number][] = [];
   let matches = 0;
@@ -35,7 +35,7 @@ export function decideDeleteAcls(
     const matching = all.filter(isWanted);
     // An ACL counts for each filter that matches it, as the answer grows by it each time.
     matches += matching.length;
-    if (matches > aclsPerRequestMax) return refuse(`Over ${aclsPerRequestMax} matches: use narrower filters`);
+    if (matches > aclsPerRequestMax) return reject(`Over ${aclsPerRequestMax} matches: use narrower filters`);
     for (const { id } of matching) deleted.add(id);
     const matchingAcls = matching.map((acl) => ({ ...acl, errorCode: ErrorCode.NONE, errorMessage: null }));
     filterResults.push({ errorCode: ErrorCode.NONE, errorMessage: null, matchingAcls });

@@ -56,7 +56,7 @@ describe('DeleteTopics', () => {
   });
 
   const id = 'KAFKAKAFKAKAFKAKAFKAKA';
-  const refusals: [string, Named[], ErrorCode[]][] = [
+  const rejections: [string, Named[], ErrorCode[]][] = [
     ['an unknown name', [{ name: 'u', topicId: zeroUuid }], [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]],
     ['an unknown id', [{ name: null, topicId: id }], [ErrorCode.UNKNOWN_TOPIC_ID]],
     ['neither name nor id', [{ name: null, topicId: zeroUuid }], [ErrorCode.INVALID_REQUEST]],
@@ -70,13 +70,13 @@ describe('DeleteTopics', () => {
       [ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST],
     ],
   ];
-  it.each(refusals)('refuses %s', (_what, topics, errorCodes) => {
+  it.each(rejections)('rejects %s', (_what, topics, errorCodes) => {
     const harness = cluster();
     expect(remove(harness, topics)).toEqual(errorCodes);
     expect(harness.state.image.topics.size).toBe(1);
   });
 
-  it('refuses everything when deletion is disabled', () => {
+  it('rejects everything when deletion is disabled', () => {
     expect(remove(cluster(false), [{ name: 't', topicId: zeroUuid }])).toEqual([ErrorCode.TOPIC_DELETION_DISABLED]);
     expect(remove(cluster(false), [{ name: 't', topicId: zeroUuid }], 2)).toEqual([ErrorCode.INVALID_REQUEST]);
   });

@@ -6,7 +6,7 @@ import type { MetadataRecord, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type DeleteTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
-import { refusal, type Refusal } from '../refusal.ts';
+import { rejection, type Rejection } from '../rejection.ts';
 
 export type DeleteTopicsRequest = RequestOf<typeof DeleteTopics>;
 
@@ -33,7 +33,7 @@ export function decideDeleteTopics(
     if ('errorCode' in found) return { ...topic, ...found };
     const repeated = duplicateNames.has(found.name) || duplicateIds.has(found.id) || deleted.has(found.id);
     if (repeated) {
-      return { ...topic, ...refusal(ErrorCode.INVALID_REQUEST, 'The topic was named more than once.') };
+      return { ...topic, ...rejection(ErrorCode.INVALID_REQUEST, 'The topic was named more than once.') };
     }
     const throttled = context.partitionQuota?.take(found.partitions.size);
     if (throttled !== undefined) return { ...topic, ...throttled };
@@ -52,22 +52,22 @@ export function wantedTopics({ topics, topicNames }: DeleteTopicsRequest): reado
   ];
 }
 
-function deletionDisabled(apiVersion: number): Refusal {
+function deletionDisabled(apiVersion: number): Rejection {
   const errorCode = apiVersion < 3 ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED;
-  return refusal(errorCode, 'Topic deletion is disabled (delete.topic.enable=false).');
+  return rejection(errorCode, 'Topic deletion is disabled (delete.topic.enable=false).');
 }
 
-function findTopic({ image }: DecisionContext, { name, topicId }: Wanted): TopicImage | Refusal {
+function findTopic({ image }: DecisionContext, { name, topicId }: Wanted): TopicImage | Rejection {
   const byId = topicId !== zeroUuid;
-  if (name === null && !byId) return refusal(ErrorCode.INVALID_REQUEST, 'Neither topic name nor id were specified.');
+  if (name === null && !byId) return rejection(ErrorCode.INVALID_REQUEST, 'Neither topic name nor id were specified.');
   if (name !== null && byId) {
-    return refusal(ErrorCode.INVALID_REQUEST, 'You may not specify both topic name and topic id.');
+    return rejection(ErrorCode.INVALID_REQUEST, 'You may not specify both topic name and topic id.');
   }
   if (byId) {
     return (
-      image.topics.getById(topicId) ?? refusal(ErrorCode.UNKNOWN_TOPIC_ID, 'This server does not host this topic ID.')
+      image.topics.getById(topicId) ?? rejection(ErrorCode.UNKNOWN_TOPIC_ID, 'This server does not host this topic ID.')
     );
   }
-  const unknown = refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.');
+  const unknown = rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.');
   return image.topics.get(name ?? '') ?? unknown;
 }

@@ -7,7 +7,7 @@ import { ErrorCode, type ElectLeaders, type RequestOf, type ResponseInputOf } fr
 import type { Decision, DecisionContext } from '../decision.ts';
 import { noLeader, type Election } from '../partition-change.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
-import { refusal, type Refusal } from '../refusal.ts';
+import { rejection, type Rejection } from '../rejection.ts';
 
 export type ElectLeadersResponse = ResponseInputOf<typeof ElectLeaders>;
 type PartitionResult = ElectLeadersResponse['replicaElectionResults'][number]['partitionResult'][number];
@@ -79,16 +79,16 @@ interface Wanted extends NamedPartition {
 function electLeader(
   context: DecisionContext,
   { topic: name, partitionId, election }: Wanted,
-): MetadataRecord[] | Refusal {
+): MetadataRecord[] | Rejection {
   const topic = context.image.topics.get(name);
-  if (topic === undefined) return refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${name}`);
+  if (topic === undefined) return rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${name}`);
   const partition = topic.partitions.get(partitionId);
   if (partition === undefined) {
-    return refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such partition as ${name}-${partitionId}`);
+    return rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such partition as ${name}-${partitionId}`);
   }
   return isNeeded(partition, election)
     ? elected(context, { topic, partitionId, partition, election })
-    : refusal(ErrorCode.ELECTION_NOT_NEEDED, `Leader election not needed for ${name}-${partitionId}`);
+    : rejection(ErrorCode.ELECTION_NOT_NEEDED, `Leader election not needed for ${name}-${partitionId}`);
 }
 
 function isNeeded({ leader, replicas }: PartitionImage, election: RequestedElection): boolean {
@@ -102,7 +102,7 @@ interface Candidate {
   readonly election: RequestedElection;
 }
 
-function elected(context: DecisionContext, candidate: Candidate): MetadataRecord[] | Refusal {
+function elected(context: DecisionContext, candidate: Candidate): MetadataRecord[] | Rejection {
   const change = planChange(context, candidate);
   const isElected =
     candidate.election === 'preferred'
@@ -110,6 +110,6 @@ function elected(context: DecisionContext, candidate: Candidate): MetadataRecord
       : change?.leader !== undefined && change.leader !== noLeader;
   if (change !== undefined && isElected) return [change];
   return candidate.election === 'preferred'
-    ? refusal(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader is not in sync, or not available.')
-    : refusal(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'No replica of the partition is available.');
+    ? rejection(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader is not in sync, or not available.')
+    : rejection(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'No replica of the partition is available.');
 }

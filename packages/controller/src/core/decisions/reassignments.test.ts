@@ -84,7 +84,7 @@ describe('AlterPartitionReassignments', () => {
     expect(harness.partition('t')).toMatchObject({ replicas: [2, 3], isr: [2, 3], leader: 2, leaderEpoch: 1 });
   });
 
-  const refusals: [string, number[] | null, { resize?: boolean; topic?: string }, ErrorCode][] = [
+  const rejections: [string, number[] | null, { resize?: boolean; topic?: string }, ErrorCode][] = [
     ['an unknown topic', [1], { topic: 'u' }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['no replicas', [], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['a replica twice', [1, 1], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
@@ -92,7 +92,7 @@ describe('AlterPartitionReassignments', () => {
     ['another factor when that is not allowed', [1, 2], { resize: false }, ErrorCode.INVALID_REPLICATION_FACTOR],
     ['to take back what is not under way', null, {}, ErrorCode.NO_REASSIGNMENT_IN_PROGRESS],
   ];
-  it.each(refusals)('refuses %s', (_what, replicas, options, errorCode) => {
+  it.each(rejections)('rejects %s', (_what, replicas, options, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(reassign(harness, replicas, options)).toBe(errorCode);

@@ -24,7 +24,7 @@ describe('BrokerRegistration', () => {
     expect(harness.state.image.cluster.broker(1)?.fenced).toBe(false);
   });
 
-  const refusals: [string, BrokerOptions, ErrorCode][] = [
+  const rejections: [string, BrokerOptions, ErrorCode][] = [
     ['another cluster', { clusterId: 'other' }, ErrorCode.INCONSISTENT_CLUSTER_ID],
     ['no directories', { logDirs: [] }, ErrorCode.INVALID_REGISTRATION],
     ['a directory twice', { logDirs: [directory, directory] }, ErrorCode.INVALID_REGISTRATION],
@@ -36,19 +36,19 @@ describe('BrokerRegistration', () => {
       ErrorCode.UNSUPPORTED_VERSION,
     ],
   ];
-  it.each(refusals)('refuses %s', (_what, options, errorCode) => {
+  it.each(rejections)('rejects %s', (_what, options, errorCode) => {
     const harness = new CoreHarness();
     expect(harness.register(1, options)).toMatchObject({ errorCode, brokerEpoch: -1 });
     expect(harness.state.image.cluster.broker(1)).toBeUndefined();
   });
 
-  it("refuses another broker's directory", () => {
+  it("rejects another broker's directory", () => {
     const harness = new CoreHarness();
     harness.register(1, { logDirs: [directory] });
     expect(harness.register(2, { logDirs: [directory] }).errorCode).toBe(ErrorCode.INVALID_REGISTRATION);
   });
 
-  it('refuses a second process while the first is alive, and takes it when the session is over', () => {
+  it('rejects a second process while the first is alive, and takes it when the session is over', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     expect(harness.register(1).errorCode).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION);

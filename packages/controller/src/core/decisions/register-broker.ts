@@ -3,7 +3,7 @@
  * broker epoch and starts fenced; the same incarnation asking again keeps what it has. When it did not stop cleanly
  * since its last epoch, it is neither in sync nor eligible anywhere any more (KIP-966).
  *
- * Refuses another cluster's broker, a second process with an id whose first is alive, directories that are not its
+ * Rejects another cluster's broker, a second process with an id whose first is alive, directories that are not its
  * alone, and a build that does not support a finalized feature.
  */
 import type { BrokerImage, Endpoint, MetadataRecord, RegisterBrokerRecord } from '@tidelog/metadata';
@@ -12,7 +12,7 @@ import type { Decision, DecisionContext } from '../decision.ts';
 import { isReservedDirectory } from '../directories.ts';
 import { hasDuplicates } from '../lists.ts';
 import { planBrokerLeaving } from '../partition-changes.ts';
-import { refusal, type Verdict } from '../refusal.ts';
+import { rejection, type Verdict } from '../rejection.ts';
 import { unsupportedFeature } from '../supported-features.ts';
 
 export type BrokerRegistrationRequest = RequestOf<typeof BrokerRegistration>;
@@ -47,7 +47,7 @@ function judge(
 ): Verdict {
   if (request.clusterId !== context.clusterId) {
     const detail = `Expected cluster ID ${context.clusterId}, but got cluster ID ${request.clusterId}`;
-    return refusal(ErrorCode.INCONSISTENT_CLUSTER_ID, detail);
+    return rejection(ErrorCode.INCONSISTENT_CLUSTER_ID, detail);
   }
   if (
     existing !== undefined &&
@@ -57,13 +57,13 @@ function judge(
     const detail =
       `Another process is registered with broker id ${existing.id} and was heard of within its session. ` +
       'If the broker was restarted just now, this ends when the old session does.';
-    return refusal(ErrorCode.DUPLICATE_BROKER_REGISTRATION, detail);
+    return rejection(ErrorCode.DUPLICATE_BROKER_REGISTRATION, detail);
   }
   return judgeDirectories(context, request) ?? judgeFeatures(context, request);
 }
 
 function judgeDirectories({ image }: DecisionContext, { brokerId, logDirs }: BrokerRegistrationRequest): Verdict {
-  const invalid = (detail: string): Verdict => refusal(ErrorCode.INVALID_REGISTRATION, detail);
+  const invalid = (detail: string): Verdict => rejection(ErrorCode.INVALID_REGISTRATION, detail);
   if (logDirs.length === 0) return invalid('No directories specified in request');
   const reserved = logDirs.find(isReservedDirectory);
   if (reserved !== undefined) return invalid(`Reserved directory ID in request: ${reserved}`);
@@ -79,7 +79,7 @@ function judgeFeatures({ image }: DecisionContext, { brokerId, features }: Broke
   const detail = unsupportedFeature(image.features, features);
   return detail === undefined
     ? undefined
-    : refusal(ErrorCode.UNSUPPORTED_VERSION, `Unable to register broker ${brokerId}: ${detail}`);
+    : rejection(ErrorCode.UNSUPPORTED_VERSION, `Unable to register broker ${brokerId}: ${detail}`);
 }
 
 function registration(

@@ -31,7 +31,7 @@ describe('UnregisterBroker', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [], elr: [2], leader: -1 });
   });
 
-  it('refuses a broker that is not registered', () => {
+  it('rejects a broker that is not registered', () => {
     expect(unregister(new CoreHarness(), 1)).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * UpdateFeatures (KIP-584): raises or lowers the cluster's levels of features, all of the request's or none.
  *
- * Refuses levels that this build, a registered broker or a registered controller does not support, a downgrade that was
+ * Rejects levels that this build, a registered broker or a registered controller does not support, a downgrade that was
  * not asked for as one, levels that need another feature's, and the end of eligible leader replicas while a partition
  * has no others.
  */
@@ -10,7 +10,7 @@ import { ErrorCode, type RequestOf, type ResponseInputOf, type UpdateFeatures } 
 import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { topicsOf } from '../partition-changes.ts';
-import { refusal, type Refusal, type Verdict } from '../refusal.ts';
+import { rejection, type Rejection, type Verdict } from '../rejection.ts';
 import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
 
@@ -39,7 +39,7 @@ export function decideUpdateFeatures(
 
 function judgeUpdates(context: DecisionContext, updates: readonly FeatureUpdate[], apiVersion: number): Verdict {
   if (hasDuplicates(updates.map(({ feature }) => feature))) {
-    return refusal(ErrorCode.INVALID_REQUEST, 'A feature was named more than once.');
+    return rejection(ErrorCode.INVALID_REQUEST, 'A feature was named more than once.');
   }
   for (const update of updates) {
     const verdict = judgeUpdate(context, update, upgradeTypeOf(update, apiVersion));
@@ -76,7 +76,7 @@ function judgeUpdate({ image, config }: DecisionContext, update: FeatureUpdate, 
   const { feature, maxVersionLevel: level } = update;
   const { UPGRADE, SAFE_DOWNGRADE, UNSAFE_DOWNGRADE } = UpgradeType;
   if (upgradeType !== UPGRADE && upgradeType !== SAFE_DOWNGRADE && upgradeType !== UNSAFE_DOWNGRADE) {
-    return refusal(ErrorCode.INVALID_REQUEST, `Unknown upgrade type ${upgradeType}.`);
+    return rejection(ErrorCode.INVALID_REQUEST, `Unknown upgrade type ${upgradeType}.`);
   }
   const range = config.supportedFeatures.find(({ name }) => name === feature);
   if (range === undefined) return invalid('The controller does not support the given feature.');
@@ -112,8 +112,8 @@ function judgeNodes(cluster: DecisionContext['image']['cluster'], feature: strin
   return undefined;
 }
 
-function invalid(detail: string): Refusal {
-  return refusal(ErrorCode.INVALID_UPDATE_VERSION, detail);
+function invalid(detail: string): Rejection {
+  return rejection(ErrorCode.INVALID_UPDATE_VERSION, detail);
 }
 
 function recordsOf(context: DecisionContext, { feature, maxVersionLevel }: FeatureUpdate): MetadataRecord[] {

@@ -224,7 +224,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     let group = this.groups.get(groupId);
     if (group?.kind === 'consumer') {
       if (!group.isEmpty) return this.#consumer.bridge.join(group, input, turn);
-      // Only for a member that comes: one with an id is refused below.
+      // Only for a member that comes: one with an id is rejected below.
       if (memberId === '') this.#consumer.delete(group, turn);
       group = undefined;
     }

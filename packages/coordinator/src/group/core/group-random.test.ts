@@ -28,7 +28,7 @@ const weights = {
   grow: 1,
 };
 const limits = { partitions: 6, mostPartitions: 12, mostConsumers: 6, longestPauseMs: 20_000 };
-const refusals = ['UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID', 'STALE_MEMBER_EPOCH'];
+const rejections = ['UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID', 'STALE_MEMBER_EPOCH'];
 const rejoins = ['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH', 'GROUP_ID_NOT_FOUND'];
 
 class History extends RandomGroupHistory<TestConsumer> {
@@ -45,7 +45,7 @@ class History extends RandomGroupHistory<TestConsumer> {
 
   constructor(seed: number) {
     const harness = new GroupHarness({ timings: { assignmentIntervalMs: 500 } });
-    super({ harness, seed, groupId, weights, refusals, ...limits });
+    super({ harness, seed, groupId, weights, rejections, ...limits });
     this.harness = harness;
     this.group = new ConsumerMembers(harness, groupId);
   }
@@ -136,7 +136,7 @@ class History extends RandomGroupHistory<TestConsumer> {
     };
     const at = this.late.findIndex(isOver);
     const [spec] = at < 0 ? [] : this.late.splice(at, 1);
-    if (spec !== undefined) this.mustBeRefused(spec, commitOffset(this.harness, spec));
+    if (spec !== undefined) this.mustBeRejected(spec, commitOffset(this.harness, spec));
   }
 
   check(): void {

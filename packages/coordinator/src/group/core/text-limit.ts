@@ -1,6 +1,6 @@
 /**
  * Texts of requests that are written again, to the log and to other clients. Most of those places hold 32,767 bytes,
- * and a text that came in as bytes that are not UTF-8 is longer as what they decode to: such texts are refused before
+ * and a text that came in as bytes that are not UTF-8 is longer as what they decode to: such texts are rejected before
  * anything is decided about them.
  */
 const maxTextBytes = 0x7fff;

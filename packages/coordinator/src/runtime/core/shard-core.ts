@@ -22,7 +22,7 @@ export interface LoadedRecord {
 }
 
 export interface ShardCore<Input, Rec> {
-  /** Every change that a refused append must undo goes through it. */
+  /** Every change that a rejected append must undo goes through it. */
   readonly timeline: Timeline;
   step(input: Input, turn: Turn<Rec>): void;
   /** What `turn.settle(token)` waited for came to its end. After an error, tracked state is rolled back already. */

@@ -4,7 +4,7 @@
  *   append   records of this decision, in the order they were decided; one decision is appended whole or not at all.
  *            What may wait goes with the next append, or some milliseconds later: it saves writing twice
  *   reply    released when everything that was decided so far is committed; an error when it cannot be
- *   answer   released at once: refusals, and what commits nothing
+ *   answer   released at once: rejections, and what commits nothing
  *   settle   comes back as `appended(token, error)` when everything decided so far is committed or has failed
  */
 import type { Millis } from '@tidelog/core';

@@ -92,11 +92,11 @@ class Bench {
     this.written();
     this.log.pop();
     timeline.revertTo(position);
-    this.refused();
+    this.rejected();
   }
 
-  /** The log has refused a decision, about whatever id. */
-  refused(): void {
+  /** The log has rejected a decision, about whatever id. */
+  rejected(): void {
     this.#run((core, turn) => core.reverted(turn));
   }
 
@@ -199,7 +199,7 @@ test('the next transaction begins with what came while the last one was being en
   expect(bench.late.at(-1)).toBe('CONCURRENT_TRANSACTIONS');
 });
 
-test('a timeout that is not allowed, a wrong id and a wrong epoch are refused, and change nothing', () => {
+test('a timeout that is not allowed, a wrong id and a wrong epoch are rejected, and change nothing', () => {
   const bench = begun();
   bench.add(0);
   for (const timeoutMs of [0, config.maxTimeoutMs + 1]) {
@@ -409,7 +409,7 @@ test('a transaction whose completion could not be taken down is completed later'
   expect(bench.add(1)).toMatch(/^NONE/);
 });
 
-test('a coordinator that was replaced refuses nobody for good by what it knew', () => {
+test('a coordinator that was replaced rejects nobody for good by what it knew', () => {
   const bench = begun();
   bench.isReplaced = true;
   // Meanwhile the producer has committed its first transaction elsewhere, and begun the next one.
@@ -431,7 +431,7 @@ test('markers that are under way are not sent twice: the later ones would end th
   const bench = begun();
   bench.add(0);
   bench.end(0, { bumpsEpoch: false });
-  bench.refused();
+  bench.rejected();
   bench.now += 500;
   bench.tick();
   expect(bench.markers).toEqual(['commit 7@0 a,0']);
@@ -446,7 +446,7 @@ test('nobody goes on with the epoch that only fences: there is none above it to 
   expect(bench.end(32_767, { isCommit: false, freshProducerId: 8 })).toBe('PRODUCER_FENCED | CompleteAbort 7@32767');
 });
 
-test('an id that cannot be written again is refused, and does not break the shard', () => {
+test('an id that cannot be written again is rejected, and does not break the shard', () => {
   const bench = new Bench();
   const asked = { transactionalId: '\u{fffd}'.repeat(20_000), producerId: -1, producerEpoch: -1, freshProducerId: 7 };
   const answers = [

@@ -173,21 +173,21 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
 
   #init(input: InitInput, turn: TransactionTurn): void {
     const { to, transactionalId, timeoutMs, freshProducerId } = input;
-    if (!fitsWire(transactionalId)) return turn.answer(to, refused(ErrorCode.INVALID_REQUEST));
+    if (!fitsWire(transactionalId)) return turn.answer(to, rejected(ErrorCode.INVALID_REQUEST));
     if (timeoutMs <= 0 || timeoutMs > this.#options.config.maxTimeoutMs) {
-      return turn.answer(to, refused(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
+      return turn.answer(to, rejected(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
     }
     const known = this.transactions.get(transactionalId);
-    if (known !== undefined && isEnding(known)) return turn.answer(to, refused(ErrorCode.CONCURRENT_TRANSACTIONS));
+    if (known !== undefined && isEnding(known)) return turn.answer(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
     const asksAgain = known !== undefined && isAskingAgain(known, input);
     if (asksAgain && known.status === 'Empty') return turn.reply(to, accepted(known));
     const isKnown = known === undefined || asksAgain || isHolder(known, input);
-    if (!isKnown) return this.#confirm(input, refused(ErrorCode.PRODUCER_FENCED), turn);
+    if (!isKnown) return this.#confirm(input, rejected(ErrorCode.PRODUCER_FENCED), turn);
     const { producerId: previousProducerId } = input;
     if (known?.status === 'Ongoing') {
       // The former producer is fenced, and what it had open is aborted; the new one asks again until that is over.
       this.#prepare(transactionalId, { ...fenced(known), previousProducerId, status: 'PrepareAbort' }, turn);
-      return turn.answer(to, refused(ErrorCode.CONCURRENT_TRANSACTIONS));
+      return turn.answer(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
     }
     // Whoever asks again gets the epoch that was raised for it.
     const producerEpoch = (known?.producerEpoch ?? -1) + (asksAgain ? 0 : 1);
@@ -213,16 +213,16 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   #addPartitions(input: AddPartitionsInput, turn: TransactionTurn): void {
     const { to, transactionalId, topics, verifyOnly, clientVersion } = input;
     const known = this.transactions.get(transactionalId);
-    const refuse = (errorCode: ErrorCode): void => this.#confirm(input, errorCode, turn);
-    if (known === undefined) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    const reject = (errorCode: ErrorCode): void => this.#confirm(input, errorCode, turn);
+    if (known === undefined) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     // What is being ended comes first: a producer that was given the next id or epoch must only wait.
     if (isEnding(known)) return this.#putOff(input, turn);
-    if (known.producerId !== input.producerId) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    if (!holdsEpoch(known, input)) return refuse(ErrorCode.PRODUCER_FENCED);
+    if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
     const isOpen = known.status === 'Ongoing';
     const partitions = withPartitions(isOpen ? known.partitions : noPartitions, topics);
     if (isOpen && partitions === undefined) return this.#confirm(input, ErrorCode.NONE, turn);
-    if (verifyOnly) return refuse(ErrorCode.TRANSACTION_ABORTABLE);
+    if (verifyOnly) return reject(ErrorCode.TRANSACTION_ABORTABLE);
     const next: Transaction = {
       ...known,
       previousProducerId: -1,
@@ -255,33 +255,33 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   #end(input: EndInput, turn: TransactionTurn): void {
     const { to, transactionalId, isCommit, bumpsEpoch, freshProducerId } = input;
     const known = this.transactions.get(transactionalId);
-    const refuse = (errorCode: ErrorCode): void => this.#confirm(input, refused(errorCode), turn);
-    if (known === undefined) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    const reject = (errorCode: ErrorCode): void => this.#confirm(input, rejected(errorCode), turn);
+    if (known === undefined) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     const isOpen = known.status === 'Ongoing';
     const isRepeated = bumpsEpoch && !isOpen && known.status !== 'Empty' && isAskingAgain(known, input);
     if (!isRepeated) {
       // The next transaction, which is given up before the last one is over.
-      if (bumpsEpoch && isEnding(known)) return turn.answer(to, refused(ErrorCode.CONCURRENT_TRANSACTIONS));
-      if (known.producerId !== input.producerId) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-      if (!holdsEpoch(known, input)) return refuse(ErrorCode.PRODUCER_FENCED);
+      if (bumpsEpoch && isEnding(known)) return turn.answer(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
+      if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+      if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
     }
     if (isEnding(known)) {
       const isSame = isCommit === (known.status === 'PrepareCommit');
-      if (!isSame) return refuse(ErrorCode.INVALID_TXN_STATE);
-      return turn.answer(to, refused(ErrorCode.CONCURRENT_TRANSACTIONS));
+      if (!isSame) return reject(ErrorCode.INVALID_TXN_STATE);
+      return turn.answer(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
     }
     // Since each transaction has its own epoch, only a repetition comes with the one of a transaction that is over.
     const isOver = bumpsEpoch ? isRepeated : !isOpen;
     if (isOver) {
       const isSame = known.status === (isCommit ? 'CompleteCommit' : 'CompleteAbort');
-      if (!isSame) return refuse(ErrorCode.INVALID_TXN_STATE);
+      if (!isSame) return reject(ErrorCode.INVALID_TXN_STATE);
       return known.producerEpoch > lastClientEpoch ? this.#rotate(input, known, turn) : turn.reply(to, accepted(known));
     }
-    if (!isOpen && isCommit) return refuse(ErrorCode.INVALID_TXN_STATE);
+    if (!isOpen && isCommit) return reject(ErrorCode.INVALID_TXN_STATE);
     const status = isCommit ? 'PrepareCommit' : 'PrepareAbort';
     const partitions = isOpen ? known.partitions : noPartitions;
     if (!bumpsEpoch) {
-      // However it was begun: logs refuse markers of version 2 whose epoch was not raised.
+      // However it was begun: logs reject markers of version 2 whose epoch was not raised.
       this.#prepare(transactionalId, { ...known, status, partitions, updatedAt: turn.wall, clientVersion: 0 }, turn);
       return turn.reply(to, accepted(known));
     }
@@ -386,7 +386,7 @@ const needsProducerId: ProducerAnswer = {
   needsProducerId: true,
 };
 
-function refused(errorCode: ErrorCode): ProducerAnswer {
+function rejected(errorCode: ErrorCode): ProducerAnswer {
   return { errorCode, producerId: -1, producerEpoch: -1 };
 }
 

@@ -13,10 +13,11 @@ function loggedIn(maxReauthMs = 0, login: { principal: string; validMs?: number 
 
 test('before the login nothing is served but what it takes, and not for ever', () => {
   const state = new LoginState({ mechanisms: ['PLAIN'], maxReauthMs: () => 0 });
-  expect(state.refusalOf(Heartbeat.key, 0)).toContain('has not logged in');
-  for (const api of [ApiVersions, SaslHandshake, SaslAuthenticate]) expect(state.refusalOf(api.key, 0)).toBeUndefined();
-  for (let i = 0; i < 16; i++) expect(state.refusalOf(ApiVersions.key, 0)).toBeUndefined();
-  expect(state.refusalOf(ApiVersions.key, 0)).toContain('over 20 requests');
+  expect(state.rejectionOf(Heartbeat.key, 0)).toContain('has not logged in');
+  for (const api of [ApiVersions, SaslHandshake, SaslAuthenticate])
+    expect(state.rejectionOf(api.key, 0)).toBeUndefined();
+  for (let i = 0; i < 16; i++) expect(state.rejectionOf(ApiVersions.key, 0)).toBeUndefined();
+  expect(state.rejectionOf(ApiVersions.key, 0)).toContain('over 20 requests');
 });
 
 test('a session lasts as long as what was shown is valid, and no longer than connections.max.reauth.ms', () => {
@@ -32,12 +33,12 @@ test('a session lasts as long as what was shown is valid, and no longer than con
 
 test('when the session has ended only a new login is served', () => {
   const state = loggedIn(5000);
-  expect(state.refusalOf(Heartbeat.key, 4999)).toBeUndefined();
-  expect(state.refusalOf(Heartbeat.key, 5000)).toContain('the session has ended');
-  expect(state.refusalOf(SaslHandshake.key, 6000)).toBeUndefined();
+  expect(state.rejectionOf(Heartbeat.key, 4999)).toBeUndefined();
+  expect(state.rejectionOf(Heartbeat.key, 5000)).toContain('the session has ended');
+  expect(state.rejectionOf(SaslHandshake.key, 6000)).toBeUndefined();
   expect(state.onHandshake('PLAIN', 6000)).toBe(ErrorCode.NONE);
   state.onSucceeded(alice, 6000);
-  expect(state.refusalOf(Heartbeat.key, 10_000)).toBeUndefined();
+  expect(state.rejectionOf(Heartbeat.key, 10_000)).toBeUndefined();
 });
 
 test('another login on the same connection keeps the user and the mechanism, and does not come within a second', () => {
@@ -50,7 +51,7 @@ test('another login on the same connection keeps the user and the mechanism, and
   expect(otherUser.isOpen(1000)).toBe(false);
   const otherMechanism = loggedIn();
   expect(otherMechanism.onHandshake('SCRAM-SHA-512', 1000)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
-  expect(otherMechanism.refusalOf(Heartbeat.key, 1000)).toContain('its login has failed');
+  expect(otherMechanism.rejectionOf(Heartbeat.key, 1000)).toContain('its login has failed');
 });
 
 test('a session has the limit of the mechanism that the client chose', () => {

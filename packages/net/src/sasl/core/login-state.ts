@@ -63,7 +63,7 @@ export class LoginState {
   }
 
   /** Why a request must not be served, for the operator; undefined when it may be. */
-  refusalOf(apiKey: number, now: Millis): string | undefined {
+  rejectionOf(apiKey: number, now: Millis): string | undefined {
     if (this.#isOver) return 'the client goes on after its login has failed';
     if (this.isOpen(now)) return undefined;
     if (this.#principal !== undefined) {

@@ -41,7 +41,7 @@ test.each<[string, Answer, string]>([
     { kind: 'unknownHost' },
     'kafka-1:9092, which is no name that this machine knows',
   ],
-  ['an address that is another machine here', { kind: 'refused' }, 'nothing listens there'],
+  ['an address that is another machine here', { kind: 'rejected' }, 'nothing listens there'],
   ['the port of another cluster', { kind: 'serves', clusterId: 'theirs' }, 'where another cluster answers (theirs)'],
 ])('a broker that advertises %s: which setting mends it', (_, answer, said) => {
   const [found, ...others] = problems({ brokers: [broker(1, { address: { host: 'kafka-1', port: 9092 }, answer })] });

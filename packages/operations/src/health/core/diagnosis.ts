@@ -35,7 +35,7 @@ function bootstrapFinding({ address, answer }: BootstrapServer): Finding[] {
   switch (answer.kind) {
     case 'serves':
       return [];
-    case 'refused':
+    case 'rejected':
       return error(
         `Nothing listens at ${addressText(address)}.`,
         'Start the cluster there, or name where it is with --bootstrap-server (a broker has its ports in "listeners").',
@@ -43,7 +43,7 @@ function bootstrapFinding({ address, answer }: BootstrapServer): Finding[] {
     case 'unknownHost':
       return error(`This machine knows no host ${address.host}.`, 'Check the name after --bootstrap-server.');
     default:
-      return error(`${addressText(address)} ${behaviour(answer)}.`, connectRemedy(answer));
+      return error(`${addressText(address)} ${behavior(answer)}.`, connectRemedy(answer));
   }
 }
 
@@ -62,9 +62,9 @@ function brokerFinding(broker: ExaminedBroker, { clusterId, bootstrap }: Examina
     }
     return isItself === false ? error(`${told}, where another broker answers.`, advertise(broker, bootstrap)) : [];
   }
-  const isOfConnection = ['tls', 'sasl', 'refusesLogin'].includes(answer.kind);
+  const isOfConnection = ['tls', 'sasl', 'rejectsLogin'].includes(answer.kind);
   const remedy = isOfConnection ? connectRemedy(answer) : advertise(broker, bootstrap);
-  return error(`${told}, which ${behaviour(answer)}.`, remedy);
+  return error(`${told}, which ${behavior(answer)}.`, remedy);
 }
 
 /** They answer from here, and will not for clients elsewhere. */
@@ -77,12 +77,12 @@ function unlikelyAddresses(brokers: readonly ExaminedBroker[]): Finding[] {
 }
 
 /** As the end of a sentence about an address. */
-function behaviour(answer: Answer): string {
+function behavior(answer: Answer): string {
   switch (answer.kind) {
     case 'unknownHost':
       return 'is no name that this machine knows';
-    case 'refused':
-      return 'refuses connections: nothing listens there';
+    case 'rejected':
+      return 'rejects connections: nothing listens there';
     case 'silent':
       return 'does not answer: a firewall may drop what is sent there, or the process hangs';
     case 'controller':
@@ -93,8 +93,8 @@ function behaviour(answer: Answer): string {
       return 'speaks TLS, and was asked in plaintext';
     case 'sasl':
       return `wants to know who connects (SASL: ${answer.mechanisms.join(', ')})`;
-    case 'refusesLogin':
-      return `refuses this login (${answer.message})`;
+    case 'rejectsLogin':
+      return `rejects this login (${answer.message})`;
     case 'serves':
       return 'serves';
     default:
@@ -108,7 +108,7 @@ function connectRemedy(answer: Answer): string {
       return 'Connect with security.protocol=SSL (in a file for --command-config), or to a listener without TLS.';
     case 'sasl':
       return 'Give security.protocol, sasl.mechanism and sasl.jaas.config in a file for --command-config.';
-    case 'refusesLogin':
+    case 'rejectsLogin':
       return 'Check sasl.mechanism and sasl.jaas.config in the file for --command-config; "tidelog users" lists users.';
     case 'controller':
     case 'http':

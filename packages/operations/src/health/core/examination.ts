@@ -11,7 +11,7 @@ export type Answer =
   /** This machine knows no host of that name. */
   | { readonly kind: 'unknownHost' }
   /** The host is there, and no process listens on the port. */
-  | { readonly kind: 'refused' }
+  | { readonly kind: 'rejected' }
   /** No connection, or no answer, within the time. */
   | { readonly kind: 'silent' }
   | { readonly kind: 'controller' }
@@ -19,7 +19,7 @@ export type Answer =
   | { readonly kind: 'tls' }
   | { readonly kind: 'sasl'; readonly mechanisms: readonly string[] }
   /** It asked who connects, and does not believe it. */
-  | { readonly kind: 'refusesLogin'; readonly message: string }
+  | { readonly kind: 'rejectsLogin'; readonly message: string }
   | { readonly kind: 'failed'; readonly message: string };
 
 export interface BootstrapServer {

@@ -34,7 +34,7 @@ test('what is balanced already stays', () => {
   expect(balancedAssignment(current, brokers(null, null, null))).toEqual(current);
 });
 
-test('more replicas than brokers are refused', () => {
+test('more replicas than brokers are rejected', () => {
   expect(() => balancedAssignment(partitions(1, 1, 2, 3), brokers(null, null))).toThrow(
     'orders-0 has 3 replicas, which 2 brokers cannot hold',
   );

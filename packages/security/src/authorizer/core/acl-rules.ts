@@ -6,7 +6,7 @@
  * - To be allowed READ, WRITE, DELETE or ALTER is to be allowed DESCRIBE, and ALTER_CONFIGS means DESCRIBE_CONFIGS.
  *   To be denied them says nothing about describing.
  * - Where no entry matches, `allow.everyone.if.no.acl.found` decides about resources that no entry of anybody is about;
- *   all others are refused.
+ *   all others are rejected.
  */
 import type { Uuid } from '@tidelog/core';
 import type { AclImage } from '@tidelog/metadata';
@@ -82,7 +82,7 @@ export class AclRules {
 
   #decide(requester: Requester, operation: Operation, { type, name }: Resource): Decision {
     const ofType = this.#types.get(AclResourceType[type]);
-    if (ofType === undefined) return this.#allowsUnmentioned ? allowedByDefault : refusedByDefault;
+    if (ofType === undefined) return this.#allowsUnmentioned ? allowedByDefault : rejectedByDefault;
     const code = AclOperationCode[operation];
     let allowing: AclImage | undefined;
     let denying: AclImage | undefined;
@@ -101,7 +101,7 @@ export class AclRules {
     if (isDenied) return { isAllowed: false, acl: denying };
     if (allowing !== undefined) return { isAllowed: true, acl: allowing };
     const isUnmentioned = this.#allowsUnmentioned && !ofType.all.someFor(name, () => true);
-    return isUnmentioned ? allowedByDefault : refusedByDefault;
+    return isUnmentioned ? allowedByDefault : rejectedByDefault;
   }
 
   /** Whether there is a name, of a resource that exists or not, on which the operation is allowed. */
@@ -130,7 +130,7 @@ export class AclRules {
 }
 
 const allowedByDefault: Decision = { isAllowed: true, acl: undefined };
-const refusedByDefault: Decision = { isAllowed: false, acl: undefined };
+const rejectedByDefault: Decision = { isAllowed: false, acl: undefined };
 
 function isAbout(acl: AclImage, host: string, operation: number): boolean {
   if (acl.host !== wildcard && acl.host !== host) return false;

@@ -15,7 +15,7 @@ test('a login is read as Java reads it', () => {
   });
 });
 
-test('what is no login is refused without a word of what may be a password', () => {
+test('what is no login is rejected without a word of what may be a password', () => {
   for (const text of [
     '',
     'PlainLoginModule',

@@ -18,11 +18,11 @@ test('PLAIN takes a user with the right password and nothing else', () => {
   }
 });
 
-test('an authorization id that differs from the user is refused (CVE-2017-12610)', () => {
+test('an authorization id that differs from the user is rejected (CVE-2017-12610)', () => {
   expect(check('admin\0alice\0secret')).toMatchObject({ kind: 'failed', user: 'alice' });
 });
 
-test('OAUTHBEARER messages are read with their extensions, and refused when they are not whole', () => {
+test('OAUTHBEARER messages are read with their extensions, and rejected when they are not whole', () => {
   const read = (text: string) => readBearerMessage(Buffer.from(text));
   expect(readBearerMessage(bearerMessage('a.b.c'))).toEqual({ token: 'a.b.c', authorizationId: '' });
   expect(readBearerMessage(bearerMessage('a.b.c', { traceId: '1' }))?.token).toBe('a.b.c');

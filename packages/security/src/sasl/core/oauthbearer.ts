@@ -3,7 +3,7 @@
  *
  *   n,[a=user],^Aauth=Bearer token^A[name=value^A]^A
  *
- * A token that is refused is answered with a JSON text. The client says that it has read it, with one 0x01, and the
+ * A token that is rejected is answered with a JSON text. The client says that it has read it, with one 0x01, and the
  * login fails.
  */
 export interface BearerMessage {
@@ -27,7 +27,7 @@ export function readBearerMessage(bytes: Buffer): BearerMessage | undefined {
   return !isWhole || tokens.length !== 1 || token === undefined ? undefined : { token, authorizationId };
 }
 
-/** What the client is told of a token that was refused; it may say no more than that. */
-export const bearerRefusal = '{"status":"invalid_token"}';
-/** The client has read the refusal. */
+/** What the client is told of a token that was rejected; it may say no more than that. */
+export const bearerRejection = '{"status":"invalid_token"}';
+/** The client has read the rejection. */
 export const bearerRegret = Buffer.from([1]);

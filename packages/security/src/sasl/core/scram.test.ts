@@ -41,7 +41,7 @@ test('both sides say what the example of RFC 7677 has', () => {
   expect(() => checkServerFinal(hash, final, `v=${'A'.repeat(43)}=`)).toThrow('not the one that it seems to be');
 });
 
-test('a nonce that was changed or comes from another login is refused (CVE-2024-56128)', () => {
+test('a nonce that was changed or comes from another login is rejected (CVE-2024-56128)', () => {
   const replay = (message: string): string => message.replace(serverNonce, serverNonce.toLowerCase());
   expect(textOf(lastMessage(server(), replay))).toContain('the nonce is not the one of this login');
   const short = (message: string): string => message.replace(serverNonce, '');
@@ -57,7 +57,7 @@ test('librdkafka before 2.6.1 logs in, although it sends its part of the nonce t
   expect(step).toMatchObject({ kind: 'authenticated' });
 });
 
-test('a proof, a channel binding or an authorization id that is not right is refused', () => {
+test('a proof, a channel binding or an authorization id that is not right is rejected', () => {
   const proof = (message: string): string => message.replace('p=dH', 'p=dI');
   expect(textOf(lastMessage(server(), proof))).toBe('the password is wrong');
   const binding = (message: string): string => message.replace('c=biws', 'c=eSws');
@@ -82,7 +82,7 @@ test('an unknown user is asked the same things as a known one, with the same sal
   expect(lastMessage(server(), undefined, 'nobody')).toMatchObject({ kind: 'failed', user: 'nobody' });
 });
 
-test('a client refuses servers that want ten million iterations, next to none, or somebody else to be asked', () => {
+test('a client rejects servers that want ten million iterations, next to none, or somebody else to be asked', () => {
   const first = clientFirst('user', clientNonce);
   const read = (nonce: string, iterations: string) => () =>
     readServerFirst(first, `r=${nonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=${iterations}`);

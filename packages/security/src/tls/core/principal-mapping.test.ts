@@ -20,7 +20,7 @@ test.each(['default', 'RULE:^CN=(.*?),OU=$/$1', 'DEFAULT RULE:a/b/', 'RULE:(/a/'
   expect(() => principalMapping(rules)).toThrow(/^ssl\.principal\.mapping\.rules: /);
 });
 
-test('what means something else in Java is refused, since the next rule would name the user instead', () => {
+test('what means something else in Java is rejected, since the next rule would name the user instead', () => {
   for (const pattern of [String.raw`^CN=(\p{L}+),.*$`, String.raw`\ACN=(.*?),.*\z`, String.raw`CN=(\QAlice\E),.*`]) {
     expect(() => principalMapping(`RULE:${pattern}/$1/,DEFAULT`)).toThrow('only Java');
   }

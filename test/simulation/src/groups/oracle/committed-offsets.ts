@@ -52,7 +52,7 @@ export class CommittedOffsets {
   }
 
   /** It was checked and is not, and will not be, committed. */
-  onRefused(attempt: CommitAttempt): void {
+  onRejected(attempt: CommitAttempt): void {
     this.#of(attempt.partition).unknown.delete(attempt);
   }
 

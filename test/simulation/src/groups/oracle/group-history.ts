@@ -10,8 +10,8 @@ import { FencedMembers } from './fenced-members.ts';
 import type { GroupMember } from './group-member.ts';
 import { SingleOwner } from './single-owner.ts';
 
-/** Refusals after which the commit is not, and will never be, in the log. */
-const refusals: ReadonlySet<number> = new Set([
+/** Rejections after which the commit is not, and will never be, in the log. */
+const rejections: ReadonlySet<number> = new Set([
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_INSTANCE_ID,
@@ -129,7 +129,7 @@ export class GroupHistory {
     this.#offsets.onSent(attempt);
     return (error) => {
       if (error === undefined) return;
-      if (refusals.has(error)) return this.#offsets.onRefused(attempt);
+      if (rejections.has(error)) return this.#offsets.onRejected(attempt);
       if (error !== ErrorCode.NONE) return;
       this.#trace(`${sender.name} commits ${offset} of partition ${partition}`);
       if (fencedBy !== undefined) this.#fenced.fail(sender, `committed ${offset} of partition ${partition}`, fencedBy);

@@ -35,16 +35,16 @@ export interface Assignor {
 }
 
 /** An assignor with words of its own: it writes and reads what members say to each other, and may take its time. */
-export interface OwnWordsAssignor {
+export interface RawAssignor {
   readonly name: string;
   readonly protocol: 'eager';
   /** What the member that leads is told about this one; it begins as any subscription does, with the topics. */
   subscription(topics: readonly string[]): Buffer;
   /** By member id, what each is told to read. `topics` are those that exist of all that the members want. */
-  share(members: readonly WordsOfMember[], topics: readonly string[]): Promise<ReadonlyMap<string, Buffer>>;
+  share(members: readonly RawSubscription[], topics: readonly string[]): Promise<ReadonlyMap<string, Buffer>>;
 }
 
-export interface WordsOfMember {
+export interface RawSubscription {
   readonly memberId: string;
   readonly subscription: Buffer;
 }

@@ -1,5 +1,5 @@
 /**
- * `range`: of each topic every member gets a run of neighbouring partitions, the first members one more. Topics with
+ * `range`: of each topic every member gets a run of neighboring partitions, the first members one more. Topics with
  * the same subscribers and as many partitions are shared out alike, so that records with the same key meet in one
  * member.
  */

@@ -59,7 +59,7 @@ export class ClassicMembership {
   }
 
   sync(group: ClassicGroup, { request, to }: { request: SyncRequest; to: Requester }, turn: GroupTurn): void {
-    const error = syncRefusal(group, request);
+    const error = syncRejection(group, request);
     const member = group.members.get(request.memberId);
     if (error !== ErrorCode.NONE || member === undefined) return turn.answer(to, syncError(error));
     if (group.state === 'Stable') {
@@ -127,7 +127,7 @@ export class ClassicMembership {
   }
 }
 
-function syncRefusal(group: ClassicGroup, request: SyncRequest): ErrorCode {
+function syncRejection(group: ClassicGroup, request: SyncRequest): ErrorCode {
   const error = claimError(group, request);
   if (error !== ErrorCode.NONE) return error;
   const { protocolType, protocolName } = request;

@@ -29,7 +29,7 @@ const weights = {
   grow: 1,
 };
 const limits = { partitions: 3, mostPartitions: 8, mostConsumers: 5, longestPauseMs: 12_000 };
-const refusals = ['UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID', 'ILLEGAL_GENERATION'];
+const rejections = ['UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID', 'ILLEGAL_GENERATION'];
 
 interface Consumer {
   readonly name: string;
@@ -49,7 +49,7 @@ class History extends RandomGroupHistory<Consumer> {
 
   constructor(seed: number) {
     const harness = new GroupHarness();
-    super({ harness, seed, groupId, weights, refusals, ...limits });
+    super({ harness, seed, groupId, weights, rejections, ...limits });
     this.harness = harness;
     this.members = new ClassicMembers(harness, groupId);
   }

@@ -83,7 +83,7 @@ test('heartbeats are fine while the rebalance completes, and tell of one that is
   expect(group.heartbeat('b')).toBe('NONE');
 });
 
-test('zombies are refused by member, generation and instance', () => {
+test('zombies are rejected by member, generation and instance', () => {
   const group = stablePair();
   expect(group.commit('b', 5)).toBe('NONE');
   expect(group.heartbeat('nobody')).toBe('UNKNOWN_MEMBER_ID');
@@ -176,7 +176,7 @@ test('a group takes no more members than group.max.size', () => {
   expect(group.state).toBe('Stable');
 });
 
-test('session timeouts outside the limits are refused', () => {
+test('session timeouts outside the limits are rejected', () => {
   const group = members();
   expect(group.join('a', { sessionTimeoutMs: 5999 })).toBe('INVALID_SESSION_TIMEOUT');
   expect(group.join('a', { sessionTimeoutMs: 1_800_001 })).toBe('INVALID_SESSION_TIMEOUT');
@@ -282,7 +282,7 @@ test('a protocol that a member names twice counts once', () => {
   expect(group.join('b')).toBe('generation 2 of range, leads b-2');
 });
 
-test('texts that cannot be written again are refused', () => {
+test('texts that cannot be written again are rejected', () => {
   const group = members();
   const tooLong = '\u{fffd}'.repeat(20_000);
   expect(group.join(tooLong)).toBe('INVALID_REQUEST');
@@ -294,7 +294,7 @@ test('texts that cannot be written again are refused', () => {
   expect(group.state).toBe('none');
 });
 
-test('whoever joined a group that was undone with a refused append asks again', () => {
+test('whoever joined a group that was undone with a rejected append asks again', () => {
   const group = members();
   group.harness.createTopic('t', 1);
   group.harness.holds = true;

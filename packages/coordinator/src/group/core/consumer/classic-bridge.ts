@@ -40,26 +40,26 @@ export class ClassicBridge {
   join(group: ConsumerGroup, input: JoinInput, turn: GroupTurn): void {
     const { request, to, uuid, client, apiVersion } = input;
     const { groupInstanceId } = request;
-    const refuse = (error: ErrorCode, memberId = request.memberId): void => turn.answer(to, joinError(error, memberId));
+    const reject = (error: ErrorCode, memberId = request.memberId): void => turn.answer(to, joinError(error, memberId));
     const said =
       request.protocolType === protocolType ? subscriptionIn(request.protocols, this.#host.image()) : undefined;
-    if (said === undefined || !supports(group, request)) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    if (said === undefined || !supports(group, request)) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     const isKnown = group.members.has(request.memberId);
     if (!isKnown && group.members.size >= this.#host.config.consumerMaxSize)
-      return refuse(ErrorCode.GROUP_MAX_SIZE_REACHED);
+      return reject(ErrorCode.GROUP_MAX_SIZE_REACHED);
     const memberId = request.memberId === '' ? `${groupInstanceId ?? client.clientId}-${uuid}` : request.memberId;
     if (request.memberId === '' && groupInstanceId === null && apiVersion >= memberIdRequiredSince) {
-      return refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
+      return reject(ErrorCode.MEMBER_ID_REQUIRED, memberId);
     }
     const former =
       groupInstanceId === null ? undefined : group.members.get(group.staticMembers.get(groupInstanceId) ?? '');
     if (former !== undefined && former.memberId !== memberId) {
-      if (request.memberId !== '') return refuse(ErrorCode.FENCED_INSTANCE_ID);
+      if (request.memberId !== '') return reject(ErrorCode.FENCED_INSTANCE_ID);
       this.#members.succeed(group, former, memberId, turn);
     }
     const member = this.#update(group, memberId, { input, said }, turn);
     const isLastReplaced = former?.classic === null && this.#migration.maybeDowngrade(group, turn);
-    if (isLastReplaced) return refuse(ErrorCode.REBALANCE_IN_PROGRESS);
+    if (isLastReplaced) return reject(ErrorCode.REBALANCE_IN_PROGRESS);
     turn.reply(to, {
       errorCode: ErrorCode.NONE,
       generationId: member.memberEpoch,

@@ -10,7 +10,7 @@ import { partitionsOf, type AssignedPartitions, type Assignment } from './assign
 import { ClassicBridge } from './classic-bridge.ts';
 import { ConsumerEpochs } from './consumer-epochs.ts';
 import { ConsumerGroup } from './consumer-group.ts';
-import { ConsumerHeartbeat, isLeaving, requestRefusal } from './consumer-heartbeat.ts';
+import { ConsumerHeartbeat, isLeaving, requestRejection } from './consumer-heartbeat.ts';
 import { joinEpoch, type ConsumerMember } from './consumer-member.ts';
 import { ConsumerMembers } from './consumer-members.ts';
 import { heartbeatError } from './consumer-responses.ts';
@@ -42,8 +42,8 @@ export class ConsumerGroups {
 
   heartbeat(input: ConsumerHeartbeatInput, turn: GroupTurn): void {
     const { request, to } = input;
-    const refusal = requestRefusal(input, this.#host);
-    if (refusal !== undefined) return turn.answer(to, heartbeatError(refusal.error, refusal.message));
+    const rejection = requestRejection(input, this.#host);
+    if (rejection !== undefined) return turn.answer(to, heartbeatError(rejection.error, rejection.message));
     const group = this.#groupFor(input, turn);
     if (group === undefined) {
       const message = `Group ${request.groupId} is not a consumer group.`;

@@ -14,7 +14,7 @@ import { joinEpoch, leaveEpoch, newMember, staticLeaveEpoch, type ConsumerMember
 import type { ConsumerMembers } from './consumer-members.ts';
 import { heartbeatError, heartbeatResponse, left } from './consumer-responses.ts';
 
-export interface Refusal {
+export interface Rejection {
   readonly error: ErrorCode;
   readonly message: string;
 }
@@ -91,7 +91,7 @@ export class ConsumerHeartbeat {
   }
 
   /** The member that speaks, as it was; one that joins as it begins. */
-  #member(group: ConsumerGroup, input: ConsumerHeartbeatInput, turn: GroupTurn): ConsumerMember | Refusal {
+  #member(group: ConsumerGroup, input: ConsumerHeartbeatInput, turn: GroupTurn): ConsumerMember | Rejection {
     const { request, uuid } = input;
     const { memberEpoch, instanceId } = request;
     const memberId = request.memberId === '' ? uuid : request.memberId;
@@ -99,32 +99,33 @@ export class ConsumerHeartbeat {
     const member = group.members.get(memberId);
     if (member === undefined) {
       if (memberEpoch !== joinEpoch)
-        return refusal(ErrorCode.UNKNOWN_MEMBER_ID, `${memberId} is not a member of the group`);
+        return rejection(ErrorCode.UNKNOWN_MEMBER_ID, `${memberId} is not a member of the group`);
       return newMember(memberId);
     }
-    return epochRefusal(member, request) ?? member;
+    return epochRejection(member, request) ?? member;
   }
 
   #staticMember(
     group: ConsumerGroup,
     { request, memberId, instanceId }: { request: ConsumerHeartbeatRequest; memberId: string; instanceId: string },
     turn: GroupTurn,
-  ): ConsumerMember | Refusal {
+  ): ConsumerMember | Rejection {
     const former = group.members.get(group.staticMembers.get(instanceId) ?? '');
     if (request.memberEpoch !== joinEpoch) {
-      if (former === undefined) return refusal(ErrorCode.UNKNOWN_MEMBER_ID, `nobody has the instance id ${instanceId}`);
+      if (former === undefined)
+        return rejection(ErrorCode.UNKNOWN_MEMBER_ID, `nobody has the instance id ${instanceId}`);
       if (former.memberId !== memberId) {
-        return refusal(ErrorCode.FENCED_INSTANCE_ID, `${instanceId} is the member ${former.memberId} now`);
+        return rejection(ErrorCode.FENCED_INSTANCE_ID, `${instanceId} is the member ${former.memberId} now`);
       }
-      return epochRefusal(former, request) ?? former;
+      return epochRejection(former, request) ?? former;
     }
     if (former === undefined) return group.members.get(memberId) ?? newMember(memberId);
     if (former.memberId === memberId && former.memberEpoch !== staticLeaveEpoch) {
-      return epochRefusal(former, request) ?? former;
+      return epochRejection(former, request) ?? former;
     }
     // A classic one has no other way to make room, and does not leave when it ends.
     if (former.memberEpoch !== staticLeaveEpoch && former.classic === null) {
-      return refusal(ErrorCode.UNRELEASED_INSTANCE_ID, `${instanceId} is in use by ${former.memberId}`);
+      return rejection(ErrorCode.UNRELEASED_INSTANCE_ID, `${instanceId} is in use by ${former.memberId}`);
     }
     return this.#members.succeed(group, former, memberId, turn);
   }
@@ -141,22 +142,22 @@ export class ConsumerHeartbeat {
   }
 }
 
-function refusal(error: ErrorCode, message: string): Refusal {
+function rejection(error: ErrorCode, message: string): Rejection {
   return { error, message };
 }
 
 /** Members at another epoch are zombies, except one that begins anew and one whose last response was lost. */
-function epochRefusal(
+function epochRejection(
   member: ConsumerMember,
   { memberEpoch, topicPartitions }: ConsumerHeartbeatRequest,
-): Refusal | undefined {
+): Rejection | undefined {
   if (memberEpoch === member.memberEpoch || memberEpoch === joinEpoch) return undefined;
   const isRetry =
     memberEpoch < member.memberEpoch &&
     memberEpoch === member.previousMemberEpoch &&
     isSubset(topicPartitions ?? [], member.assigned);
   if (isRetry) return undefined;
-  return refusal(ErrorCode.FENCED_MEMBER_EPOCH, `the member is at epoch ${member.memberEpoch}, not ${memberEpoch}`);
+  return rejection(ErrorCode.FENCED_MEMBER_EPOCH, `the member is at epoch ${member.memberEpoch}, not ${memberEpoch}`);
 }
 
 /** What the request says of the member, over what it said before. */
@@ -194,10 +195,10 @@ function withRequest(member: ConsumerMember, { request, client }: ConsumerHeartb
 }
 
 /** What is wrong with a request as such, before any group is looked at. */
-export function requestRefusal(input: ConsumerHeartbeatInput, host: GroupHost): Refusal | undefined {
+export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost): Rejection | undefined {
   const { request, apiVersion } = input;
   const { memberEpoch, memberId, instanceId, rebalanceTimeoutMs, topicPartitions } = request;
-  const invalid = (message: string): Refusal => refusal(ErrorCode.INVALID_REQUEST, message);
+  const invalid = (message: string): Rejection => rejection(ErrorCode.INVALID_REQUEST, message);
   if (!canBeWritten(input)) return invalid('A text is longer than 32767 bytes of UTF-8.');
   if (instanceId === '') return invalid('InstanceId is empty.');
   if (memberEpoch < staticLeaveEpoch) return invalid('MemberEpoch is less than -2.');
@@ -214,12 +215,12 @@ export function requestRefusal(input: ConsumerHeartbeatInput, host: GroupHost): 
   const { serverAssignor, subscribedTopicRegex } = request;
   if (serverAssignor !== null && serverAssignor !== '' && !host.config.consumerAssignors.includes(serverAssignor)) {
     const known = host.config.consumerAssignors.join(', ');
-    return refusal(ErrorCode.UNSUPPORTED_ASSIGNOR, `${serverAssignor} is not one of the assignors ${known}`);
+    return rejection(ErrorCode.UNSUPPORTED_ASSIGNOR, `${serverAssignor} is not one of the assignors ${known}`);
   }
   if (subscribedTopicRegex === null || subscribedTopicRegex === '') return undefined;
   if (host.patterns.isValid(subscribedTopicRegex)) return undefined;
   const message = 'The expression is not in RE2 syntax, or its repeats make it too large.';
-  return refusal(ErrorCode.INVALID_REGULAR_EXPRESSION, message);
+  return rejection(ErrorCode.INVALID_REGULAR_EXPRESSION, message);
 }
 
 /** Whether every text that is kept of the member can be written again. */

@@ -236,7 +236,7 @@ test('a group is the same after a fail-over', () => {
   for (const name of ['a', 'b', 'c']) expect(group.beat(name)).toBe(`epoch ${after.groupEpoch}`);
 });
 
-test('texts that cannot be written again are refused', () => {
+test('texts that cannot be written again are rejected', () => {
   const group = members();
   const tooLong = '\u{fffd}'.repeat(20_000);
   expect(group.join(tooLong)).toBe('INVALID_REQUEST');
@@ -295,7 +295,7 @@ test('a member under another instance id is no longer found under its former one
   expect(group.counts()).toEqual({ a: 6 });
 });
 
-test('a hostile pattern is refused, and the group beside it goes on', () => {
+test('a hostile pattern is rejected, and the group beside it goes on', () => {
   const group = members();
   group.join('a');
   const hostile = new ConsumerMembers(group.harness, 'hostile');
@@ -332,7 +332,7 @@ test('a hundred consumers of 300 partitions are stable 1.5 s after the last has 
   expect(group.consumers.get('m0')?.heartbeatIntervalMs).toBe(5000);
 });
 
-test('appends that are refused for others do not keep a silent member in its group', () => {
+test('appends that are rejected for others do not keep a silent member in its group', () => {
   const group = members();
   const { harness } = group;
   group.join('a');

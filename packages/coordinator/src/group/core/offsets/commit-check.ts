@@ -9,7 +9,7 @@ import type { CommitInput, FetchInput } from '../group-inputs.ts';
 /** The version from which members of the consumer protocol may commit. */
 const consumerProtocolSince = 9;
 
-/** NONE, or why nothing of the request is committed; a partition may still be refused by `staleAt`. */
+/** NONE, or why nothing of the request is committed; a partition may still be rejected by `staleAt`. */
 export function commitError(group: Group | undefined, input: CommitInput): ErrorCode {
   const { generationIdOrMemberEpoch: epoch, apiVersion, producer } = input;
   if (group === undefined) {

@@ -82,7 +82,7 @@ export class OffsetRequests {
     turn.reply(input.to, { topics });
   }
 
-  /** What commits one partition, or why it is refused. */
+  /** What commits one partition, or why it is rejected. */
   #recordOf(
     group: Group | undefined,
     { input, topic, partition }: { input: CommitInput; topic: CommitTopic; partition: CommitPartition },

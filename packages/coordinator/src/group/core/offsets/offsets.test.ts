@@ -45,7 +45,7 @@ test('a generation nobody has heard of is an error that depends on the version',
   expect(commitOffset(groups, { ...member, apiVersion: 9 })).toBe('GROUP_ID_NOT_FOUND');
 });
 
-test('metadata beyond offset.metadata.max.bytes is refused, in bytes', () => {
+test('metadata beyond offset.metadata.max.bytes is rejected, in bytes', () => {
   const groups = harness();
   expect(commitOffset(groups, { ...simple, offset: 1, metadata: 'x'.repeat(4096) })).toBe('NONE');
   expect(commitOffset(groups, { ...simple, offset: 1, metadata: 'é'.repeat(2049) })).toBe('OFFSET_METADATA_TOO_LARGE');
@@ -91,7 +91,7 @@ test('a wall clock that has jumped ahead by days makes no offset expire', () => 
   expect(groups.core.offsets.size).toBe(0);
 });
 
-test('offsets of a topic that went while the shard was loading, or whose deletion was refused, go later', () => {
+test('offsets of a topic that went while the shard was loading, or whose deletion was rejected, go later', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.holds = true;
@@ -383,7 +383,7 @@ test('nothing is left of deleted groups and topics, also in a shard that always 
   expect(kept).toEqual([['s', 't']]);
 });
 
-test('a group that was forgotten has its offsets again when its deletion is refused', () => {
+test('a group that was forgotten has its offsets again when its deletion is rejected', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.holds = true;

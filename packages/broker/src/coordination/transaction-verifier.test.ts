@@ -1,4 +1,4 @@
-import { TransactionGate } from '@tidelog/coordinator';
+import { TransactionVerifier } from '@tidelog/coordinator';
 import { createNodeWorld } from '@tidelog/core';
 import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
@@ -37,7 +37,7 @@ async function start(authorizer: Authorizer = allowAll) {
     asked.push(api.name);
     return coordinator.request(api, request);
   };
-  const gate = new TransactionGate({
+  const gate = new TransactionVerifier({
     world,
     peers: { open: () => ({ send, close: () => undefined }) },
     image: () => leader.image,

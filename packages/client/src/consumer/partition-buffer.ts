@@ -47,7 +47,7 @@ export interface AcceptOptions {
   readonly maxBufferedBytes: number;
 }
 
-export class PartitionFeed {
+export class PartitionBuffer {
   readonly topic: TypedTopic<unknown, unknown>;
   readonly partition: number;
   readonly name: string;
@@ -64,7 +64,7 @@ export class PartitionFeed {
   positionEpoch = -1;
   /** The topic that these epochs are of: another one of its name begins with its own. */
   topicId: Uuid | undefined;
-  /** Of the leader as it is known now; a broker that knows another one refuses to be read from. */
+  /** Of the leader as it is known now; a broker that knows another one rejects to be read from. */
   leaderEpoch = -1;
   /** The leader epoch at which the log was last known to contain what was read before `position`. */
   checkedEpoch = -1;
@@ -286,14 +286,14 @@ export class PartitionFeed {
 
 /** Records that are with a handler. Where their partition was told to read elsewhere since, their end means nothing. */
 export class HandedOut implements Piece {
-  readonly feed: PartitionFeed;
+  readonly feed: PartitionBuffer;
   readonly records: Readonly<OneOrMore<BatchRecord>>;
   from: number;
   readonly end: number;
   isActive = true;
   readonly #progress: Progress;
 
-  constructor(feed: PartitionFeed, records: Readonly<OneOrMore<BatchRecord>>, progress: Progress) {
+  constructor(feed: PartitionBuffer, records: Readonly<OneOrMore<BatchRecord>>, progress: Progress) {
     this.feed = feed;
     this.records = records;
     this.from = records[0].offset;

@@ -1,7 +1,7 @@
 /**
  * Who may connect: max.connections, max.connections.per.ip with its overrides, and max.connection.creation.rate. It
  * counts; it does not know sockets. Above the rate a connection is admitted but must wait before it is served, like
- * Kafka's delayed accept; above a count, or when it would have to wait for too long, it is refused.
+ * Kafka's delayed accept; above a count, or when it would have to wait for too long, it is rejected.
  *
  * A listener has a gate of its own, behind which there may be the one of the whole node.
  */
@@ -18,28 +18,28 @@ export interface ConnectionLimits {
   readonly maxConnectionCreationRate: number;
 }
 
-export interface RefusedConnection {
-  readonly kind: 'refused';
+export interface RejectedConnection {
+  readonly kind: 'rejected';
   /** The key that says so. */
   readonly limit: string;
   readonly value: number;
 }
 
-export type Admission = { readonly kind: 'admitted'; readonly delayMs: Millis } | RefusedConnection;
+export type Admission = { readonly kind: 'admitted'; readonly delayMs: Millis } | RejectedConnection;
 
 /** Clients give up on a connection that is silent for longer, and would come again while the old ones still wait. */
 export const connectionPatienceMs: Millis = 10_000;
 
-export class ConnectionGate {
+export class ConnectionLimiter {
   /** Others count from the next connection on. */
   limits: ConnectionLimits;
-  readonly #behind: ConnectionGate | undefined;
+  readonly #behind: ConnectionLimiter | undefined;
   readonly #byAddress = new Map<string, number>();
   #count = 0;
   /** When the next connection is in time for the rate; up to a second of it may be unused. */
   #nextAt = -Infinity;
 
-  constructor(limits: ConnectionLimits, behind?: ConnectionGate) {
+  constructor(limits: ConnectionLimits, behind?: ConnectionLimiter) {
     this.limits = limits;
     this.#behind = behind;
   }
@@ -50,15 +50,15 @@ export class ConnectionGate {
 
   admit(address: string, now: Millis): Admission {
     const { maxConnections, maxConnectionsPerIp, maxConnectionsPerIpOverrides } = this.limits;
-    if (this.#count >= maxConnections) return refused('max.connections', maxConnections);
+    if (this.#count >= maxConnections) return rejected('max.connections', maxConnections);
     const ofAddress = this.#byAddress.get(address) ?? 0;
     const perIp = maxConnectionsPerIpOverrides.get(address) ?? maxConnectionsPerIp;
-    if (ofAddress >= perIp) return refused('max.connections.per.ip', perIp);
+    if (ofAddress >= perIp) return rejected('max.connections.per.ip', perIp);
     const { maxConnectionCreationRate: rate } = this.limits;
     const at = Math.max(this.#nextAt, now - 1000);
-    if (rate === 0 || at - now > connectionPatienceMs) return refused('max.connection.creation.rate', rate);
+    if (rate === 0 || at - now > connectionPatienceMs) return rejected('max.connection.creation.rate', rate);
     const others = this.#behind?.admit(address, now);
-    if (others?.kind === 'refused') return others;
+    if (others?.kind === 'rejected') return others;
     this.#nextAt = at + 1000 / rate;
     this.#count++;
     this.#byAddress.set(address, ofAddress + 1);
@@ -74,6 +74,6 @@ export class ConnectionGate {
   }
 }
 
-function refused(limit: string, value: number): RefusedConnection {
-  return { kind: 'refused', limit, value };
+function rejected(limit: string, value: number): RejectedConnection {
+  return { kind: 'rejected', limit, value };
 }

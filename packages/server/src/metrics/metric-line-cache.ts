@@ -20,7 +20,7 @@ interface Lines {
   readonly madeAt: number;
 }
 
-export class ToldFacts<Fact> {
+export class MetricLineCache<Fact> {
   readonly #here: Here;
   readonly #hasSameLabels: HasSameLabels<Fact>;
   #scrape = 0;

@@ -1,8 +1,8 @@
 import type { Millis } from '@tidelog/core';
 import { Heartbeat } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
+import type { ClientThrottle } from './client-throttle.ts';
 import { bind, handler } from './handler.ts';
-import type { ClientPace } from './client-pace.ts';
 import type { KafkaListener } from './kafka-listener.ts';
 import { startListener, until, world, type Running } from './testing/wire.ts';
 
@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 /** Takes note of what it is told, and lets everybody wait for as long as the test says. */
-class Pace implements ClientPace {
+class Pace implements ClientThrottle {
   readonly isTimed = true;
   readonly busy: [clientId: string | null, busyMs: Millis][] = [];
   exemptMs = 0;

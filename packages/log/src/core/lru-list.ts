@@ -5,13 +5,13 @@
  *   oldest ◀─▶ ... ◀─▶ newest
  */
 
-/** Its neighbours are the order's to write; both are undefined while it is in none. */
+/** Its neighbors are the order's to write; both are undefined while it is in none. */
 export interface Used<T> {
   older: T | undefined;
   newer: T | undefined;
 }
 
-export class UseOrder<T extends Used<T>> {
+export class LruList<T extends Used<T>> {
   #oldest: T | undefined;
   #newest: T | undefined;
 

@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { createNodeWorld, type OpenStream, type World } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import type { Exchange } from '../cluster/exchange.ts';
+import type { RequestEvent } from '../cluster/request-event.ts';
 import { Kafka } from '../kafka.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import type { Assignment } from './core/assignment.ts';
@@ -202,7 +202,7 @@ test('a quiet topic that a pattern has found stays in the subscription', async (
   await shared.kafka.admin.createTopics({ quiet: {}, named: {} });
   const told = new Set<string>();
   let refreshes = 0;
-  const onSent = ({ api, request }: Exchange): void => {
+  const onSent = ({ api, request }: RequestEvent): void => {
     const { subscribedTopicNames } = request as { readonly subscribedTopicNames?: string[] };
     if (subscribedTopicNames) told.add(subscribedTopicNames.join());
     if (api.name === 'Metadata' && consumer.assignment.has('quiet')) refreshes++;
@@ -245,7 +245,7 @@ test('from a time, a record that is written while the beginning is looked for is
     await shared.kafka.producer().send('timed', { value: 'a', timestamp: 2000 });
     for (const socket of held) socket.uncork();
   };
-  const onEnded = ({ api }: Exchange): void => {
+  const onEnded = ({ api }: RequestEvent): void => {
     if (api.name === 'ListOffsets') written ??= writeBeforeNextRequest();
   };
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, openStream, watcher: { onEnded } });

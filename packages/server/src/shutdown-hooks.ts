@@ -2,7 +2,7 @@
  * What was started and must be stopped, in reverse order. One stop that fails keeps none of the others from running: a
  * listener that cannot be closed must not cost the logs their clean end.
  */
-export class Stops {
+export class ShutdownHooks {
   readonly #stops: (() => Promise<void> | void)[] = [];
   #running: Promise<void> | undefined;
 

@@ -32,7 +32,7 @@ const patienceMs: Millis = 60_000;
 const shown = 3;
 const back: Verdict = { kind: 'back' };
 
-export class Comeback {
+export class RestartReadiness {
   #isBack = false;
   #progress = '';
   #movedAt: Millis = -Infinity;

@@ -1,6 +1,6 @@
 import { must, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { UseOrder, type Used } from './use-order.ts';
+import { LruList, type Used } from './lru-list.ts';
 
 interface Item extends Used<Item> {
   readonly id: number;
@@ -11,7 +11,7 @@ const itemsOf = (length: number): Item[] =>
 
 test('keeps the order of a Set in which what is used is taken out and put back', () => {
   const random = new SeededRandom(1);
-  const [items, order, model] = [itemsOf(4), new UseOrder<Item>(), new Set<number>()];
+  const [items, order, model] = [itemsOf(4), new LruList<Item>(), new Set<number>()];
   for (let step = 0; step < 500; step++) {
     const item = must(items[random.below(items.length)]);
     model.delete(item.id);
@@ -25,7 +25,7 @@ test('keeps the order of a Set in which what is used is taken out and put back',
 });
 
 test('goes on behind what is removed on the way', () => {
-  const order = new UseOrder<Item>();
+  const order = new LruList<Item>();
   for (const item of itemsOf(4)) order.touch(item);
   for (const item of order) if (item.id !== 2) order.remove(item);
   expect(Array.from(order, ({ id }) => id)).toEqual([2]);

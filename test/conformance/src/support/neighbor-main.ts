@@ -19,12 +19,12 @@ import {
 } from '@tidelog/protocol';
 import { patienceMs } from './patience.ts';
 
-const [port = '', topic = 'neighbour'] = process.argv.slice(2);
+const [port = '', topic = 'neighbor'] = process.argv.slice(2);
 const connection = new Connection({
   world: createNodeWorld(),
   host: '127.0.0.1',
   port: Number(port),
-  clientId: 'neighbour',
+  clientId: 'neighbor',
   logger: silentLogger,
   requestTimeoutMs: patienceMs,
 });
@@ -35,7 +35,7 @@ const work = { stopping: false };
 const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 let topicId = '';
 let next = 0;
-/** A leader that has many partitions to make at once refuses at first, and every client tries again. */
+/** A leader that has many partitions to make at once rejects at first, and every client tries again. */
 let startsUntil = performance.now() + patienceMs;
 
 process.stdin.on('end', () => (work.stopping = true)).resume();

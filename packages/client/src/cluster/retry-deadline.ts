@@ -13,7 +13,7 @@ export interface PatienceOptions {
   readonly backoff: Backoff;
 }
 
-export class Patience {
+export class RetryDeadline {
   readonly signal: AbortSignal | undefined;
   readonly #options: PatienceOptions;
   readonly #deadline: Millis;

@@ -10,7 +10,7 @@ import { AddPartitionsToTxn, ErrorCode, Metadata } from '@tidelog/protocol';
 import { coordinatorOf, transactionTopic } from '../coordinator-topics.ts';
 import type { Admission, TransactionCoordinator } from './transaction-coordinator.ts';
 
-export interface TransactionGateDeps {
+export interface TransactionVerifierDeps {
   readonly world: World;
   readonly peers: PeerConnections;
   readonly image: () => MetadataImage;
@@ -40,11 +40,11 @@ const passing: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
 ]);
 
-export class TransactionGate {
-  readonly #deps: TransactionGateDeps;
+export class TransactionVerifier {
+  readonly #deps: TransactionVerifierDeps;
   readonly #peers = new Map<number, Peer>();
 
-  constructor(deps: TransactionGateDeps) {
+  constructor(deps: TransactionVerifierDeps) {
     this.#deps = deps;
   }
 
@@ -114,7 +114,7 @@ export class TransactionGate {
     const { image, timeoutMs } = this.#deps;
     const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
     const { topics } = await connection.send(Metadata, request, { timeoutMs });
-    // A topic that this broker may not describe is refused with another code, and only when it is known.
+    // A topic that this broker may not describe is rejected with another code, and only when it is known.
     if (topics.some(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_ID)) return false;
     // The ids of deleted topics must not pile up.
     if (heardOf.size > image().topics.size) heardOf.clear();
@@ -132,7 +132,7 @@ export class TransactionGate {
   }
 }
 
-/** What a refusal means to the client that sent the batch or the offsets. */
+/** What a rejection means to the client that sent the batch or the offsets. */
 export function admissionError(error: ErrorCode, { knowsAbortable }: { readonly knowsAbortable: boolean }): ErrorCode {
   switch (error) {
     case ErrorCode.PRODUCER_FENCED:

@@ -3,10 +3,10 @@ import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
-import { PartitionFeed } from './partition-feed.ts';
+import { PartitionBuffer } from './partition-buffer.ts';
 
 test('a leader that was replaced since a record was read is behind, unless the topic is another one now', () => {
-  const feed = new PartitionFeed(topic('orders', { value: string }), 0, 0);
+  const feed = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   feed.seek(91, 3);
   const isBehind = (leaderEpoch: number, topicId: string): boolean => feed.isAheadOf({ leaderEpoch }, topicId);
   expect([2, 3, 4, -1].map((epoch) => isBehind(epoch, 'one'))).toEqual([true, false, false, false]);
@@ -14,7 +14,7 @@ test('a leader that was replaced since a record was read is behind, unless the t
 });
 
 test('a piece of a batch at the end of an answer, as Apache Kafka sends it, counts as memory', () => {
-  const feed = new PartitionFeed(topic('orders', { value: string }), 0, 0);
+  const feed = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   feed.seek(0);
   const batch = buildBatch({ records: [{ key: null, value: Buffer.from('one'), timestamp: 1 }] });
   const records = Chunks.of(Buffer.concat([batch, batch.subarray(0, 40)]));
@@ -29,7 +29,7 @@ test('a piece of a batch at the end of an answer, as Apache Kafka sends it, coun
 });
 
 test('records that wait while others come and go do not keep the memory of whole answers', () => {
-  const feed = new PartitionFeed(topic('orders', { value: string }), 0, 0);
+  const feed = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   feed.seek(0);
   const answers = [0, 1000, 1001].map((fetchedBytes, baseOffset) => {
     const records = [{ key: null, value: Buffer.from('one'), timestamp: 1 }];

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import { ConnectionGate, type ConnectionLimits } from './connection-gate.ts';
+import { ConnectionLimiter, type ConnectionLimits } from './connection-limiter.ts';
 import { defaultNetworkLimits } from './limits.ts';
 
-const gateOf = (limits: Partial<ConnectionLimits>, behind?: ConnectionGate): ConnectionGate =>
-  new ConnectionGate({ ...defaultNetworkLimits, ...limits }, behind);
+const gateOf = (limits: Partial<ConnectionLimits>, behind?: ConnectionLimiter): ConnectionLimiter =>
+  new ConnectionLimiter({ ...defaultNetworkLimits, ...limits }, behind);
 const admitted = { kind: 'admitted', delayMs: 0 };
 
-test('listeners share the limits of their node, and what one refuses counts nowhere', () => {
+test('listeners share the limits of their node, and what one rejects counts nowhere', () => {
   const node = gateOf({ maxConnections: 3, maxConnectionsPerIp: 2 });
   const [clients, others] = [gateOf({ maxConnections: 1 }, node), gateOf({}, node)];
   expect(clients.admit('a', 0)).toEqual(admitted);
-  expect(clients.admit('a', 0)).toEqual({ kind: 'refused', limit: 'max.connections', value: 1 });
+  expect(clients.admit('a', 0)).toEqual({ kind: 'rejected', limit: 'max.connections', value: 1 });
   expect(others.admit('a', 0)).toEqual(admitted);
   expect(others.admit('a', 0)).toMatchObject({ limit: 'max.connections.per.ip', value: 2 });
   expect(others.admit('b', 0)).toEqual(admitted);
@@ -22,12 +22,12 @@ test('listeners share the limits of their node, and what one refuses counts nowh
   expect(others.admit('c', 0)).toEqual(admitted);
 });
 
-test('connections above the rate wait, and those that would wait for too long are refused', () => {
+test('connections above the rate wait, and those that would wait for too long are rejected', () => {
   const gate = gateOf({ maxConnectionCreationRate: 2 });
   const admissions = Array.from({ length: 30 }, () => gate.admit('a', 10_000));
   expect(admissions.slice(0, 5).map((one) => one.kind === 'admitted' && one.delayMs)).toEqual([0, 0, 0, 500, 1000]);
-  expect(admissions.findIndex(({ kind }) => kind === 'refused')).toBe(23);
+  expect(admissions.findIndex(({ kind }) => kind === 'rejected')).toBe(23);
   expect(admissions.at(-1)).toMatchObject({ limit: 'max.connection.creation.rate', value: 2 });
   expect(gate.admit('a', 20_500)).toMatchObject({ kind: 'admitted', delayMs: 0 });
-  expect(gateOf({ maxConnectionCreationRate: 0 }).admit('a', 0).kind).toBe('refused');
+  expect(gateOf({ maxConnectionCreationRate: 0 }).admit('a', 0).kind).toBe('rejected');
 });

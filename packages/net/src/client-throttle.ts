@@ -11,7 +11,7 @@ export interface PacedRequest {
   readonly clientId: string | null;
 }
 
-export interface ClientPace {
+export interface ClientThrottle {
   /** Somebody is held back for the time that requests take. */
   readonly isTimed: boolean;
   /** A request took so much time of the loop: how long its client has to be silent for it. */
@@ -24,13 +24,13 @@ export interface ClientPace {
 
 /** What one request costs: the time of the loop that goes into it, in one go or in steps. */
 export class RequestCost {
-  readonly #pace: ClientPace;
+  readonly #pace: ClientThrottle;
   readonly #clock: Clock;
   #busyMs: Millis = 0;
   #busySince: Millis | undefined;
   #isExempt = false;
 
-  constructor(pace: ClientPace, clock: Clock) {
+  constructor(pace: ClientThrottle, clock: Clock) {
     this.#pace = pace;
     this.#clock = clock;
   }

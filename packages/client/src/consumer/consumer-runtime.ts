@@ -4,7 +4,7 @@
  */
 import { randomUuid, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../cluster/patience.ts';
+import { sleep } from '../cluster/retry-deadline.ts';
 import { isWorthRetrying, KafkaError } from '../kafka-error.ts';
 import type { OffsetToCommit } from '../producer/transactional-id.ts';
 import { ClassicSession } from './classic-session.ts';
@@ -18,7 +18,7 @@ import type { Session, SessionHost } from './group-link.ts';
 import { healthOf, type ConsumerHealth } from './health.ts';
 import type { OnInvalid } from './message.ts';
 import type { ConsumerOptions } from './options.ts';
-import { PartitionFeed } from './partition-feed.ts';
+import { PartitionBuffer } from './partition-buffer.ts';
 import { Positions } from './positions.ts';
 import { Subscription } from './subscription.ts';
 
@@ -30,7 +30,7 @@ const goodbyeMs: Millis = 5000;
 /** What tells the group how far its messages are processed: this consumer, by itself, or transactions. */
 export type CommitsBy = 'processed' | 'transaction';
 
-export class Intake {
+export class ConsumerRuntime {
   readonly feeds = new Feeds();
   /** A commit of the consumer's own beside those of transactions could take the group back to before one of them. */
   commitsBy: CommitsBy = 'processed';
@@ -51,7 +51,7 @@ export class Intake {
   /** Nobody waits any more for handlers that have not finished. */
   readonly #handlersGivenUp = Promise.withResolvers<void>();
   /** Lost while a transaction was open in it. The group may still take that offset: nothing is handed over before. */
-  #transacting: PartitionFeed | undefined;
+  #transacting: PartitionBuffer | undefined;
   #timers: Timer[] = [];
   #stopListening: () => void = () => undefined;
 
@@ -83,7 +83,7 @@ export class Intake {
       onLost: (feed) => this.#positions.reset(feed),
       onMoved: (feed) => this.#positions.check(feed),
     });
-    const has = (feed: PartitionFeed): boolean => this.feeds.has(feed);
+    const has = (feed: PartitionBuffer): boolean => this.feeds.has(feed);
     this.#committer = groupId === undefined ? undefined : new Committer({ cluster, groupId, instanceId, member, has });
   }
 
@@ -107,7 +107,7 @@ export class Intake {
   }
 
   /** Reading goes on where the group says, whatever was read here. */
-  findAgain(feed: PartitionFeed, unprocessed?: number): void {
+  findAgain(feed: PartitionBuffer, unprocessed?: number): void {
     this.#positions.findAgain(feed, unprocessed);
   }
 
@@ -151,10 +151,10 @@ export class Intake {
   async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     if (this.#committer === undefined)
       throw new KafkaError('INVALID_ARGUMENT', 'Only a consumer with a group can commit');
-    const refusal = await (offsets === undefined
+    const rejection = await (offsets === undefined
       ? this.#committer.commit(this.feeds.all)
       : this.#committer.commitTo(offsets.map((place) => ({ ...place, feed: this.feeds.mine(place) }))));
-    if (refusal !== undefined) throw refusal;
+    if (rejection !== undefined) throw rejection;
   }
 
   /** Waits for the handlers, commits, and leaves the group. */
@@ -277,7 +277,7 @@ export class Intake {
   #own(partitions: Assignment): void {
     const now = this.#cluster.world.clock.monotonic();
     const feeds = Array.from(pairsOf(partitions), ([name, partition]) => {
-      return new PartitionFeed(this.#subscription.typed(name), partition, now);
+      return new PartitionBuffer(this.#subscription.typed(name), partition, now);
     });
     this.feeds.add(feeds);
     this.#positions.find();
@@ -308,10 +308,10 @@ export class Intake {
   }
 
   /** What is not committed is read again, here or by whoever has the partition next. */
-  async #commitQuietly(feeds: readonly PartitionFeed[]): Promise<void> {
+  async #commitQuietly(feeds: readonly PartitionBuffer[]): Promise<void> {
     if (this.#options.commit === 'manual' || this.commitsBy === 'transaction') return;
-    const refusal = await this.#committer?.commit(feeds).catch((error: unknown) => error);
-    if (refusal !== undefined) this.#cluster.logger.warn({ error: refusal }, 'offsets were not committed');
+    const rejection = await this.#committer?.commit(feeds).catch((error: unknown) => error);
+    if (rejection !== undefined) this.#cluster.logger.warn({ error: rejection }, 'offsets were not committed');
   }
 
   #every(intervalMs: Millis, act: () => Promise<unknown>): void {

@@ -1,6 +1,6 @@
 import { emptyMetadataImage, MetadataDelta, newPartition, type MetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
-import { Comeback, lateReplicas, type LateReplica } from './comeback.ts';
+import { lateReplicas, RestartReadiness, type LateReplica } from './restart-readiness.ts';
 
 interface Place {
   readonly replicas: number[];
@@ -47,7 +47,7 @@ const late = (logEndOffset: number): LateReplica[] => [
 ];
 
 test('it is back when nothing is late, and stays that until it was away', () => {
-  const comeback = new Comeback();
+  const comeback = new RestartReadiness();
   expect(comeback.look(() => late(5), 1000)).toEqual({
     kind: 'coming back',
     reason:
@@ -61,7 +61,7 @@ test('it is back when nothing is late, and stays that until it was away', () => 
 });
 
 test('it waits as long as something moves, and a minute more', () => {
-  const comeback = new Comeback();
+  const comeback = new RestartReadiness();
   for (let now = 0; now <= 600_000; now += 50_000) expect(comeback.look(() => late(now), now).kind).toBe('coming back');
   expect(comeback.look(() => late(600_000), 659_999).kind).toBe('coming back');
   expect(comeback.look(() => late(600_000), 660_000).kind).toBe('given up');

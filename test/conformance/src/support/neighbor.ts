@@ -1,9 +1,9 @@
-/** Starts the well-behaved client of neighbour-main.ts, and has it say how it fared. */
+/** Starts the well-behaved client of neighbor-main.ts, and has it say how it fared. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { sleep } from './raw-client.ts';
 
-export interface NeighbourReport {
+export interface NeighborReport {
   readonly rounds: number;
   readonly records: number;
   readonly p50Ms: number;
@@ -12,12 +12,12 @@ export interface NeighbourReport {
   readonly failures: readonly string[];
 }
 
-export class Neighbour {
+export class Neighbor {
   readonly #child: ChildProcess;
   #output = '';
 
-  constructor(port: number, topic = 'neighbour') {
-    const main = join(import.meta.dirname, 'neighbour-main.ts');
+  constructor(port: number, topic = 'neighbor') {
+    const main = join(import.meta.dirname, 'neighbor-main.ts');
     this.#child = spawn(process.execPath, ['--conditions=source', main, String(port), topic], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
@@ -30,12 +30,12 @@ export class Neighbour {
   }
 
   /** Ends its work; what it reports. */
-  async end(): Promise<NeighbourReport> {
+  async end(): Promise<NeighborReport> {
     const closed = new Promise((done) => void this.#child.once('close', done));
     this.#child.stdin?.end();
     if (this.#child.exitCode === null) await closed;
     const report = this.#output.split('\n').find((line) => line.startsWith('{'));
-    if (report === undefined) throw new Error('the neighbour ended without a report');
-    return JSON.parse(report) as NeighbourReport;
+    if (report === undefined) throw new Error('the neighbor ended without a report');
+    return JSON.parse(report) as NeighborReport;
   }
 }

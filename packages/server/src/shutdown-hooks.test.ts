@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Stops } from './stops.ts';
+import { ShutdownHooks } from './shutdown-hooks.ts';
 
 test('what was started is stopped in reverse order, once', async () => {
-  const stops = new Stops();
+  const stops = new ShutdownHooks();
   const stopped: string[] = [];
   stops.add(() => void stopped.push('store'));
   stops.add(async () => void stopped.push('listener'));
@@ -11,7 +11,7 @@ test('what was started is stopped in reverse order, once', async () => {
 });
 
 test('a stop that fails keeps none of the others from running, and is reported at the end', async () => {
-  const stops = new Stops();
+  const stops = new ShutdownHooks();
   const stopped: string[] = [];
   stops.add(() => void stopped.push('store'));
   stops.add(() => Promise.reject(new Error('the listener cannot be closed')));
@@ -21,7 +21,7 @@ test('a stop that fails keeps none of the others from running, and is reported a
 });
 
 test('several failures are reported together', async () => {
-  const stops = new Stops();
+  const stops = new ShutdownHooks();
   for (const what of ['one', 'other']) stops.add(() => Promise.reject(new Error(what)));
   await expect(stops.run()).rejects.toMatchObject({ errors: [new Error('other'), new Error('one')] });
 });

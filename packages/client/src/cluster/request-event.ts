@@ -4,7 +4,7 @@ import { requestFor, type Endpoint, type RequestFor } from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 
 /** One request and what became of it. Times are milliseconds since 1970. */
-export interface Exchange {
+export interface RequestEvent {
   readonly api: Api;
   /** Undefined where another address than a broker's own was asked: one of those that the client was started with. */
   readonly nodeId: number | undefined;
@@ -23,9 +23,9 @@ export interface Exchange {
 }
 
 export interface ExchangeWatcher {
-  onSent?(exchange: Exchange): void;
+  onSent?(exchange: RequestEvent): void;
   /** Answered, or failed. */
-  onEnded?(exchange: Exchange): void;
+  onEnded?(exchange: RequestEvent): void;
 }
 
 export interface WatchedRequest<A extends Api> {
@@ -42,7 +42,7 @@ export async function watched<A extends Api>(
   send: (request: RequestFor<A>) => Promise<ResponseOf<A>>,
 ): Promise<ResponseOf<A>> {
   const { nodeId, host, port } = endpoint;
-  let exchange: Exchange = { api, nodeId, host, port, askedAt: world.clock.wall() };
+  let exchange: RequestEvent = { api, nodeId, host, port, askedAt: world.clock.wall() };
   const sent = (version: number): RequestInputOf<A> => {
     const body = requestFor(request, version);
     exchange = { ...exchange, version, request: body, sentAt: world.clock.wall() };

@@ -6,7 +6,7 @@
  */
 import type { Millis } from '@tidelog/core';
 
-export class Standstill {
+export class StallDetector {
   readonly #sessionTimeoutMs: Millis;
   #lastLook: Millis;
   /** When the newest standstill was noticed, until it is over with. */
