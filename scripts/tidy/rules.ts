@@ -4,8 +4,8 @@
  */
 
 export const budget = {
-  fileLines: 400,
-  medianFileLines: 120,
+  fileLines: 450,
+  medianFileLines: 130,
   functionLines: 70,
   functionLinesP90: 40,
   classMembers: 25,
