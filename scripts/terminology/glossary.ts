@@ -12,7 +12,7 @@ export interface GlossaryEntry {
 export const glossary: readonly GlossaryEntry[] = [
   {
     avoid: 'nobody|somebody|anybody|everybody|whoever',
-    use: 'the name of the subject: the caller, a client, no broker',
+    use: 'the name of the subject',
   },
   { avoid: 'himself|he|his', use: 'the name of the subject' },
   { avoid: 'anew', use: 'again, recreated, rebuilt' },

@@ -6,6 +6,7 @@ import { parseSync } from 'oxc-parser';
 
 export interface FileMeasure {
   readonly path: string;
+  /** Lines without comments, so that documenting a file never takes it over the limit. */
   readonly lines: number;
   readonly longestLine: number;
   readonly functions: readonly { readonly name: string; readonly lines: number }[];
@@ -22,6 +23,7 @@ interface Node {
   readonly [field: string]: unknown;
 }
 
+const commentLine = /^\s*(\/\/|\/?\*)/;
 const functionTypes = new Set(['FunctionDeclaration', 'FunctionExpression', 'ArrowFunctionExpression']);
 const impureGlobals = new Set([
   'setTimeout',
@@ -58,7 +60,7 @@ export function measureFile(path: string, text: string): FileMeasure {
   const rows = text.split('\n');
   return {
     path,
-    lines: rows.length - (text.endsWith('\n') ? 1 : 0),
+    lines: rows.filter((row) => !commentLine.test(row)).length - (text.endsWith('\n') ? 1 : 0),
     longestLine: Math.max(...rows.map((row) => row.length)),
     functions,
     classes,

@@ -4,8 +4,8 @@
  */
 
 export const budget = {
-  fileLines: 450,
-  medianFileLines: 130,
+  fileLines: 400,
+  medianFileLines: 120,
   functionLines: 70,
   functionLinesP90: 40,
   classMembers: 25,
