@@ -18,8 +18,10 @@ const ten = Array.from({ length: 10 }, (_, i) => ({ value: String(i) }));
 class ForgetfulCluster extends Cluster {
   rejections = 3;
 
-  override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
-    const answer = await super.send<A>(...args);
+  override async requestOnce<A extends Api>(
+    ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
+  ): Promise<ResponseOf<A>> {
+    const answer = await super.requestOnce<A>(...args);
     if (args[1].name !== OffsetFetch.name || this.rejections === 0) return answer;
     this.rejections--;
     const { groups } = answer as ResponseOf<typeof OffsetFetch>;
@@ -46,8 +48,10 @@ test('a member whose epoch is out of date when it asks where to begin asks again
 class YoungCluster extends Cluster {
   #answers = 0;
 
-  override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
-    const answer = await super.send<A>(...args);
+  override async requestOnce<A extends Api>(
+    ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
+  ): Promise<ResponseOf<A>> {
+    const answer = await super.requestOnce<A>(...args);
     if (args[1].name !== Fetch.name || this.#answers++ > 0) return answer;
     for (const partition of (answer as ResponseOf<typeof Fetch>).responses.flatMap(({ partitions }) => partitions)) {
       Object.assign(partition, { highWatermark: 0, lastStableOffset: 0, records: null });
@@ -72,8 +76,10 @@ test('a consumer that stops at the end reads all there is, also from a leader th
 class DeafCluster extends Cluster {
   rejections = 5;
 
-  override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
-    const answer = await super.send<A>(...args);
+  override async requestOnce<A extends Api>(
+    ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
+  ): Promise<ResponseOf<A>> {
+    const answer = await super.requestOnce<A>(...args);
     if (args[1].name !== OffsetForLeaderEpoch.name || this.rejections === 0) return answer;
     this.rejections--;
     const { topics } = answer as ResponseOf<typeof OffsetForLeaderEpoch>;
@@ -88,8 +94,8 @@ test('a consumer whose position cannot be checked looks where its partition is b
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ unchecked: {} });
   const asked: string[] = [];
-  const watcher = { onSent: ({ api }: RequestEvent): void => void asked.push(api.name) };
-  const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'deaf', watcher };
+  const requestListener = { onSent: ({ api }: RequestEvent): void => void asked.push(api.name) };
+  const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'deaf', requestListener };
   await using cluster = new DeafCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
   await using consumer = new Consumer(cluster, { topics: ['unchecked'] }, () => undefined);
   const seen: string[] = [];

@@ -1,6 +1,6 @@
 /** The client for Tidelog and Apache Kafka. What is not exported here is not for applications. */
 export { Kafka, type KafkaOptions } from './kafka.ts';
-export type { CustomSaslMechanism, PasswordLogin, SaslOptions, TokenAnswer, TokenLogin } from './sasl.ts';
+export type { CustomSaslMechanism, SaslPasswordOptions, SaslOptions, OAuthToken, SaslOAuthOptions } from './sasl.ts';
 export { Chunks } from '@tidelog/core';
 /** What `cluster.ask` takes, and what stands in the answers. */
 export {
@@ -30,12 +30,12 @@ export {
 } from '@tidelog/protocol';
 export { murmur2 } from './producer/core/murmur2.ts';
 export { parseBrokers } from './bootstrap.ts';
-export { check, KafkaError, rejected, type ClientErrorCode, type KafkaErrorCode } from './kafka-error.ts';
-export { Producer, type SendOptions as ProducerSendOptions } from './producer/producer.ts';
+export { throwIfError, KafkaError, brokerError, type ClientErrorCode, type KafkaErrorCode } from './kafka-error.ts';
+export { Producer, type SendOptions } from './producer/producer.ts';
 export type { Transaction } from './producer/transaction.ts';
 export type { ConsumerGroupMetadata, OffsetToCommit } from './producer/transactional-id.ts';
 export type { Partitioner, PartitionerInput, ProducerOptions } from './producer/options.ts';
-export type { Delivery, HeadersInput, PlainRecord, TypedRecord } from './producer/record.ts';
+export type { RecordMetadata, HeadersInput, PlainRecord, TypedRecord } from './producer/record.ts';
 export type { Admin, ClusterDescription } from './admin/admin.ts';
 export type { Acl, AclFilter, NewAcl } from './admin/acls.ts';
 export { ItemsFailedError, type AdminOptions } from './admin/items.ts';
@@ -64,26 +64,26 @@ export type { OffsetAt, PartitionOffsets } from './admin/offsets.ts';
 export type { Broker, Partition, Topic } from './cluster/core/cluster-image.ts';
 export {
   Cluster,
-  type AskOptions,
+  type RequestOptions,
   type ClusterOptions,
-  type SendOptions,
-  type TopicOptions,
+  type RequestOnceOptions,
+  type TopicMetadataOptions,
 } from './cluster/cluster.ts';
-export type { ExchangeWatcher, RequestEvent } from './cluster/request-event.ts';
+export type { RequestListener, RequestEvent } from './cluster/request-event.ts';
 export type { Prometheus } from './telemetry/metrics.ts';
 export type { ProcessEvent, ProduceEvent } from './telemetry/tracing.ts';
 export type { Coordinator } from './cluster/coordinators.ts';
-export { to, type Target } from './cluster/target.ts';
+export { routeTo, type RequestTarget } from './cluster/target.ts';
 export { Consumer, type BatchOptions, type PartitionLag } from './consumer/consumer.ts';
 export type { ConsumerHealth } from './consumer/health.ts';
-export type { BatchHandler, BatchInHand, BatchRunOptions } from './consumer/batch-run.ts';
+export type { BatchHandler, ConsumerBatch, BatchRunOptions } from './consumer/batch-run.ts';
 export type { MessageBatch } from './consumer/message-batch.ts';
-export type { ConsumerOptions, MessageOf, StartAt, TopicChoice } from './consumer/options.ts';
+export type { ConsumerOptions, MessageOf, StartPosition, TopicSelector } from './consumer/options.ts';
 export type { FailedMessage } from './consumer/dead-letters.ts';
-export type { Handler, RunOptions } from './consumer/handler-run.ts';
-export type { Message, OnInvalid } from './consumer/message.ts';
+export type { MessageHandler, RunOptions } from './consumer/handler-run.ts';
+export type { Message, InvalidMessageHandler } from './consumer/message.ts';
 export type { Assignment } from './consumer/core/assignment.ts';
-export type { Assignor, RawAssignor, Subscriber, RawSubscription } from './consumer/core/assignors/assignor.ts';
+export type { Assignor, RawAssignor, MemberSubscription, RawSubscription } from './consumer/core/assignors/assignor.ts';
 export { range } from './consumer/core/assignors/range.ts';
 export { roundRobin } from './consumer/core/assignors/round-robin.ts';
 export { cooperativeSticky, sticky } from './consumer/core/assignors/sticky.ts';

@@ -56,7 +56,7 @@ export class KafkaError extends Error {
  * What a broker rejected: `Cannot create topic orders: INVALID_PARTITIONS (its own words). What to do.` Use it for codes
  * other than NONE.
  */
-export function rejected(what: string, errorCode: number, message?: string | null, cause?: unknown): KafkaError {
+export function brokerError(what: string, errorCode: number, message?: string | null, cause?: unknown): KafkaError {
   const code = nameOf(errorCode);
   const detail = message === undefined || message === null || message === '' ? '' : ` (${message.replace(/\.$/, '')})`;
   const todo = advice[code];
@@ -65,8 +65,8 @@ export function rejected(what: string, errorCode: number, message?: string | nul
 }
 
 /** Throws `rejected` unless the code is NONE. */
-export function check(what: string, errorCode: number, message?: string | null): void {
-  if (errorCode !== ErrorCode.NONE) throw rejected(what, errorCode, message);
+export function throwIfError(what: string, errorCode: number, message?: string | null): void {
+  if (errorCode !== ErrorCode.NONE) throw brokerError(what, errorCode, message);
 }
 
 /** What the layers below throw, as a KafkaError; anything else is a defect and comes back as it is. */
@@ -100,7 +100,7 @@ export function asKafkaError(error: unknown): unknown {
 }
 
 /** Whether it is worth trying again after this. */
-export function isWorthRetrying(error: unknown): boolean {
+export function isRetriableError(error: unknown): boolean {
   return error instanceof KafkaError && error.retriable;
 }
 

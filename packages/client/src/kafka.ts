@@ -7,15 +7,15 @@ import type { ConnectionSecurity } from '@tidelog/net';
 import { Admin } from './admin/admin.ts';
 import { parseBrokers } from './bootstrap.ts';
 import { Cluster } from './cluster/cluster.ts';
-import type { ExchangeWatcher } from './cluster/request-event.ts';
+import type { RequestListener } from './cluster/request-event.ts';
 import { consoleLogger } from './console-logger.ts';
 import { Consumer } from './consumer/consumer.ts';
-import type { ConsumerOptions, MessageOf, TopicChoice } from './consumer/options.ts';
+import type { ConsumerOptions, MessageOf, TopicSelector } from './consumer/options.ts';
 import type { ProducerOptions } from './producer/options.ts';
 import { Producer } from './producer/producer.ts';
 import { mechanismOf, type SaslOptions } from './sasl.ts';
 import { ClientMetrics, type Prometheus } from './telemetry/metrics.ts';
-import { tlsOf, type TlsChoice } from './tls.ts';
+import { tlsOf, type TlsOptions } from './tls.ts';
 
 export interface KafkaOptions {
   /** `host:port` of some brokers, in a list or between commas; the others are found through them. */
@@ -24,7 +24,7 @@ export interface KafkaOptions {
    * `true` for certificates that everybody trusts; else options of Node's `tls.connect`, such as `ca`, and `cert` and
    * `key` where brokers know their clients by certificate. Plaintext by default.
    */
-  readonly tls?: TlsChoice | undefined;
+  readonly tls?: TlsOptions | undefined;
   /** How to log in, where brokers ask for that: `{ mechanism: 'SCRAM-SHA-512', username, password }`. */
   readonly sasl?: SaslOptions | undefined;
   /** @internal For programs that secure connections for more than a client: in the place of `tls` and `sasl`. */
@@ -41,7 +41,7 @@ export interface KafkaOptions {
   /** The module prom-client, in whose registry this client is then counted: see the README. */
   readonly metrics?: Prometheus | undefined;
   /** Is told of every request to a broker and of its answer. */
-  readonly watcher?: ExchangeWatcher | undefined;
+  readonly requestListener?: RequestListener | undefined;
   /** The most that any operation takes, retries included (default.api.timeout.ms); default 60 s. */
   readonly timeoutMs?: Millis | undefined;
   /** The most that one request takes (request.timeout.ms); default 30 s. */
@@ -77,12 +77,12 @@ export class Kafka implements AsyncDisposable {
       world = createNodeWorld({ openStream }),
       tls,
       sasl,
-      watcher,
+      requestListener,
       security = { tls: tlsOf(tls), sasl: sasl && mechanismOf(sasl, world.random) },
       ...rest
     } = typeof options === 'string' ? { brokers: options } : options;
     const nameOf = (topicId: string): string | undefined => this.cluster.metadata.image.nameOf(topicId);
-    this.#metrics = metrics && new ClientMetrics(metrics, { clientId, nameOf, next: watcher });
+    this.#metrics = metrics && new ClientMetrics(metrics, { clientId, nameOf, next: requestListener });
     this.cluster = new Cluster({
       ...rest,
       world,
@@ -90,7 +90,7 @@ export class Kafka implements AsyncDisposable {
       clientId,
       security,
       bootstrap: parseBrokers(brokers),
-      watcher: this.#metrics ?? watcher,
+      requestListener: this.#metrics ?? requestListener,
     });
     this.admin = new Admin(this.cluster);
   }
@@ -100,7 +100,7 @@ export class Kafka implements AsyncDisposable {
    *
    * @example for await (const { value } of kafka.consumer({ group: 'audit', topics: [orders] })) audit(value);
    */
-  consumer<Choice extends TopicChoice>(options: ConsumerOptions<Choice>): Consumer<MessageOf<Choice>> {
+  consumer<Choice extends TopicSelector>(options: ConsumerOptions<Choice>): Consumer<MessageOf<Choice>> {
     const consumer = new Consumer<MessageOf<Choice>>(this.cluster, options, () => {
       this.#open.delete(consumer);
       hideLag?.();

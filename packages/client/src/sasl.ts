@@ -4,7 +4,7 @@ import type { ClientMechanism, ServerAddress } from '@tidelog/net';
 import { bearerLogin, plainLogin, scramLogin, type ScramMechanism } from '@tidelog/security/sasl';
 import { KafkaError } from './kafka-error.ts';
 
-export interface PasswordLogin {
+export interface SaslPasswordOptions {
   readonly mechanism: 'PLAIN' | ScramMechanism;
   readonly username: string;
   readonly password: string;
@@ -13,32 +13,32 @@ export interface PasswordLogin {
 }
 
 /** A token. Those of kafkajs (`{ value }`) and of aws-msk-iam-sasl-signer-js (`{ token }`) fit as they are. */
-export type TokenAnswer =
+export type OAuthToken =
   | string
   | { readonly token: string }
   | { readonly value: string; readonly extensions?: Readonly<Record<string, string>> };
 
-export interface TokenLogin {
+export interface SaslOAuthOptions {
   readonly mechanism: 'OAUTHBEARER';
   /** Asked at every login. Brokers end a session with its token; the client logs in again before that. */
-  readonly token: (broker: ServerAddress) => TokenAnswer | Promise<TokenAnswer>;
+  readonly token: (broker: ServerAddress) => OAuthToken | Promise<OAuthToken>;
 }
 
 /**
  * A mechanism that is not here. `login` is a generator: it yields what the broker is to get and is given the answer.
  *
- * @example { mechanism: 'X-TICKET', async *login() { yield Buffer.from(await ticket()); } }
+ * @example { mechanism: 'X-TICKET', async *authenticate() { yield Buffer.from(await ticket()); } }
  */
 export interface CustomSaslMechanism {
   readonly mechanism: string;
-  readonly login: ClientMechanism['login'];
+  readonly authenticate: ClientMechanism['login'];
 }
 
-export type SaslOptions = PasswordLogin | TokenLogin | CustomSaslMechanism;
+export type SaslOptions = SaslPasswordOptions | SaslOAuthOptions | CustomSaslMechanism;
 
 /** Throws INVALID_ARGUMENT when something is missing. */
 export function mechanismOf(sasl: SaslOptions, random: Random): ClientMechanism {
-  if ('login' in sasl) return { name: sasl.mechanism, login: sasl.login };
+  if ('authenticate' in sasl) return { name: sasl.mechanism, login: sasl.authenticate };
   if ('token' in sasl) return bearerLogin(async (broker) => tokenOf(await sasl.token(broker)));
   const { mechanism, username, password } = sasl;
   if (typeof username !== 'string' || username === '' || typeof password !== 'string') {
@@ -50,7 +50,7 @@ export function mechanismOf(sasl: SaslOptions, random: Random): ClientMechanism 
   throw new KafkaError('INVALID_ARGUMENT', `sasl: there are ${known}, but no ${String(mechanism)} without a login`);
 }
 
-function tokenOf(answer: TokenAnswer): { value: string; extensions?: Readonly<Record<string, string>> | undefined } {
+function tokenOf(answer: OAuthToken): { value: string; extensions?: Readonly<Record<string, string>> | undefined } {
   if (typeof answer === 'string') return { value: answer };
   return 'token' in answer ? { value: answer.token } : answer;
 }

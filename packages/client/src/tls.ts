@@ -4,10 +4,10 @@ import { nodeTls } from '@tidelog/core';
 import type { ConnectionSecurity } from '@tidelog/net';
 
 /** A function is asked at each connection, for certificates that are replaced while the program runs. */
-export type TlsChoice = boolean | ConnectionOptions | (() => ConnectionOptions);
+export type TlsOptions = boolean | ConnectionOptions | (() => ConnectionOptions);
 
 /** Throws when a key or certificate among them cannot be read. */
-export function tlsOf(choice: TlsChoice | undefined): ConnectionSecurity['tls'] {
+export function tlsOf(choice: TlsOptions | undefined): ConnectionSecurity['tls'] {
   if (choice === undefined || choice === false) return undefined;
   if (typeof choice === 'function') return choice;
   const options = choice === true ? {} : choice;

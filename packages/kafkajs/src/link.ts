@@ -2,16 +2,16 @@
  * The client below a producer, a consumer or an admin client: made by `connect`, closed by `disconnect`, and made again
  * when it connects again.
  */
-import { Kafka, type ExchangeWatcher } from '@tidelog/client';
+import { Kafka, type RequestListener } from '@tidelog/client';
 import { explaining } from './explain.ts';
 import { clientOptions, patienceMs, type ClientSettings } from './settings.ts';
 
 export class Link {
   readonly #settings: ClientSettings;
-  readonly #watchers: readonly ExchangeWatcher[];
+  readonly #watchers: readonly RequestListener[];
   #kafka: Promise<Kafka> | undefined;
 
-  constructor(settings: ClientSettings, watchers: readonly ExchangeWatcher[]) {
+  constructor(settings: ClientSettings, watchers: readonly RequestListener[]) {
     this.#settings = settings;
     this.#watchers = watchers;
   }
@@ -37,13 +37,13 @@ export class Link {
 
   async #open(): Promise<Kafka> {
     const { config, retry } = this.#settings;
-    const watcher: ExchangeWatcher = {
+    const requestListener: RequestListener = {
       onSent: (exchange) => this.#watchers.forEach((one) => one.onSent?.(exchange)),
-      onEnded: (exchange) => this.#watchers.forEach((one) => one.onEnded?.(exchange)),
+      onCompleted: (exchange) => this.#watchers.forEach((one) => one.onCompleted?.(exchange)),
     };
-    const kafka = new Kafka({ ...(await clientOptions(this.#settings)), watcher });
+    const kafka = new Kafka({ ...(await clientOptions(this.#settings)), requestListener });
     try {
-      await kafka.cluster.reach({ timeoutMs: patienceMs({ ...config.retry, ...retry }) });
+      await kafka.cluster.connect({ timeoutMs: patienceMs({ ...config.retry, ...retry }) });
       return kafka;
     } catch (error) {
       kafka.cluster.close();

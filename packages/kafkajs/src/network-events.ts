@@ -1,5 +1,5 @@
 /** The events that producers, consumers and the admin client have in common: each request to a broker. */
-import type { RequestEvent, ExchangeWatcher } from '@tidelog/client';
+import type { RequestEvent, RequestListener } from '@tidelog/client';
 import type { Events } from './events.ts';
 
 export interface NetworkEvents<Owner extends string> {
@@ -37,7 +37,7 @@ export type NetworkPayloads<Owner extends string> = Record<`${Owner}.network.req
 type Owner = 'admin' | 'consumer' | 'producer';
 
 /** Tells the listeners of an owner of every request. */
-export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafkajs'): ExchangeWatcher {
+export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafkajs'): RequestListener {
   const events = listeners as Events<NetworkPayloads<Owner>>;
   let correlationId = 0;
   const waiting = new Map<string, number>();
@@ -48,14 +48,14 @@ export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafk
   };
   return {
     onSent: ({ host, port }) => queued(`${host}:${port}`, 1),
-    onEnded: (exchange) => {
-      const { host, port, sentAt, endedAt = 0, error } = exchange;
+    onCompleted: (exchange) => {
+      const { host, port, sentAt, completedAt = 0, error } = exchange;
       if (sentAt === undefined) return;
       const broker = `${host}:${port}`;
       queued(broker, -1);
       const about = { ...requestOf(exchange, sentAt), broker, clientId, correlationId: correlationId++ };
       if (error === undefined) {
-        events.emit(`${owner}.network.request`, { ...about, duration: endedAt - sentAt, size: 0 });
+        events.emit(`${owner}.network.request`, { ...about, duration: completedAt - sentAt, size: 0 });
       } else if ((error as { readonly code?: string }).code === 'timeout') {
         events.emit(`${owner}.network.request_timeout`, about);
       }
@@ -63,7 +63,7 @@ export function networkWatcher(owner: Owner, listeners: object, clientId = 'kafk
   };
 }
 
-function requestOf({ api, version = 0, askedAt: createdAt }: RequestEvent, sentAt: number) {
+function requestOf({ api, version = 0, createdAt: createdAt }: RequestEvent, sentAt: number) {
   const { key: apiKey, name: apiName } = api;
   return { apiKey, apiName, apiVersion: version, createdAt, sentAt, pendingDuration: sentAt - createdAt };
 }

@@ -55,7 +55,7 @@ export function loginOf(sasl: SASLOptions | Mechanism, logger: Logger): SaslOpti
       const message = Buffer.from([authorizationIdentity, accessKeyId, secretAccessKey, sessionToken].join('\0'));
       return {
         mechanism: 'AWS',
-        *login() {
+        *authenticate() {
           yield message;
         },
       };
@@ -76,7 +76,7 @@ interface Question {
 function pluginLogin({ mechanism, authenticationProvider }: Mechanism, logger: Logger): SaslOptions {
   return {
     mechanism: mechanism.toUpperCase(),
-    async *login({ host, port }) {
+    async *authenticate({ host, port }) {
       let asked = Promise.withResolvers<Question | undefined>();
       const saslAuthenticate = async <Result>({
         request,

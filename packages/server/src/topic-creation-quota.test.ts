@@ -1,4 +1,4 @@
-import { Kafka, to } from '@tidelog/client';
+import { Kafka, routeTo } from '@tidelog/client';
 import { Metadata } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
@@ -11,7 +11,7 @@ test('a topic that is made because a client asks for it counts against its quota
   await expect.poll(() => kafka.admin.describeQuotas()).toHaveLength(1);
   const ask = async (name: string): Promise<number> => {
     const request = { topics: [{ name }], allowAutoTopicCreation: true };
-    return (await kafka.cluster.send(to.any, Metadata, request)).throttleTimeMs;
+    return (await kafka.cluster.requestOnce(routeTo.anyBroker, Metadata, request)).throttleTimeMs;
   };
   expect(await ask('wanted')).toBeGreaterThan(0);
 });

@@ -2,7 +2,7 @@
  * Apache Kafka's `kafka-transactions` against three broker processes. One transaction is open and well; another one
  * hangs, as those of clients before KIP-890 could: no coordinator knows of it.
  */
-import { Kafka, to } from '@tidelog/client';
+import { Kafka, routeTo } from '@tidelog/client';
 import { Chunks } from '@tidelog/core';
 import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -43,7 +43,7 @@ async function hang(topic: string): Promise<void> {
     timeoutMs: minuteMs,
     topicData: [{ name: topic, partitionData }],
   };
-  const { responses } = await kafka.cluster.ask(to.leader(topic, 0), Produce, request, { maxVersion: 11 });
+  const { responses } = await kafka.cluster.request(routeTo.leader(topic, 0), Produce, request, { maxVersion: 11 });
   expect(responses[0]?.partitionResponses[0]).toMatchObject({ errorCode: ErrorCode.NONE });
 }
 

@@ -1,5 +1,5 @@
 /** `tidelog consume`: prints the records of topics, as Kafka's console consumer and kcat do. */
-import { Kafka, type Message, type StartAt } from '@tidelog/client';
+import { Kafka, type Message, type StartPosition } from '@tidelog/client';
 import { Option, type Command } from 'commander';
 import { earliest, nameOf, offsetsAt } from '../groups/partition-offsets.ts';
 import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -133,7 +133,7 @@ function printerFor({ json, format, key }: ConsumeFlags): (message: Message) => 
 
 const unitMs: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-function startAt(text: string): StartAt {
+function startAt(text: string): StartPosition {
   if (text === 'earliest' || text === 'latest') return text;
   const [, count, unit = ''] = /^(\d+)([smhd])$/.exec(text) ?? [];
   if (count !== undefined) return { lastMs: Number(count) * (unitMs[unit] ?? 0) };

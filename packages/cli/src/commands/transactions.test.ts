@@ -1,4 +1,4 @@
-import { Kafka, to } from '@tidelog/client';
+import { Kafka, routeTo } from '@tidelog/client';
 import { Chunks } from '@tidelog/core';
 import { buildBatch, Produce } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
@@ -32,7 +32,7 @@ test('a transaction that no coordinator will end is found and ended, and others 
   const batch = Chunks.of(buildBatch({ ...producer, records }));
   const topicData = [{ name: 'orders', partitionData: [{ index: 1, records: batch }] }];
   const request = { transactionalId: 'gone', acks: -1, timeoutMs: 30_000, topicData };
-  const { responses } = await kafka.cluster.ask(to.leader('orders', 1), Produce, request, { maxVersion: 11 });
+  const { responses } = await kafka.cluster.request(routeTo.leader('orders', 1), Produce, request, { maxVersion: 11 });
   expect(responses[0]?.partitionResponses[0]).toMatchObject({ errorCode: 0, baseOffset: 1 });
 
   expect(await run('describe-producers', 'orders', '--partition', '1')).toMatch(/orders +1 +4711 +3 .* 1\s*$/m);

@@ -123,7 +123,7 @@ function assignmentText(assignment: readonly TopicPartition[]): string | null {
 async function showState({ cluster }: Admin, groups: readonly Group[], flags: CommonFlags): Promise<void> {
   const rows: StateRow[] = [];
   for (const { members, ...group } of groups) {
-    rows.push({ ...group, coordinator: await cluster.coordinatorOf(group.groupId), members: members.length });
+    rows.push({ ...group, coordinator: await cluster.findCoordinator(group.groupId), members: members.length });
   }
   if (flags.json === true) return printJson(rows);
   printTable(rows, [

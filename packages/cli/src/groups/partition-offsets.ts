@@ -1,5 +1,5 @@
 /** Offsets of single partitions as they are now: nobody waits for a partition that has no leader. */
-import { KafkaError, to } from '@tidelog/client';
+import { KafkaError, routeTo } from '@tidelog/client';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 import type { Admin } from '../support/admin.ts';
@@ -42,7 +42,7 @@ async function offsetAt(
   const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp }] }];
   try {
     const request = { replicaId: -1, isolationLevel: 0, topics };
-    const answer = await cluster.send(to.leader(topic, partition), ListOffsets, request);
+    const answer = await cluster.requestOnce(routeTo.leader(topic, partition), ListOffsets, request);
     const found = answer.topics[0]?.partitions[0];
     return found?.errorCode === ErrorCode.NONE ? found.offset : undefined;
   } catch (error) {

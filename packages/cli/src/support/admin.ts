@@ -2,7 +2,7 @@
  * The command line's way to a cluster, for the admin verbs: the client, with one attempt for each request, because
  * whoever types wants to know at once what is wrong. Verbs that must wait for something use its `cluster`.
  */
-import { Kafka, KafkaError, to, type Cluster, type KafkaOptions } from '@tidelog/client';
+import { Kafka, KafkaError, routeTo, type Cluster, type KafkaOptions } from '@tidelog/client';
 import { errorName, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 
 export type ClientIdentity = Pick<KafkaOptions, 'clientId' | 'tls' | 'sasl'>;
@@ -23,7 +23,11 @@ export class Admin implements AsyncDisposable {
 
   /** Asks the first broker that can be reached, or the one that alone knows. */
   async send<A extends Api>(api: A, request: RequestInputOf<A>, brokerId?: number): Promise<ResponseOf<A>> {
-    return await this.cluster.send(brokerId === undefined ? to.any : to.broker(brokerId), api, request);
+    return await this.cluster.requestOnce(
+      brokerId === undefined ? routeTo.anyBroker : routeTo.broker(brokerId),
+      api,
+      request,
+    );
   }
 
   /** Rejects where no broker answers. What else is wrong is left to the verb, which knows what it means. */
@@ -39,7 +43,7 @@ export class Admin implements AsyncDisposable {
   get patient(): Asking {
     return {
       send: (api, request, brokerId) =>
-        this.cluster.ask(brokerId === undefined ? to.any : to.broker(brokerId), api, request),
+        this.cluster.request(brokerId === undefined ? routeTo.anyBroker : routeTo.broker(brokerId), api, request),
     };
   }
 

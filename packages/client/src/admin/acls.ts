@@ -11,8 +11,8 @@ import {
   type AclOperation,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import { forEachItem, resultsOf, type AdminOptions } from './items.ts';
 
 /** `{ principal: 'User:alice', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' }` */
@@ -43,23 +43,28 @@ export async function createAcls(cluster: Cluster, acls: readonly NewAcl[], opti
   const byName = new Map(acls.map((acl) => [describeAcl(acl), acl]));
   const ask = async (names: readonly string[], left: AdminOptions) => {
     const creations = names.flatMap((name) => byName.get(name) ?? []).map(creationOf);
-    const { results } = await cluster.ask(to.any, CreateAcls, { creations }, left);
+    const { results } = await cluster.request(routeTo.anyBroker, CreateAcls, { creations }, left);
     return results.map((result, at) => ({ ...result, name: names[at] ?? '', result: undefined }));
   };
   await forEachItem(cluster, { what: 'Cannot create the ACL', names: [...byName.keys()], ask }, options);
 }
 
 export async function describeAcls(cluster: Cluster, filter: AclFilter, options: AdminOptions): Promise<Acl[]> {
-  const answer = await cluster.ask(to.any, DescribeAcls, wireFilter(filter), options);
-  check('Cannot read the ACLs', answer.errorCode, answer.errorMessage);
+  const answer = await cluster.request(routeTo.anyBroker, DescribeAcls, wireFilter(filter), options);
+  throwIfError('Cannot read the ACLs', answer.errorCode, answer.errorMessage);
   return answer.resources.flatMap(({ acls, ...pattern }) => acls.map((acl) => aclOf({ ...acl, ...pattern })));
 }
 
 /** Gives what was deleted. */
 export async function deleteAcls(cluster: Cluster, filter: AclFilter, options: AdminOptions): Promise<Acl[]> {
-  const { filterResults } = await cluster.ask(to.any, DeleteAcls, { filters: [wireFilter(filter)] }, options);
+  const { filterResults } = await cluster.request(
+    routeTo.anyBroker,
+    DeleteAcls,
+    { filters: [wireFilter(filter)] },
+    options,
+  );
   const [result] = filterResults;
-  check('Cannot delete ACLs', result?.errorCode ?? 0, result?.errorMessage);
+  throwIfError('Cannot delete ACLs', result?.errorCode ?? 0, result?.errorMessage);
   const answers = (result?.matchingAcls ?? []).map((entry) => {
     const acl = aclOf(entry);
     return { name: describeAcl(acl), errorCode: entry.errorCode, errorMessage: entry.errorMessage, result: acl };

@@ -133,7 +133,7 @@ export class Admin {
 
   async describeCluster(options: AdminOptions = {}): Promise<ClusterDescription> {
     const { image } = this.#cluster.metadata;
-    await this.#cluster.reach(options);
+    await this.#cluster.connect(options);
     return { clusterId: image.clusterId, brokers: [...image.brokers.values()] };
   }
 

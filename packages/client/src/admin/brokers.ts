@@ -13,6 +13,6 @@ export async function askBrokers<T>(
   ask: (nodeId: number) => Promise<T>,
   { brokers, ...options }: BrokersOptions,
 ): Promise<Record<number, T>> {
-  if (brokers === undefined) await cluster.reach(options);
+  if (brokers === undefined) await cluster.connect(options);
   return await eachAlone(brokers ?? cluster.metadata.image.brokers.keys(), String, ask);
 }

@@ -1,8 +1,8 @@
 /** Configuration of topics, brokers and groups. */
 import { DescribeConfigs, IncrementalAlterConfigs, ListConfigResources } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to, type Target } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo, type RequestTarget } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import type { AdminOptions } from './items.ts';
 import type { ConfigValue } from './topics.ts';
 
@@ -32,8 +32,8 @@ export async function describeConfig(
 ): Promise<Record<string, ConfigEntry>> {
   const { target, title, ...named } = wireResource(resource);
   const request = { resources: [{ ...named, configurationKeys: null }] };
-  const { results } = await cluster.ask(target, DescribeConfigs, request, options);
-  check(`Cannot read the configuration of ${title}`, results[0]?.errorCode ?? 0, results[0]?.errorMessage);
+  const { results } = await cluster.request(target, DescribeConfigs, request, options);
+  throwIfError(`Cannot read the configuration of ${title}`, results[0]?.errorCode ?? 0, results[0]?.errorMessage);
   return Object.fromEntries(
     (results[0]?.configs ?? []).map(({ name, value, configSource, readOnly: isReadOnly, isSensitive }) => {
       return [name, { value, isDefault: configSource === defaultSource, isReadOnly, isSensitive }];
@@ -52,14 +52,14 @@ export async function alterConfig(
     return { name, value: value === null ? null : String(value), configOperation: value === null ? 1 : 0 };
   });
   const request = { resources: [{ ...named, configs }], validateOnly: false };
-  const { responses } = await cluster.ask(target, IncrementalAlterConfigs, request, options);
-  check(`Cannot change the configuration of ${title}`, responses[0]?.errorCode ?? 0, responses[0]?.errorMessage);
+  const { responses } = await cluster.request(target, IncrementalAlterConfigs, request, options);
+  throwIfError(`Cannot change the configuration of ${title}`, responses[0]?.errorCode ?? 0, responses[0]?.errorMessage);
 }
 
 /** What can be configured, of the kinds that this client knows. */
 export async function listConfigResources(cluster: Cluster, options: AdminOptions): Promise<ConfigResource[]> {
-  const answer = await cluster.ask(to.any, ListConfigResources, { resourceTypes: [] }, options);
-  check('Cannot list what can be configured', answer.errorCode);
+  const answer = await cluster.request(routeTo.anyBroker, ListConfigResources, { resourceTypes: [] }, options);
+  throwIfError('Cannot list what can be configured', answer.errorCode);
   return answer.configResources.flatMap(({ resourceType, resourceName: name }): ConfigResource[] => {
     switch (resourceType) {
       case resourceTypes.topic:
@@ -82,23 +82,33 @@ interface WireResource {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly title: string;
-  readonly target: Target;
+  readonly target: RequestTarget;
 }
 
 function wireResource(resource: ConfigResource): WireResource {
   if ('topic' in resource) {
     const { topic } = resource;
-    return { resourceType: resourceTypes.topic, resourceName: topic, title: `topic ${topic}`, target: to.any };
+    return {
+      resourceType: resourceTypes.topic,
+      resourceName: topic,
+      title: `topic ${topic}`,
+      target: routeTo.anyBroker,
+    };
   }
   if ('group' in resource) {
     const { group } = resource;
-    return { resourceType: resourceTypes.group, resourceName: group, title: `group ${group}`, target: to.any };
+    return {
+      resourceType: resourceTypes.group,
+      resourceName: group,
+      title: `group ${group}`,
+      target: routeTo.anyBroker,
+    };
   }
   const [resourceType, nodeId] =
     'broker' in resource
       ? [resourceTypes.broker, resource.broker]
       : [resourceTypes.brokerLogger, resource.brokerLogger];
-  if (nodeId === null) return { resourceType, resourceName: '', title: 'all brokers', target: to.any };
+  if (nodeId === null) return { resourceType, resourceName: '', title: 'all brokers', target: routeTo.anyBroker };
   // Only the broker itself knows what is in its file, and what it logs.
-  return { resourceType, resourceName: String(nodeId), title: `broker ${nodeId}`, target: to.broker(nodeId) };
+  return { resourceType, resourceName: String(nodeId), title: `broker ${nodeId}`, target: routeTo.broker(nodeId) };
 }

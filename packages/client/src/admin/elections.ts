@@ -2,8 +2,8 @@
 import type { TopicPartition } from '@tidelog/core';
 import { ElectLeaders, ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import { brokerTimeout, resultsOf, type AdminOptions } from './items.ts';
 import { nameOf, type PartitionsByTopic } from './partitions.ts';
 
@@ -33,8 +33,8 @@ export async function electLeaders(
     topicPartitions: named ?? null,
     timeoutMs: brokerTimeout(options),
   };
-  const answer = await cluster.ask(to.controller, ElectLeaders, request, options);
-  check('Cannot elect leaders', answer.errorCode);
+  const answer = await cluster.request(routeTo.controller, ElectLeaders, request, options);
+  throwIfError('Cannot elect leaders', answer.errorCode);
   const needed = answer.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
     partitionResult
       .filter(({ errorCode }) => errorCode !== ErrorCode.ELECTION_NOT_NEEDED)

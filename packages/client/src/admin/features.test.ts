@@ -9,10 +9,10 @@ test('a broker that has not read the metadata yet is not taken for one whose fea
   for (const id of [1, 2, 3]) cluster.kill(id);
   const first = cluster.restart(1);
   const answered = Promise.withResolvers<void>();
-  const onEnded = ({ api, error }: RequestEvent): void => {
+  const onCompleted = ({ api, error }: RequestEvent): void => {
     if (api === ApiVersions && error === undefined) answered.resolve();
   };
-  await using kafka = new Kafka({ brokers: cluster.bootstrapBrokers, watcher: { onEnded } });
+  await using kafka = new Kafka({ brokers: cluster.bootstrapBrokers, requestListener: { onCompleted } });
   const features = kafka.admin.describeFeatures();
   await answered.promise;
   await Promise.all([first, cluster.restart(2)]);

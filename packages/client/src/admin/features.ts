@@ -1,8 +1,8 @@
 /** The levels of the cluster's features (KIP-584). All that are changed at once change together, or none does. */
 import { ApiVersions, UpdateFeatures, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import { brokerTimeout, resultsOf, type AdminOptions } from './items.ts';
 
 export interface Feature {
@@ -38,15 +38,18 @@ export async function describeFeatures(cluster: Cluster, options: AdminOptions):
 /** A broker that has just started answers ApiVersions before it has read which levels are in force. */
 async function askWhoKnows(cluster: Cluster, options: AdminOptions): Promise<ResponseOf<typeof ApiVersions>> {
   const software = { clientSoftwareName: 'tidelog-client', clientSoftwareVersion: '0.1.0' };
-  const patience = cluster.patience(options);
+  const patience = cluster.retryDeadline(options);
   for (;;) {
-    const answer = await cluster.ask(to.any, ApiVersions, software, { ...options, timeoutMs: patience.leftMs });
-    check('Cannot describe the features', answer.errorCode);
+    const answer = await cluster.request(routeTo.anyBroker, ApiVersions, software, {
+      ...options,
+      timeoutMs: patience.remainingMs,
+    });
+    throwIfError('Cannot describe the features', answer.errorCode);
     if (answer.finalizedFeaturesEpoch >= 0 || answer.supportedFeatures.length === 0) return answer;
-    patience.failed(new Error('the broker has not read the metadata yet'));
+    patience.recordFailure(new Error('the broker has not read the metadata yet'));
     if (!(await patience.backOff())) throw patience.timedOut('Describing the features');
     // Only a broker that has read it says who the others are, and the one that answered last is asked next.
-    await cluster.reach({ ...options, timeoutMs: patience.leftMs });
+    await cluster.connect({ ...options, timeoutMs: patience.remainingMs });
   }
 }
 
@@ -60,8 +63,8 @@ export async function updateFeatures(
     return { feature, maxVersionLevel, upgradeType };
   });
   const request = { featureUpdates, validateOnly, timeoutMs: brokerTimeout(options) };
-  const answer = await cluster.ask(to.controller, UpdateFeatures, request, options);
-  check('No feature was changed', answer.errorCode, answer.errorMessage);
+  const answer = await cluster.request(routeTo.controller, UpdateFeatures, request, options);
+  throwIfError('No feature was changed', answer.errorCode, answer.errorMessage);
   // Until version 1 each had an answer of its own.
   resultsOf(
     'Cannot change feature',

@@ -11,8 +11,8 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check, KafkaError } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError, KafkaError } from '../kafka-error.ts';
 import { forEachItem, oneByOne, resultsOf, type AdminOptions } from './items.ts';
 
 export interface ListedGroup {
@@ -55,8 +55,8 @@ export async function listGroups(cluster: Cluster, options: ListGroupsOptions): 
   await cluster.metadata.refresh([]);
   const answers = Array.from(cluster.metadata.image.brokers.keys(), async (nodeId) => {
     const request = { statesFilter: [...states], typesFilter: [...types] };
-    const answer = await cluster.ask(to.broker(nodeId), ListGroups, request, options);
-    check(`Broker ${nodeId} cannot list its groups`, answer.errorCode);
+    const answer = await cluster.request(routeTo.broker(nodeId), ListGroups, request, options);
+    throwIfError(`Broker ${nodeId} cannot list its groups`, answer.errorCode);
     return answer.groups.map(({ groupId, groupType: type, groupState: state }) => ({ groupId, type, state }));
   });
   return (await Promise.all(answers)).flat().toSorted((one, other) => (one.groupId < other.groupId ? -1 : 1));
@@ -67,20 +67,30 @@ export async function describeGroup(cluster: Cluster, groupId: string, options: 
   if (newer?.errorCode === ErrorCode.NONE) return consumerGroup(newer);
   const what = `Cannot describe group ${groupId}`;
   if (newer !== undefined && newer.errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) {
-    check(what, newer.errorCode, newer.errorMessage);
+    throwIfError(what, newer.errorCode, newer.errorMessage);
   }
-  const { groups } = await cluster.ask(to.group(groupId), DescribeGroups, { groups: [groupId] }, options);
+  const { groups } = await cluster.request(
+    routeTo.groupCoordinator(groupId),
+    DescribeGroups,
+    { groups: [groupId] },
+    options,
+  );
   const [classic] = groups;
   if (classic === undefined) throw new KafkaError('PROTOCOL_ERROR', `${what}: the answer lacks it`);
-  check(what, classic.errorCode, classic.errorMessage);
+  throwIfError(what, classic.errorCode, classic.errorMessage);
   // Until version 6 a group that is not there was called dead.
-  if (classic.groupState === 'Dead') check(what, ErrorCode.GROUP_ID_NOT_FOUND);
+  if (classic.groupState === 'Dead') throwIfError(what, ErrorCode.GROUP_ID_NOT_FOUND);
   return classicGroup(classic);
 }
 
 export async function deleteGroups(cluster: Cluster, ids: readonly string[], options: AdminOptions): Promise<void> {
   const ask = oneByOne(async (groupId, left) => {
-    const { results } = await cluster.ask(to.group(groupId), DeleteGroups, { groupsNames: [groupId] }, left);
+    const { results } = await cluster.request(
+      routeTo.groupCoordinator(groupId),
+      DeleteGroups,
+      { groupsNames: [groupId] },
+      left,
+    );
     return results.map(({ errorCode }) => ({ name: groupId, errorCode, result: undefined }));
   });
   await forEachItem(cluster, { what: 'Cannot delete group', names: ids, ask }, options);
@@ -105,8 +115,8 @@ export async function removeGroupMembers(
     // A static member is named by its instance alone: a restart has given it another member id by then.
     return { memberId: groupInstanceId === null ? memberId : '', groupInstanceId, reason: 'removed by an operator' };
   });
-  const answer = await cluster.ask(to.group(groupId), LeaveGroup, { groupId, members }, options);
-  check(`Cannot remove members of group ${groupId}`, answer.errorCode);
+  const answer = await cluster.request(routeTo.groupCoordinator(groupId), LeaveGroup, { groupId, members }, options);
+  throwIfError(`Cannot remove members of group ${groupId}`, answer.errorCode);
   const answers = answer.members.map(({ memberId, groupInstanceId, errorCode }) => {
     return { name: groupInstanceId ?? memberId, errorCode, result: undefined };
   });
@@ -124,7 +134,8 @@ async function describeNewer(
 ): Promise<ConsumerAnswer | undefined> {
   const request = { groupIds: [groupId], includeAuthorizedOperations: false };
   try {
-    return (await cluster.ask(to.group(groupId), ConsumerGroupDescribe, request, options)).groups[0];
+    return (await cluster.request(routeTo.groupCoordinator(groupId), ConsumerGroupDescribe, request, options))
+      .groups[0];
   } catch (error) {
     if (error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION') return undefined;
     throw error;

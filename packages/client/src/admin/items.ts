@@ -3,8 +3,8 @@
  * asked again; when all have come to an end the results are there, or one error that has all of them.
  */
 import type { Cluster } from '../cluster/cluster.ts';
-import { isPassing } from '../cluster/core/error-codes.ts';
-import { KafkaError, rejected } from '../kafka-error.ts';
+import { isTransient } from '../cluster/core/error-codes.ts';
+import { KafkaError, brokerError } from '../kafka-error.ts';
 
 export interface AdminOptions {
   /** All attempts; default is the client's `timeoutMs`. */
@@ -59,23 +59,23 @@ export async function forEachItem<T>(
   { what, names, ask }: ItemsOperation<T>,
   options: AdminOptions,
 ): Promise<Record<string, T>> {
-  const patience = cluster.patience(options);
+  const patience = cluster.retryDeadline(options);
   const results = new Map<string, T>();
   const failures = new Map<string, KafkaError>();
   let left = names;
   while (left.length > 0) {
-    const answers = await ask(left, { timeoutMs: patience.leftMs, signal: options.signal });
+    const answers = await ask(left, { timeoutMs: patience.remainingMs, signal: options.signal });
     const again: string[] = [];
     for (const name of left) {
       const answer = answers.find((one) => one.name === name);
       if (answer === undefined)
         failures.set(name, new KafkaError('PROTOCOL_ERROR', `${what} ${name}: no answer for it`));
       else if (answer.errorCode === 0) results.set(name, answer.result);
-      else failures.set(name, rejected(`${what} ${name}`, answer.errorCode, answer.errorMessage));
-      if (answer !== undefined && isPassing(answer.errorCode)) again.push(name);
+      else failures.set(name, brokerError(`${what} ${name}`, answer.errorCode, answer.errorMessage));
+      if (answer !== undefined && isTransient(answer.errorCode)) again.push(name);
     }
     if (again.length === 0) break;
-    patience.failed(failures.get(again[0] ?? ''));
+    patience.recordFailure(failures.get(again[0] ?? ''));
     if (!(await patience.backOff())) break;
     for (const name of again) failures.delete(name);
     left = again;
@@ -115,7 +115,7 @@ export function resultsOf<T>(what: string, answers: readonly ItemAnswer<T>[]): R
   const results = Object.fromEntries(done.map(({ name, result }) => [name, result]));
   if (failed.length === 0) return results;
   const failures = failed.map(({ name, errorCode, errorMessage }) => {
-    return [name, rejected(`${what} ${name}`, errorCode, errorMessage)] as const;
+    return [name, brokerError(`${what} ${name}`, errorCode, errorMessage)] as const;
   });
   throw new ItemsFailedError(Object.fromEntries(failures), results);
 }

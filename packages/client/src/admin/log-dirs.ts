@@ -2,8 +2,8 @@
 import type { TopicPartition } from '@tidelog/core';
 import { DescribeLogDirs, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check, rejected, type KafkaError } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError, brokerError, type KafkaError } from '../kafka-error.ts';
 import { askBrokers, type BrokersOptions } from './brokers.ts';
 import { asItIs } from './items.ts';
 
@@ -32,8 +32,13 @@ export async function describeLogDirs(
   options: BrokersOptions,
 ): Promise<Record<number, LogDirectory[]>> {
   const ask = async (nodeId: number): Promise<LogDirectory[]> => {
-    const answer = await cluster.ask(to.broker(nodeId), DescribeLogDirs, { topics: null }, { ...options, ...asItIs });
-    check(`Broker ${nodeId} cannot describe its log directories`, answer.errorCode);
+    const answer = await cluster.request(
+      routeTo.broker(nodeId),
+      DescribeLogDirs,
+      { topics: null },
+      { ...options, ...asItIs },
+    );
+    throwIfError(`Broker ${nodeId} cannot describe its log directories`, answer.errorCode);
     return answer.results.map(directoryOf);
   };
   return await askBrokers(cluster, ask, options);
@@ -44,7 +49,7 @@ type Answered = ResponseOf<typeof DescribeLogDirs>['results'][number];
 function directoryOf({ logDir: path, errorCode, totalBytes, usableBytes, isCordoned, topics }: Answered): LogDirectory {
   return {
     path,
-    error: errorCode === 0 ? null : rejected(`Cannot use ${path}`, errorCode),
+    error: errorCode === 0 ? null : brokerError(`Cannot use ${path}`, errorCode),
     totalBytes: totalBytes < 0 ? null : totalBytes,
     usableBytes: usableBytes < 0 ? null : usableBytes,
     isCordoned,

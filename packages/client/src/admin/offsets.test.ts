@@ -24,7 +24,7 @@ test('a record that is written while its time is looked for is not skipped', asy
       sockets.push(socket);
       return socket;
     },
-    watcher: { onEnded: ({ api }) => void (api === ListOffsets && (written ??= holdUpAndWrite())) },
+    requestListener: { onCompleted: ({ api }) => void (api === ListOffsets && (written ??= holdUpAndWrite())) },
   });
   expect(await slow.admin.listOffsets({ racing: new Date(2000) })).toEqual({ racing: { 0: 1 } });
   await written;

@@ -10,8 +10,8 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check, KafkaError } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError, KafkaError } from '../kafka-error.ts';
 import { eachAlone, resultsOf, type AdminOptions } from './items.ts';
 import { nameOf, nested } from './partitions.ts';
 
@@ -29,7 +29,7 @@ export async function listOffsets(
   options: AdminOptions,
 ): Promise<Record<string, PartitionOffsets>> {
   const places = Object.entries(topics).map(async ([topic, at]) => {
-    const { partitions } = await cluster.topic(topic, options);
+    const { partitions } = await cluster.topicMetadata(topic, options);
     return partitions.map(({ partition }) => ({ topic, partition, at }));
   });
   return await eachPartition((await Promise.all(places)).flat(), (place) => offsetAt(cluster, place, options));
@@ -52,9 +52,9 @@ export async function deleteRecords(
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset }] }],
       timeoutMs: 30_000,
     };
-    const answer = await cluster.ask(to.leader(topic, partition), DeleteRecords, request, options);
+    const answer = await cluster.request(routeTo.leader(topic, partition), DeleteRecords, request, options);
     const one = answer.topics[0]?.partitions[0];
-    check(`Cannot delete records of ${topic}-${partition}`, one?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+    throwIfError(`Cannot delete records of ${topic}-${partition}`, one?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
     return one?.lowWatermark ?? -1;
   });
 }
@@ -65,14 +65,14 @@ export async function committedOffsets(
   groupId: string,
   options: AdminOptions,
 ): Promise<Record<string, PartitionOffsets>> {
-  const answer = await cluster.ask(
-    to.group(groupId),
+  const answer = await cluster.request(
+    routeTo.groupCoordinator(groupId),
     OffsetFetch,
     (version) => (version >= 8 ? { groups: [{ groupId, topics: null }] } : { groupId, topics: null }),
     options,
   );
   const group = answer.groups[0] ?? answer;
-  check(`Cannot read the offsets of group ${groupId}`, group.errorCode);
+  throwIfError(`Cannot read the offsets of group ${groupId}`, group.errorCode);
   // From version 10 on topics are named by their id.
   await cluster.metadata.refreshAll();
   const topics = new Map<string, PartitionOffsets>();
@@ -102,13 +102,13 @@ export async function resetOffsets(
   });
   const request = wanted.map(async ([name, offsets]) => ({
     name,
-    topicId: (await cluster.topic(name, options)).topicId,
+    topicId: (await cluster.topicMetadata(name, options)).topicId,
     partitions: Object.entries(offsets).map(([partition, committedOffset]) => {
       return { partitionIndex: Number(partition), committedOffset, committedMetadata: '' };
     }),
   }));
   const body = { groupId, memberId: '', topics: await Promise.all(request) };
-  const answer = await cluster.ask(to.group(groupId), OffsetCommit, body, options);
+  const answer = await cluster.request(routeTo.groupCoordinator(groupId), OffsetCommit, body, options);
   checkEach(`Cannot move, in group ${groupId}, the offset of`, cluster, answer.topics);
   return Object.fromEntries(wanted);
 }
@@ -122,8 +122,13 @@ export async function deleteOffsets(
   const wanted = Object.entries(topics).map(([name, partitions]) => {
     return { name, partitions: partitions.map((partitionIndex) => ({ partitionIndex })) };
   });
-  const answer = await cluster.ask(to.group(groupId), OffsetDelete, { groupId, topics: wanted }, options);
-  check(`Cannot delete offsets of group ${groupId}`, answer.errorCode);
+  const answer = await cluster.request(
+    routeTo.groupCoordinator(groupId),
+    OffsetDelete,
+    { groupId, topics: wanted },
+    options,
+  );
+  throwIfError(`Cannot delete offsets of group ${groupId}`, answer.errorCode);
   checkEach(`Cannot delete, in group ${groupId}, the offset of`, cluster, answer.topics);
 }
 
@@ -177,9 +182,9 @@ async function offsetAt(
   const ask = async (timestamp: number): Promise<number> => {
     const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp }] }];
     const request = { replicaId: -1, isolationLevel: 0, topics };
-    const answer = await cluster.ask(to.leader(topic, partition), ListOffsets, request, options);
+    const answer = await cluster.request(routeTo.leader(topic, partition), ListOffsets, request, options);
     const one = answer.topics[0]?.partitions[0];
-    check(`Cannot find an offset in ${topic}-${partition}`, one?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+    throwIfError(`Cannot find an offset in ${topic}-${partition}`, one?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
     return one?.offset ?? -1;
   };
   if (at === 'earliest') return await ask(-2);

@@ -9,8 +9,8 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import { brokerTimeout, type AdminOptions } from './items.ts';
 
 export interface QuorumMember {
@@ -45,10 +45,10 @@ export interface NewRaftVoter extends RaftVoter {
 export async function describeMetadataQuorum(cluster: Cluster, options: AdminOptions): Promise<MetadataQuorum> {
   const what = 'Cannot describe the quorum';
   const request = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
-  const answer = await cluster.ask(to.controller, DescribeQuorum, request, options);
-  check(what, answer.errorCode, answer.errorMessage);
+  const answer = await cluster.request(routeTo.controller, DescribeQuorum, request, options);
+  throwIfError(what, answer.errorCode, answer.errorMessage);
   const partition = answer.topics[0]?.partitions[0];
-  check(what, partition?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, partition?.errorMessage);
+  throwIfError(what, partition?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, partition?.errorMessage);
   const { leaderId = -1, leaderEpoch = -1, highWatermark = -1, currentVoters = [], observers = [] } = partition ?? {};
   return {
     leaderId,
@@ -63,20 +63,25 @@ export async function addRaftVoter(cluster: Cluster, voter: NewRaftVoter, option
   const { nodeId: voterId, directoryId: voterDirectoryId } = voter;
   const timeoutMs = brokerTimeout(options);
   const request = { clusterId: null, timeoutMs, voterId, voterDirectoryId, listeners: [...voter.listeners] };
-  const { errorCode, errorMessage } = await cluster.ask(to.controller, AddRaftVoter, request, options);
-  check(`Cannot make controller ${voterId} a voter`, errorCode, errorMessage);
+  const { errorCode, errorMessage } = await cluster.request(routeTo.controller, AddRaftVoter, request, options);
+  throwIfError(`Cannot make controller ${voterId} a voter`, errorCode, errorMessage);
 }
 
 export async function removeRaftVoter(cluster: Cluster, voter: RaftVoter, options: AdminOptions): Promise<void> {
   const { nodeId: voterId, directoryId: voterDirectoryId } = voter;
   const request = { clusterId: null, voterId, voterDirectoryId };
-  const { errorCode, errorMessage } = await cluster.ask(to.controller, RemoveRaftVoter, request, options);
-  check(`Cannot take controller ${voterId} out of the quorum`, errorCode, errorMessage);
+  const { errorCode, errorMessage } = await cluster.request(routeTo.controller, RemoveRaftVoter, request, options);
+  throwIfError(`Cannot take controller ${voterId} out of the quorum`, errorCode, errorMessage);
 }
 
 export async function unregisterBroker(cluster: Cluster, brokerId: number, options: AdminOptions): Promise<void> {
-  const { errorCode, errorMessage } = await cluster.ask(to.controller, UnregisterBroker, { brokerId }, options);
-  check(`Cannot unregister broker ${brokerId}`, errorCode, errorMessage);
+  const { errorCode, errorMessage } = await cluster.request(
+    routeTo.controller,
+    UnregisterBroker,
+    { brokerId },
+    options,
+  );
+  throwIfError(`Cannot unregister broker ${brokerId}`, errorCode, errorMessage);
 }
 
 type Answered = ResponseOf<typeof DescribeQuorum>['topics'][number]['partitions'][number]['observers'][number];

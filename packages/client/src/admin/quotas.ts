@@ -1,8 +1,8 @@
 /** Quotas of clients: how much users, client ids and addresses may have of each broker (KIP-546). */
 import { AlterClientQuotas, DescribeClientQuotas } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import type { AdminOptions } from './items.ts';
 
 /**
@@ -41,8 +41,8 @@ export async function describeQuotas(
 ): Promise<EntityQuotas[]> {
   const components = parts.flatMap((part) => componentOf(wireTypes[part], filter[part]));
   const request = { components, strict: components.length > 0 };
-  const answer = await cluster.ask(to.any, DescribeClientQuotas, request, options);
-  check('Cannot read the quotas', answer.errorCode, answer.errorMessage);
+  const answer = await cluster.request(routeTo.anyBroker, DescribeClientQuotas, request, options);
+  throwIfError('Cannot read the quotas', answer.errorCode, answer.errorMessage);
   return (answer.entries ?? []).map(({ entity, values }) => ({
     entity: Object.fromEntries(
       entity.map(({ entityType, entityName }) => [
@@ -75,6 +75,6 @@ export async function alterQuotas(cluster: Cluster, change: QuotaChange, options
     return { key, value: value ?? 0, remove: value === null };
   });
   const request = { entries: [{ entity, ops }], validateOnly: false };
-  const { entries } = await cluster.ask(to.any, AlterClientQuotas, request, options);
-  for (const { errorCode, errorMessage } of entries) check('Cannot change the quotas', errorCode, errorMessage);
+  const { entries } = await cluster.request(routeTo.anyBroker, AlterClientQuotas, request, options);
+  for (const { errorCode, errorMessage } of entries) throwIfError('Cannot change the quotas', errorCode, errorMessage);
 }

@@ -1,8 +1,8 @@
 /** Moves of partitions to other replicas (KIP-455). The brokers copy; these functions begin, watch and call off. */
 import { AlterPartitionReassignments, ListPartitionReassignments } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import { brokerTimeout, resultsOf, type AdminOptions } from './items.ts';
 import { nameOf, nested } from './partitions.ts';
 
@@ -34,8 +34,8 @@ export async function alterPartitionReassignments(
   }));
   const { allowReplicationFactorChange = true } = options;
   const request = { topics, allowReplicationFactorChange, timeoutMs: brokerTimeout(options) };
-  const answer = await cluster.ask(to.controller, AlterPartitionReassignments, request, options);
-  check('Cannot move partitions', answer.errorCode, answer.errorMessage);
+  const answer = await cluster.request(routeTo.controller, AlterPartitionReassignments, request, options);
+  throwIfError('Cannot move partitions', answer.errorCode, answer.errorMessage);
   const answers = answer.responses.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, ...outcome }) => {
       return { name: nameOf({ topic, partition }), ...outcome, result: undefined };
@@ -49,8 +49,8 @@ export async function listPartitionReassignments(
   options: AdminOptions,
 ): Promise<Record<string, Record<number, Reassignment>>> {
   const request = { topics: null, timeoutMs: brokerTimeout(options) };
-  const answer = await cluster.ask(to.controller, ListPartitionReassignments, request, options);
-  check('Cannot list the moves of partitions', answer.errorCode, answer.errorMessage);
+  const answer = await cluster.request(routeTo.controller, ListPartitionReassignments, request, options);
+  throwIfError('Cannot list the moves of partitions', answer.errorCode, answer.errorMessage);
   const moves = answer.topics.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, ...value }) => ({ topic, partition, value })),
   );

@@ -9,8 +9,8 @@ import {
   RenewDelegationToken,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check, KafkaError } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError, KafkaError } from '../kafka-error.ts';
 import type { AdminOptions } from './items.ts';
 
 export interface DelegationToken {
@@ -60,8 +60,8 @@ export async function createDelegationToken(
     renewers: renewers.map(partsOf),
     maxLifetimeMs,
   };
-  const answer = await cluster.ask(to.controller, CreateDelegationToken, request, options);
-  check('Cannot issue a token', answer.errorCode);
+  const answer = await cluster.request(routeTo.controller, CreateDelegationToken, request, options);
+  throwIfError('Cannot issue a token', answer.errorCode);
   const { issueTimestampMs, expiryTimestampMs, maxTimestampMs } = answer;
   const times = { issueTimestamp: issueTimestampMs, expiryTimestamp: expiryTimestampMs, maxTimestamp: maxTimestampMs };
   return tokenOf({ ...answer, ...times, renewers: request.renewers });
@@ -72,8 +72,8 @@ export async function describeDelegationTokens(
   { owners, ...options }: DescribeTokensOptions,
 ): Promise<DelegationToken[]> {
   const request = { owners: owners?.map(partsOf) ?? null };
-  const { errorCode, tokens } = await cluster.ask(to.any, DescribeDelegationToken, request, options);
-  check('Cannot list tokens', errorCode);
+  const { errorCode, tokens } = await cluster.request(routeTo.anyBroker, DescribeDelegationToken, request, options);
+  throwIfError('Cannot list tokens', errorCode);
   return tokens.map(tokenOf);
 }
 
@@ -83,8 +83,8 @@ export async function renewDelegationToken(
   { periodMs = unlimited, ...options }: TokenPeriodOptions,
 ): Promise<Date> {
   const request = { hmac: Buffer.from(hmac, 'base64'), renewPeriodMs: periodMs };
-  const answer = await cluster.ask(to.controller, RenewDelegationToken, request, options);
-  check('Cannot renew the token', answer.errorCode);
+  const answer = await cluster.request(routeTo.controller, RenewDelegationToken, request, options);
+  throwIfError('Cannot renew the token', answer.errorCode);
   return new Date(answer.expiryTimestampMs);
 }
 
@@ -94,8 +94,8 @@ export async function expireDelegationToken(
   { periodMs = unlimited, ...options }: TokenPeriodOptions,
 ): Promise<Date | null> {
   const request = { hmac: Buffer.from(hmac, 'base64'), expiryTimePeriodMs: periodMs };
-  const answer = await cluster.ask(to.controller, ExpireDelegationToken, request, options);
-  check('Cannot end the token', answer.errorCode);
+  const answer = await cluster.request(routeTo.controller, ExpireDelegationToken, request, options);
+  throwIfError('Cannot end the token', answer.errorCode);
   // Of a token that is gone at once Apache Kafka tells the time, and others nothing.
   return periodMs < 0 ? null : new Date(answer.expiryTimestampMs);
 }

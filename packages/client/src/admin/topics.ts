@@ -3,9 +3,9 @@ import { zeroUuid, type Uuid } from '@tidelog/core';
 import { CreatePartitions, CreateTopics, DeleteTopics, ErrorCode, Metadata } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { ClusterImage, type Topic } from '../cluster/core/cluster-image.ts';
-import { isPassing } from '../cluster/core/error-codes.ts';
+import { isTransient } from '../cluster/core/error-codes.ts';
 import { within } from '../cluster/retry-deadline.ts';
-import { to } from '../cluster/target.ts';
+import { routeTo } from '../cluster/target.ts';
 import { asItIs, brokerTimeout, forEachItem, type AdminOptions } from './items.ts';
 
 export type ConfigValue = string | number | boolean;
@@ -41,7 +41,7 @@ export interface CreateTopicsOptions extends AdminOptions {
 const seenMs = 5000;
 
 /** A quota lets some topics of a request pass. Only the others are asked for again: these would be rejected as done. */
-const retryOn = (code: number): boolean => isPassing(code) && code !== ErrorCode.THROTTLING_QUOTA_EXCEEDED;
+const retryOn = (code: number): boolean => isTransient(code) && code !== ErrorCode.THROTTLING_QUOTA_EXCEEDED;
 
 export async function createTopics(
   cluster: Cluster,
@@ -67,7 +67,7 @@ export async function createTopics(
       names: Object.keys(topics),
       ask: async (names, left) => {
         const request = { topics: names.map(requestOf), timeoutMs: brokerTimeout(left), validateOnly };
-        const answer = await cluster.ask(to.controller, CreateTopics, request, { ...left, retryOn });
+        const answer = await cluster.request(routeTo.controller, CreateTopics, request, { ...left, retryOn });
         return answer.topics.map((one) => ({
           ...one,
           result: { topicId: one.topicId, partitions: one.numPartitions, replicationFactor: one.replicationFactor },
@@ -87,8 +87,8 @@ export async function deleteTopics(cluster: Cluster, names: readonly string[], o
       what: 'Cannot delete topic',
       names,
       ask: async (left, rest) => {
-        const answer = await cluster.ask(
-          to.controller,
+        const answer = await cluster.request(
+          routeTo.controller,
           DeleteTopics,
           (version) => ({
             topics: version >= 6 ? left.map((name) => ({ name, topicId: zeroUuid })) : [],
@@ -118,7 +118,7 @@ export async function createPartitions(
       ask: async (names, left) => {
         const topics = names.map((name) => ({ name, count: counts[name] ?? 0, assignments: null }));
         const request = { topics, timeoutMs: brokerTimeout(left), validateOnly: false };
-        const { results } = await cluster.ask(to.controller, CreatePartitions, request, { ...left, retryOn });
+        const { results } = await cluster.request(routeTo.controller, CreatePartitions, request, { ...left, retryOn });
         return results.map((one) => ({ ...one, result: undefined }));
       },
     },
@@ -141,16 +141,16 @@ async function untilSeen(
   { timeoutMs = seenMs, signal }: AdminOptions,
 ): Promise<void> {
   const { metadata, world } = cluster;
-  const patience = cluster.patience({ timeoutMs: Math.min(timeoutMs, seenMs), signal });
+  const patience = cluster.retryDeadline({ timeoutMs: Math.min(timeoutMs, seenMs), signal });
   for (;;) {
-    for (const name of names) metadata.doubt(name);
+    for (const name of names) metadata.invalidate(name);
     try {
-      await patience.until(within(world, patience.leftMs, metadata.refresh(names)));
+      await patience.until(within(world, patience.remainingMs, metadata.refresh(names)));
       if (names.every((name) => isSeen(metadata.image.topics.get(name), name))) return;
-      patience.failed(undefined);
+      patience.recordFailure(undefined);
     } catch (error) {
       // What was asked for is done, whether a broker can tell now or not.
-      patience.failed(error);
+      patience.recordFailure(error);
     }
     if (!(await patience.backOff())) return;
   }
@@ -161,7 +161,7 @@ export async function listTopics(
   { internal = false, ...options }: ListTopicsOptions,
 ): Promise<string[]> {
   const request = { topics: null, allowAutoTopicCreation: false };
-  const answer = await cluster.ask(to.any, Metadata, request, { ...options, ...asItIs });
+  const answer = await cluster.request(routeTo.anyBroker, Metadata, request, { ...options, ...asItIs });
   const wanted = answer.topics.filter(({ isInternal }) => internal || !isInternal);
   return wanted.flatMap(({ name }) => name ?? []).toSorted();
 }
@@ -179,7 +179,7 @@ export async function describeTopics(
       ask: async (left, rest) => {
         const topics = left.map((name) => ({ name, topicId: zeroUuid }));
         const request = { topics, allowAutoTopicCreation: false };
-        const answer = await cluster.ask(to.any, Metadata, request, { ...rest, ...asItIs });
+        const answer = await cluster.request(routeTo.anyBroker, Metadata, request, { ...rest, ...asItIs });
         const image = new ClusterImage();
         image.update(answer);
         return answer.topics.map(({ name, errorCode }) => {

@@ -2,7 +2,7 @@ import { Chunks } from '@tidelog/core';
 import { buildBatch, Produce } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { Kafka, to } from '../index.ts';
+import { Kafka, routeTo } from '../index.ts';
 
 test('an open transaction is seen at its coordinator and in its partition, and ends with its producer', async () => {
   await using servers = await createCluster();
@@ -40,7 +40,7 @@ test('a transaction that no coordinator knows is aborted in its partition', asyn
   );
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }];
   const request = { transactionalId: 'gone', acks: -1, timeoutMs: 30_000, topicData };
-  await kafka.cluster.ask(to.leader('orders', 0), Produce, request, { maxVersion: 11 });
+  await kafka.cluster.request(routeTo.leader('orders', 0), Produce, request, { maxVersion: 11 });
 
   const hanging = async () => (await admin.describeProducers({ orders: [0] }))['orders']?.[0]?.[0];
   const found = await hanging();

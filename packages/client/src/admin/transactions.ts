@@ -13,8 +13,8 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
 import { askBrokers } from './brokers.ts';
 import { forEachItem, oneByOne, resultsOf, type AdminOptions } from './items.ts';
 import { nameOf, nested, type PartitionsByTopic } from './partitions.ts';
@@ -80,8 +80,8 @@ export async function listTransactions(
     ...(openForMs === undefined ? {} : { durationFilter: openForMs }),
   };
   const ask = async (coordinatorId: number): Promise<ListedTransaction[]> => {
-    const answer = await cluster.ask(to.broker(coordinatorId), ListTransactions, request, times);
-    check(`Broker ${coordinatorId} cannot list its transactions`, answer.errorCode);
+    const answer = await cluster.request(routeTo.broker(coordinatorId), ListTransactions, request, times);
+    throwIfError(`Broker ${coordinatorId} cannot list its transactions`, answer.errorCode);
     return answer.transactionStates.map(({ transactionState: state, ...one }) => ({ ...one, state, coordinatorId }));
   };
   const lists = Object.values(await askBrokers(cluster, ask, times));
@@ -95,7 +95,12 @@ export async function describeTransactions(
 ): Promise<Record<string, TransactionDescription>> {
   const ask = oneByOne(async (id, left) => {
     const request = { transactionalIds: [id] };
-    const { transactionStates } = await cluster.ask(to.transaction(id), DescribeTransactions, request, left);
+    const { transactionStates } = await cluster.request(
+      routeTo.transactionCoordinator(id),
+      DescribeTransactions,
+      request,
+      left,
+    );
     return transactionStates.map((one) => ({ name: id, errorCode: one.errorCode, result: descriptionOf(one) }));
   });
   return await forEachItem(cluster, { what: 'Cannot describe transaction', names: ids, ask }, options);
@@ -105,7 +110,12 @@ export async function describeTransactions(
 export async function fenceProducers(cluster: Cluster, ids: readonly string[], options: AdminOptions): Promise<void> {
   const ask = oneByOne(async (transactionalId, left) => {
     const request = { transactionalId, transactionTimeoutMs: 60_000 };
-    const { errorCode } = await cluster.ask(to.transaction(transactionalId), InitProducerId, request, left);
+    const { errorCode } = await cluster.request(
+      routeTo.transactionCoordinator(transactionalId),
+      InitProducerId,
+      request,
+      left,
+    );
     return [{ name: transactionalId, errorCode, result: undefined }];
   });
   await forEachItem(cluster, { what: 'Cannot fence the producer of', names: ids, ask }, options);
@@ -119,8 +129,8 @@ export async function describeProducers(
   const places = Object.entries(wanted).flatMap(([topic, of]) => of.map((partition) => ({ topic, partition })));
   const asked = places.map(async ({ topic, partition }) => {
     const request = { topics: [{ name: topic, partitionIndexes: [partition] }] };
-    const target = brokerId === undefined ? to.leader(topic, partition) : to.broker(brokerId);
-    const answer = await cluster.ask(target, DescribeProducers, request, options);
+    const target = brokerId === undefined ? routeTo.leader(topic, partition) : routeTo.broker(brokerId);
+    const answer = await cluster.request(target, DescribeProducers, request, options);
     return answer.topics.flatMap(({ partitions }) =>
       partitions.map(({ activeProducers, errorCode, errorMessage }) => {
         const result = { topic, partition, value: activeProducers.map(producerOf) };
@@ -146,9 +156,14 @@ export async function abortTransaction(
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],
   };
-  const answer = await cluster.ask(to.leader(topic, partition), WriteTxnMarkers, { markers: [marker] }, options);
+  const answer = await cluster.request(
+    routeTo.leader(topic, partition),
+    WriteTxnMarkers,
+    { markers: [marker] },
+    options,
+  );
   const errorCode = answer.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-  check(`Cannot abort the transaction in ${nameOf(hanging)}`, errorCode);
+  throwIfError(`Cannot abort the transaction in ${nameOf(hanging)}`, errorCode);
 }
 
 type AnsweredTransaction = ResponseOf<typeof DescribeTransactions>['transactionStates'][number];

@@ -9,8 +9,8 @@ import {
   type ScramMechanism,
 } from '@tidelog/security/sasl';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check, rejected } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError, brokerError } from '../kafka-error.ts';
 import type { AdminOptions } from './items.ts';
 
 export interface ScramUser {
@@ -27,8 +27,8 @@ export interface NewPassword {
 }
 
 export async function listScramUsers(cluster: Cluster, options: AdminOptions): Promise<ScramUser[]> {
-  const response = await cluster.ask(to.any, DescribeUserScramCredentials, { users: null }, options);
-  check('Cannot list users', response.errorCode, response.errorMessage);
+  const response = await cluster.request(routeTo.anyBroker, DescribeUserScramCredentials, { users: null }, options);
+  throwIfError('Cannot list users', response.errorCode, response.errorMessage);
   return response.results
     .map(({ user, credentialInfos }) => ({
       user,
@@ -54,7 +54,7 @@ export async function setScramPassword(
 
 export async function deleteScramUser(cluster: Cluster, user: string, options: AdminOptions): Promise<void> {
   const found = (await listScramUsers(cluster, options)).find((one) => one.user === user);
-  if (found === undefined) throw rejected(`No user ${user}`, ErrorCode.RESOURCE_NOT_FOUND);
+  if (found === undefined) throw brokerError(`No user ${user}`, ErrorCode.RESOURCE_NOT_FOUND);
   const deletions = found.credentials.map(({ mechanism }) => ({ name: user, mechanism: scramNumbers[mechanism] }));
   await alter(cluster, { deletions, upsertions: [] }, options);
 }
@@ -62,8 +62,8 @@ export async function deleteScramUser(cluster: Cluster, user: string, options: A
 type Changes = Parameters<typeof AlterUserScramCredentials.request.encode>[0];
 
 async function alter(cluster: Cluster, changes: Changes, options: AdminOptions): Promise<void> {
-  const { results } = await cluster.ask(to.controller, AlterUserScramCredentials, changes, options);
+  const { results } = await cluster.request(routeTo.controller, AlterUserScramCredentials, changes, options);
   for (const { user, errorCode, errorMessage } of results) {
-    check(`Cannot change user ${user}`, errorCode, errorMessage);
+    throwIfError(`Cannot change user ${user}`, errorCode, errorMessage);
   }
 }

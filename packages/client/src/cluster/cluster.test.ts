@@ -12,7 +12,7 @@ import {
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';
-import { to } from './target.ts';
+import { routeTo } from './target.ts';
 
 let servers: TestCluster;
 beforeAll(async () => void (servers = await createCluster({ brokers: 3 })));
@@ -20,7 +20,7 @@ afterAll(async () => await servers[Symbol.asyncDispose]());
 
 async function createTopic({ cluster }: Kafka, name: string): Promise<void> {
   const topics = [{ name, numPartitions: 3, replicationFactor: 3, assignments: [], configs: [] }];
-  const answer = await cluster.ask(to.controller, CreateTopics, { topics, timeoutMs: 30_000 });
+  const answer = await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
   expect(answer.topics[0]?.errorCode).toBe(ErrorCode.NONE);
 }
 
@@ -34,11 +34,11 @@ test('what is for a leader goes to the next one when it is killed', async () => 
   await using kafka = new Kafka(servers.bootstrap);
   const { cluster } = kafka;
   await createTopic(kafka, 'moves');
-  const topic = await cluster.topic('moves');
+  const topic = await cluster.topicMetadata('moves');
   expect(topic.partitions).toHaveLength(3);
   const leader = topic.partitions[0]?.leaderId ?? 0;
   servers.kill(leader);
-  const answer = await cluster.ask(to.leader('moves', 0), ListOffsets, endOf('moves', 0));
+  const answer = await cluster.request(routeTo.leader('moves', 0), ListOffsets, endOf('moves', 0));
   expect(answer.topics[0]?.partitions[0]).toMatchObject({ errorCode: ErrorCode.NONE, offset: 0 });
   expect(cluster.metadata.image.leaderOf('moves', 0)?.nodeId).not.toBe(leader);
   await servers.restart(leader);
@@ -48,7 +48,8 @@ test("the coordinator of a group is found, and its rejections are the caller's",
   await using kafka = new Kafka(servers.bootstrap);
   const request = { groupId: 'nobody', generationId: 1, memberId: 'm' };
   const rejection = async (): Promise<number> => {
-    return (await kafka.cluster.ask(to.group('nobody'), Heartbeat, request, { purpose: 'group' })).errorCode;
+    return (await kafka.cluster.request(routeTo.groupCoordinator('nobody'), Heartbeat, request, { purpose: 'group' }))
+      .errorCode;
   };
   // A coordinator that is still loading the group takes every heartbeat for good.
   await expect.poll(rejection).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
@@ -88,13 +89,15 @@ test('a broker that has the address of another one is not taken for it', async (
   diverted = new Map([[one.port, other.port]]);
   opened.length = 0;
   // A connection of its own is opened for each purpose.
-  await kafka.cluster.ask(to.broker(one.nodeId), DescribeLogDirs, { topics: null }, { purpose: 'new' });
+  await kafka.cluster.request(routeTo.broker(one.nodeId), DescribeLogDirs, { topics: null }, { purpose: 'new' });
   expect(opened.filter((port) => port === one.port).length).toBeGreaterThan(1);
 });
 
 test('nothing hangs: a cluster that is not there is named when the time is up', async () => {
   await using kafka = new Kafka({ brokers: '127.0.0.1:1', timeoutMs: 300 });
-  const failure = kafka.cluster.ask(to.any, DescribeCluster, { includeClusterAuthorizedOperations: false });
+  const failure = kafka.cluster.request(routeTo.anyBroker, DescribeCluster, {
+    includeClusterAuthorizedOperations: false,
+  });
   await expect(failure).rejects.toMatchObject({
     code: 'TIMED_OUT',
     retriable: true,
@@ -105,18 +108,21 @@ test('nothing hangs: a cluster that is not there is named when the time is up', 
 test('an abort ends what waits at once, with the reason of the signal', async () => {
   await using kafka = new Kafka('127.0.0.1:1');
   const abort = new AbortController();
-  const asked = kafka.cluster.topic('t', { signal: abort.signal });
+  const asked = kafka.cluster.topicMetadata('t', { signal: abort.signal });
   abort.abort(new Error('not needed any more'));
   await expect(asked).rejects.toThrow('not needed any more');
-  await expect(kafka.cluster.topic('t', { signal: abort.signal })).rejects.toThrow('not needed any more');
+  await expect(kafka.cluster.topicMetadata('t', { signal: abort.signal })).rejects.toThrow('not needed any more');
 });
 
 test('a topic that does not exist is an error that says so, and one that may be created is', async () => {
   await using kafka = new Kafka(servers.bootstrap);
-  const missing = kafka.cluster.topic('missing', { timeoutMs: 500 });
+  const missing = kafka.cluster.topicMetadata('missing', { timeoutMs: 500 });
   await expect(missing).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' });
-  await expect(kafka.cluster.topic('..')).rejects.toMatchObject({ code: 'INVALID_TOPIC_EXCEPTION', retriable: false });
-  const made = await kafka.cluster.topic('made', { create: true });
+  await expect(kafka.cluster.topicMetadata('..')).rejects.toMatchObject({
+    code: 'INVALID_TOPIC_EXCEPTION',
+    retriable: false,
+  });
+  const made = await kafka.cluster.topicMetadata('made', { create: true });
   expect(made.partitions.length).toBeGreaterThan(0);
 });
 
@@ -125,7 +131,7 @@ test('a topic that is only being made is waited for, also when the process stood
   let stoodStillMs = 0;
   const clock = { wall: () => world.clock.wall(), monotonic: () => world.clock.monotonic() + stoodStillMs };
   await using kafka = new Kafka({ brokers: servers.bootstrap, world: { ...world, clock } });
-  const topic = kafka.cluster.topic('late');
+  const topic = kafka.cluster.topicMetadata('late');
   stoodStillMs = 20_000;
   await using other = new Kafka(servers.bootstrap);
   await other.admin.createTopics({ late: {} });
@@ -134,10 +140,10 @@ test('a topic that is only being made is waited for, also when the process stood
 
 test('after close everything is rejected as closed', async () => {
   const kafka = new Kafka(servers.bootstrap);
-  const waiting = kafka.cluster.ask(to.any, Metadata, { topics: [] });
+  const waiting = kafka.cluster.request(routeTo.anyBroker, Metadata, { topics: [] });
   await kafka.close();
   await expect(waiting).rejects.toMatchObject({ code: 'CLOSED', fatal: true });
-  await expect(kafka.cluster.topic('t')).rejects.toMatchObject({ code: 'CLOSED' });
+  await expect(kafka.cluster.topicMetadata('t')).rejects.toMatchObject({ code: 'CLOSED' });
 });
 
 test('that no broker answers is a warning, once and not for a short while', async () => {

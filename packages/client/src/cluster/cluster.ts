@@ -11,16 +11,16 @@
 import type { Logger, Millis, World } from '@tidelog/core';
 import type { ConnectionSecurity, Endpoint, RequestFor } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
-import { asKafkaError, isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
+import { asKafkaError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
 import { AnyBroker } from './any-broker.ts';
 import { Coordinators, type Coordinator } from './coordinators.ts';
 import type { Topic } from './core/cluster-image.ts';
-import { codesOf, isPassing } from './core/error-codes.ts';
-import { Links, type Purpose } from './links.ts';
+import { codesOf, isTransient } from './core/error-codes.ts';
+import { Links, type ConnectionPurpose } from './links.ts';
 import { MetadataCache } from './metadata-cache.ts';
-import { watched, type ExchangeWatcher } from './request-event.ts';
+import { watched, type RequestListener } from './request-event.ts';
 import { RetryDeadline, untilAborted, within } from './retry-deadline.ts';
-import { describeTarget, type Target } from './target.ts';
+import { describeTarget, type RequestTarget } from './target.ts';
 
 export interface ClusterOptions {
   readonly world: World;
@@ -38,14 +38,14 @@ export interface ClusterOptions {
   /** retry.backoff.ms and retry.backoff.max.ms; default 100 and 1,000. */
   readonly retryBackoffMs?: Millis | undefined;
   readonly retryBackoffMaxMs?: Millis | undefined;
-  readonly watcher?: ExchangeWatcher | undefined;
+  readonly requestListener?: RequestListener | undefined;
   /** metadata.max.age.ms; default 5 minutes. */
   readonly metadataMaxAgeMs?: Millis | undefined;
 }
 
-export interface SendOptions {
+export interface RequestOnceOptions {
   /** Which connection; default `general`. */
-  readonly purpose?: Purpose | undefined;
+  readonly purpose?: ConnectionPurpose | undefined;
   /** One attempt; default request.timeout.ms. Add what the broker is asked to wait. */
   readonly requestTimeoutMs?: Millis | undefined;
   /** No higher version of the API than this. */
@@ -53,7 +53,7 @@ export interface SendOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface AskOptions extends SendOptions {
+export interface RequestOptions extends RequestOnceOptions {
   /** All attempts; default default.api.timeout.ms. */
   readonly timeoutMs?: Millis | undefined;
   /** Which codes in an answer mean "ask again"; by default those that pass by themselves (see `isPassing`). */
@@ -62,7 +62,7 @@ export interface AskOptions extends SendOptions {
   readonly onRetry?: (() => void) | undefined;
 }
 
-export interface TopicOptions {
+export interface TopicMetadataOptions {
   readonly timeoutMs?: Millis | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Lets the broker create it, where auto.create.topics.enable allows that. */
@@ -98,7 +98,7 @@ export class Cluster implements AsyncDisposable {
     // Their addresses may be others' by now: then they are asked for again, from where the client was started with.
     const expected = {
       at: (host: string, port: number) => this.metadata.image.identityAt(host, port),
-      onOther: () => this.metadata.image.forgetBrokers(),
+      onOther: () => this.metadata.image.clearBrokers(),
     };
     this.#links = new Links({ world, logger, clientId, security, expected, ...times });
     this.metadata = new MetadataCache({
@@ -111,11 +111,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** One attempt. */
-  async send<A extends Api>(
-    target: Target,
+  async requestOnce<A extends Api>(
+    target: RequestTarget,
     api: A,
     request: RequestFor<A>,
-    options: SendOptions = {},
+    options: RequestOnceOptions = {},
   ): Promise<ResponseOf<A>> {
     options.signal?.throwIfAborted();
     try {
@@ -126,11 +126,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** For a request that is never answered (Produce with acks=0): resolves when it was handed to the socket. */
-  async post<A extends Api>(
-    target: Target,
+  async sendOneWay<A extends Api>(
+    target: RequestTarget,
     api: A,
     request: RequestFor<A>,
-    { purpose = 'general' }: SendOptions = {},
+    { purpose = 'general' }: RequestOnceOptions = {},
   ): Promise<void> {
     try {
       const endpoint = this.#known(target) ?? (await this.#find(target));
@@ -141,27 +141,27 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Attempts until an answer is worth having. Rejects with TIMED_OUT when there was none in time. */
-  async ask<A extends Api>(
-    target: Target,
+  async request<A extends Api>(
+    target: RequestTarget,
     api: A,
     request: RequestFor<A>,
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ): Promise<ResponseOf<A>> {
-    const { retryOn = isPassing, requestTimeoutMs = this.requestTimeoutMs } = options;
-    const patience = this.patience(options);
+    const { retryOn = isTransient, requestTimeoutMs = this.requestTimeoutMs } = options;
+    const patience = this.retryDeadline(options);
     for (;;) {
-      const attempt = { ...options, requestTimeoutMs: Math.min(requestTimeoutMs, patience.leftMs) };
+      const attempt = { ...options, requestTimeoutMs: Math.min(requestTimeoutMs, patience.remainingMs) };
       let answer: ResponseOf<A> | undefined;
       try {
-        answer = await this.send(target, api, request, attempt);
+        answer = await this.requestOnce(target, api, request, attempt);
         const code = codesOf(answer).find(retryOn);
         if (code === undefined) return answer;
-        patience.failed(rejected(api.name, code));
-        this.doubt(target);
+        patience.recordFailure(brokerError(api.name, code));
+        this.invalidate(target);
       } catch (error) {
-        if (!isWorthRetrying(error)) throw error;
-        patience.failed(error);
-        this.doubt(target);
+        if (!isRetriableError(error)) throw error;
+        patience.recordFailure(error);
+        this.invalidate(target);
       }
       if (await patience.backOff()) {
         options.onRetry?.();
@@ -173,41 +173,41 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Asks who the brokers are, until one of them says so. */
-  async reach(options: Pick<AskOptions, 'timeoutMs' | 'signal'> = {}): Promise<void> {
-    const patience = this.patience(options);
+  async connect(options: Pick<RequestOptions, 'timeoutMs' | 'signal'> = {}): Promise<void> {
+    const patience = this.retryDeadline(options);
     for (;;) {
       try {
         return await patience.until(this.metadata.refresh([]));
       } catch (error) {
         patience.signal?.throwIfAborted();
         const failure = this.#explain(error);
-        if (!isWorthRetrying(failure)) throw failure;
-        patience.failed(failure);
+        if (!isRetriableError(failure)) throw failure;
+        patience.recordFailure(failure);
         if (!(await patience.backOff())) throw patience.timedOut('Asking for the brokers');
       }
     }
   }
 
   /** A topic with all its partitions, asked for if need be. Rejects with a KafkaError when there is none. */
-  async topic(name: string, { create = false, ...options }: TopicOptions = {}): Promise<Topic> {
+  async topicMetadata(name: string, { create = false, ...options }: TopicMetadataOptions = {}): Promise<Topic> {
     const known = this.metadata.topic(name);
     if (known !== undefined) return known;
-    const patience = this.patience(options);
-    const unknownFor = this.patience({ timeoutMs: Math.min(patience.leftMs, unknownTopicMs) });
+    const patience = this.retryDeadline(options);
+    const unknownFor = this.retryDeadline({ timeoutMs: Math.min(patience.remainingMs, unknownTopicMs) });
     for (let answers = 1; ; answers++) {
       const failure = await this.#lookFor(name, create, patience);
       const found = this.metadata.topic(name);
       if (found !== undefined) return found;
-      if (!isWorthRetrying(failure)) throw failure;
+      if (!isRetriableError(failure)) throw failure;
       const isUnknown = failure instanceof KafkaError && failure.code === 'UNKNOWN_TOPIC_OR_PARTITION';
-      if (isUnknown && unknownFor.leftMs === 0 && answers >= unknownTopicAnswers) throw failure;
-      patience.failed(failure);
+      if (isUnknown && unknownFor.remainingMs === 0 && answers >= unknownTopicAnswers) throw failure;
+      patience.recordFailure(failure);
       if (!(await patience.backOff())) throw isUnknown ? failure : patience.timedOut(`Looking for topic ${name}`);
     }
   }
 
   /** The broker that coordinates a group, as far as it is known now. Rejects with a KafkaError while there is none. */
-  async coordinatorOf(groupId: string): Promise<Coordinator> {
+  async findCoordinator(groupId: string): Promise<Coordinator> {
     try {
       return await this.#coordinators.of('group', groupId);
     } catch (error) {
@@ -216,7 +216,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** A time and a signal for an operation of the caller's own. */
-  patience({
+  retryDeadline({
     timeoutMs,
     signal,
   }: { timeoutMs?: Millis | undefined; signal?: AbortSignal | undefined } = {}): RetryDeadline {
@@ -226,7 +226,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Ends the connections that only one user has, or on which a broker holds back an answer nobody wants any more. */
-  hangUp(purpose: Purpose): void {
+  closeConnections(purpose: ConnectionPurpose): void {
     this.#links.hangUp(purpose);
   }
 
@@ -246,10 +246,10 @@ export class Cluster implements AsyncDisposable {
   }
 
   #send<A extends Api>(
-    target: Target,
+    target: RequestTarget,
     api: A,
     request: RequestFor<A>,
-    { purpose = 'general', maxVersion, requestTimeoutMs = this.requestTimeoutMs }: SendOptions,
+    { purpose = 'general', maxVersion, requestTimeoutMs = this.requestTimeoutMs }: RequestOnceOptions,
   ): Promise<ResponseOf<A>> {
     const options = { purpose, timeoutMs: requestTimeoutMs, maxVersion };
     const sendTo = (endpoint: Endpoint): Promise<ResponseOf<A>> => this.#exchange(endpoint, api, request, options);
@@ -259,8 +259,8 @@ export class Cluster implements AsyncDisposable {
     return within(this.world, requestTimeoutMs, found);
   }
 
-  async #find(target: Target): Promise<Endpoint> {
-    if (target.kind === 'coordinator') return await this.#coordinators.of(target.of, target.key);
+  async #find(target: RequestTarget): Promise<Endpoint> {
+    if (target.kind === 'coordinator') return await this.#coordinators.of(target.type, target.key);
     await this.metadata.refresh(target.kind === 'leader' ? [target.topic] : []);
     const found = this.#known(target);
     if (found !== undefined) return found;
@@ -269,32 +269,32 @@ export class Cluster implements AsyncDisposable {
       throw new KafkaError('BROKER_NOT_AVAILABLE', text, { retriable: true });
     }
     const code = target.kind === 'leader' ? this.metadata.image.errorOf(target.topic) : undefined;
-    throw rejected(`Cannot find ${describeTarget(target)}`, code ?? ErrorCode.LEADER_NOT_AVAILABLE);
+    throw brokerError(`Cannot find ${describeTarget(target)}`, code ?? ErrorCode.LEADER_NOT_AVAILABLE);
   }
 
   /** What needs no asking. */
-  #known(target: Target): Endpoint | undefined {
+  #known(target: RequestTarget): Endpoint | undefined {
     const { metadata } = this;
     const { image } = metadata;
     switch (target.kind) {
       case 'leader':
-        return metadata.isDoubted(target.topic) ? undefined : image.leaderOf(target.topic, target.partition);
+        return metadata.isStale(target.topic) ? undefined : image.leaderOf(target.topic, target.partition);
       case 'broker':
         return image.brokers.get(target.nodeId);
       case 'controller':
-        return metadata.isDoubted() ? undefined : image.brokers.get(image.controllerId);
+        return metadata.isStale() ? undefined : image.brokers.get(image.controllerId);
       case 'coordinator':
-        return this.#coordinators.known(target.of, target.key);
+        return this.#coordinators.known(target.type, target.key);
       default:
         return undefined;
     }
   }
 
   /** After a failure: what led there may be wrong by now, and is asked for anew the next time. */
-  doubt(target: Target): void {
-    if (target.kind === 'coordinator') this.#coordinators.forget(target.of, target.key);
-    else if (target.kind === 'leader') this.metadata.doubt(target.topic);
-    else if (target.kind === 'controller') this.metadata.doubt();
+  invalidate(target: RequestTarget): void {
+    if (target.kind === 'coordinator') this.#coordinators.forget(target.type, target.key);
+    else if (target.kind === 'leader') this.metadata.invalidate(target.topic);
+    else if (target.kind === 'controller') this.metadata.invalidate();
     // Brokers seldom move; requests to one stay in order, as its address is used while it is asked for.
     else if (target.kind === 'broker') this.metadata.refresh([]).catch(() => undefined);
   }
@@ -302,9 +302,9 @@ export class Cluster implements AsyncDisposable {
   /** Asks for a topic once. What comes back says why it is not there, if it is not. */
   async #lookFor(name: string, create: boolean, patience: RetryDeadline): Promise<unknown> {
     try {
-      await patience.until(within(this.world, patience.leftMs, this.metadata.refresh([name], { create })));
+      await patience.until(within(this.world, patience.remainingMs, this.metadata.refresh([name], { create })));
       const code = this.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      return rejected(`No topic ${name}`, code);
+      return brokerError(`No topic ${name}`, code);
     } catch (error) {
       patience.signal?.throwIfAborted();
       return this.#explain(error);
@@ -321,16 +321,20 @@ export class Cluster implements AsyncDisposable {
     endpoint: Endpoint,
     api: A,
     request: RequestFor<A>,
-    options: { readonly purpose: Purpose; readonly timeoutMs?: Millis; readonly maxVersion?: number | undefined },
+    options: {
+      readonly purpose: ConnectionPurpose;
+      readonly timeoutMs?: Millis;
+      readonly maxVersion?: number | undefined;
+    },
   ): Promise<ResponseOf<A>> {
     const { purpose } = options;
-    const { watcher, world } = this.#options;
+    const { requestListener, world } = this.#options;
     const send = (body: RequestFor<A>): Promise<ResponseOf<A>> => {
       return this.#links.to(endpoint, purpose).send(api, body, options);
     };
-    if (watcher === undefined) return send(request);
-    const isAbandoned = (): boolean => !this.#links.has(purpose);
-    return watched({ world, watcher, api, endpoint, request, isAbandoned }, send);
+    if (requestListener === undefined) return send(request);
+    const isCanceled = (): boolean => !this.#links.has(purpose);
+    return watched({ world, requestListener, api, endpoint, request, isCanceled }, send);
   }
 
   #explain(error: unknown): unknown {

@@ -1,14 +1,14 @@
 /** Which broker coordinates a group or a transactional id. Asked for once and kept until somebody says it is wrong. */
 import type { FindCoordinator, ResponseOf } from '@tidelog/protocol';
-import { check, KafkaError } from '../kafka-error.ts';
-import type { CoordinatorKind } from './target.ts';
+import { throwIfError, KafkaError } from '../kafka-error.ts';
+import type { CoordinatorType } from './target.ts';
 
 /** One request to any broker; the body depends on the version. */
 export type AskCoordinators = (
   request: (version: number) => { keyType: number; key?: string; coordinatorKeys?: string[] },
 ) => Promise<ResponseOf<typeof FindCoordinator>>;
 
-const keyTypes: Readonly<Record<CoordinatorKind, number>> = { group: 0, transaction: 1 };
+const keyTypes: Readonly<Record<CoordinatorType, number>> = { group: 0, transaction: 1 };
 
 export interface Coordinator {
   readonly nodeId: number;
@@ -26,12 +26,12 @@ export class Coordinators {
   }
 
   /** What needs no asking. */
-  known(kind: CoordinatorKind, key: string): Coordinator | undefined {
+  known(kind: CoordinatorType, key: string): Coordinator | undefined {
     return this.#known.get(idOf(kind, key));
   }
 
   /** Rejects with a KafkaError that is worth retrying while there is none. */
-  async of(kind: CoordinatorKind, key: string): Promise<Coordinator> {
+  async of(kind: CoordinatorType, key: string): Promise<Coordinator> {
     const id = idOf(kind, key);
     const known = this.#known.get(id);
     if (known !== undefined) return known;
@@ -50,25 +50,25 @@ export class Coordinators {
     }
   }
 
-  forget(kind: CoordinatorKind, key: string): void {
+  forget(kind: CoordinatorType, key: string): void {
     this.#known.delete(idOf(kind, key));
     this.#asked.delete(idOf(kind, key));
   }
 
-  async #find(kind: CoordinatorKind, key: string): Promise<Coordinator> {
+  async #find(kind: CoordinatorType, key: string): Promise<Coordinator> {
     const keyType = keyTypes[kind];
     const answer = await this.#ask((version) =>
       version >= 4 ? { keyType, coordinatorKeys: [key] } : { keyType, key },
     );
     const what = `No coordinator for ${kind} ${key}`;
-    check(what, answer.errorCode, answer.errorMessage);
+    throwIfError(what, answer.errorCode, answer.errorMessage);
     const found = answer.coordinators.length > 0 ? answer.coordinators.find((one) => one.key === key) : answer;
     if (found === undefined) throw new KafkaError('PROTOCOL_ERROR', `${what}: the answer lacks it`);
-    check(what, found.errorCode, found.errorMessage);
+    throwIfError(what, found.errorCode, found.errorMessage);
     return { nodeId: found.nodeId, host: found.host, port: found.port };
   }
 }
 
-function idOf(kind: CoordinatorKind, key: string): string {
+function idOf(kind: CoordinatorType, key: string): string {
   return `${kind} ${key}`;
 }

@@ -17,11 +17,11 @@ export interface LinksOptions {
 }
 
 /** `general` is for short questions; name another one for what blocks, and for what must not wait. */
-export type Purpose = 'general' | 'produce' | 'fetch' | 'group' | (string & {});
+export type ConnectionPurpose = 'general' | 'produce' | 'fetch' | 'group' | (string & {});
 
 export class Links {
   readonly #options: LinksOptions;
-  readonly #byPurpose = new Map<Purpose, Connections>();
+  readonly #byPurpose = new Map<ConnectionPurpose, Connections>();
   #closed = false;
 
   constructor(options: LinksOptions) {
@@ -32,7 +32,7 @@ export class Links {
     return this.#closed;
   }
 
-  to(endpoint: Endpoint, purpose: Purpose): Connection {
+  to(endpoint: Endpoint, purpose: ConnectionPurpose): Connection {
     let connections = this.#byPurpose.get(purpose);
     if (connections === undefined) {
       connections = new Connections({ ...this.#options, answersInOnePiece: true });
@@ -43,12 +43,12 @@ export class Links {
   }
 
   /** False when it was hung up since the last request for it. */
-  has(purpose: Purpose): boolean {
+  has(purpose: ConnectionPurpose): boolean {
     return !this.#closed && this.#byPurpose.has(purpose);
   }
 
   /** Ends the connections of a purpose; what waits there is rejected, and the next request opens another one. */
-  hangUp(purpose: Purpose): void {
+  hangUp(purpose: ConnectionPurpose): void {
     this.#byPurpose.get(purpose)?.close();
     this.#byPurpose.delete(purpose);
   }

@@ -5,7 +5,7 @@
  */
 import { zeroUuid, type Millis, type Timer, type World } from '@tidelog/core';
 import { ErrorCode, type Metadata, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
-import { KafkaError, rejected } from '../kafka-error.ts';
+import { KafkaError, brokerError } from '../kafka-error.ts';
 import { ClusterImage, type Topic } from './core/cluster-image.ts';
 
 export interface MetadataCacheOptions {
@@ -52,11 +52,11 @@ export class MetadataCache {
   }
 
   /** Something that it says turned out to be wrong: a topic's leaders, or without a name the brokers. */
-  doubt(topic?: string): void {
+  invalidate(topic?: string): void {
     this.#doubted.add(topic);
   }
 
-  isDoubted(topic?: string): boolean {
+  isStale(topic?: string): boolean {
     return this.#doubted.has(topic);
   }
 
@@ -71,8 +71,8 @@ export class MetadataCache {
   }
 
   /** Asks about those of the topics that are not known for sure: forgotten, or in doubt. */
-  async know(names: Iterable<string>): Promise<void> {
-    const unsure = [...names].filter((name) => this.isDoubted(name) || this.topic(name) === undefined);
+  async ensureFresh(names: Iterable<string>): Promise<void> {
+    const unsure = [...names].filter((name) => this.isStale(name) || this.topic(name) === undefined);
     if (unsure.length > 0) await this.refresh(unsure);
   }
 
@@ -114,11 +114,11 @@ export class MetadataCache {
     const topics = isComplete ? null : [...names].map((name) => ({ name, topicId: zeroUuid }));
     const answer = await this.#options.ask({ topics, allowAutoTopicCreation: mayCreate });
     if (answer.errorCode === ErrorCode.REBOOTSTRAP_REQUIRED) {
-      this.image.forgetBrokers();
+      this.image.clearBrokers();
       const text = 'The brokers ask to be looked for again, at the addresses the client was started with';
       throw new KafkaError('REBOOTSTRAP_REQUIRED', text, { retriable: true });
     }
-    if (answer.errorCode !== ErrorCode.NONE) throw rejected('No metadata', answer.errorCode);
+    if (answer.errorCode !== ErrorCode.NONE) throw brokerError('No metadata', answer.errorCode);
     this.image.update(answer, { complete: isComplete });
     for (const name of isComplete ? [...this.#doubted] : [undefined, ...names]) this.#doubted.delete(name);
     // An answer about some topics says nothing of the others, whose turn must not be put off.
@@ -131,7 +131,7 @@ export class MetadataCache {
     if (this.#closed) return;
     this.#timer = this.#options.world.timers.after(this.#options.maxAgeMs, () => {
       this.#timer = undefined;
-      for (const name of this.image.topics.keys()) if (!this.#used.has(name)) this.image.forget(name);
+      for (const name of this.image.topics.keys()) if (!this.#used.has(name)) this.image.removeTopic(name);
       // Nobody waits for it; who needs it later asks again and learns why it cannot be had.
       this.refresh().catch(() => this.#refreshLater());
       this.#used.clear();

@@ -10,51 +10,51 @@ export interface RequestEvent {
   readonly nodeId: number | undefined;
   readonly host: string;
   readonly port: number;
-  readonly askedAt: Millis;
+  readonly createdAt: Millis;
   /** Undefined until there is a connection, which says the version. */
   readonly sentAt?: Millis;
   readonly version?: number;
   readonly request?: unknown;
-  readonly endedAt?: Millis;
+  readonly completedAt?: Millis;
   readonly response?: unknown;
   readonly error?: unknown;
   /** The client itself has hung up, and wants no answer any more: a fetch that waits when its consumer is closed. */
-  readonly isAbandoned?: boolean;
+  readonly isCanceled?: boolean;
 }
 
-export interface ExchangeWatcher {
+export interface RequestListener {
   onSent?(exchange: RequestEvent): void;
   /** Answered, or failed. */
-  onEnded?(exchange: RequestEvent): void;
+  onCompleted?(exchange: RequestEvent): void;
 }
 
 export interface WatchedRequest<A extends Api> {
   readonly world: World;
-  readonly watcher: ExchangeWatcher;
+  readonly requestListener: RequestListener;
   readonly api: A;
   readonly endpoint: Endpoint & { readonly nodeId?: number };
   readonly request: RequestFor<A>;
-  readonly isAbandoned: () => boolean;
+  readonly isCanceled: () => boolean;
 }
 
 export async function watched<A extends Api>(
-  { world, watcher, api, endpoint, request, isAbandoned }: WatchedRequest<A>,
+  { world, requestListener, api, endpoint, request, isCanceled }: WatchedRequest<A>,
   send: (request: RequestFor<A>) => Promise<ResponseOf<A>>,
 ): Promise<ResponseOf<A>> {
   const { nodeId, host, port } = endpoint;
-  let exchange: RequestEvent = { api, nodeId, host, port, askedAt: world.clock.wall() };
+  let exchange: RequestEvent = { api, nodeId, host, port, createdAt: world.clock.wall() };
   const sent = (version: number): RequestInputOf<A> => {
     const body = requestFor(request, version);
     exchange = { ...exchange, version, request: body, sentAt: world.clock.wall() };
-    watcher.onSent?.(exchange);
+    requestListener.onSent?.(exchange);
     return body;
   };
   try {
     const response = await send(sent);
-    watcher.onEnded?.({ ...exchange, response, endedAt: world.clock.wall() });
+    requestListener.onCompleted?.({ ...exchange, response, completedAt: world.clock.wall() });
     return response;
   } catch (error) {
-    watcher.onEnded?.({ ...exchange, error, endedAt: world.clock.wall(), isAbandoned: isAbandoned() });
+    requestListener.onCompleted?.({ ...exchange, error, completedAt: world.clock.wall(), isCanceled: isCanceled() });
     throw error;
   }
 }

@@ -6,7 +6,7 @@ import type { Millis, World } from '@tidelog/core';
 import { KafkaError } from '../kafka-error.ts';
 import { backoffMs, type Backoff } from './core/backoff.ts';
 
-export interface PatienceOptions {
+export interface RetryDeadlineOptions {
   readonly world: World;
   readonly timeoutMs: Millis;
   readonly signal?: AbortSignal | undefined;
@@ -15,24 +15,24 @@ export interface PatienceOptions {
 
 export class RetryDeadline {
   readonly signal: AbortSignal | undefined;
-  readonly #options: PatienceOptions;
+  readonly #options: RetryDeadlineOptions;
   readonly #deadline: Millis;
   #failures = 0;
   #lastFailure: unknown;
 
-  constructor(options: PatienceOptions) {
+  constructor(options: RetryDeadlineOptions) {
     this.#options = options;
     this.signal = options.signal;
     this.#deadline = options.world.clock.monotonic() + options.timeoutMs;
     this.signal?.throwIfAborted();
   }
 
-  get leftMs(): Millis {
+  get remainingMs(): Millis {
     return Math.max(0, this.#deadline - this.#options.world.clock.monotonic());
   }
 
   /** What went wrong last; it becomes the cause of TIMED_OUT. */
-  failed(failure: unknown): void {
+  recordFailure(failure: unknown): void {
     this.#failures++;
     this.#lastFailure = failure;
   }
@@ -41,7 +41,7 @@ export class RetryDeadline {
   async backOff(): Promise<boolean> {
     const { world, backoff } = this.#options;
     const waitMs = backoffMs(this.#failures, backoff, () => world.random.next());
-    if (waitMs >= this.leftMs) return false;
+    if (waitMs >= this.remainingMs) return false;
     await this.sleep(waitMs);
     return true;
   }

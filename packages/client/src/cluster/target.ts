@@ -1,25 +1,29 @@
 /** Whom a request is for. The cluster finds out which broker that is, and finds out again when it has changed. */
-export type Target =
+export type RequestTarget =
   /** Any broker: each of them answers, or passes it on to the controller. */
   | { readonly kind: 'any' }
   | { readonly kind: 'controller' }
   | { readonly kind: 'broker'; readonly nodeId: number }
   | { readonly kind: 'leader'; readonly topic: string; readonly partition: number }
-  | { readonly kind: 'coordinator'; readonly of: CoordinatorKind; readonly key: string };
+  | { readonly kind: 'coordinator'; readonly type: CoordinatorType; readonly key: string };
 
-export type CoordinatorKind = 'group' | 'transaction';
+export type CoordinatorType = 'group' | 'transaction';
 
 /** The targets by name: `cluster.ask(to.group('billing'), Heartbeat, {...})`. */
-export const to = {
-  any: { kind: 'any' },
+export const routeTo = {
+  anyBroker: { kind: 'any' },
   controller: { kind: 'controller' },
-  broker: (nodeId: number): Target => ({ kind: 'broker', nodeId }),
-  leader: (topic: string, partition: number): Target => ({ kind: 'leader', topic, partition }),
-  group: (groupId: string): Target => ({ kind: 'coordinator', of: 'group', key: groupId }),
-  transaction: (transactionalId: string): Target => ({ kind: 'coordinator', of: 'transaction', key: transactionalId }),
-} as const satisfies Record<string, Target | ((...args: never[]) => Target)>;
+  broker: (nodeId: number): RequestTarget => ({ kind: 'broker', nodeId }),
+  leader: (topic: string, partition: number): RequestTarget => ({ kind: 'leader', topic, partition }),
+  groupCoordinator: (groupId: string): RequestTarget => ({ kind: 'coordinator', type: 'group', key: groupId }),
+  transactionCoordinator: (transactionalId: string): RequestTarget => ({
+    kind: 'coordinator',
+    type: 'transaction',
+    key: transactionalId,
+  }),
+} as const satisfies Record<string, RequestTarget | ((...args: never[]) => RequestTarget)>;
 
-export function describeTarget(target: Target): string {
+export function describeTarget(target: RequestTarget): string {
   switch (target.kind) {
     case 'any':
       return 'any broker';
@@ -30,6 +34,6 @@ export function describeTarget(target: Target): string {
     case 'leader':
       return `the leader of ${target.topic}-${target.partition}`;
     default:
-      return `the coordinator of ${target.of} ${target.key}`;
+      return `the coordinator of ${target.type} ${target.key}`;
   }
 }

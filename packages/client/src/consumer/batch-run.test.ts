@@ -24,8 +24,8 @@ test('what a handler has finished counts, and what it leaves or fails at comes a
   const seen: number[][] = [];
   const run = consumer.runBatches((batch) => {
     seen.push(offsetsOf(batch.messages));
-    batch.finish(seen.length === 1 ? 3 : 5);
-    if (seen.length === 1) batch.leave();
+    batch.markProcessed(seen.length === 1 ? 3 : 5);
+    if (seen.length === 1) batch.redeliverUnprocessed();
     else throw new Error('enough');
   });
   await expect(run).rejects.toThrow('enough');
@@ -80,7 +80,7 @@ test.each(['leave', 'break', 'throw'])('what is left by %s comes again when the 
   let mustLeave = way === 'leave';
   const run = consumer.runBatches(
     (batch) => {
-      if (mustLeave) batch.leave();
+      if (mustLeave) batch.redeliverUnprocessed();
       else seen.push(...offsetsOf(batch.messages));
       mustLeave = false;
     },

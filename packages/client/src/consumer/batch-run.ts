@@ -16,10 +16,10 @@ export interface BatchRunOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export type BatchHandler<M> = (batch: BatchInHand<M>) => unknown;
+export type BatchHandler<M> = (batch: ConsumerBatch<M>) => unknown;
 
 /** When the handler returns all of it counts as processed; when it throws, what it has finished before. */
-export class BatchInHand<M> implements MessageBatch<M> {
+export class ConsumerBatch<M> implements MessageBatch<M> {
   readonly topic: string;
   readonly partition: number;
   readonly messages: readonly M[];
@@ -46,12 +46,12 @@ export class BatchInHand<M> implements MessageBatch<M> {
   }
 
   /** The messages up to this offset are processed, whatever becomes of the others. */
-  finish(offset: number): void {
+  markProcessed(offset: number): void {
     this.#handedOut.finish(offset);
   }
 
   /** What is not finished when the handler returns comes again. */
-  leave(): void {
+  redeliverUnprocessed(): void {
     this.#isLeft = true;
   }
 
@@ -93,7 +93,7 @@ export class BatchRun {
   async #handle(handedOut: HandedOut): Promise<void> {
     const { feed } = handedOut;
     try {
-      const batch = new BatchInHand(batchOf(feed, await messagesOf(handedOut, this.#intake.onInvalid)), handedOut);
+      const batch = new ConsumerBatch(batchOf(feed, await messagesOf(handedOut, this.#intake.onInvalid)), handedOut);
       if (batch.messages.length > 0) await callHandler(this.#handler, batch, this.#intake.groupId);
       batch.end();
     } catch (error) {

@@ -89,7 +89,7 @@ export class ClassicSession implements Session {
       case 'learn':
         return this.#learn(effect.topics);
       case 'share':
-        effect.assignor.share(effect.members, effect.topics).then(
+        effect.assignor.assignRaw(effect.members, effect.topics).then(
           (shares) => driver.submit({ kind: 'shared', shares }),
           (error: unknown) => this.#host.onEnd(error),
         );

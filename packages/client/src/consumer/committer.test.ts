@@ -3,7 +3,7 @@ import { OffsetCommit, OffsetFetch, type Api, type ResponseOf } from '@tidelog/p
 import { expect, test } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
+import { routeTo } from '../cluster/target.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import { Consumer } from './consumer.ts';
 
@@ -40,7 +40,7 @@ test('an offset that is repeated keeps its metadata', async () => {
     await consumer.run(() => consumer.commit([{ topic: 'noted', partition: 0, offset: 1, metadata: 'note' }]));
   }
   const request = { groups: [{ groupId: 'noted', topics: null }] };
-  const { groups } = await kafka.cluster.ask(to.group('noted'), OffsetFetch, request);
+  const { groups } = await kafka.cluster.request(routeTo.groupCoordinator('noted'), OffsetFetch, request);
   expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ committedOffset: 1, metadata: 'note' }]);
 });
 
@@ -65,8 +65,10 @@ class SlowCluster extends Cluster {
     super({ world, logger: silentLogger, clientId: 'slow', bootstrap: parseBrokers(shared.servers.bootstrap) });
   }
 
-  override async ask<A extends Api>(...args: Parameters<typeof Cluster.prototype.ask<A>>): Promise<ResponseOf<A>> {
-    const answer = await super.ask<A>(...args);
+  override async request<A extends Api>(
+    ...args: Parameters<typeof Cluster.prototype.request<A>>
+  ): Promise<ResponseOf<A>> {
+    const answer = await super.request<A>(...args);
     if (args[1].name !== OffsetCommit.name) return answer;
     this.answered.resolve();
     await this.released.promise;

@@ -4,8 +4,8 @@
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, errorName, OffsetCommit } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { rejected, type KafkaError } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { brokerError, type KafkaError } from '../kafka-error.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
 /** By which the coordinator knows that the commit comes from who has the partitions. */
@@ -83,7 +83,7 @@ export class Committer {
   async #commit(wanted: readonly Committed[], { memberId, epoch }: MemberPlace): Promise<KafkaError | undefined> {
     const { cluster, groupId, instanceId } = this.#options;
     const topicIds = wanted.map(({ feed }) => feed.topicId);
-    await cluster.metadata.know(new Set(wanted.map(({ feed }) => feed.topic.name)));
+    await cluster.metadata.ensureFresh(new Set(wanted.map(({ feed }) => feed.topic.name)));
     // An offset of a topic that was deleted and made again says nothing about the new one.
     const places = wanted.filter(({ feed }, i) => {
       const current = cluster.metadata.image.topics.get(feed.topic.name)?.topicId ?? feed.topicId;
@@ -101,7 +101,7 @@ export class Committer {
       return { name, topicId: cluster.metadata.image.topics.get(name)?.topicId, partitions };
     });
     const request = { groupId, memberId, generationIdOrMemberEpoch: epoch, groupInstanceId: instanceId, topics };
-    const answer = await cluster.ask(to.group(groupId), OffsetCommit, request);
+    const answer = await cluster.request(routeTo.groupCoordinator(groupId), OffsetCommit, request);
     let rejection: KafkaError | undefined;
     for (const { name, topicId, partitions } of answer.topics) {
       const topic = name === '' ? cluster.metadata.image.nameOf(topicId) : name;
@@ -114,7 +114,7 @@ export class Committer {
           this.#toldAt.set(place.feed, cluster.world.clock.monotonic());
         } else {
           cluster.logger.debug({ partition: place.feed.name, error: errorName(errorCode) }, 'a commit was rejected');
-          rejection ??= rejected(
+          rejection ??= brokerError(
             `Cannot commit offset ${place.offset} of ${place.feed.name} for group ${groupId}`,
             errorCode,
           );

@@ -207,7 +207,11 @@ test('a quiet topic that a pattern has found stays in the subscription', async (
     if (subscribedTopicNames) told.add(subscribedTopicNames.join());
     if (api.name === 'Metadata' && consumer.assignment.has('quiet')) refreshes++;
   };
-  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, metadataMaxAgeMs: 20, watcher: { onSent } });
+  await using kafka = new Kafka({
+    brokers: shared.servers.bootstrap,
+    metadataMaxAgeMs: 20,
+    requestListener: { onSent },
+  });
   const consumer = kafka.consumer({ group: 'quiet', topics: ['named', /^quiet$/] });
   const run = consumer.run(() => undefined);
   await expect.poll(() => refreshes > 10 || told.size > 1).toBe(true);
@@ -245,10 +249,10 @@ test('from a time, a record that is written while the beginning is looked for is
     await shared.kafka.producer().send('timed', { value: 'a', timestamp: 2000 });
     for (const socket of held) socket.uncork();
   };
-  const onEnded = ({ api }: RequestEvent): void => {
+  const onCompleted = ({ api }: RequestEvent): void => {
     if (api.name === 'ListOffsets') written ??= writeBeforeNextRequest();
   };
-  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, openStream, watcher: { onEnded } });
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, openStream, requestListener: { onCompleted } });
   const consumer = kafka.consumer({ topics: ['timed'], from: new Date(1000) });
   const seen: number[] = [];
   const run = consumer.run(({ offset }) => void seen.push(offset));

@@ -5,7 +5,7 @@
 import { randomUuid, type Millis, type Timer, type Uuid } from '@tidelog/core';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
-import { isWorthRetrying, KafkaError } from '../kafka-error.ts';
+import { isRetriableError, KafkaError } from '../kafka-error.ts';
 import type { OffsetToCommit } from '../producer/transactional-id.ts';
 import { ClassicSession } from './classic-session.ts';
 import { Committer, type MemberPlace } from './committer.ts';
@@ -16,7 +16,7 @@ import { Feeds } from './feeds.ts';
 import { Fetcher } from './fetcher.ts';
 import type { Session, SessionHost } from './group-link.ts';
 import { healthOf, type ConsumerHealth } from './health.ts';
-import type { OnInvalid } from './message.ts';
+import type { InvalidMessageHandler } from './message.ts';
 import type { ConsumerOptions } from './options.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 import { Positions } from './positions.ts';
@@ -91,7 +91,7 @@ export class ConsumerRuntime {
     return this.#options.group;
   }
 
-  get onInvalid(): OnInvalid | undefined {
+  get onInvalid(): InvalidMessageHandler | undefined {
     return this.#options.onInvalid;
   }
 
@@ -204,11 +204,11 @@ export class ConsumerRuntime {
     for (;;) {
       try {
         await (hasPatterns ? metadata.refreshAll() : metadata.refresh(named));
-        if (choosesItself(this.#options)) await Promise.all(named.map((name) => this.#cluster.topic(name)));
+        if (choosesItself(this.#options)) await Promise.all(named.map((name) => this.#cluster.topicMetadata(name)));
         break;
       } catch (error) {
         if (this.isEnded) return;
-        if (!isWorthRetrying(error) || isMissingTopic(error)) throw error;
+        if (!isRetriableError(error) || isMissingTopic(error)) throw error;
         logger.debug({ error }, 'the topics are not known yet; trying again');
         await sleep(world, 500);
       }
@@ -216,7 +216,7 @@ export class ConsumerRuntime {
     this.#searchingSince = undefined;
     const missing = named.filter((name) => metadata.topic(name) === undefined);
     // It would never be at the end of what does not exist.
-    if (this.#options.stopAtEnd === true) await Promise.all(missing.map((name) => this.#cluster.topic(name)));
+    if (this.#options.stopAtEnd === true) await Promise.all(missing.map((name) => this.#cluster.topicMetadata(name)));
     else if (missing.length > 0) logger.warn({ topics: missing }, 'waiting for topics that do not exist yet');
   }
 

@@ -13,7 +13,7 @@ import {
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RequestEvent } from '../cluster/request-event.ts';
-import { to } from '../cluster/target.ts';
+import { routeTo } from '../cluster/target.ts';
 import { Kafka } from '../kafka.ts';
 import { json, string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
@@ -26,9 +26,9 @@ afterAll(async () => await servers[Symbol.asyncDispose]());
 
 async function createTopic({ cluster }: Kafka, name: string, numPartitions = 1): Promise<void> {
   const topics = [{ name, numPartitions, replicationFactor: 3, assignments: [], configs: [] }];
-  const answer = await cluster.ask(to.controller, CreateTopics, { topics, timeoutMs: 30_000 });
+  const answer = await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
   expect(answer.topics[0]?.errorCode).toBe(ErrorCode.NONE);
-  await cluster.topic(name);
+  await cluster.topicMetadata(name);
 }
 
 async function produce({ cluster }: Kafka, name: string, values: readonly string[], partition = 0): Promise<void> {
@@ -42,7 +42,7 @@ async function produce({ cluster }: Kafka, name: string, values: readonly string
   const topicId = cluster.metadata.topic(name)?.topicId;
   const partitionData = [{ index: partition, records: Chunks.of(records) }];
   const request = { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData: [{ name, topicId, partitionData }] };
-  const answer = await cluster.ask(to.leader(name, partition), Produce, request);
+  const answer = await cluster.request(routeTo.leader(name, partition), Produce, request);
   expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.NONE);
 }
 
@@ -119,7 +119,7 @@ test('what was fetched and not read keeps within its memory, in which all partit
   /** By broker: the partition that was read and brought nothing while the other one did. */
   const isNext = new Map<number | undefined, number | undefined>();
   const passedOver: number[] = [];
-  const onEnded = ({ api, nodeId, ...exchange }: RequestEvent): void => {
+  const onCompleted = ({ api, nodeId, ...exchange }: RequestEvent): void => {
     if (api.name !== Fetch.name || exchange.response === undefined) return;
     const request = exchange.request as RequestOf<typeof Fetch>;
     const session = (request.sessionEpoch > 0 && sessions.get(nodeId)) || new Set();
@@ -143,7 +143,7 @@ test('what was fetched and not read keeps within its memory, in which all partit
     // In Apache Kafka partitions take turns from the second request of a session on.
     isNext.set(nodeId, request.sessionEpoch > 0 && brought.size > 0 ? others[0] : undefined);
   };
-  await using kafka = new Kafka({ brokers: servers.bootstrap, watcher: { onEnded } });
+  await using kafka = new Kafka({ brokers: servers.bootstrap, requestListener: { onCompleted } });
   await createTopic(kafka, 'large', 6);
   const recordBytes = 200_000;
   // It is in the key and in the value.
@@ -168,12 +168,12 @@ test('what was fetched and not read keeps within its memory, in which all partit
 test('a broker is told what changes, all of it when it has forgotten the rest, and the end', async () => {
   const requests: RequestOf<typeof Fetch>[] = [];
   let sessionId = 0;
-  const onEnded = ({ api, request, response }: RequestEvent): void => {
+  const onCompleted = ({ api, request, response }: RequestEvent): void => {
     if (api.name !== Fetch.name || response === undefined) return;
     requests.push(request as RequestOf<typeof Fetch>);
     sessionId = (response as ResponseOf<typeof Fetch>).sessionId;
   };
-  await using kafka = new Kafka({ brokers: servers.bootstrap, watcher: { onEnded } });
+  await using kafka = new Kafka({ brokers: servers.bootstrap, requestListener: { onCompleted } });
   await createTopic(kafka, 'remembered');
   const seen: string[] = [];
   const consumer = kafka.consumer({ topics: ['remembered'], maxFetchWaitMs: 100 });
@@ -181,7 +181,7 @@ test('a broker is told what changes, all of it when it has forgotten the rest, a
   await until(() => (requests.at(-1)?.sessionEpoch ?? 0) > 1, 'there is a session');
   expect(requests.at(-1)?.topics).toEqual([]);
   const end = { sessionId, sessionEpoch: -1, topics: [] };
-  await kafka.cluster.ask(to.leader('remembered', 0), Fetch, { ...end, maxWaitMs: 0, minBytes: 0 });
+  await kafka.cluster.request(routeTo.leader('remembered', 0), Fetch, { ...end, maxWaitMs: 0, minBytes: 0 });
   await produce(kafka, 'remembered', ['a']);
   // A fetch that was waiting may have brought it, and then there is no other session yet.
   await until(() => seen.length === 1 && sessionId !== 0 && sessionId !== end.sessionId, 'there is another session');

@@ -19,7 +19,7 @@ import { callHandler } from '../telemetry/tracing.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
 import { ConsumerRuntime, type CommitsBy } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
-import { HandlerRun, type Handler, type RunOptions } from './handler-run.ts';
+import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
 import type { ConsumerHealth } from './health.ts';
 import { batchOf, messagesOf, type MessageBatch } from './message-batch.ts';
 import { MessageLoop } from './message-loop.ts';
@@ -82,7 +82,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * Calls the handler for every message. Resolves when the consumer is closed or the signal aborts; rejects when a
    * handler has failed for good or the consumer cannot go on. To stop from inside a handler abort the signal.
    */
-  async run(handler: Handler<M>, options: RunOptions = {}): Promise<void> {
+  async run(handler: MessageHandler<M>, options: RunOptions = {}): Promise<void> {
     await this.#alone(() => new HandlerRun(this.#cluster, this.#intake, handler, options).run());
   }
 

@@ -7,8 +7,8 @@ import type { Millis } from '@tidelog/core';
 import { ErrorCode, errorName, Fetch, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
-import { to } from '../cluster/target.ts';
-import { isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
 import { FetchSession, type SessionRequest } from './core/fetch-session.ts';
 import type { Feeds } from './feeds.ts';
 import type { FetchedPartition, PartitionBuffer } from './partition-buffer.ts';
@@ -77,7 +77,7 @@ export class Fetcher {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#options.cluster.hangUp(this.#options.purpose);
+    this.#options.cluster.closeConnections(this.#options.purpose);
     await Promise.all([...this.#sessions.keys()].map((nodeId) => this.#leave(nodeId)));
   }
 
@@ -93,7 +93,7 @@ export class Fetcher {
       if (position === undefined || !isReadable || restsUntil > now) continue;
       if (bufferedBytes >= this.#partitionMaxBytes || (isFull && bufferedBytes > 0)) continue;
       const { image } = cluster.metadata;
-      const leader = cluster.metadata.isDoubted(topic.name) ? undefined : image.leaderOf(topic.name, partition);
+      const leader = cluster.metadata.isStale(topic.name) ? undefined : image.leaderOf(topic.name, partition);
       if (leader === undefined || feed.isAheadOf(leader, image.topics.get(topic.name)?.topicId)) {
         isHomeless = true;
         continue;
@@ -142,7 +142,7 @@ export class Fetcher {
     if (last === undefined || !cluster.metadata.image.brokers.has(nodeId)) return;
     try {
       const request = { ...last, maxWaitMs: 0, minBytes: 0, topics: [], forgottenTopicsData: [] };
-      await within(cluster.world, goodbyeMs, cluster.send(to.broker(nodeId), Fetch, request));
+      await within(cluster.world, goodbyeMs, cluster.requestOnce(routeTo.broker(nodeId), Fetch, request));
     } catch (error) {
       cluster.logger.debug({ nodeId, error }, 'a fetch session is left to the broker to end');
     }
@@ -157,12 +157,12 @@ export class Fetcher {
     let response: ResponseOf<typeof Fetch>;
     try {
       const requestTimeoutMs = cluster.requestTimeoutMs + this.#maxWaitMs;
-      response = await cluster.send(to.broker(nodeId), Fetch, request, { purpose, requestTimeoutMs });
+      response = await cluster.requestOnce(routeTo.broker(nodeId), Fetch, request, { purpose, requestTimeoutMs });
       if (!session.answered(response)) return;
-      if (response.errorCode !== ErrorCode.NONE) throw rejected('Cannot fetch', response.errorCode);
+      if (response.errorCode !== ErrorCode.NONE) throw brokerError('Cannot fetch', response.errorCode);
     } catch (error) {
       if (this.#isClosed) return;
-      if (!isWorthRetrying(error)) throw error;
+      if (!isRetriableError(error)) throw error;
       session.failed();
       cluster.logger.debug({ nodeId, error }, 'a fetch failed, and is tried again');
       for (const feed of feeds) this.#doubt(feed);
@@ -223,7 +223,7 @@ export class Fetcher {
 
   /** Addresses of leaders that have just changed come with the answer (KIP-951). */
   #learn({ nodeEndpoints }: ResponseOf<typeof Fetch>): void {
-    this.#options.cluster.metadata.image.learnBrokers(nodeEndpoints);
+    this.#options.cluster.metadata.image.addBrokers(nodeEndpoints);
   }
 
   #hearEnd(feed: PartitionBuffer, { highWatermark, lastStableOffset }: FetchedPartition): void {
@@ -244,14 +244,14 @@ export class Fetcher {
         feed.preferredReplica = undefined;
         return;
       case ErrorCode.TOPIC_AUTHORIZATION_FAILED:
-        return onFailure(rejected(`Cannot read ${feed.name}`, errorCode));
+        return onFailure(brokerError(`Cannot read ${feed.name}`, errorCode));
       default:
         cluster.logger.debug(
           { partition: feed.name, error: errorName(errorCode) },
           'a fetch was rejected, and is repeated',
         );
         if (currentLeader.leaderId >= 0) {
-          cluster.metadata.image.learnLeader(feed.topic.name, feed.partition, currentLeader);
+          cluster.metadata.image.updateLeader(feed.topic.name, feed.partition, currentLeader);
         }
         this.#doubt(feed);
     }
@@ -279,7 +279,7 @@ export class Fetcher {
     const { cluster } = this.#options;
     feed.preferredReplica = undefined;
     feed.restsUntil = cluster.world.clock.monotonic() + restMs;
-    cluster.metadata.doubt(feed.topic.name);
+    cluster.metadata.invalidate(feed.topic.name);
     this.#refresh();
   }
 

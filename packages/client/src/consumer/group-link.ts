@@ -6,8 +6,8 @@ import type { Millis } from '@tidelog/core';
 import type { RequestFor } from '@tidelog/net';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { isWorthRetrying, rejected } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { isRetriableError, brokerError } from '../kafka-error.ts';
 import type { MemberPlace } from './committer.ts';
 import type { Assignment } from './core/assignment.ts';
 import type { MemberIdentity, MembershipEffect } from './core/membership.ts';
@@ -68,8 +68,8 @@ export class GroupLink {
       this.heardAt = cluster.world.clock.monotonic();
       onAnswer(response);
     };
-    cluster.send(to.group(groupId), api, request, options).then(answered, (error: unknown) => {
-      if (!signal.aborted && !isWorthRetrying(error)) return onEnd(error);
+    cluster.requestOnce(routeTo.groupCoordinator(groupId), api, request, options).then(answered, (error: unknown) => {
+      if (!signal.aborted && !isRetriableError(error)) return onEnd(error);
       cluster.logger.debug({ group: groupId, api: api.name, error }, 'the coordinator did not answer');
       onSilence();
     });
@@ -80,14 +80,14 @@ export class GroupLink {
     const request = this.#request;
     this.#request = new AbortController();
     request.abort();
-    this.#host.cluster.hangUp(this.#host.purpose);
+    this.#host.cluster.closeConnections(this.#host.purpose);
   }
 
   perform(effect: MembershipEffect, gaveUp: () => void): void {
     const { cluster, groupId, own, lose, revoke, onIdentity, onEnd } = this.#host;
     switch (effect.kind) {
       case 'findCoordinator':
-        return cluster.doubt(to.group(groupId));
+        return cluster.invalidate(routeTo.groupCoordinator(groupId));
       case 'identify':
         return onIdentity({ memberId: effect.memberId, epoch: effect.epoch });
       case 'own':
@@ -105,7 +105,7 @@ export class GroupLink {
       }
       case 'end': {
         if (effect.errorCode === ErrorCode.NONE) return onEnd();
-        return onEnd(rejected(`Group ${groupId} does not take this member`, effect.errorCode));
+        return onEnd(brokerError(`Group ${groupId} does not take this member`, effect.errorCode));
       }
     }
   }

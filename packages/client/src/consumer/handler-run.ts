@@ -40,8 +40,8 @@ export interface RunOptions {
   readonly onFailed?: ((error: unknown, failed: FailedMessage) => void | Promise<void>) | undefined;
 }
 
-export type Handler<M> = (message: M) => unknown;
-type AnyHandler = Handler<never>;
+export type MessageHandler<M> = (message: M) => unknown;
+type AnyHandler = MessageHandler<never>;
 
 const backoff = { baseMs: 100, maxMs: 10_000 };
 /** Messages whose key is being handled wait here; so many of them at most, so that memory is bounded. */

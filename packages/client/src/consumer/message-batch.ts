@@ -1,5 +1,5 @@
 /** Messages of one partition, in order, as loops and handlers get them. */
-import { bytesOf, messageOf, type Message, type OnInvalid } from './message.ts';
+import { bytesOf, messageOf, type Message, type InvalidMessageHandler } from './message.ts';
 import type { HandedOut, PartitionBuffer } from './partition-buffer.ts';
 
 export interface MessageBatch<M> extends Iterable<M> {
@@ -13,7 +13,7 @@ export interface MessageBatch<M> extends Iterable<M> {
 /** Rejects with INVALID_RECORD when one of them cannot be deserialized, unless `onInvalid` takes it. */
 export async function messagesOf(
   { feed, records }: HandedOut,
-  onInvalid: OnInvalid | undefined,
+  onInvalid: InvalidMessageHandler | undefined,
 ): Promise<Message<unknown, unknown>[]> {
   const messages: Message<unknown, unknown>[] = [];
   for (const record of records) {

@@ -3,21 +3,21 @@
  * as much as all the rest: here a message that has been fetched takes one promise.
  */
 import type { BatchRecord } from '@tidelog/protocol';
-import { bytesOf, messageOf, type Message, type OnInvalid } from './message.ts';
+import { bytesOf, messageOf, type Message, type InvalidMessageHandler } from './message.ts';
 import type { HandedOut } from './partition-buffer.ts';
 
 type Turn<M> = IteratorResult<M, void>;
 
 export interface MessageLoopOptions {
   readonly isEnded: () => boolean;
-  readonly onInvalid: OnInvalid | undefined;
+  readonly onInvalid: InvalidMessageHandler | undefined;
 }
 
 export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIterator<M, void, undefined> {
   /** What is not finished when the next one is asked for comes again. */
   readonly #pieces: AsyncGenerator<HandedOut, void, undefined>;
   readonly #isEnded: () => boolean;
-  readonly #onInvalid: OnInvalid | undefined;
+  readonly #onInvalid: InvalidMessageHandler | undefined;
   #open: HandedOut | undefined;
   /** Which of its records the loop is at. */
   #at = 0;

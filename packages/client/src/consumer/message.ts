@@ -40,7 +40,7 @@ class ReceivedMessage implements Message<unknown, unknown> {
 }
 
 /** What is done about a message that cannot be deserialized. It is given as it came. */
-export type OnInvalid = (error: unknown, message: Message) => void | Promise<void>;
+export type InvalidMessageHandler = (error: unknown, message: Message) => void | Promise<void>;
 
 /** As it came. */
 export function bytesOf({ topic, partition }: PartitionBuffer, record: BatchRecord): Message {

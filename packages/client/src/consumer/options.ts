@@ -3,27 +3,27 @@ import type { Millis } from '@tidelog/core';
 import type { TypedTopic } from '../serde/topic.ts';
 import type { Assignment } from './core/assignment.ts';
 import type { Assignor, RawAssignor } from './core/assignors/assignor.ts';
-import type { Message, OnInvalid } from './message.ts';
+import type { Message, InvalidMessageHandler } from './message.ts';
 
 /**
  * Where to begin in a partition without a committed offset, or whose committed offset is gone (auto.offset.reset): at
  * the first record, behind the last one, at the first record of a time, or of so many milliseconds ago. A topic that
  * is deleted and made again under a consumer is all news: `latest` begins at its first record.
  */
-export type StartAt = 'earliest' | 'latest' | Date | { readonly lastMs: Millis };
+export type StartPosition = 'earliest' | 'latest' | Date | { readonly lastMs: Millis };
 
-export type TopicChoice = string | RegExp | TypedTopic<unknown, unknown>;
+export type TopicSelector = string | RegExp | TypedTopic<unknown, unknown>;
 
 /** The messages of a list of topics: typed where the topics are, bytes otherwise. */
 export type MessageOf<Choice> = Choice extends TypedTopic<infer Key, infer Value> ? Message<Key, Value> : Message;
 
-export interface ConsumerOptions<Choice = TopicChoice> {
+export interface ConsumerOptions<Choice = TopicSelector> {
   /** Names, patterns, or topics with types. A pattern also finds topics that are made later. */
   readonly topics: readonly Choice[];
   /** Members of a group share the partitions, and the group remembers how far they are. Without one: all of them. */
   readonly group?: string | undefined;
   /** For all topics or by their names. Default `earliest`: nothing is missed. Kafka's own default is `latest`. */
-  readonly from?: StartAt | ((topic: string) => StartAt) | undefined;
+  readonly from?: StartPosition | ((topic: string) => StartPosition) | undefined;
   /**
    * Only these partitions, of every topic or by its name, and of topics without a name here all. With a group they are
    * not shared out: the group only remembers how far they are read, and must have no other members.
@@ -72,7 +72,7 @@ export interface ConsumerOptions<Choice = TopicChoice> {
    * Called for a message that its topic's serdes cannot read, with the message in bytes. When it resolves the message
    * is passed over and counts as processed. Default: whatever reads rejects with INVALID_RECORD, and it comes again.
    */
-  readonly onInvalid?: OnInvalid | undefined;
+  readonly onInvalid?: InvalidMessageHandler | undefined;
   readonly onAssigned?: ((partitions: Assignment) => void | Promise<void>) | undefined;
   /** Awaited when their messages are finished with, before the last commit and before others get the partitions. */
   readonly onRevoked?: ((partitions: Assignment) => void | Promise<void>) | undefined;

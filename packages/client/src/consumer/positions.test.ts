@@ -34,7 +34,7 @@ function positionsIn(
 test('a position is checked with the next leader when the first one is lost meanwhile', async () => {
   const { admin, cluster } = shared.kafka;
   await admin.createTopics({ moved: { partitions: 1, replicationFactor: 3 } });
-  await cluster.topic('moved');
+  await cluster.topicMetadata('moved');
   const feed = new PartitionBuffer(topic('moved', { value: string }), 0, 0);
   feed.seek(0, 0);
   const checked = Promise.withResolvers<void>();
@@ -137,7 +137,7 @@ test.each(['known', 'unknown'])('the offsets of a forbidden topic that is %s are
   await using owner = new Kafka(servers.bootstrap);
   await using kafka = new Kafka(servers.bootstrap);
   await owner.admin.createTopics({ secret: {} });
-  if (way === 'known') await kafka.cluster.topic('secret');
+  if (way === 'known') await kafka.cluster.topicMetadata('secret');
   await owner.admin.committedOffsets('spies');
   await owner.admin.createAcls([
     { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: 'secret' },

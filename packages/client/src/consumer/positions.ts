@@ -13,18 +13,18 @@ import {
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
-import { to } from '../cluster/target.ts';
-import { isWorthRetrying, rejected } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { isRetriableError, brokerError } from '../kafka-error.ts';
 import type { MemberPlace } from './committer.ts';
 import type { Feeds } from './feeds.ts';
-import type { StartAt } from './options.ts';
+import type { StartPosition } from './options.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
 
 export interface PositionsOptions {
   readonly cluster: Cluster;
   readonly feeds: Feeds;
   readonly groupId: string | undefined;
-  readonly from: StartAt | ((topic: string) => StartAt);
+  readonly from: StartPosition | ((topic: string) => StartPosition);
   readonly isReadCommitted: boolean;
   /** Whether it matters where a partition ends now. */
   readonly stopAtEnd: boolean;
@@ -125,8 +125,8 @@ export class Positions {
     this.#check(feed)
       .catch((error: unknown) => {
         // Asked again with the next fetch, when it is known who leads.
-        this.#options.cluster.metadata.doubt(feed.topic.name);
-        if (!this.#isClosed && !isWorthRetrying(error)) this.#options.onFailure(error);
+        this.#options.cluster.metadata.invalidate(feed.topic.name);
+        if (!this.#isClosed && !isRetriableError(error)) this.#options.onFailure(error);
       })
       .finally(() => {
         this.#checking.delete(feed);
@@ -143,7 +143,7 @@ export class Positions {
     const { topic, partition, position, positionEpoch: leaderEpoch } = feed;
     let currentLeaderEpoch = -1;
     // Made anew for each attempt: the next leader rejects the epoch of the one that was lost meanwhile.
-    const answer = await cluster.ask(to.leader(topic.name, partition), OffsetForLeaderEpoch, () => {
+    const answer = await cluster.request(routeTo.leader(topic.name, partition), OffsetForLeaderEpoch, () => {
       currentLeaderEpoch = cluster.metadata.image.leaderOf(topic.name, partition)?.leaderEpoch ?? -1;
       return { topics: [{ topic: topic.name, partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }] };
     });
@@ -151,7 +151,7 @@ export class Positions {
     // Meanwhile it may have been told to read elsewhere.
     if (found === undefined || position === undefined || feed.position !== position) return;
     if (found.errorCode !== ErrorCode.NONE)
-      throw rejected(`Cannot check the position in ${feed.name}`, found.errorCode);
+      throw brokerError(`Cannot check the position in ${feed.name}`, found.errorCode);
     const isShorter = found.endOffset >= 0 && found.endOffset < position;
     // Where to go on depends on what handlers finish: it is checked again when they have.
     const idle = isShorter ? feed.idle() : undefined;
@@ -182,7 +182,7 @@ export class Positions {
       await this.#findAll(lost);
     } catch (error) {
       if (this.#isClosed) return;
-      if (!isWorthRetrying(error)) throw error;
+      if (!isRetriableError(error)) throw error;
       cluster.logger.debug({ error }, 'where to begin is not known yet');
     }
     onFound();
@@ -224,14 +224,14 @@ export class Positions {
     const byTopic = Map.groupBy(feeds, ({ topic }) => topic.name);
     // A group may give partitions of a topic that this client has forgotten, or that the last broker did not know yet.
     const { metadata } = cluster;
-    await metadata.know(byTopic.keys());
+    await metadata.ensureFresh(byTopic.keys());
     const topics = Array.from(byTopic, ([name, of]) => {
       const topicId = metadata.image.topics.get(name)?.topicId;
       // Asked without its id, the coordinator would only say that it knows no such topic.
       throwIfFinal(`Cannot find topic ${name}`, metadata.image.errorOf(name));
       return { name, topicId, partitionIndexes: of.map(({ partition }) => partition) };
     });
-    const answer = await cluster.ask(to.group(groupId), OffsetFetch, (version) =>
+    const answer = await cluster.request(routeTo.groupCoordinator(groupId), OffsetFetch, (version) =>
       version >= 8
         ? { groups: [{ groupId, memberId: memberId || null, memberEpoch: epoch, topics }], requireStable: true }
         : {
@@ -247,13 +247,13 @@ export class Positions {
     const isStale = group.errorCode === ErrorCode.STALE_MEMBER_EPOCH || group.errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (isStale) return found;
     if (group.errorCode !== ErrorCode.NONE)
-      throw rejected(`Cannot read the offsets of group ${groupId}`, group.errorCode);
+      throw brokerError(`Cannot read the offsets of group ${groupId}`, group.errorCode);
     for (const { name, topicId, partitions } of topicsIn(group)) {
       const topic = name === '' ? metadata.image.nameOf(topicId) : name;
       for (const { partitionIndex, errorCode, committedOffset, committedLeaderEpoch, metadata: note } of partitions) {
         const feed = feeds.find((one) => one.topic.name === topic && one.partition === partitionIndex);
         // The topic was deleted and made again.
-        if (feed !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.doubt(feed.topic.name);
+        if (feed !== undefined && errorCode === ErrorCode.UNKNOWN_TOPIC_ID) metadata.invalidate(feed.topic.name);
         throwIfFinal(`Cannot read the offset of ${topic}-${partitionIndex} in group ${groupId}`, errorCode);
         if (feed === undefined || errorCode !== ErrorCode.NONE) continue;
         found.set(feed, { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata: note ?? '' });
@@ -311,29 +311,29 @@ export class Positions {
     const { cluster, isReadCommitted } = this.#options;
     const topics = [{ name: topic.name, partitions: [{ partitionIndex: partition, timestamp }] }];
     const request = { replicaId: -1, isolationLevel: isReadCommitted ? 1 : 0, topics };
-    const leader = to.leader(topic.name, partition);
+    const leader = routeTo.leader(topic.name, partition);
     try {
-      const answer = await cluster.send(leader, ListOffsets, request);
+      const answer = await cluster.requestOnce(leader, ListOffsets, request);
       const found = answer.topics[0]?.partitions[0];
       if (found === undefined) return undefined;
-      if (found.errorCode !== ErrorCode.NONE) throw rejected(`Cannot find an offset in ${name}`, found.errorCode);
+      if (found.errorCode !== ErrorCode.NONE) throw brokerError(`Cannot find an offset in ${name}`, found.errorCode);
       return found.offset < 0 ? undefined : found;
     } catch (error) {
-      cluster.doubt(leader);
+      cluster.invalidate(leader);
       throw error;
     }
   }
 }
 
 function throwIfFinal(what: string, errorCode: number = ErrorCode.NONE): void {
-  if (errorCode !== ErrorCode.NONE && !isRetriable(errorCode)) throw rejected(what, errorCode);
+  if (errorCode !== ErrorCode.NONE && !isRetriable(errorCode)) throw brokerError(what, errorCode);
 }
 
 /** Waits for all of them, whatever becomes of one. Rejects with a failure, if there is one with what no retry mends. */
 async function allOf(tasks: readonly Promise<void>[]): Promise<void> {
   const ends = await Promise.allSettled(tasks);
   const failures = ends.flatMap((end): unknown[] => (end.status === 'rejected' ? [end.reason] : []));
-  if (failures.length > 0) throw failures.find((one) => !isWorthRetrying(one)) ?? failures[0];
+  if (failures.length > 0) throw failures.find((one) => !isRetriableError(one)) ?? failures[0];
 }
 
 type Answer = ResponseOf<typeof OffsetFetch>;

@@ -1,7 +1,7 @@
 /** The topics that a consumer wants: names as they are, patterns against what the cluster has. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { topic, type TypedTopic } from '../serde/topic.ts';
-import type { TopicChoice } from './options.ts';
+import type { TopicSelector } from './options.ts';
 
 type AnyTopic = TypedTopic<unknown, unknown>;
 
@@ -9,7 +9,7 @@ export class Subscription {
   readonly #typed = new Map<string, AnyTopic>();
   readonly #patterns: readonly RegExp[];
 
-  constructor(choices: readonly TopicChoice[]) {
+  constructor(choices: readonly TopicSelector[]) {
     this.#patterns = choices.filter((choice) => choice instanceof RegExp);
     for (const choice of choices) {
       if (typeof choice === 'string') this.#typed.set(choice, topic(choice));

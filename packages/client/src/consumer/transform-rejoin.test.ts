@@ -28,14 +28,16 @@ class SlowCommit extends Cluster {
   whenBack: () => Promise<void> = () => Promise.resolve();
   readonly #back = Promise.withResolvers<void>();
 
-  override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
+  override async requestOnce<A extends Api>(
+    ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
+  ): Promise<ResponseOf<A>> {
     const { name } = args[1];
     if (name === TxnOffsetCommit.name && this.step === 'reading') {
       this.step = 'committing';
       await this.#back.promise;
       await this.whenBack();
     }
-    const answer = await super.send<A>(...args);
+    const answer = await super.requestOnce<A>(...args);
     if (name === ConsumerGroupHeartbeat.name && this.step === 'committing') {
       this.step = 'lost';
       return Object.assign({}, answer, { errorCode: ErrorCode.FENCED_MEMBER_EPOCH });

@@ -1,16 +1,16 @@
 /** The promise of one record that was given to `send`. */
 import type { BatchPlace } from './core/batch.ts';
-import type { Delivery } from './record.ts';
+import type { RecordMetadata } from './record.ts';
 import type { PlacedReceipt } from './topic-lane.ts';
 
 export class DeliveryReceipt implements PlacedReceipt {
   readonly #topic: string;
-  readonly #resolve: (delivery: Delivery) => void;
+  readonly #resolve: (delivery: RecordMetadata) => void;
   readonly #reject: (error: Error) => void;
   #partition = -1;
   #timestamp = -1;
 
-  constructor(topic: string, resolve: (delivery: Delivery) => void, reject: (error: Error) => void) {
+  constructor(topic: string, resolve: (delivery: RecordMetadata) => void, reject: (error: Error) => void) {
     this.#topic = topic;
     this.#resolve = resolve;
     this.#reject = reject;

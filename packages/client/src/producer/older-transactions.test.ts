@@ -17,8 +17,8 @@ test('a cluster below transaction.version 2 is told where a transaction writes, 
   await shared.kafka.producer().send('orders', orders);
 
   const spoken = new Map<string, number | undefined>();
-  const onEnded = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
-  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, watcher: { onEnded } });
+  const onCompleted = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
   const producer = kafka.producer({ transactionalId: 'billing' });
   const onPurpose = producer.transaction(async (transaction) => {
     await transaction.send('bills', { value: 'never seen' });

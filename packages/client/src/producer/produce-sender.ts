@@ -15,8 +15,8 @@ import {
 import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/core/backoff.ts';
 import { sleep } from '../cluster/retry-deadline.ts';
-import { to } from '../cluster/target.ts';
-import { check, isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
 import type { Accumulator, PlannedRequest, Sendable } from './core/accumulator.ts';
 import type { Batch, BatchPlace, Identity } from './core/batch.ts';
 import type { PartitionQueue } from './core/partition-queue.ts';
@@ -139,13 +139,13 @@ export class ProduceSender {
     this.#isAskingForIdentity = true;
     const request = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
     try {
-      const answer = await this.#cluster.ask(to.any, InitProducerId, request);
+      const answer = await this.#cluster.request(routeTo.anyBroker, InitProducerId, request);
       const { errorCode, producerId, producerEpoch: epoch } = answer;
-      check('No producer id', errorCode);
+      throwIfError('No producer id', errorCode);
       this.#identity = { producerId, epoch };
     } catch (error) {
       // Batches whose time comes meanwhile are given up; the others go on waiting for the next attempt.
-      if (isWorthRetrying(error)) await sleep(this.#cluster.world, backoff.maxMs);
+      if (isRetriableError(error)) await sleep(this.#cluster.world, backoff.maxMs);
       else this.#fatal = error as Error;
     }
     this.#isAskingForIdentity = false;
@@ -183,10 +183,10 @@ export class ProduceSender {
       const request = this.#requestOf(parts);
       const options = { purpose: 'produce', maxVersion: place?.maxProduceVersion };
       if (acks === 0) {
-        await this.#cluster.post(to.broker(nodeId), Produce, request, options);
+        await this.#cluster.sendOneWay(routeTo.broker(nodeId), Produce, request, options);
         for (const part of parts) this.#deliver(part, -1, nowhere);
       } else {
-        this.#onAnswer(parts, await this.#cluster.send(to.broker(nodeId), Produce, request, options));
+        this.#onAnswer(parts, await this.#cluster.requestOnce(routeTo.broker(nodeId), Produce, request, options));
       }
     } catch (error) {
       this.#onNoAnswer(nodeId, parts, error);
@@ -212,7 +212,7 @@ export class ProduceSender {
 
   #onAnswer(parts: readonly Sendable[], { responses, nodeEndpoints }: ResponseOf<typeof Produce>): void {
     const { image } = this.#cluster.metadata;
-    image.learnBrokers(nodeEndpoints);
+    image.addBrokers(nodeEndpoints);
     const answers = new Map<string, PartitionAnswer>();
     for (const { name, topicId, partitionResponses } of responses) {
       const topic = name === '' ? image.nameOf(topicId) : name;
@@ -232,7 +232,7 @@ export class ProduceSender {
     const { errorCode } = answer;
     if (errorCode === ErrorCode.NONE) return this.#deliver(part, answer.baseOffset, answer);
     const { topic, partition } = queue;
-    const error = rejected(`Cannot write to ${topic}-${partition}`, errorCode, answer.errorMessage);
+    const error = brokerError(`Cannot write to ${topic}-${partition}`, errorCode, answer.errorMessage);
     const outcome = produceOutcome(errorCode, batch.count);
     // Only the coordinator raises the epoch of a transaction, and it does so by ending it.
     const isOver = outcome === 'newEpoch' && this.#options.place !== undefined && queue.isNext(batch);
@@ -249,7 +249,7 @@ export class ProduceSender {
         batch.failure = error;
         return queue.failed(batch, 'newEpoch', this.#notBefore(queue));
       default:
-        if (!this.#cluster.metadata.image.learnLeader(topic, partition, answer.currentLeader)) {
+        if (!this.#cluster.metadata.image.updateLeader(topic, partition, answer.currentLeader)) {
           this.#refresh(topic);
           return this.#again(part, error);
         }
@@ -261,14 +261,14 @@ export class ProduceSender {
 
   #onNoAnswer(nodeId: number, parts: readonly Sendable[], cause: unknown): void {
     const error = cause instanceof Error ? cause : new Error(String(cause));
-    if (!isWorthRetrying(error)) {
+    if (!isRetriableError(error)) {
       for (const part of parts) {
         this.#options.accumulator.settled(part, { delivered: false });
         this.#giveUp(part.batch, error);
       }
       return;
     }
-    this.#cluster.doubt(to.broker(nodeId));
+    this.#cluster.invalidate(routeTo.broker(nodeId));
     for (const part of parts) {
       this.#refresh(part.queue.topic);
       this.#again(part, error);

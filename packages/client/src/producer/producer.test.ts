@@ -4,7 +4,7 @@ import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { json, Kafka, string, to, topic } from '../index.ts';
+import { json, Kafka, string, routeTo, topic } from '../index.ts';
 import { readPartition, readValues } from '../testing/read-all.ts';
 import { Producer } from './producer.ts';
 
@@ -15,7 +15,7 @@ afterAll(async () => await servers[Symbol.asyncDispose]());
 async function createTopic({ cluster }: Kafka, name: string, numPartitions: number, configs = {}): Promise<void> {
   const pairs = Object.entries(configs).map(([key, value]) => ({ name: key, value: String(value) }));
   const topics = [{ name, numPartitions, replicationFactor: 3, assignments: [], configs: pairs }];
-  await cluster.ask(to.controller, CreateTopics, { topics, timeoutMs: 30_000 });
+  await cluster.request(routeTo.controller, CreateTopics, { topics, timeoutMs: 30_000 });
 }
 
 test('a record is written and says where it is; its topic is made when it is missing', async () => {

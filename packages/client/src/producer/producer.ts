@@ -16,7 +16,7 @@ import {
   headerPairs,
   serialize,
   type AnyTopic,
-  type Delivery,
+  type RecordMetadata,
   type HeadersInput,
   type RecordFor,
 } from './record.ts';
@@ -70,21 +70,21 @@ export class Producer implements AsyncDisposable {
   }
 
   /** Resolves when the record is written, which says where; rejects with a KafkaError when it was not. */
-  send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, options?: SendOptions): Promise<Delivery>;
+  send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, options?: SendOptions): Promise<RecordMetadata>;
   /** Resolves when all of them are written, in their order here. Rejects with the first failure when all have ended. */
   send<Topic extends AnyTopic>(
     topic: Topic,
     records: readonly RecordFor<Topic>[],
     options?: SendOptions,
-  ): Promise<Delivery[]>;
+  ): Promise<RecordMetadata[]>;
   send<Topic extends AnyTopic>(
     topic: Topic,
     records: RecordFor<Topic> | readonly RecordFor<Topic>[],
     { signal }: SendOptions = {},
-  ): Promise<Delivery | Delivery[]> {
+  ): Promise<RecordMetadata | RecordMetadata[]> {
     const isList = Array.isArray(records);
     const sent = isList ? this.#sendAll(topic, records) : this.#sendOne(topic, records as RecordFor<Topic>);
-    return signal === undefined ? sent : untilAborted<Delivery | Delivery[]>(sent, signal);
+    return signal === undefined ? sent : untilAborted<RecordMetadata | RecordMetadata[]>(sent, signal);
   }
 
   /**
@@ -139,7 +139,7 @@ export class Producer implements AsyncDisposable {
   }
 
   /** Changes the option `compression`, for records that are sent from now on. */
-  compressWith(codec: Codec): void {
+  setCompression(codec: Codec): void {
     this.#accumulator.codec = codec;
   }
 
@@ -213,8 +213,8 @@ export class Producer implements AsyncDisposable {
     topic: Topic,
     record: RecordFor<Topic>,
     onFailed?: (error: unknown) => void,
-  ): Promise<Delivery> {
-    const { promise, resolve, reject } = Promise.withResolvers<Delivery>();
+  ): Promise<RecordMetadata> {
+    const { promise, resolve, reject } = Promise.withResolvers<RecordMetadata>();
     const fail = (cause: unknown): void => {
       if (onFailed !== undefined) promise.catch(onFailed);
       reject(cause);
@@ -227,7 +227,10 @@ export class Producer implements AsyncDisposable {
     return promise;
   }
 
-  async #sendAll<Topic extends AnyTopic>(topic: Topic, records: readonly RecordFor<Topic>[]): Promise<Delivery[]> {
+  async #sendAll<Topic extends AnyTopic>(
+    topic: Topic,
+    records: readonly RecordFor<Topic>[],
+  ): Promise<RecordMetadata[]> {
     const ends = await Promise.allSettled(records.map((record) => this.#sendOne(topic, record)));
     return ends.map((end) => {
       if (end.status === 'rejected') throw end.reason;

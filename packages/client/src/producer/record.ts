@@ -34,7 +34,7 @@ export type RecordFor<Topic extends AnyTopic> =
   Topic extends TypedTopic<infer Key, infer Value> ? TypedRecord<Key, Value> : PlainRecord;
 
 /** Where a record went. */
-export interface Delivery {
+export interface RecordMetadata {
   readonly topic: string;
   readonly partition: number;
   /** -1 where no broker said it: with `acks: 0`. */

@@ -27,7 +27,7 @@ test('records that wait for memory are given up together, and not one buffer aft
   await using servers = await createCluster();
   await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
   await kafka.admin.createTopics({ crowded: { partitions: 1 } });
-  await kafka.cluster.topic('crowded');
+  await kafka.cluster.topicMetadata('crowded');
   servers.kill(1);
   const producer = kafka.producer({ maxBufferedBytes: 1, deliveryTimeoutMs: 100 });
   const sent = Array.from({ length: 10 }, () => producer.send('crowded', { value: 'x' }).catch((one: unknown) => one));

@@ -161,7 +161,7 @@ export class TopicLane {
     const { record, receipt } = waiting;
     const { cluster, accumulator } = this.#options;
     if (this.#topic === undefined) {
-      await cluster.topic(this.#name, { create: true });
+      await cluster.topicMetadata(this.#name, { create: true });
       this.refresh();
     }
     const key = record.key instanceof Promise ? await record.key : record.key;

@@ -5,8 +5,8 @@
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
-import { check, rejected } from '../kafka-error.ts';
+import { routeTo } from '../cluster/target.ts';
+import { throwIfError, brokerError } from '../kafka-error.ts';
 import type { Identity } from './core/batch.ts';
 
 /** From the next version on only brokers send it, for several transactions at once. */
@@ -33,8 +33,12 @@ export class TransactionScope {
   async addGroup({ producerId, epoch: producerEpoch }: Identity, groupId: string): Promise<void> {
     const transactionalId = this.#transactionalId;
     const request = { transactionalId, producerId, producerEpoch, groupId };
-    const answer = await this.#cluster.ask(to.transaction(transactionalId), AddOffsetsToTxn, request);
-    check(`Cannot commit offsets of group ${groupId} as ${transactionalId}`, answer.errorCode);
+    const answer = await this.#cluster.request(
+      routeTo.transactionCoordinator(transactionalId),
+      AddOffsetsToTxn,
+      request,
+    );
+    throwIfError(`Cannot commit offsets of group ${groupId} as ${transactionalId}`, answer.errorCode);
   }
 
   /** The transaction has ended. */
@@ -56,12 +60,17 @@ export class TransactionScope {
       }),
     };
     const options = { maxVersion, retryOn: isRetriable };
-    const answer = await this.#cluster.ask(to.transaction(this.#transactionalId), AddPartitionsToTxn, request, options);
+    const answer = await this.#cluster.request(
+      routeTo.transactionCoordinator(this.#transactionalId),
+      AddPartitionsToTxn,
+      request,
+      options,
+    );
     const results = answer.resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) => resultsByPartition);
     const codes = results.map(({ partitionErrorCode }) => partitionErrorCode).filter((code) => code !== ErrorCode.NONE);
     // Those of the others say only that they were left out for its sake.
     const code = codes.find((one) => one !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? codes[0];
-    if (code !== undefined) throw rejected(`Cannot write in a transaction of ${this.#transactionalId}`, code);
+    if (code !== undefined) throw brokerError(`Cannot write in a transaction of ${this.#transactionalId}`, code);
     for (const one of fresh) this.#partitions.add(nameOf(one));
   }
 }

@@ -41,8 +41,8 @@ test.each(changes)('from $from to $to: an open transaction commits, and its prod
   await changeTo(from);
   await shared.kafka.admin.createTopics({ [name]: { partitions: 2 } });
   const spoken = new Map<string, number | undefined>();
-  const onEnded = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
-  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, watcher: { onEnded } });
+  const onCompleted = ({ api, version }: RequestEvent): void => void spoken.set(api.name, version);
+  await using kafka = new Kafka({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
   const producer = kafka.producer({ transactionalId: name });
   await producer.transaction(async (transaction) => {
     await transaction.send(name, { partition: 0, value: 'a' });

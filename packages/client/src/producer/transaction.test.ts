@@ -14,7 +14,7 @@ import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { to } from '../cluster/target.ts';
+import { routeTo } from '../cluster/target.ts';
 import { Consumer } from '../consumer/consumer.ts';
 import type { Message } from '../consumer/message.ts';
 import { KafkaError } from '../kafka-error.ts';
@@ -121,16 +121,18 @@ class DeafCluster extends Cluster {
   /** Runs when the brokers have answered the next EndTxn; what it throws comes instead of the answer. */
   afterEnd: (() => unknown) | undefined;
 
-  override async send<A extends Api>(...args: Parameters<typeof Cluster.prototype.send<A>>): Promise<ResponseOf<A>> {
+  override async requestOnce<A extends Api>(
+    ...args: Parameters<typeof Cluster.prototype.requestOnce<A>>
+  ): Promise<ResponseOf<A>> {
     const [, api, request] = args;
     if (api.name === EndTxn.name && this.afterEnd !== undefined) {
-      const answer = await super.send<A>(...args);
+      const answer = await super.requestOnce<A>(...args);
       const { afterEnd } = this;
       this.afterEnd = undefined;
       await afterEnd();
       return answer;
     }
-    if (api.name !== Produce.name || !this.isShortOfReplicas) return await super.send<A>(...args);
+    if (api.name !== Produce.name || !this.isShortOfReplicas) return await super.requestOnce<A>(...args);
     this.isShortOfReplicas = false;
     await new Promise((resolve) => setTimeout(resolve, 100));
     const { topicData } = request as RequestInputOf<typeof Produce>;
@@ -141,13 +143,15 @@ class DeafCluster extends Cluster {
     return { responses, nodeEndpoints: [] } as unknown as ResponseOf<A>;
   }
 
-  override async ask<A extends Api>(...args: Parameters<typeof Cluster.prototype.ask<A>>): Promise<ResponseOf<A>> {
+  override async request<A extends Api>(
+    ...args: Parameters<typeof Cluster.prototype.request<A>>
+  ): Promise<ResponseOf<A>> {
     const [, api, request] = args;
     if (api.name === EndTxn.name && this.muteFor > 0) {
       this.muteFor--;
       throw new KafkaError('TIMED_OUT', 'EndTxn was not sent');
     }
-    const answer = await super.ask<A>(...args);
+    const answer = await super.request<A>(...args);
     if (api.name !== EndTxn.name || this.deafFor === 0) return answer;
     const { committed } = request as RequestInputOf<typeof EndTxn>;
     if (!committed) return answer;
@@ -307,7 +311,7 @@ test('a transaction that is open for too long is aborted, and says so', async ()
     await transaction.send('slow', { value: 'a' });
     const isOver = async (): Promise<boolean> => {
       const request = { transactionalIds: ['slow'] };
-      const answer = await kafka.cluster.ask(to.transaction('slow'), DescribeTransactions, request);
+      const answer = await kafka.cluster.request(routeTo.transactionCoordinator('slow'), DescribeTransactions, request);
       return answer.transactionStates[0]?.transactionState === 'CompleteAbort';
     };
     await expect.poll(isOver, { timeout: 30_000 }).toBe(true);
@@ -358,7 +362,10 @@ test('a member that lost its partitions and has them again does not commit what 
     const isBack = new Promise<void>((resolve) => assigned.push(resolve));
     const { members } = await kafka.admin.describeGroup('expelled');
     const leaving = members.map(({ memberId }) => ({ memberId, groupInstanceId: null }));
-    await kafka.cluster.ask(to.group('expelled'), LeaveGroup, { groupId: 'expelled', members: leaving });
+    await kafka.cluster.request(routeTo.groupCoordinator('expelled'), LeaveGroup, {
+      groupId: 'expelled',
+      members: leaving,
+    });
     await isBack;
   });
   expect(attempts).toBe(2);

@@ -1,6 +1,6 @@
 /** What a function given to `producer.transaction` may do: write records, and say how far a group has read. */
 import { KafkaError } from '../kafka-error.ts';
-import type { AnyTopic, Delivery, RecordFor } from './record.ts';
+import type { AnyTopic, RecordMetadata, RecordFor } from './record.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit, TransactionalId } from './transactional-id.ts';
 
 export interface TransactionOptions {
@@ -10,7 +10,7 @@ export interface TransactionOptions {
     topic: Topic,
     record: RecordFor<Topic>,
     onFailed: (error: unknown) => void,
-  ) => Promise<Delivery>;
+  ) => Promise<RecordMetadata>;
   /** Resolves when all records have arrived or failed. */
   readonly flush: () => Promise<void>;
 }
@@ -32,7 +32,7 @@ export class Transaction {
   }
 
   /** Writes a record. Nobody has to wait for it: the commit does, and a record that fails aborts the transaction. */
-  send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>): Promise<Delivery> {
+  send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>): Promise<RecordMetadata> {
     return this.#isEnding ? this.#reject() : this.#options.send(topic, record, this.fail);
   }
 

@@ -12,8 +12,8 @@ import { must, type Millis, type TopicPartition } from '@tidelog/core';
 import { EndTxn, ErrorCode, InitProducerId, TxnOffsetCommit } from '@tidelog/protocol';
 import { describeFeatures } from '../admin/features.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { to, type Target } from '../cluster/target.ts';
-import { check, isWorthRetrying, KafkaError, rejected } from '../kafka-error.ts';
+import { routeTo, type RequestTarget } from '../cluster/target.ts';
+import { throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
 import type { Identity } from './core/batch.ts';
 import { TransactionScope } from './transaction-scope.ts';
 
@@ -51,7 +51,7 @@ export class TransactionalId {
   readonly id: string;
   readonly #cluster: Cluster;
   readonly #timeoutMs: Millis;
-  readonly #coordinator: Target;
+  readonly #coordinator: RequestTarget;
   /** Something was written or committed since the last transaction ended: there is one to end. */
   isUsed = false;
   #identity: Identity | undefined;
@@ -66,7 +66,7 @@ export class TransactionalId {
     this.id = transactionalId;
     this.#cluster = cluster;
     this.#timeoutMs = timeoutMs;
-    this.#coordinator = to.transaction(transactionalId);
+    this.#coordinator = routeTo.transactionCoordinator(transactionalId);
   }
 
   /**
@@ -80,8 +80,8 @@ export class TransactionalId {
     this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id) : undefined;
     const { producerId = -1, epoch: producerEpoch = -1 } = this.#former ?? {};
     const request = { transactionalId: this.id, transactionTimeoutMs: this.#timeoutMs, producerId, producerEpoch };
-    const answer = await this.#cluster.ask(this.#coordinator, InitProducerId, request);
-    check(`Cannot begin transactions as ${this.id}`, answer.errorCode);
+    const answer = await this.#cluster.request(this.#coordinator, InitProducerId, request);
+    throwIfError(`Cannot begin transactions as ${this.id}`, answer.errorCode);
     this.#identity = { producerId: answer.producerId, epoch: answer.producerEpoch };
     return this.#identity;
   }
@@ -99,7 +99,7 @@ export class TransactionalId {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#tooLate(error);
       // That a repetition is rejected, as when another producer has the place by now, says nothing of the first attempt.
-      if (attempts === 1 && !isWorthRetrying(error)) throw error;
+      if (attempts === 1 && !isRetriableError(error)) throw error;
       const text = `Nobody knows yet whether the transaction of ${this.id} was committed`;
       const todo = 'Look at what it has written, or at the offsets of its group, before you do it again';
       throw new KafkaError('COMMIT_UNKNOWN', `${text}: ${(error as Error).message}. ${todo}`, { cause: error });
@@ -162,8 +162,8 @@ export class TransactionalId {
     const { producerId, epoch: producerEpoch } = identity;
     const request = { transactionalId: this.id, producerId, producerEpoch, committed };
     const options = { maxVersion: this.#scope && older.end, onRetry };
-    const answer = await this.#cluster.ask(this.#coordinator, EndTxn, request, options);
-    check(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, answer.errorCode);
+    const answer = await this.#cluster.request(this.#coordinator, EndTxn, request, options);
+    throwIfError(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, answer.errorCode);
     this.#unanswered = undefined;
     if (this.#scope === undefined) this.#identity = { producerId: answer.producerId, epoch: answer.producerEpoch };
     else if (committed) this.#identity = identity;
@@ -186,7 +186,7 @@ export class TransactionalId {
       Array.from(byTopic, async ([name, of]) => ({
         name,
         // It may be one that this producer does not write to.
-        topicId: (await this.#cluster.topic(name)).topicId,
+        topicId: (await this.#cluster.topicMetadata(name)).topicId,
         partitions: of.map(
           ({ partition: partitionIndex, offset: committedOffset, leaderEpoch = -1, metadata = '' }) => {
             return { partitionIndex, committedOffset, committedLeaderEpoch: leaderEpoch, committedMetadata: metadata };
@@ -199,10 +199,10 @@ export class TransactionalId {
     const producer = { transactionalId: this.id, producerId, producerEpoch };
     const request = { ...producer, groupId, memberId, generationIdOrMemberEpoch, topics };
     const options = { maxVersion: this.#scope && older.commitOffsets };
-    const answer = await this.#cluster.ask(to.group(groupId), TxnOffsetCommit, request, options);
+    const answer = await this.#cluster.request(routeTo.groupCoordinator(groupId), TxnOffsetCommit, request, options);
     for (const { partitions } of answer.topics) {
       for (const { errorCode } of partitions) {
-        if (errorCode !== ErrorCode.NONE) throw rejected(`Cannot commit offsets of group ${groupId}`, errorCode);
+        if (errorCode !== ErrorCode.NONE) throw brokerError(`Cannot commit offsets of group ${groupId}`, errorCode);
       }
     }
   }

@@ -38,10 +38,10 @@ export const bytes: Serde<Buffer> = {
  * JSON text. The type is a promise that nobody checks; pass `check` to have each value looked at (Zod's `parse`
  * fits).
  */
-export function json<T = unknown>(check: (value: unknown) => T = (value) => value as T): Serde<T> {
+export function json<T = unknown>(validate: (value: unknown) => T = (value) => value as T): Serde<T> {
   return ofText(
     (value) => JSON.stringify(value),
-    (text) => check(JSON.parse(text)),
+    (text) => validate(JSON.parse(text)),
   );
 }
 

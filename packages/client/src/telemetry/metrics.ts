@@ -15,7 +15,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import type { ExchangeWatcher, RequestEvent } from '../cluster/request-event.ts';
+import type { RequestListener, RequestEvent } from '../cluster/request-event.ts';
 import type { PartitionLag } from '../consumer/consumer.ts';
 import { asKafkaError, KafkaError } from '../kafka-error.ts';
 
@@ -117,14 +117,14 @@ export interface ClientMetricsOptions {
   /** Newer answers call topics by their ids only. */
   readonly nameOf: (topicId: Uuid) => string | undefined;
   /** Is told of everything, too. */
-  readonly next: ExchangeWatcher | undefined;
+  readonly next: RequestListener | undefined;
 }
 
-export class ClientMetrics implements ExchangeWatcher {
+export class ClientMetrics implements RequestListener {
   readonly #instruments: Instruments;
   readonly #clientId: string;
   readonly #nameOf: ClientMetricsOptions['nameOf'];
-  readonly #next: ExchangeWatcher | undefined;
+  readonly #next: RequestListener | undefined;
 
   constructor(prometheus: Prometheus, { clientId, nameOf, next }: ClientMetricsOptions) {
     if (typeof prometheus.Counter !== 'function') {
@@ -151,14 +151,14 @@ export class ClientMetrics implements ExchangeWatcher {
     this.#next?.onSent?.(exchange);
   }
 
-  onEnded(exchange: RequestEvent): void {
-    this.#next?.onEnded?.(exchange);
-    if (exchange.isAbandoned === true) return;
+  onCompleted(exchange: RequestEvent): void {
+    this.#next?.onCompleted?.(exchange);
+    if (exchange.isCanceled === true) return;
     const { latency, errors, rebalances } = this.#instruments;
-    const { api, sentAt, endedAt = 0 } = exchange;
+    const { api, sentAt, completedAt = 0 } = exchange;
     const client = { client_id: this.#clientId };
     const labels = { ...client, request: api.name };
-    if (sentAt !== undefined) latency.observe(labels, Math.max(0, endedAt - sentAt) / 1000);
+    if (sentAt !== undefined) latency.observe(labels, Math.max(0, completedAt - sentAt) / 1000);
     const error = errorOf(exchange);
     if (error !== undefined) return errors.inc({ ...labels, error });
     if (isAssignment(exchange)) rebalances.inc(client);

@@ -1,19 +1,19 @@
 /** What a topic holds, read back without a consumer: for tests of what writes it. */
 import { batchesOf, Fetch, ListOffsets, recordsOf, type Record } from '@tidelog/protocol';
 import { must } from '@tidelog/core';
-import { to, type Cluster } from '../index.ts';
+import { routeTo, type Cluster } from '../index.ts';
 
 /** The records of a partition, from the first to the last that is committed. */
 export async function readPartition(cluster: Cluster, topic: string, partition: number): Promise<Record[]> {
-  const { topicId } = await cluster.topic(topic);
-  const leader = to.leader(topic, partition);
+  const { topicId } = await cluster.topicMetadata(topic);
+  const leader = routeTo.leader(topic, partition);
   const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: -1 }] }];
-  const ends = await cluster.ask(leader, ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
+  const ends = await cluster.request(leader, ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
   const end = must(ends.topics[0]?.partitions[0]).offset;
   const records: Record[] = [];
   for (let next = 0; next < end;) {
     const partitions = [{ partition, fetchOffset: next, partitionMaxBytes: 1_048_576 }];
-    const answer = await cluster.ask(leader, Fetch, {
+    const answer = await cluster.request(leader, Fetch, {
       maxWaitMs: 500,
       minBytes: 1,
       topics: [{ topic, topicId, partitions }],
@@ -31,7 +31,7 @@ export async function readPartition(cluster: Cluster, topic: string, partition: 
 
 /** The values of all partitions as text. */
 export async function readValues(cluster: Cluster, topic: string): Promise<string[][]> {
-  const { partitions } = await cluster.topic(topic);
+  const { partitions } = await cluster.topicMetadata(topic);
   const all = await Promise.all(partitions.map((_, partition) => readPartition(cluster, topic, partition)));
   return all.map((records) => records.map(({ value }) => value?.toString() ?? ''));
 }

@@ -1,5 +1,5 @@
 /** The cluster in one answer: who is there, and whether every partition is well. */
-import { to, type Cluster, type Partition, type Topic } from '@tidelog/client';
+import { routeTo, type Cluster, type Partition, type Topic } from '@tidelog/client';
 import {
   isOffline,
   isUnderReplicated,
@@ -21,7 +21,10 @@ export async function readCluster(cluster: Cluster, known: Known, viewer: Sight)
   const { history, findings } = known;
   const drained = known.drained();
   const [described, controllerId, disks] = await Promise.all([
-    cluster.ask(to.any, DescribeCluster, { includeClusterAuthorizedOperations: false, includeFencedBrokers: true }),
+    cluster.request(routeTo.anyBroker, DescribeCluster, {
+      includeClusterAuthorizedOperations: false,
+      includeFencedBrokers: true,
+    }),
     // While nobody leads, that is what there is to show.
     activeController(cluster).catch(() => -1),
     readLogDirs(cluster),

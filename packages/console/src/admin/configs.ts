@@ -1,5 +1,5 @@
 /** Settings of topics and brokers: what they come to, where that is from, and what it would be otherwise. */
-import { check, to, type Cluster, type ConfigResource } from '@tidelog/client';
+import { throwIfError, routeTo, type Cluster, type ConfigResource } from '@tidelog/client';
 import type { ConfigView } from '@tidelog/operations/views';
 import { DescribeConfigs, type ResponseOf } from '@tidelog/protocol';
 
@@ -18,10 +18,10 @@ export async function readConfigs(
     : { resourceType: 4, resourceName: String(resource.broker) };
   const resources = [{ ...named, configurationKeys: null }];
   const request = { resources, includeSynonyms: true, includeDocumentation: true };
-  const target = isTopic ? to.any : to.broker(resource.broker ?? -1);
-  const { results } = await cluster.ask(target, DescribeConfigs, request);
+  const target = isTopic ? routeTo.anyBroker : routeTo.broker(resource.broker ?? -1);
+  const { results } = await cluster.request(target, DescribeConfigs, request);
   const { errorCode = 0, errorMessage, configs = [] } = results[0] ?? {};
-  check(`Cannot read the settings of ${named.resourceName}`, errorCode, errorMessage);
+  throwIfError(`Cannot read the settings of ${named.resourceName}`, errorCode, errorMessage);
   return configs.map((entry) => viewOf(entry, isTopic ? 1 : 2)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 

@@ -19,8 +19,8 @@ test('a search by time that fails once does not hide the rebalances of the last 
   let answers = 0;
   await using kafka = new Kafka({
     brokers: servers.bootstrap,
-    watcher: {
-      onEnded: ({ api }) => {
+    requestListener: {
+      onCompleted: ({ api }) => {
         // The disk reads well again when the search and the question for the end are answered.
         if (api.name === ListOffsets.name && ++answers === 2) writeFileSync(segment, sound, { flag: 'r+' });
       },

@@ -1,5 +1,5 @@
 /** The metadata quorum: who leads it, and how far each member is. */
-import { check, to, type Cluster } from '@tidelog/client';
+import { throwIfError, routeTo, type Cluster } from '@tidelog/client';
 import type { QuorumMember, QuorumView } from '@tidelog/operations/views';
 import { DescribeQuorum, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { rejectionsIn } from '@tidelog/raft';
@@ -37,9 +37,13 @@ export async function activeController(cluster: Cluster): Promise<number> {
 
 async function describeQuorum(cluster: Cluster): Promise<State> {
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
-  const { errorCode, errorMessage, topics: answered } = await cluster.ask(to.any, DescribeQuorum, { topics });
+  const {
+    errorCode,
+    errorMessage,
+    topics: answered,
+  } = await cluster.request(routeTo.anyBroker, DescribeQuorum, { topics });
   const state = answered[0]?.partitions[0];
   const code = errorCode || (state?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-  check('Cannot ask the quorum', code, errorMessage ?? state?.errorMessage);
+  throwIfError('Cannot ask the quorum', code, errorMessage ?? state?.errorMessage);
   return state as State;
 }

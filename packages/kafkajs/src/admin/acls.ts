@@ -1,5 +1,5 @@
 /** The admin client's access control lists, by kafkajs's numbers, which are the protocol's. */
-import { CreateAcls, DeleteAcls, DescribeAcls, to } from '@tidelog/client';
+import { CreateAcls, DeleteAcls, DescribeAcls, routeTo } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
 import { explaining, protocolError } from '../explain.ts';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../numbers.ts';
@@ -71,14 +71,14 @@ export function aclAdmin(open: OpenClient): AclAdmin {
         requireThat(isText, 'Invalid ACL array: principal, host and resourceName have to be strings');
       }
       const { cluster } = await open();
-      const { results } = await explaining(() => cluster.ask(to.any, CreateAcls, { creations: acl }));
+      const { results } = await explaining(() => cluster.request(routeTo.anyBroker, CreateAcls, { creations: acl }));
       checkAll(results);
       return true;
     },
     async describeAcls(filter) {
       checkNumbers(filter);
       const { cluster } = await open();
-      const answer = await explaining(() => cluster.ask(to.any, DescribeAcls, wireFilter(filter)));
+      const answer = await explaining(() => cluster.request(routeTo.anyBroker, DescribeAcls, wireFilter(filter)));
       checkAll([answer]);
       const resources = answer.resources.map(({ patternType, ...resource }) => {
         return { ...resource, resourcePatternType: patternType } as DescribeAclResource;
@@ -91,7 +91,7 @@ export function aclAdmin(open: OpenClient): AclAdmin {
       for (const filter of filters) checkNumbers(filter);
       const { cluster } = await open();
       const request = { filters: filters.map(wireFilter) };
-      const { filterResults } = await explaining(() => cluster.ask(to.any, DeleteAcls, request));
+      const { filterResults } = await explaining(() => cluster.request(routeTo.anyBroker, DeleteAcls, request));
       checkAll(filterResults);
       const filterResponses = filterResults.map(({ errorCode, errorMessage, matchingAcls }) => ({
         errorCode,

@@ -1,5 +1,5 @@
 /** The admin client's configuration of topics and brokers. */
-import { AlterConfigs, DescribeConfigs, to, type Kafka, type Target } from '@tidelog/client';
+import { AlterConfigs, DescribeConfigs, routeTo, type Kafka, type RequestTarget } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
 import { explaining, protocolError } from '../explain.ts';
 import { ConfigResourceTypes, ConfigSource } from '../numbers.ts';
@@ -92,15 +92,15 @@ function checkResources(resources: readonly ResourceConfigQuery[]): void {
 }
 
 /** What a broker is configured with it says itself. */
-function targetOf({ type, name }: { readonly type: number; readonly name: string }): Target {
+function targetOf({ type, name }: { readonly type: number; readonly name: string }): RequestTarget {
   const isBroker = type === ConfigResourceTypes.BROKER || type === ConfigResourceTypes.BROKER_LOGGER;
-  return isBroker ? to.broker(Number(name)) : to.any;
+  return isBroker ? routeTo.broker(Number(name)) : routeTo.anyBroker;
 }
 
 async function describeConfig({ cluster }: Kafka, resource: ResourceConfigQuery, includeSynonyms: boolean) {
   const { type: resourceType, name: resourceName, configNames: configurationKeys = null } = resource;
   const request = { resources: [{ resourceType, resourceName, configurationKeys }], includeSynonyms };
-  const { results } = await explaining(() => cluster.ask(targetOf(resource), DescribeConfigs, request));
+  const { results } = await explaining(() => cluster.request(targetOf(resource), DescribeConfigs, request));
   return results.map(({ errorCode, errorMessage, configs }) => {
     if (errorCode !== 0) throw protocolError(errorCode, errorMessage ?? `Cannot describe ${resourceName}`);
     const configEntries = configs.map(({ name, value, configSource, isSensitive, readOnly, synonyms }) => ({
@@ -123,7 +123,7 @@ async function describeConfig({ cluster }: Kafka, resource: ResourceConfigQuery,
 async function alterConfig({ cluster }: Kafka, resource: IResourceConfig, validateOnly: boolean) {
   const { type: resourceType, name: resourceName, configEntries: configs } = resource;
   const request = { resources: [{ resourceType, resourceName, configs }], validateOnly };
-  const { responses } = await explaining(() => cluster.ask(targetOf(resource), AlterConfigs, request));
+  const { responses } = await explaining(() => cluster.request(targetOf(resource), AlterConfigs, request));
   return responses.map(({ errorCode, errorMessage }) => {
     if (errorCode !== 0) throw protocolError(errorCode, errorMessage ?? `Cannot configure ${resourceName}`);
     return { errorCode, errorMessage, resourceType, resourceName };

@@ -1,5 +1,5 @@
 /** Groups as kafkajs describes them: what members say to each other stays bytes (see AssignerProtocol). */
-import { DeleteGroups, DescribeGroups, ListGroups, to, type Kafka } from '@tidelog/client';
+import { DeleteGroups, DescribeGroups, ListGroups, routeTo, type Kafka } from '@tidelog/client';
 import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, type KafkaJSProtocolError } from '../errors.ts';
 import { explaining, protocolError } from '../explain.ts';
 
@@ -40,9 +40,9 @@ export interface DeleteGroupsResult {
 const notFound = 69;
 
 export async function listGroups({ cluster }: Kafka): Promise<{ groups: GroupOverview[] }> {
-  await explaining(() => cluster.reach());
+  await explaining(() => cluster.connect());
   const answers = Array.from(cluster.metadata.image.brokers.keys(), async (nodeId) => {
-    const answer = await explaining(() => cluster.ask(to.broker(nodeId), ListGroups, {}));
+    const answer = await explaining(() => cluster.request(routeTo.broker(nodeId), ListGroups, {}));
     if (answer.errorCode !== 0) throw protocolError(answer.errorCode, `Broker ${nodeId} cannot list its groups`);
     return answer.groups.map(({ groupId, protocolType }) => ({ groupId, protocolType }));
   });
@@ -53,7 +53,7 @@ export async function listGroups({ cluster }: Kafka): Promise<{ groups: GroupOve
 export async function describeGroups({ cluster }: Kafka, groupIds: readonly string[]): Promise<GroupDescriptions> {
   const groups = groupIds.map(async (groupId): Promise<GroupDescription> => {
     const request = { groups: [groupId] };
-    const answer = await explaining(() => cluster.ask(to.group(groupId), DescribeGroups, request));
+    const answer = await explaining(() => cluster.request(routeTo.groupCoordinator(groupId), DescribeGroups, request));
     const [group] = answer.groups;
     if (group === undefined || (group.errorCode !== 0 && group.errorCode !== notFound)) {
       throw protocolError(group?.errorCode ?? -1, `Cannot describe group ${groupId}`);
@@ -80,7 +80,7 @@ export async function deleteGroups({ cluster }: Kafka, groupIds: string[]): Prom
   }
   const deleted = groupIds.map(async (groupId) => {
     const answer = await explaining(() => {
-      return cluster.ask(to.group(groupId), DeleteGroups, { groupsNames: [groupId] });
+      return cluster.request(routeTo.groupCoordinator(groupId), DeleteGroups, { groupsNames: [groupId] });
     });
     return { groupId, errorCode: answer.results[0]?.errorCode ?? -1 };
   });

@@ -1,5 +1,5 @@
 /** The admin client's offsets: of partitions, and of groups. */
-import { KafkaError, OffsetFetch, to, type Kafka, type OffsetAt } from '@tidelog/client';
+import { KafkaError, OffsetFetch, routeTo, type Kafka, type OffsetAt } from '@tidelog/client';
 import { requireList, requireName, requireThat } from '../check.ts';
 import {
   KafkaJSBrokerNotFound,
@@ -91,7 +91,7 @@ async function offsetsAt({ admin }: Kafka, topic: string, at: OffsetAt): Promise
 }
 
 async function groupOffsets({ cluster }: Kafka, groupId: string, names: string[]): Promise<GroupOffsets[]> {
-  const topics = await explaining(() => Promise.all(names.map((name) => cluster.topic(name))));
+  const topics = await explaining(() => Promise.all(names.map((name) => cluster.topicMetadata(name))));
   const wanted = topics.map(({ name, partitions }) => ({
     name,
     partitionIndexes: partitions.map(({ partition }) => partition),
@@ -99,7 +99,9 @@ async function groupOffsets({ cluster }: Kafka, groupId: string, names: string[]
   const request = { groupId, topics: names.length === 0 ? null : wanted, requireStable: false };
   // The last version that names topics.
   const options = { maxVersion: 7 };
-  const answer = await explaining(() => cluster.ask(to.group(groupId), OffsetFetch, request, options));
+  const answer = await explaining(() =>
+    cluster.request(routeTo.groupCoordinator(groupId), OffsetFetch, request, options),
+  );
   if (answer.errorCode !== 0) throw protocolError(answer.errorCode, `Cannot read the offsets of group ${groupId}`);
   return answer.topics.map(({ name: topic, partitions }) => ({
     topic,
@@ -135,7 +137,7 @@ async function moveOffsets(kafka: Kafka, { groupId, topic, partitions }: Move): 
 /** Of one partition without a leader nothing can be deleted: then nothing is. */
 async function deleteRecords(kafka: Kafka, topic: string, partitions: readonly SeekEntry[]): Promise<void> {
   const { admin, cluster } = kafka;
-  const known = await explaining(() => cluster.topic(topic));
+  const known = await explaining(() => cluster.topicMetadata(topic));
   const hasLeader = ({ partition }: SeekEntry): boolean => (known.partitions[partition]?.leaderId ?? -1) >= 0;
   const leaderless = partitions.filter((one) => !hasLeader(one));
   if (leaderless.length > 0) {

@@ -1,5 +1,5 @@
 /** The admin client's reassignments: which brokers have the replicas of a partition. */
-import { AlterPartitionReassignments, ListPartitionReassignments, to } from '@tidelog/client';
+import { AlterPartitionReassignments, ListPartitionReassignments, routeTo } from '@tidelog/client';
 import { requireList, requireThat, requireTopics } from '../check.ts';
 import type { TopicPartitions } from '../consumer/paused-partitions.ts';
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '../errors.ts';
@@ -45,7 +45,7 @@ export function reassignmentAdmin(open: OpenClient): ReassignmentAdmin {
       });
       const { cluster } = await open();
       const answer = await explaining(() => {
-        return cluster.ask(to.controller, AlterPartitionReassignments, { topics: request, timeoutMs });
+        return cluster.request(routeTo.controller, AlterPartitionReassignments, { topics: request, timeoutMs });
       });
       if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'Reassignment rejected');
       const errors = answer.responses.flatMap(({ name, partitions }) => {
@@ -64,7 +64,7 @@ export function reassignmentAdmin(open: OpenClient): ReassignmentAdmin {
         topics?.map(({ topic: name, partitions: partitionIndexes }) => ({ name, partitionIndexes })) ?? null;
       const { cluster } = await open();
       const answer = await explaining(() => {
-        return cluster.ask(to.controller, ListPartitionReassignments, { topics: wanted, timeoutMs });
+        return cluster.request(routeTo.controller, ListPartitionReassignments, { topics: wanted, timeoutMs });
       });
       if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'The list was rejected');
       return { topics: answer.topics.map(({ name: topic, partitions }) => ({ topic, partitions: [...partitions] })) };

@@ -1,5 +1,5 @@
 /** The admin client's topics. */
-import { CreatePartitions, ItemsFailedError, to, type Kafka, type Topic } from '@tidelog/client';
+import { CreatePartitions, ItemsFailedError, routeTo, type Kafka, type Topic } from '@tidelog/client';
 import { requireList, requireName, requireThat, requireTopics } from '../check.ts';
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from '../errors.ts';
 import { explaining, failureOf, protocolError } from '../explain.ts';
@@ -114,14 +114,14 @@ async function createTopics({ admin, cluster }: Kafka, request: CreateTopicsRequ
 
 /** They exist, whatever a broker says that has not heard of them yet. */
 async function untilLed(cluster: Kafka['cluster'], names: string[], timeoutMs: number | undefined): Promise<void> {
-  const patience = cluster.patience({ timeoutMs });
+  const patience = cluster.retryDeadline({ timeoutMs });
   const isLed = (name: string): boolean => {
     return cluster.metadata.topic(name)?.partitions.every(({ leaderId }) => leaderId >= 0) === true;
   };
   for (;;) {
     await cluster.metadata.refresh(names);
     if (names.every(isLed)) return;
-    patience.failed(undefined);
+    patience.recordFailure(undefined);
     if (!(await patience.backOff()))
       throw new KafkaJSTimeout('the new topics have no leaders yet, and the time to wait for them is over');
   }
@@ -133,14 +133,14 @@ async function createPartitions({ cluster }: Kafka, request: CreatePartitionsReq
     return { name, count, assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null };
   });
   const { results } = await explaining(() => {
-    return cluster.ask(to.controller, CreatePartitions, { topics, timeoutMs, validateOnly });
+    return cluster.request(routeTo.controller, CreatePartitions, { topics, timeoutMs, validateOnly });
   });
   const failed = results.find(({ errorCode }) => errorCode !== 0);
   if (failed !== undefined) {
     const { name, errorCode, errorMessage } = failed;
     throw protocolError(errorCode, errorMessage ?? `Cannot add partitions to topic ${name}`);
   }
-  for (const { topic } of topicPartitions) cluster.metadata.doubt(topic);
+  for (const { topic } of topicPartitions) cluster.metadata.invalidate(topic);
   return true;
 }
 

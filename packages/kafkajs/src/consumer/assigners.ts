@@ -78,8 +78,8 @@ function assignorOf(assigner: Assigner, name = assigner.name): RawAssignor {
   return {
     name,
     protocol: 'eager',
-    subscription: (topics) => assigner.protocol({ topics: [...topics] }).metadata,
-    async share(members, topics) {
+    encodeSubscription: (topics) => assigner.protocol({ topics: [...topics] }).metadata,
+    async assignRaw(members, topics) {
       const group = members.map(({ memberId, subscription: memberMetadata }) => ({ memberId, memberMetadata }));
       const shares = await assigner.assign({ members: group, topics: [...topics] });
       return new Map(shares.map(({ memberId, memberAssignment }) => [memberId, memberAssignment]));

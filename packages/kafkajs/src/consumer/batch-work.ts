@@ -3,7 +3,7 @@
  * a growing pause, while other partitions go on; after the last attempt the consumer crashes, as it is called.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BatchInHand, Message } from '@tidelog/client';
+import type { ConsumerBatch, Message } from '@tidelog/client';
 import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Logger } from '../logger.ts';
 import type { Offsets } from '../producer/transaction.ts';
@@ -60,9 +60,9 @@ const heartbeat = (): Promise<void> => done;
 
 export class BatchWork {
   readonly #host: BatchHost;
-  readonly #batch: BatchInHand<Message>;
+  readonly #batch: ConsumerBatch<Message>;
 
-  constructor(host: BatchHost, batch: BatchInHand<Message>) {
+  constructor(host: BatchHost, batch: ConsumerBatch<Message>) {
     this.#host = host;
     this.#batch = batch;
   }
@@ -71,7 +71,7 @@ export class BatchWork {
     const { eachMessage, eachBatch } = this.#host;
     if (eachMessage !== undefined) await this.#eachMessage(eachMessage);
     else if (eachBatch !== undefined) await this.#eachBatch(eachBatch);
-    else this.#batch.leave();
+    else this.#batch.redeliverUnprocessed();
   }
 
   /** What is not begun is left when the program has paused the partition, or it is read elsewhere. */
@@ -84,12 +84,12 @@ export class BatchWork {
     const { topic, partition, messages } = this.#batch;
     const pause = this.#pause;
     for (const one of messages) {
-      if (!this.#mayGoOn) return this.#batch.leave();
+      if (!this.#mayGoOn) return this.#batch.redeliverUnprocessed();
       const handle = (): Promise<void> => {
         return eachMessage({ topic, partition, message: kafkaMessage(one), heartbeat, pause });
       };
-      if (!(await this.#attempt(handle, one.offset))) return this.#batch.leave();
-      this.#batch.finish(one.offset);
+      if (!(await this.#attempt(handle, one.offset))) return this.#batch.redeliverUnprocessed();
+      this.#batch.markProcessed(one.offset);
       this.#host.resolved(1);
     }
   }
@@ -101,7 +101,7 @@ export class BatchWork {
     const resolveOffset = (offset: string): void => {
       const from = next;
       while (next < messages.length && (messages[next]?.offset ?? 0) <= Number(offset)) next++;
-      this.#batch.finish(Number(offset));
+      this.#batch.markProcessed(Number(offset));
       this.#host.resolved(next - from);
     };
     const told = (mustStop: boolean): boolean => {
@@ -124,7 +124,7 @@ export class BatchWork {
     };
     const isDone = await this.#attempt(handle, messages[0]?.offset ?? -1);
     // Who was told to stop has processed what it has resolved, and nothing else.
-    if (!isDone || isTold || !this.#host.eachBatchAutoResolve) this.#batch.leave();
+    if (!isDone || isTold || !this.#host.eachBatchAutoResolve) this.#batch.redeliverUnprocessed();
     else this.#host.resolved(messages.length - next);
   }
 

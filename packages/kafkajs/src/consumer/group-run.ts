@@ -7,10 +7,10 @@
  *                          └─stop─▶ stopped        └─▶ stopped
  */
 import {
-  check,
+  throwIfError,
   cooperativeSticky,
   ListOffsets,
-  to,
+  routeTo,
   type Consumer as ClientConsumer,
   type Kafka,
   type OffsetToCommit,
@@ -124,9 +124,9 @@ export class GroupRun {
       const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: offset }] }];
       const isolationLevel = this.#options.config.readUncommitted === true ? 0 : 1;
       const request = { replicaId: -1, isolationLevel, topics };
-      const answer = await cluster.ask(to.leader(topic, partition), ListOffsets, request);
+      const answer = await cluster.request(routeTo.leader(topic, partition), ListOffsets, request);
       const { errorCode = 0, offset: found = 0 } = answer.topics[0]?.partitions[0] ?? {};
-      check(`Cannot find the offset ${offset} of ${topic}-${partition}`, errorCode);
+      throwIfError(`Cannot find the offset ${offset} of ${topic}-${partition}`, errorCode);
       if (this.#seekCounts.get(key) === count) this.#seek(topic, partition, found);
     } finally {
       this.applyPauses();

@@ -1,5 +1,5 @@
 /** Sees in the requests of a consumer what happens to its place in the group, and tells the program's listeners. */
-import type { RequestEvent, ExchangeWatcher } from '@tidelog/client';
+import type { RequestEvent, RequestListener } from '@tidelog/client';
 import type { Events } from '../events.ts';
 import type { TopicOffsets } from '../producer/transaction.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
@@ -23,7 +23,7 @@ interface Joining {
 
 const rebalanceInProgress = 27;
 
-export class GroupWatcher implements ExchangeWatcher {
+export class GroupWatcher implements RequestListener {
   readonly #options: GroupWatcherOptions;
   #joining: Joining | undefined;
   #joinedSince = 0;
@@ -37,7 +37,7 @@ export class GroupWatcher implements ExchangeWatcher {
     if (api.name === 'JoinGroup') this.#joinedSince ||= sentAt;
   };
 
-  readonly onEnded = (exchange: RequestEvent): void => {
+  readonly onCompleted = (exchange: RequestEvent): void => {
     if (exchange.response === undefined) return;
     switch (exchange.api.name) {
       case 'Fetch':
@@ -57,8 +57,8 @@ export class GroupWatcher implements ExchangeWatcher {
     }
   };
 
-  #onFetched({ nodeId = -1, sentAt = 0, endedAt = 0 }: RequestEvent): void {
-    this.#options.events.emit('consumer.fetch', { numberOfBatches: 0, duration: endedAt - sentAt, nodeId });
+  #onFetched({ nodeId = -1, sentAt = 0, completedAt = 0 }: RequestEvent): void {
+    this.#options.events.emit('consumer.fetch', { numberOfBatches: 0, duration: completedAt - sentAt, nodeId });
   }
 
   #onBeaten({ request, response }: RequestEvent): void {

@@ -2,7 +2,7 @@
  * kafkajs's producer. Below it are producers of the client, one for each `acks` that the program sends with, and one
  * for its transactions.
  */
-import type { Delivery, Kafka, Producer as ClientProducer, Topic } from '@tidelog/client';
+import type { Kafka, RecordMetadata as ClientRecordMetadata, Producer as ClientProducer, Topic } from '@tidelog/client';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import { Events, type Listen } from '../events.ts';
 import { explaining } from '../explain.ts';
@@ -37,7 +37,7 @@ export interface ProducerConfig {
 }
 
 /** What one `send` takes from its message to the client. */
-type SendAll = (topic: string, records: ReturnType<typeof recordOf>[]) => Promise<Delivery[]>;
+type SendAll = (topic: string, records: ReturnType<typeof recordOf>[]) => Promise<ClientRecordMetadata[]>;
 
 /** kafkajs takes records of any size, and leaves it to the brokers to reject them. */
 const maxRequestBytes = 100 * 1024 * 1024;
@@ -118,7 +118,7 @@ export class Producer {
       checkTopicMessages(topicMessages);
       const codec = codecOf(compression);
       return await this.#sendAll(topicMessages, (topic, records) => {
-        producer.compressWith(codec);
+        producer.setCompression(codec);
         return Promise.all(records.map((record) => transaction.send(topic, record)));
       });
     });
@@ -135,7 +135,7 @@ export class Producer {
     const producer = this.#producerFor(this.#connected(), acks);
     const codec = codecOf(compression);
     const sent = await this.#sendAll(batch.topicMessages, (topic, records) => {
-      producer.compressWith(codec);
+      producer.setCompression(codec);
       return producer.send(topic, records);
     });
     return acks === 0 ? [] : sent;
@@ -189,7 +189,7 @@ export class Producer {
     const create = this.#config.allowAutoTopicCreation ?? true;
     let topic = this.#lookups.has(name) ? undefined : cluster.metadata.topic(name);
     if (topic === undefined) {
-      const lookup = this.#lookups.get(name) ?? cluster.topic(name, { create });
+      const lookup = this.#lookups.get(name) ?? cluster.topicMetadata(name, { create });
       this.#lookups.set(name, lookup);
       try {
         topic = await lookup;

@@ -1,5 +1,5 @@
 /** Messages as programs give them to kafkajs, and what it says of where they went. */
-import type { Delivery, PlainRecord } from '@tidelog/client';
+import type { PlainRecord, RecordMetadata as ClientRecordMetadata } from '@tidelog/client';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { CompressionTypes } from '../numbers.ts';
 
@@ -85,8 +85,14 @@ function headerPairs(headers: IHeaders): [string, Buffer | string | null][] {
 }
 
 /** One entry for each partition that was written to. */
-export function metadataOf(records: readonly WrittenRecord[], deliveries: readonly Delivery[]): RecordMetadata[] {
-  const first = new Map<string, { readonly delivery: Delivery; readonly record: WrittenRecord | undefined }>();
+export function metadataOf(
+  records: readonly WrittenRecord[],
+  deliveries: readonly ClientRecordMetadata[],
+): RecordMetadata[] {
+  const first = new Map<
+    string,
+    { readonly delivery: ClientRecordMetadata; readonly record: WrittenRecord | undefined }
+  >();
   for (const [index, delivery] of deliveries.entries()) {
     const key = `${delivery.partition} ${delivery.topic}`;
     const known = first.get(key);

@@ -1,5 +1,5 @@
 /** Groups with what they are behind. All groups of a coordinator are asked for in one request. */
-import { check, to, type Cluster, type Kafka } from '@tidelog/client';
+import { throwIfError, routeTo, type Cluster, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, ListGroups, OffsetFetch, type ResponseOf } from '@tidelog/protocol';
 import type { GroupOffset, GroupSummary, GroupView } from '../views/groups.ts';
@@ -22,8 +22,8 @@ export async function readGroups({ kafka, times }: LagReader, viewer: Sight): Pr
   const isSeen = ({ topic }: TopicPartition): boolean => viewer.sees('TOPIC', topic);
   await cluster.metadata.refreshAll();
   const asked = Array.from(cluster.metadata.image.brokers.keys(), async (nodeId) => {
-    const listed = await cluster.ask(to.broker(nodeId), ListGroups, { statesFilter: [], typesFilter: [] });
-    check(`Broker ${nodeId} cannot list its groups`, listed.errorCode);
+    const listed = await cluster.request(routeTo.broker(nodeId), ListGroups, { statesFilter: [], typesFilter: [] });
+    throwIfError(`Broker ${nodeId} cannot list its groups`, listed.errorCode);
     const groups = listed.groups.filter(({ groupId }) => viewer.sees('GROUP', groupId));
     const committed = await committedOf(cluster, nodeId, groups);
     return groups.map((group) => ({ group, committed: (committed.get(group.groupId) ?? []).filter(isSeen) }));
@@ -83,7 +83,10 @@ export async function readGroup(reader: GroupReader, groupId: string, viewer: Si
 /** What a group has committed. */
 export async function committedBy(cluster: Cluster, groupId: string): Promise<ReadUpTo[]> {
   const groups = [{ groupId, topics: null }];
-  const answer = await cluster.ask(to.group(groupId), OffsetFetch, { groups, requireStable: false });
+  const answer = await cluster.request(routeTo.groupCoordinator(groupId), OffsetFetch, {
+    groups,
+    requireStable: false,
+  });
   return answer.groups.flatMap((one) => offsetsIn(cluster, one));
 }
 
@@ -164,7 +167,7 @@ async function committedOf(
 ): Promise<Map<string, ReadUpTo[]>> {
   if (listed.length === 0) return new Map();
   const groups = listed.map(({ groupId }) => ({ groupId, topics: null }));
-  const answer = await cluster.ask(to.broker(nodeId), OffsetFetch, { groups, requireStable: false });
+  const answer = await cluster.request(routeTo.broker(nodeId), OffsetFetch, { groups, requireStable: false });
   return new Map(answer.groups.map((group) => [group.groupId, offsetsIn(cluster, group)]));
 }
 

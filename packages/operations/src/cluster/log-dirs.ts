@@ -1,5 +1,5 @@
 /** What is on the disks of the brokers that answer. */
-import { to, type Cluster } from '@tidelog/client';
+import { routeTo, type Cluster } from '@tidelog/client';
 import { DescribeLogDirs, ErrorCode, errorName, type ResponseOf } from '@tidelog/protocol';
 import type { LogDirectory } from '../views/cluster.ts';
 import { nameOf } from './offsets.ts';
@@ -86,7 +86,7 @@ async function askAll(cluster: Cluster): Promise<Map<number, readonly Directory[
   const found = new Map<number, readonly Directory[]>();
   const asked = Array.from(cluster.metadata.image.brokers.keys(), async (nodeId) => {
     const options = { requestTimeoutMs: 2000 };
-    const answer = await cluster.send(to.broker(nodeId), DescribeLogDirs, { topics: null }, options);
+    const answer = await cluster.requestOnce(routeTo.broker(nodeId), DescribeLogDirs, { topics: null }, options);
     found.set(nodeId, answer.results);
   });
   await Promise.allSettled(asked);

@@ -1,5 +1,5 @@
 /** Where partitions begin and end, asked of all their leaders at once: one request to each of them. */
-import { to, type Cluster } from '@tidelog/client';
+import { routeTo, type Cluster } from '@tidelog/client';
 import { ErrorCode, ListOffsets } from '@tidelog/protocol';
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 
@@ -40,7 +40,11 @@ export async function answersAt(
       }),
     );
     // A leader that has just changed is found by the next question; this one is not worth waiting for it.
-    const answer = await cluster.send(to.broker(leaderId), ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
+    const answer = await cluster.requestOnce(routeTo.broker(leaderId), ListOffsets, {
+      replicaId: -1,
+      isolationLevel: 0,
+      topics,
+    });
     for (const { name, partitions: answered } of answer.topics) {
       for (const { partitionIndex: partition, errorCode, offset } of answered) {
         if (errorCode === ErrorCode.NONE) found.set(nameOf({ topic: name, partition }), offset);

@@ -1,5 +1,5 @@
 /** Topics as the API shows and makes them. */
-import { check, rejected, to, type Cluster, type Partition, type Topic } from '@tidelog/client';
+import { throwIfError, brokerError, routeTo, type Cluster, type Partition, type Topic } from '@tidelog/client';
 import { must } from '@tidelog/core';
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
 import type { NewTopic, TopicSummary, TopicView } from '../views/topics.ts';
@@ -21,7 +21,7 @@ export async function topicNow(cluster: Cluster, name: string): Promise<Topic> {
   await cluster.metadata.refresh([name]);
   const topic = cluster.metadata.topic(name);
   if (topic !== undefined) return topic;
-  throw rejected(`No topic ${name}`, cluster.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  throw brokerError(`No topic ${name}`, cluster.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 }
 
 /** Rejects when there is no such topic. */
@@ -47,10 +47,14 @@ export async function createTopic(cluster: Cluster, { name, configs = {}, ...wis
   const { partitions: numPartitions = -1, replicationFactor = -1 } = wish;
   const pairs = Object.entries(configs).map(([key, value]) => ({ name: key, value }));
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs: pairs }];
-  const answer = await cluster.ask(to.controller, CreateTopics, { topics, timeoutMs: 10_000, validateOnly: false });
+  const answer = await cluster.request(routeTo.controller, CreateTopics, {
+    topics,
+    timeoutMs: 10_000,
+    validateOnly: false,
+  });
   const result = must(answer.topics[0], 'one topic was asked for');
-  check(`Cannot create topic ${name}`, result.errorCode, result.errorMessage);
-  await cluster.topic(name);
+  throwIfError(`Cannot create topic ${name}`, result.errorCode, result.errorMessage);
+  await cluster.topicMetadata(name);
 }
 
 function summaryOf({ name, isInternal, partitions }: Topic, disks: ReadonlyMap<number, BrokerDisk>): TopicSummary {

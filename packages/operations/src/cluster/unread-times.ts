@@ -2,7 +2,7 @@
  * For how long the first record that a group has not read has been there, by the time that the record itself has. Each
  * is read once and remembered: what is at an offset does not change.
  */
-import { to, type Cluster } from '@tidelog/client';
+import { routeTo, type Cluster } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, Fetch, readBatchHeader } from '@tidelog/protocol';
 import { nameOf } from './offsets.ts';
@@ -53,7 +53,9 @@ export class UnreadTimes {
     // One byte is less than any batch has, and so brings the first one.
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: 1 }];
     const request = { maxWaitMs: 0, minBytes: 0, maxBytes: 1, topics: [{ topic, topicId, partitions }] };
-    const answer = await this.#cluster.send(to.broker(leader.nodeId), Fetch, request, { requestTimeoutMs: 2000 });
+    const answer = await this.#cluster.requestOnce(routeTo.broker(leader.nodeId), Fetch, request, {
+      requestTimeoutMs: 2000,
+    });
     const { errorCode, records } = answer.responses[0]?.partitions[0] ?? {};
     const header = errorCode === ErrorCode.NONE && records ? readBatchHeader(records) : undefined;
     if (header === undefined) return;

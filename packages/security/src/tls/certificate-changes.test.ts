@@ -1,4 +1,4 @@
-import { Kafka, to } from '@tidelog/client';
+import { Kafka, routeTo } from '@tidelog/client';
 import { testAuthority, testNode, testRenewedNode } from '@tidelog/core';
 import { AlterConfigs, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
@@ -26,7 +26,10 @@ test('a running broker takes another certificate, and rejects one that it cannot
   // The legacy request replaces all that is set: the renewed certificate would go with the first key again.
   const configs = [{ name: `${key}.certificate.chain`, value: testRenewedNode.cert }];
   const resources = [{ resourceType: 4, resourceName: '1', configs }];
-  const { responses } = await kafka.cluster.ask(to.any, AlterConfigs, { resources, validateOnly: false });
+  const { responses } = await kafka.cluster.request(routeTo.anyBroker, AlterConfigs, {
+    resources,
+    validateOnly: false,
+  });
   expect(responses).toMatchObject([{ errorCode: ErrorCode.INVALID_CONFIG }]);
   const { serialNumber } = new X509Certificate(testRenewedNode.cert);
   await expect.poll(() => serialOf(cluster.bootstrap), { timeout: 60_000 }).toBe(serialNumber);

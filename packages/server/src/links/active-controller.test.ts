@@ -1,4 +1,4 @@
-import { Kafka, to } from '@tidelog/client';
+import { Kafka, routeTo } from '@tidelog/client';
 import { must } from '@tidelog/core';
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
@@ -20,7 +20,7 @@ test('a request that was forwarded to a controller that fell silent goes to the 
       topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
       timeoutMs,
     };
-    return (await kafka.cluster.send(to.broker(asked), CreateTopics, request)).topics[0]?.errorCode;
+    return (await kafka.cluster.requestOnce(routeTo.broker(asked), CreateTopics, request)).topics[0]?.errorCode;
   };
   // The broker is connected to the controller afterwards: to connect has a short timeout of its own.
   expect(await create('before')).toBe(ErrorCode.NONE);

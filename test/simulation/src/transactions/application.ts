@@ -52,12 +52,12 @@ export class Application {
       random: random.fork(),
     });
     const brokers = nodes.map(({ hostName }) => `${hostName}:9092`);
-    const onEnded = ({ api, sentAt, error }: RequestEvent): void => {
+    const onCompleted = ({ api, sentAt, error }: RequestEvent): void => {
       if (api === InitProducerId && sentAt !== undefined && error !== undefined) this.lostInitAt = scheduler.now;
     };
     this.kafka = new Kafka({
       ...patience,
-      watcher: { onEnded },
+      requestListener: { onCompleted },
       brokers,
       clientId: name,
       world,

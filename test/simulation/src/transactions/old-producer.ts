@@ -4,7 +4,7 @@
  * it asks for the next epoch, so that nothing late is taken for the next transaction's (KIP-360).
  */
 import { Chunks } from '@tidelog/core';
-import { check, KafkaError, rejected, to, type Cluster } from '@tidelog/client';
+import { throwIfError, KafkaError, brokerError, routeTo, type Cluster } from '@tidelog/client';
 import {
   AddPartitionsToTxn,
   buildBatch,
@@ -71,9 +71,9 @@ export class OldProducer {
 
   async #init(): Promise<void> {
     const request = { ...this.#options, ...this.#producer };
-    const target = to.transaction(this.#options.transactionalId);
-    const answer = await this.#cluster.ask(target, InitProducerId, request, { maxVersion: 4 });
-    check('No epoch', answer.errorCode);
+    const target = routeTo.transactionCoordinator(this.#options.transactionalId);
+    const answer = await this.#cluster.request(target, InitProducerId, request, { maxVersion: 4 });
+    throwIfError('No epoch', answer.errorCode);
     this.#producer = { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
     this.#sequences = new Map();
     this.#needsEpoch = false;
@@ -89,15 +89,15 @@ export class OldProducer {
       v3AndBelowProducerEpoch: this.#producer.producerEpoch,
       v3AndBelowTopics: topics,
     };
-    const target = to.transaction(transactionalId);
+    const target = routeTo.transactionCoordinator(transactionalId);
     for (let attempt = 0; ; attempt++) {
-      const answer = await this.#cluster.ask(target, AddPartitionsToTxn, request, { maxVersion: 3 });
+      const answer = await this.#cluster.request(target, AddPartitionsToTxn, request, { maxVersion: 3 });
       const results = answer.resultsByTopicV3AndBelow?.flatMap(({ resultsByPartition }) => resultsByPartition) ?? [];
       const code = results.find(({ partitionErrorCode }) => partitionErrorCode !== ErrorCode.NONE)?.partitionErrorCode;
       if (code === undefined) return;
-      const error = rejected('Cannot add partitions', code);
+      const error = brokerError('Cannot add partitions', code);
       if (!error.retriable || attempt === attempts) throw error;
-      this.#cluster.doubt(target);
+      this.#cluster.invalidate(target);
       await this.#sleep();
     }
   }
@@ -122,9 +122,9 @@ export class OldProducer {
     const topicData = [{ name, partitionData: [{ index, records: Chunks.of(records) }] }];
     const request = { transactionalId, acks: -1, timeoutMs: 5000, topicData };
     const options = { maxVersion: 11, purpose: 'produce' };
-    const target = to.leader(name, index);
-    const answer = await this.#cluster.ask(target, Produce, request, { ...options, retryOn: isPassing });
-    check(
+    const target = routeTo.leader(name, index);
+    const answer = await this.#cluster.request(target, Produce, request, { ...options, retryOn: isPassing });
+    throwIfError(
       `Cannot write to ${key}`,
       answer.responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
     );
@@ -134,8 +134,10 @@ export class OldProducer {
   async #end(committed: boolean): Promise<void> {
     const { transactionalId } = this.#options;
     const request = { transactionalId, ...this.#producer, committed };
-    const answer = await this.#cluster.ask(to.transaction(transactionalId), EndTxn, request, { maxVersion: 4 });
-    check('Cannot end the transaction', answer.errorCode);
+    const answer = await this.#cluster.request(routeTo.transactionCoordinator(transactionalId), EndTxn, request, {
+      maxVersion: 4,
+    });
+    throwIfError('Cannot end the transaction', answer.errorCode);
   }
 
   #sleep(): Promise<void> {
@@ -149,5 +151,5 @@ function isOutdated(error: unknown): boolean {
 }
 
 function isPassing(code: number): boolean {
-  return code !== ErrorCode.NONE && new KafkaError(rejected('', code).code, '').retriable;
+  return code !== ErrorCode.NONE && new KafkaError(brokerError('', code).code, '').retriable;
 }

@@ -3,7 +3,7 @@
  * takes to see that new producer ids follow, whatever happens then. Their state is written into the coordinators' log,
  * which every broker reads when it starts again.
  */
-import { to } from '@tidelog/client';
+import { routeTo } from '@tidelog/client';
 import { TransactionsCore } from '@tidelog/coordinator';
 import { coordinatorPartition, type SeededRandom } from '@tidelog/core';
 import { InitProducerId } from '@tidelog/protocol';
@@ -49,7 +49,7 @@ async function writeStates({ kafka, random }: Application, ids: readonly string[
   const wall = kafka.cluster.world.clock.wall();
   for (const transactionalId of ids) {
     // One that nobody else will be given.
-    const { producerId } = await kafka.cluster.ask(to.any, InitProducerId, {
+    const { producerId } = await kafka.cluster.request(routeTo.anyBroker, InitProducerId, {
       transactionalId: null,
       transactionTimeoutMs,
     });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ClusterImage, type MetadataAnswer } from './cluster-image.ts';
+import { ClusterImage, type MetadataResponse } from './cluster-image.ts';
 
 const brokers = [1, 2, 3].map((nodeId) => ({ nodeId, host: `h${nodeId}`, port: 9092, rack: null }));
 
@@ -8,7 +8,7 @@ interface Leader {
   readonly leaderEpoch: number;
 }
 
-function answer(topics: Readonly<Record<string, readonly Leader[] | number>>, topicId = 'id'): MetadataAnswer {
+function answer(topics: Readonly<Record<string, readonly Leader[] | number>>, topicId = 'id'): MetadataResponse {
   return {
     clusterId: 'c',
     controllerId: 1,
@@ -54,8 +54,8 @@ test('a topic that was deleted and made again starts afresh', () => {
 test('a leader that a response names counts when it is newer', () => {
   const image = new ClusterImage();
   image.update(answer({ t: [{ leaderId: 2, leaderEpoch: 5 }] }));
-  expect(image.learnLeader('t', 0, { leaderId: 3, leaderEpoch: 5 })).toBe(false);
-  expect(image.learnLeader('t', 0, { leaderId: 3, leaderEpoch: 6 })).toBe(true);
+  expect(image.updateLeader('t', 0, { leaderId: 3, leaderEpoch: 5 })).toBe(false);
+  expect(image.updateLeader('t', 0, { leaderId: 3, leaderEpoch: 6 })).toBe(true);
   expect(image.leaderOf('t', 0)?.nodeId).toBe(3);
 });
 

@@ -33,7 +33,7 @@ export interface Topic {
 }
 
 /** The part of a Metadata response that is used; every version decodes to it. */
-export interface MetadataAnswer {
+export interface MetadataResponse {
   readonly clusterId: string | null;
   readonly controllerId: number;
   readonly brokers: readonly Broker[];
@@ -97,7 +97,7 @@ export class ClusterImage {
   }
 
   /** Takes an answer in; with `complete` it names all topics there are, and the others are gone. */
-  update(answer: MetadataAnswer, { complete = false } = {}): void {
+  update(answer: MetadataResponse, { complete = false } = {}): void {
     this.#clusterId = answer.clusterId ?? this.#clusterId;
     this.#controllerId = answer.controllerId;
     // A broker that has just started may know of none.
@@ -109,11 +109,11 @@ export class ClusterImage {
       if (topic.errorCode === 0) this.#learn(topic.name, topic);
       else this.#miss(topic.name, topic.errorCode);
     }
-    if (complete) for (const name of this.#topics.keys()) if (!named.has(name)) this.forget(name);
+    if (complete) for (const name of this.#topics.keys()) if (!named.has(name)) this.removeTopic(name);
   }
 
   /** A leader that a produce or fetch response names (KIP-951). False when it is older than what is known. */
-  learnLeader(topic: string, partition: number, leader: { leaderId: number; leaderEpoch: number }): boolean {
+  updateLeader(topic: string, partition: number, leader: { leaderId: number; leaderEpoch: number }): boolean {
     const known = this.#topics.get(topic);
     const before = known?.partitions[partition];
     if (known === undefined || before === undefined || leader.leaderEpoch <= before.leaderEpoch) return false;
@@ -122,7 +122,7 @@ export class ClusterImage {
   }
 
   /** Addresses that came with such a leader. */
-  learnBrokers(brokers: readonly Broker[]): void {
+  addBrokers(brokers: readonly Broker[]): void {
     if (brokers.length > 0)
       this.#brokers = new Map([...this.#brokers, ...brokers.map((one) => [one.nodeId, one] as const)]);
   }
@@ -135,11 +135,11 @@ export class ClusterImage {
   }
 
   /** Only the addresses that the client was started with are left to ask. */
-  forgetBrokers(): void {
+  clearBrokers(): void {
     this.#brokers = new Map();
   }
 
-  forget(topic: string): void {
+  removeTopic(topic: string): void {
     const known = this.#topics.get(topic);
     if (known !== undefined) this.#names.delete(known.topicId);
     this.#topics.delete(topic);
@@ -174,7 +174,7 @@ export class ClusterImage {
 
   #miss(name: string, errorCode: number): void {
     // Without a leader for a moment: what is known of it is still right.
-    if (errorCode !== leaderNotAvailable) this.forget(name);
+    if (errorCode !== leaderNotAvailable) this.removeTopic(name);
     this.#errors.set(name, errorCode);
   }
 }

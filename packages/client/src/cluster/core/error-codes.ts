@@ -46,6 +46,6 @@ const passing: ReadonlySet<number> = new Set([
  * Whether the cluster is only busy with itself (an election, a coordinator that loads), so that the same question will
  * be answered in a moment. Narrower than "retriable": a topic that does not exist may be there later too.
  */
-export function isPassing(errorCode: number): boolean {
+export function isTransient(errorCode: number): boolean {
   return passing.has(errorCode);
 }

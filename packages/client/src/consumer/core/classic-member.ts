@@ -21,7 +21,13 @@ import {
   type SyncGroup,
 } from '@tidelog/protocol';
 import { assignmentOf, nothing, pairsOf, sizeOf, without, type Assignment } from './assignment.ts';
-import type { Assignor, RawAssignor, PartitionCounts, Subscriber, RawSubscription } from './assignors/assignor.ts';
+import type {
+  Assignor,
+  RawAssignor,
+  PartitionCounts,
+  MemberSubscription,
+  RawSubscription,
+} from './assignors/assignor.ts';
 import {
   retryBackoffMaxMs,
   retryBackoffMs,
@@ -206,8 +212,11 @@ export class ClassicMember {
       rebalanceTimeoutMs,
       protocolType: 'consumer',
       protocols: assignors.map((one) => {
-        if ('share' in one) return { name: one.name, metadata: one.subscription(this.#topics) };
-        return { name: one.name, metadata: subscriptionBytes(subscription, one.remembers ? this.#before : undefined) };
+        if ('assignRaw' in one) return { name: one.name, metadata: one.encodeSubscription(this.#topics) };
+        return {
+          name: one.name,
+          metadata: subscriptionBytes(subscription, one.usesStickyUserData ? this.#before : undefined),
+        };
       }),
     };
     this.#ask({ kind: 'join', request }, out);
@@ -240,14 +249,16 @@ export class ClassicMember {
     // A static leader that came back finds its assignment in force (KIP-814).
     if (joined.skipAssignment) return this.#sync(new Map(), out);
     const assignor = this.#options.assignors.find(({ name }) => name === joined.protocolName);
-    if (assignor !== undefined && 'share' in assignor) {
+    if (assignor !== undefined && 'assignRaw' in assignor) {
       const members = joined.members.map(({ memberId, metadata: subscription }) => ({ memberId, subscription }));
       const topics = [...partitions].flatMap(([name, count]) => (count > 0 ? [name] : []));
       return this.#ask({ kind: 'share', assignor, members, topics }, out);
     }
-    const subscribers = joined.members.map(({ memberId, groupInstanceId: instanceId, metadata }): Subscriber => {
-      return { memberId, instanceId, ...subscriptionIn(metadata, assignor?.remembers) };
-    });
+    const subscribers = joined.members.map(
+      ({ memberId, groupInstanceId: instanceId, metadata }): MemberSubscription => {
+        return { memberId, instanceId, ...subscriptionIn(metadata, assignor?.usesStickyUserData) };
+      },
+    );
     const shares = assignor?.assign(subscribers, partitions) ?? new Map<string, Assignment>();
     this.#sync(new Map(Array.from(shares, ([memberId, share]) => [memberId, assignmentBytes(share)])), out);
   }

@@ -13,15 +13,15 @@ import {
   ProtocolError,
   string,
 } from '@tidelog/protocol';
-import type { Subscriber } from './assignors/assignor.ts';
+import type { MemberSubscription } from './assignors/assignor.ts';
 import { assignmentOf, nothing, type Assignment } from './assignment.ts';
 
 const version = 3;
 const versionBytes = 2;
 
-export type Subscription = Omit<Subscriber, 'memberId' | 'instanceId'>;
+export type Subscription = Omit<MemberSubscription, 'memberId' | 'instanceId'>;
 /** What a member had in a generation. */
-export type Share = Pick<Subscriber, 'owned' | 'generationId'>;
+export type Share = Pick<MemberSubscription, 'owned' | 'generationId'>;
 
 /** What Java's StickyAssignor adds to the subscriptions of its members. */
 const StickyUserData = data('StickyUserData', {

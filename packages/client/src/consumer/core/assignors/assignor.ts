@@ -5,7 +5,7 @@
 import { assignmentOf, type Assignment } from '../assignment.ts';
 
 /** One member as its subscription describes it. */
-export interface Subscriber {
+export interface MemberSubscription {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly topics: readonly string[];
@@ -29,9 +29,9 @@ export interface Assignor {
   readonly name: string;
   readonly protocol: RebalanceProtocol;
   /** `owned` is what an eager member had before it gave that up. Members say it as those of Java's `sticky` do. */
-  readonly remembers?: boolean;
+  readonly usesStickyUserData?: boolean;
   /** By member id; who is missing gets nothing. */
-  assign(subscribers: readonly Subscriber[], partitions: PartitionCounts): ReadonlyMap<string, Assignment>;
+  assign(subscribers: readonly MemberSubscription[], partitions: PartitionCounts): ReadonlyMap<string, Assignment>;
 }
 
 /** An assignor with words of its own: it writes and reads what members say to each other, and may take its time. */
@@ -39,9 +39,9 @@ export interface RawAssignor {
   readonly name: string;
   readonly protocol: 'eager';
   /** What the member that leads is told about this one; it begins as any subscription does, with the topics. */
-  subscription(topics: readonly string[]): Buffer;
+  encodeSubscription(topics: readonly string[]): Buffer;
   /** By member id, what each is told to read. `topics` are those that exist of all that the members want. */
-  share(members: readonly RawSubscription[], topics: readonly string[]): Promise<ReadonlyMap<string, Buffer>>;
+  assignRaw(members: readonly RawSubscription[], topics: readonly string[]): Promise<ReadonlyMap<string, Buffer>>;
 }
 
 export interface RawSubscription {
@@ -53,7 +53,7 @@ export interface RawSubscription {
 export class Shares {
   readonly #pairs = new Map<string, [string, number][]>();
 
-  constructor(subscribers: readonly Subscriber[]) {
+  constructor(subscribers: readonly MemberSubscription[]) {
     for (const { memberId } of subscribers) this.#pairs.set(memberId, []);
   }
 
@@ -67,7 +67,7 @@ export class Shares {
 }
 
 /** In the order of Java's assignors, so that it does not matter who leads: static members first, then by id. */
-export function inOrder(subscribers: readonly Subscriber[]): Subscriber[] {
+export function inOrder(subscribers: readonly MemberSubscription[]): MemberSubscription[] {
   return [...subscribers].sort((a, b) => {
     if (a.instanceId !== null && b.instanceId !== null) return compare(a.instanceId, b.instanceId);
     if (a.instanceId !== null) return -1;
@@ -81,7 +81,7 @@ function compare(a: string, b: string): number {
 }
 
 /** The topics that anybody subscribes to and that exist, by name. */
-export function topicsOf(subscribers: readonly Subscriber[], partitions: PartitionCounts): string[] {
+export function topicsOf(subscribers: readonly MemberSubscription[], partitions: PartitionCounts): string[] {
   const topics = new Set(subscribers.flatMap((subscriber) => subscriber.topics));
   return [...topics].filter((topic) => (partitions.get(topic) ?? 0) > 0).sort();
 }

@@ -1,7 +1,7 @@
 import { array, assert as holds, constantFrom, integer, nat, property, tuple, uniqueArray } from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { assignmentOf, nothing, pairsOf, sizeOf, without, type Assignment } from '../assignment.ts';
-import type { Assignor, Subscriber } from './assignor.ts';
+import type { Assignor, MemberSubscription } from './assignor.ts';
 import { range } from './range.ts';
 import { roundRobin } from './round-robin.ts';
 import { cooperativeSticky, sticky } from './sticky.ts';
@@ -13,7 +13,7 @@ function member(
   topics: readonly string[],
   owned: Assignment = nothing,
   generationId = 1,
-): Subscriber {
+): MemberSubscription {
   return { memberId, instanceId: null, topics, owned, generationId, rackId: null };
 }
 

@@ -4,14 +4,14 @@
  * for one round, so that its owner is done with it before another member gets it (KIP-429).
  */
 import { assignmentOf, pairsOf, without, type Assignment } from '../assignment.ts';
-import { inOrder, topicsOf, type Assignor, type PartitionCounts, type Subscriber } from './assignor.ts';
+import { inOrder, topicsOf, type Assignor, type PartitionCounts, type MemberSubscription } from './assignor.ts';
 
 type Pair = readonly [topic: string, partition: number];
 
 export const sticky: Assignor = {
   name: 'sticky',
   protocol: 'eager',
-  remembers: true,
+  usesStickyUserData: true,
   assign: (subscribers, partitions) =>
     new StickyTarget(subscribers, partitions, ownersOf(subscribers, partitions)).result,
 };
@@ -37,8 +37,11 @@ export const cooperativeSticky: Assignor = {
  * Who has a partition: of several that claim it the one of the latest generation; two of the same generation are
  * wrong.
  */
-function ownersOf(subscribers: readonly Subscriber[], partitions: PartitionCounts): Map<string, Subscriber> {
-  const claims = new Map<string, Subscriber[]>();
+function ownersOf(
+  subscribers: readonly MemberSubscription[],
+  partitions: PartitionCounts,
+): Map<string, MemberSubscription> {
+  const claims = new Map<string, MemberSubscription[]>();
   for (const subscriber of subscribers) {
     for (const [topic, partition] of pairsOf(subscriber.owned)) {
       if (partition >= (partitions.get(topic) ?? 0)) continue;
@@ -49,7 +52,7 @@ function ownersOf(subscribers: readonly Subscriber[], partitions: PartitionCount
       else if (subscriber.generationId === latest) others.push(subscriber);
     }
   }
-  const owners = new Map<string, Subscriber>();
+  const owners = new Map<string, MemberSubscription>();
   for (const [key, [first, second]] of claims) {
     if (first !== undefined && second === undefined) owners.set(key, first);
   }
@@ -66,9 +69,9 @@ class StickyTarget {
   readonly #takersOf = new Map<string, string[]>();
 
   constructor(
-    subscribers: readonly Subscriber[],
+    subscribers: readonly MemberSubscription[],
     partitions: PartitionCounts,
-    owners: ReadonlyMap<string, Subscriber>,
+    owners: ReadonlyMap<string, MemberSubscription>,
   ) {
     const members = inOrder(subscribers);
     for (const { memberId } of members) this.#pairs.set(memberId, []);
