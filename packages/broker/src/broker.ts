@@ -189,7 +189,7 @@ export class Broker {
       identity,
       timings: config.lifecycle,
       offlineLogDirs: () => idsOf(store, ({ offline }) => offline),
-      cordonedLogDirs: () => idsOf(store, ({ cordoned, room }) => cordoned === true || room !== 'ample'),
+      cordonedLogDirs: () => idsOf(store, ({ cordoned, freeSpace }) => cordoned === true || freeSpace !== 'normal'),
       onChange: (state, detail) => this.#onLifecycle(state, detail),
     });
     this.#configure(loader.image);
@@ -270,7 +270,7 @@ export class Broker {
     const effective = this.#effectiveConfig(image);
     store.cleaner.reconfigure(cleanerConfigOf(effective));
     Object.assign(store.producerRules, producerRulesOf(effective));
-    store.logDirs.keepFree(amountsToKeep(effective));
+    store.logDirs.setMinFreeSpace(amountsToKeep(effective));
     const cordoned = effective.get('cordoned.log.dirs')?.value ?? '';
     if (store.logDirs.cordon(cordoned.split(','))) this.#lifecycle?.directoriesChanged();
   }

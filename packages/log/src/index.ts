@@ -25,7 +25,7 @@ export type {
 } from './core/outcomes.ts';
 export type { ProducerEntry } from './core/producer-entry.ts';
 export { Producers } from './core/producers.ts';
-export type { RetentionWait, Withheld } from './core/retention.ts';
+export type { RetentionHold, RetentionHoldStats } from './core/retention.ts';
 export type { AbortedEntry } from './core/transaction-index.ts';
 export type { LogDirectory } from './shared/directory-health.ts';
 export {

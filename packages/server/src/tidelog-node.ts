@@ -76,7 +76,9 @@ export class TidelogNode {
       const parts = await assemble(options, { config, security }, (stop) => stops.add(stop));
       findings = () => [
         ...findingsIn(parts.loader.image.cluster, config.interBrokerListenerName),
-        ...(parts.store.directories().some(({ room }) => room !== 'ample') ? [nearlyFull(config.nodeId)] : []),
+        ...(parts.store.directories().some(({ freeSpace }) => freeSpace !== 'normal')
+          ? [nearlyFull(config.nodeId)]
+          : []),
       ];
       signal?.throwIfAborted();
       const controller = config.isController ? await startController(parts) : undefined;
@@ -156,7 +158,7 @@ async function assemble(
     world,
     logger,
     logDirs: identities.map(({ path, directoryId }) => {
-      return { path, directoryId, onlyByName: !config.logDirs.includes(path) };
+      return { path, directoryId, explicitOnly: !config.logDirs.includes(path) };
     }),
     unreadableDirs: failed.map(({ path, error }) => ({ path, error: error.message })),
     config: logStoreConfig(config),

@@ -96,7 +96,7 @@ export class DelayedFetch {
     this.#looking = false;
     if (this.#isLast || this.#isEnough(result, granted)) return this.#finish(() => this.#options.onDone(result));
     this.#options.reserve(0);
-    for (const { giveBack } of result.results) giveBack?.();
+    for (const { release } of result.results) release?.();
     if (this.#wakePending) this.#schedule();
   }
 

@@ -144,8 +144,8 @@ function finish(
     session: opened.session,
     isIncremental: opened.kind === 'incremental',
   });
-  for (const { partition, records, errorCode, giveBack } of results) {
-    if (giveBack !== undefined) context.onSent(giveBack);
+  for (const { partition, records, errorCode, release } of results) {
+    if (release !== undefined) context.onSent(release);
     if (partition.topic === '' || partition.replica === undefined) continue;
     const counts = metrics.of(partition.topic);
     if (partition.isFollowers && records.byteLength > 0) {

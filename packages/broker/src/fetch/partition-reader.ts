@@ -36,7 +36,7 @@ export interface PartitionResult {
   /** The records were read from a file: there is more than the memory of the newest, and reading twice is dear. */
   readonly isFromDisk: boolean;
   /** For whoever has sent the records: their memory may then be used for others. */
-  readonly giveBack?: (() => void) | undefined;
+  readonly release?: (() => void) | undefined;
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number };
   readonly preferredReadReplica?: number;
   readonly abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] | null;
@@ -94,7 +94,7 @@ export class PartitionReader {
     return outcome.then((late) => {
       if (!replica.isClosed && replica.leaderEpoch === leaderEpoch) return this.#finish(before, replica, late);
       // What was checked holds no more: the log may be gone, or have another leader's history.
-      if (late.kind === 'data') late.giveBack?.();
+      if (late.kind === 'data') late.release?.();
       return this.read(partition, limits);
     });
   }
@@ -194,10 +194,10 @@ export class PartitionReader {
       if (this.isFollower) unfit.onFollowerStuck(replica, this.#reader.replicaId, image);
       return failed(partition, outcome.error);
     }
-    const { records, giveBack } = outcome;
+    const { records, release } = outcome;
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;
-    return this.#withAborted({ ...before, records, isCutShort: isEmpty, isFromDisk, giveBack }, replica);
+    return this.#withAborted({ ...before, records, isCutShort: isEmpty, isFromDisk, release }, replica);
   }
 
   #withAborted(result: PartitionResult, replica: Replica): PartitionResult {

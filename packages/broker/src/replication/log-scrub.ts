@@ -31,7 +31,7 @@ export class LogScrub {
 
   async #step(): Promise<void> {
     for (let log = this.#left.at(-1); log !== undefined && !this.#closed; log = this.#left.at(-1)) {
-      if (await log.checkNext()) return this.#restThenGoOn();
+      if (await log.scrubNext()) return this.#restThenGoOn();
       this.#left.pop();
     }
   }

@@ -20,7 +20,7 @@ async function start(brokers: number): Promise<void> {
   cluster = await TestCluster.start({ brokers, logger: { ...silentLogger, warn: note, info: note } });
   const replicas = Array.from({ length: brokers }, (_, index) => index + 1);
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [replicas] });
-  for (const id of replicas) cluster.broker(id).store.logDirs.keepFree(['10%']);
+  for (const id of replicas) cluster.broker(id).store.logDirs.setMinFreeSpace(['10%']);
 }
 
 /** Of 1000 bytes, of which 100 are to stay free; looked at as a heartbeat does. */

@@ -83,8 +83,8 @@ export class ReplicaFacts implements ReplicaIdentity {
    * so that replicas stay in sync where all disks fill up alike. What is left is for what the cluster itself writes.
    */
   get hasRoom(): boolean {
-    const room = this.#log?.room ?? 'ample';
-    return room === 'ample' || (room === 'scarce' && this.role !== 'leader') || isInternalTopic(this.topic);
+    const room = this.#log?.freeSpace ?? 'normal';
+    return room === 'normal' || (room === 'low' && this.role !== 'leader') || isInternalTopic(this.topic);
   }
 
   /** How far a reader may see: consumers the high watermark or last stable offset, replicas the log's end. */

@@ -126,7 +126,7 @@ export class ReplicaLogs {
     const log = this.#deps.store.get(topic, partition);
     if (log === undefined) return undefined;
     if (log.topicId !== topicId) return this.#setAside(log, `the topic of this name has the id ${topicId}`);
-    const isDamaged = (log.offline ?? log.damage) !== undefined && !this.#offline.has(log.directoryId);
+    const isDamaged = (log.offline ?? log.corruption) !== undefined && !this.#offline.has(log.directoryId);
     if (!isDamaged || !this.#othersHaveAll(image)) return log;
     return this.#setAside(log, 'it is damaged and is fetched again from its leader');
   }
@@ -140,7 +140,7 @@ export class ReplicaLogs {
   #choose({ topic, topicId, partition }: PlacedPartition, assigned: string): void {
     const { store, logger } = this.#deps;
     const fields = { topic, topicId, partition, directoryId: assigned };
-    store.choose(topic, partition, assigned).then(
+    store.resolveDuplicates(topic, partition, assigned).then(
       (paths) => paths.forEach((path) => logger.warn({ ...fields, path }, `a second log is set aside; ${howToRemove}`)),
       (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'a second log could not be set aside'),
     );
@@ -161,7 +161,7 @@ export class ReplicaLogs {
   #setAside({ topic, topicId, partition }: PartitionLog, reason: string): undefined {
     const { store, logger } = this.#deps;
     const fields = { topic, topicId, partition, reason };
-    store.setAside(topic, partition).then(
+    store.markStray(topic, partition).then(
       (path) => logger.warn({ ...fields, path }, `a log is set aside as ${path ?? 'removed'}; ${howToRemove}`),
       (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'a log could not be set aside'),
     );
@@ -171,7 +171,7 @@ export class ReplicaLogs {
 
 /** Disk space, or descriptors, also for what stands in the way: what an operator, or retention, makes again. */
 function isLackOfRoom(error: unknown): boolean {
-  if (error instanceof LogOfflineError && error.isForNow) return true;
+  if (error instanceof LogOfflineError && error.isTransient) return true;
   const cause = error instanceof LogOfflineError ? error.cause : error;
   return cause instanceof DiskError && cause.isLackOfRoom;
 }

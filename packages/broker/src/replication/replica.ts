@@ -96,7 +96,7 @@ export class Replica extends ReplicaFacts {
         onAppended: (logEndOffset) => this.#onAppended(logEndOffset),
         onWritten: () => this.#notify('logEnd'),
         onFailed: (error, detail) => this.#onFailed(error, detail),
-        onDamaged: () => host.onDamaged(this),
+        onCorruption: () => host.onDamaged(this),
       };
     }
   }

@@ -38,7 +38,7 @@ export class UnfitReplicas {
    */
   onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
     const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
-    if (isEligible && replica.log?.damage !== undefined) this.#tell(replica);
+    if (isEligible && replica.log?.corruption !== undefined) this.#tell(replica);
   }
 
   #tell(replica: Replica): void {
@@ -56,7 +56,7 @@ export class UnfitReplicas {
    * not on it. Until then it is reported whenever that could be.
    */
   mustMakeWay(replica: Replica, { isr, replicas, directories }: PartitionImage): boolean {
-    if (replica.log?.damage === undefined) return false;
+    if (replica.log?.corruption === undefined) return false;
     const { localId } = replica;
     const isCountedOn = isr.includes(localId) || directories[replicas.indexOf(localId)] !== DirectoryId.UNFIT;
     if (!isCountedOn && isr.length > 0) return true;
@@ -96,7 +96,7 @@ export class UnfitReplicas {
   onCaughtUp(replica: Replica): void {
     if (this.#toldAt.size === 0) return;
     const { topicId, partition, log } = replica;
-    if (log === undefined || log.damage !== undefined || !this.#toldAt.delete(keyOf(replica))) return;
+    if (log === undefined || log.corruption !== undefined || !this.#toldAt.delete(keyOf(replica))) return;
     this.#anew.delete(keyOf(replica));
     this.#assignments.report({ topicId, partition, directoryId: log.directoryId });
   }
@@ -108,7 +108,7 @@ export class UnfitReplicas {
 }
 
 function soundLogOf({ log }: Replica): Replica['log'] {
-  return (log?.offline ?? log?.damage) === undefined ? log : undefined;
+  return (log?.offline ?? log?.corruption) === undefined ? log : undefined;
 }
 
 function keyOf({ topicId, partition }: ReplicaIdentity): string {

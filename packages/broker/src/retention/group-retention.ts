@@ -6,7 +6,7 @@
  */
 import { coordinatorOf, offsetsTopic } from '@tidelog/coordinator';
 import type { LogFields, Logger, Metrics, Millis } from '@tidelog/core';
-import type { LogStore, PartitionLog, RetentionWait, Withheld } from '@tidelog/log';
+import type { LogStore, PartitionLog, RetentionHold, RetentionHoldStats } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, OffsetFetch } from '@tidelog/protocol';
@@ -148,7 +148,7 @@ export class GroupRetention {
     return connection;
   }
 
-  #waitOf({ topic, topicId, partition }: PartitionLog, waiting: Map<string, Waiting>): RetentionWait | undefined {
+  #waitOf({ topic, topicId, partition }: PartitionLog, waiting: Map<string, Waiting>): RetentionHold | undefined {
     const settings = this.#settingsOf(topic);
     if (settings === undefined) return undefined;
     const isLeader = this.#deps.replicas.getById(topicId, partition)?.role === 'leader';
@@ -158,11 +158,11 @@ export class GroupRetention {
     );
     if (reader === undefined) return undefined;
     const { maxBytes } = settings;
-    const onWithheld = (withheld: Withheld): void => {
+    const onStats = (withheld: RetentionHoldStats): void => {
       this.#countUnread({ topic, partition, group: reader.groupId }, withheld.unreadBytes);
       if (withheld.waitingBytes > 0) addTo(waiting, { topic, reader, maxBytes, bytes: withheld.waitingBytes });
     };
-    return { readUpTo: reader.readUpTo, maxBytes, onWithheld };
+    return { readUpTo: reader.readUpTo, maxBytes, onStats };
   }
 
   #countUnread(fields: LogFields, bytes: number): void {

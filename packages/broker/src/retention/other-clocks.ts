@@ -31,11 +31,11 @@ export interface OtherNodes {
 /** Resolves with whether there is a time to tell old records by: they can wait until there is. Never rejects. */
 export async function judgeClock(aging: LogStore['aging'], others: OtherNodes): Promise<boolean> {
   const { nodeId, image, peers, controller } = others;
-  if (controller === undefined) return aging.isVouchedFor;
-  if (controller.saidBy === 'another node' && aging.isVouchedFor) aging.compare(controller.time);
+  if (controller === undefined) return aging.isTrusted;
+  if (controller.saidBy === 'another node' && aging.isTrusted) aging.compare(controller.time);
   else if (controller.time > 0) aging.startFrom(controller.time);
-  const isInDoubt = !aging.isVouchedFor || aging.leadMs > 0;
-  if (!isInDoubt || image === undefined) return aging.isVouchedFor;
+  const isInDoubt = !aging.isTrusted || aging.leadMs > 0;
+  if (!isInDoubt || image === undefined) return aging.isTrusted;
   const brokers = Array.from(image.cluster.brokers.values(), ({ id }) => id).filter((id) => id !== nodeId);
   const clocks = new Map(await Promise.all(brokers.map(async (id) => [id, await clockOf(peers, id)] as const)));
   if (controller.saidBy === 'another node')

@@ -97,7 +97,7 @@ function producersOf(replicas: Iterable<LocalReplica>): Producers {
   for (const { log, role, topic, partition } of replicas) {
     if (log === undefined) continue;
     count += log.producerCount;
-    const by = role === 'leader' ? log.heldBackBy : undefined;
+    const by = role === 'leader' ? log.oldestOpenTransaction : undefined;
     if (by === undefined) continue;
     const labels = { topic, partition: String(partition), producer_id: String(by.producerId) };
     heldBack.push([labels, by.lastTimestamp]);

@@ -46,8 +46,8 @@ export class CleanPoints {
 
   #text(directory: DirectoryHealth): string {
     const entries: CheckpointEntry[] = [];
-    for (const { identity, lastingOffsets } of this.#of(directory)) {
-      const { cleanPoint } = lastingOffsets;
+    for (const { identity, checkpointOffsets } of this.#of(directory)) {
+      const { cleanPoint } = checkpointOffsets;
       if (cleanPoint === undefined) continue;
       entries.push({ topic: identity.topic, partition: identity.partition, offset: cleanPoint });
     }

@@ -6,7 +6,7 @@
 import type { AbortedEntry } from '../core/transaction-index.ts';
 import { suffixes } from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';
-import { removeIfThere } from '../partition/segment-files.ts';
+import { removeIfExists } from '../partition/segment-files.ts';
 import { Segment } from '../segment/segment.ts';
 
 export interface CleanedBatch {
@@ -74,7 +74,7 @@ export class CleanedSegment {
   /** Removes what there is of it. */
   discard(): void {
     this.segment.close();
-    for (const path of this.segment.paths()) removeIfThere(this.#state, path);
+    for (const path of this.segment.paths()) removeIfExists(this.#state, path);
   }
 
   async #addSlowly(batch: CleanedBatch): Promise<void> {

@@ -2,14 +2,14 @@
 import type { Counter, Labels, Metrics } from '@tidelog/core';
 import type { CleaningResult } from './log-cleaning.ts';
 
-export interface CleanerFacts {
+export interface CleanerMetricSources {
   /** By log directory: logs that are left alone because something in them is damaged. */
   uncleanable(): Iterable<readonly [Labels, number]>;
   /** Milliseconds since a look over all logs has ended. */
   sinceLastRunMs(): number;
 }
 
-export interface CleaningFigures {
+export interface CleaningStats {
   readonly result: CleaningResult;
   readonly tookMs: number;
 }
@@ -22,9 +22,9 @@ export class CleanerMetrics {
   readonly #bytesRead: Counter;
   readonly #bytesWritten: Counter;
   readonly #cleanings: Counter;
-  #last: CleaningFigures | undefined;
+  #last: CleaningStats | undefined;
 
-  constructor(metrics: Metrics, facts: CleanerFacts) {
+  constructor(metrics: Metrics, facts: CleanerMetricSources) {
     const gauge = (name: string, help: string, read: () => number): void => metrics.gaugeOf({ name, help }, read);
     metrics.gaugeOf(
       {
@@ -79,7 +79,7 @@ export class CleanerMetrics {
     this.#bytesWritten.add(bytesWritten);
   }
 
-  onCleaned(figures: CleaningFigures): void {
+  onCleaned(figures: CleaningStats): void {
     this.#last = figures;
     this.#cleanings.add(1);
   }

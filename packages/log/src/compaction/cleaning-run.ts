@@ -5,7 +5,7 @@
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { CleanerConfig } from './cleaner-config.ts';
-import type { Pacer } from './pacer.ts';
+import type { Throttler } from './pacer.ts';
 
 /** The log was closed, deleted, truncated, or has another leader: the cleaning was given up. */
 export class CleaningInterrupted extends Error {
@@ -14,16 +14,19 @@ export class CleaningInterrupted extends Error {
 
 export class CleaningRun {
   readonly state: LogState;
-  readonly pacer: Pacer;
+  readonly throttler: Throttler;
   readonly config: CleanerConfig;
   bytesRead = 0;
   bytesWritten = 0;
   readonly #truncations: number;
   readonly #leaderEpoch: number;
 
-  constructor(state: LogState, { pacer, config }: { readonly pacer: Pacer; readonly config: CleanerConfig }) {
+  constructor(
+    state: LogState,
+    { throttler, config }: { readonly throttler: Throttler; readonly config: CleanerConfig },
+  ) {
     this.state = state;
-    this.pacer = pacer;
+    this.throttler = throttler;
     this.config = config;
     this.#truncations = state.truncations;
     this.#leaderEpoch = state.epochs.latest;
@@ -38,7 +41,7 @@ export class CleaningRun {
 
   /** Whether what was cleaned is still what the log holds. */
   get isIntact(): boolean {
-    return !this.state.gone && this.state.truncations === this.#truncations;
+    return !this.state.closed && this.state.truncations === this.#truncations;
   }
 
   /** How these segments are read: counted, paced, and given up where that has to be. */
@@ -51,28 +54,28 @@ export class CleaningRun {
       bufferBytes: this.config.ioBufferBytes,
       onRead: async (bytes) => {
         this.bytesRead += bytes;
-        await this.pacer.onBytes(bytes);
+        await this.throttler.onBytes(bytes);
         this.check(segments);
       },
-      afterBatch: () => (this.pacer.isDue ? this.pause(segments) : undefined),
+      afterBatch: () => (this.throttler.shouldYield ? this.pause(segments) : undefined),
     };
   }
 
   async onWritten(bytes: number, segments: readonly Segment[]): Promise<void> {
     this.bytesWritten += bytes;
-    await this.pacer.onBytes(bytes);
+    await this.throttler.onBytes(bytes);
     this.check(segments);
   }
 
   async pause(segments: readonly Segment[]): Promise<void> {
-    await this.pacer.pause();
+    await this.throttler.pause();
     this.check(segments);
   }
 
   #reasonToStop(segments: readonly Segment[]): string | undefined {
-    const { state, pacer } = this;
-    if (pacer.stopped) return 'the cleaner stops';
-    if (state.gone || state.offline !== undefined) return 'the log is gone';
+    const { state, throttler } = this;
+    if (throttler.stopped) return 'the cleaner stops';
+    if (state.closed || state.offline !== undefined) return 'the log is gone';
     if (state.truncations !== this.#truncations) return 'the log was truncated';
     if (state.epochs.latest !== this.#leaderEpoch) return 'the leader has changed';
     const at = state.segments.indexOf(segments[0] as Segment);

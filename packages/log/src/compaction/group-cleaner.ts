@@ -6,13 +6,18 @@
 import { Chunks } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
-import { decideFate, hasPassedHorizon, type BatchFate, type LastOfProducer } from '../core/compaction/batch-fate.ts';
+import {
+  decideBatchRetention,
+  hasPassedHorizon,
+  type BatchRetention,
+  type LastRecord,
+} from '../core/compaction/batch-fate.ts';
 import type { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import type { KeyMap } from '../core/compaction/key-map.ts';
 import { keptPayload, rebuildBatch } from '../core/compaction/rebuild-batch.ts';
 import { RecordFilter } from '../core/compaction/record-filter.ts';
 import type { Segment } from '../segment/segment.ts';
-import { packed, payloadOf } from './batch-payload.ts';
+import { compressPayload, payloadOf } from './batch-payload.ts';
 import type { CleanedSegment } from './cleaned-segment.ts';
 import type { CleaningRun } from './cleaning-run.ts';
 import { recordsPerStep } from './map-builder.ts';
@@ -24,7 +29,7 @@ export interface GroupSource {
   readonly endOffset: number;
   readonly map: KeyMap;
   readonly transactions: CleanedTransactions;
-  readonly lasts: ReadonlyMap<number, LastOfProducer>;
+  readonly lastRecords: ReadonlyMap<number, LastRecord>;
   /** What has grown old by now may go; the same for the whole cleaning. */
   readonly wallNow: number;
   /** For tombstones that are first seen clean now. */
@@ -66,22 +71,22 @@ export class GroupCleaner {
 
   #onBatch(batch: SourceBatch): Done {
     const { header } = batch;
-    const { map, lasts, endOffset, wallNow } = this.#source;
+    const { map, lastRecords, endOffset, wallNow } = this.#source;
     const isRemovable = this.#isRemovable(batch);
     if (header.baseOffset > map.latestOffset) return this.#copy(batch);
-    const fate = decideFate(
+    const retention = decideBatchRetention(
       header,
       {
         isRemovable,
         isLastOfGroup: header.nextOffset >= endOffset,
-        lastOfProducer: header.hasProducerId ? lasts.get(header.producerId) : undefined,
+        lastOfProducer: header.hasProducerId ? lastRecords.get(header.producerId) : undefined,
       },
       wallNow,
     );
-    if (header.recordCount === 0) return fate.keepEmpty ? this.#copy(batch) : undefined;
-    if (fate.records === 'drop') return fate.keepEmpty ? this.#empty(batch) : undefined;
-    if (fate.records === 'keep') return this.#keep(batch, fate);
-    return this.#filter(batch, fate);
+    if (header.recordCount === 0) return retention.keepEmpty ? this.#copy(batch) : undefined;
+    if (retention.records === 'drop') return retention.keepEmpty ? this.#empty(batch) : undefined;
+    if (retention.records === 'keep') return this.#keep(batch, retention);
+    return this.#filter(batch, retention);
   }
 
   #isRemovable({ header, bytes }: SourceBatch): boolean {
@@ -91,9 +96,9 @@ export class GroupCleaner {
     if (!header.isTransactional) return false;
     const type = header.recordCount === 0 ? undefined : readMarker(Chunks.of(bytes), 0, header)?.type;
     if (type === undefined && header.recordCount > 0) return false;
-    const fate = transactions.onMarker(header, type);
-    if (fate.aborted !== undefined) this.#target.addAborted(fate.aborted);
-    return fate.isRemovable;
+    const retention = transactions.onMarker(header, type);
+    if (retention.aborted !== undefined) this.#target.addAborted(retention.aborted);
+    return retention.isRemovable;
   }
 
   #copy({ header, bytes }: SourceBatch): Done {
@@ -110,7 +115,7 @@ export class GroupCleaner {
   }
 
   /** A marker that may go later; every other control batch stays as it is. */
-  #keep(batch: SourceBatch, { needsHorizon }: BatchFate): Done {
+  #keep(batch: SourceBatch, { needsHorizon }: BatchRetention): Done {
     const { header } = batch;
     if (!needsHorizon || header.hasDeleteHorizon) return this.#copy(batch);
     const payload = payloadOf(batch);
@@ -126,20 +131,21 @@ export class GroupCleaner {
     return Buffer.isBuffer(payload) ? write(payload) : payload.then(write);
   }
 
-  #filter(batch: SourceBatch, fate: BatchFate): Done {
+  #filter(batch: SourceBatch, retention: BatchRetention): Done {
     const payload = payloadOf(batch);
     if (!Buffer.isBuffer(payload) || payload.length > this.#run.config.ioBufferBytes / 8) {
-      return this.#filterSlowly(batch, fate, payload);
+      return this.#filterSlowly(batch, retention, payload);
     }
     const filter = this.#filterOf(batch.header, payload);
     filter.run(Infinity);
-    return this.#finish(batch, fate, filter);
+    return this.#finish(batch, retention, filter);
   }
 
-  async #filterSlowly(batch: SourceBatch, fate: BatchFate, payload: Buffer | Promise<Buffer>): Promise<void> {
+  async #filterSlowly(batch: SourceBatch, retention: BatchRetention, payload: Buffer | Promise<Buffer>): Promise<void> {
     const filter = this.#filterOf(batch.header, await payload);
-    while (!filter.run(recordsPerStep)) if (this.#run.pacer.isDue) await this.#run.pause(this.#source.segments);
-    await this.#finish(batch, fate, filter);
+    while (!filter.run(recordsPerStep))
+      if (this.#run.throttler.shouldYield) await this.#run.pause(this.#source.segments);
+    await this.#finish(batch, retention, filter);
   }
 
   #filterOf(header: BatchHeader, payload: Buffer): RecordFilter {
@@ -147,7 +153,7 @@ export class GroupCleaner {
     return new RecordFilter(payload, header, { map, dropTombstones: hasPassedHorizon(header, wallNow) });
   }
 
-  #finish(batch: SourceBatch, { keepEmpty }: BatchFate, filter: RecordFilter): Done {
+  #finish(batch: SourceBatch, { keepEmpty }: BatchRetention, filter: RecordFilter): Done {
     const { header } = batch;
     if (filter.kept === 0) return keepEmpty ? this.#empty(batch) : undefined;
     const horizon = filter.keptTombstones && !header.hasDeleteHorizon ? this.#source.deleteHorizon : undefined;
@@ -160,7 +166,7 @@ export class GroupCleaner {
     const { header, bytes } = batch;
     const { horizon, kept, maxTimestamp } = filtered;
     const rebase = horizon === undefined ? undefined : { from: header.baseTimestamp, to: horizon };
-    const records = packed(keptPayload(filtered, rebase), header);
+    const records = compressPayload(keptPayload(filtered, rebase), header);
     const write = (body: Buffer): Done => {
       const rebuilt = { head: bytes, header, records: body, recordCount: kept, maxTimestamp, horizon };
       return this.#target.add({ bytes: rebuildBatch(rebuilt), lastOffset: header.lastOffset, maxTimestamp });

@@ -79,7 +79,7 @@ test('a log whose owner has not spoken since the start is left alone', async () 
 test('a truncation in the middle ends the cleaning and leaves no file behind', async () => {
   const { fixture, log } = await filled();
   const cleaning = fixture.store.cleaner.cleanFilthiest();
-  await fixture.world.breathe();
+  await fixture.world.flushMicrotasks();
   await fixture.world.run(log.truncateTo(10));
   expect(await fixture.world.run(cleaning)).toBe(false);
   expect(fixture.world.disk.list('/data/t-0').filter((name) => /cleaned|swap/.test(name))).toEqual([]);
@@ -105,7 +105,7 @@ test('damage in what was clean already is told, and not copied into a segment th
   fixture.world.disk.flipBit(path, { position: sizeInBytes - 7, bit: 1 });
   put(fixture, log, 20);
   expect(await clean(fixture)).toBe(false);
-  expect(log.damage).toMatchObject({ path });
+  expect(log.corruption).toMatchObject({ path });
 });
 
 test('a rate that is set while it runs holds from then on', async () => {

@@ -8,17 +8,17 @@
 import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
-import { DamagedBatchError, noteDamage } from '../partition/log-damage.ts';
+import { CorruptLogError, reportCorruption } from '../partition/log-damage.ts';
 import { lastStableOffsetOf } from '../partition/log-facts.ts';
 import type { LogState } from '../partition/log-state.ts';
-import { offlineBecause, type DirectoryHealth } from '../shared/directory-health.ts';
+import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { CleanPoints } from './clean-points.ts';
 import { defaultCleanerConfig, type CleanerConfig } from './cleaner-config.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';
 import { CleaningInterrupted, CleaningRun } from './cleaning-run.ts';
 import { cleanLog } from './log-cleaning.ts';
-import { Pacer } from './pacer.ts';
+import { Throttler } from './pacer.ts';
 
 export interface LogCleanerOptions {
   readonly world: World;
@@ -37,12 +37,12 @@ export class LogCleaner {
   readonly points: CleanPoints;
   readonly #options: LogCleanerOptions;
   #config: CleanerConfig;
-  readonly #pacer: Pacer;
+  readonly #throttler: Throttler;
   readonly #metrics: CleanerMetrics;
   /** Logs that a cleaning has failed for since the last rest. */
   #failed = new Set<LogState>();
   #lastRun: number;
-  #underWay: Promise<void> | undefined;
+  #running: Promise<void> | undefined;
 
   /** Made by LogStore only. */
   constructor(options: LogCleanerOptions) {
@@ -50,7 +50,7 @@ export class LogCleaner {
     this.#options = options;
     this.#config = { ...defaultCleanerConfig, ...options.config };
     this.points = new CleanPoints(world.disk, logs);
-    this.#pacer = new Pacer(world, this.#config.ioMaxBytesPerSecond);
+    this.#throttler = new Throttler(world, this.#config.ioMaxBytesPerSecond);
     this.#lastRun = world.clock.monotonic();
     this.#metrics = new CleanerMetrics(metrics, {
       uncleanable: () => countUncleanable(logs()),
@@ -61,18 +61,18 @@ export class LogCleaner {
   /** What is under way keeps its settings, but for the rate. */
   reconfigure(config: Partial<Omit<CleanerConfig, 'enabled'>>): void {
     this.#config = { ...this.#config, ...config };
-    this.#pacer.setRate(this.#config.ioMaxBytesPerSecond);
+    this.#throttler.setRate(this.#config.ioMaxBytesPerSecond);
   }
 
   /** Begins to look over the logs again and again; once. Does nothing where log.cleaner.enable is false. */
   start(): void {
-    if (this.#config.enabled) this.#underWay ??= this.#loop();
+    if (this.#config.enabled) this.#running ??= this.#loop();
   }
 
   /** Gives up what is under way, and resolves when nothing is touched any more. */
   async stop(): Promise<void> {
-    this.#pacer.stop();
-    await this.#underWay;
+    this.#throttler.stop();
+    await this.#running;
   }
 
   /** Cleans the log that needs it most; false when none is due, or it could not be cleaned. */
@@ -83,11 +83,11 @@ export class LogCleaner {
 
   async #loop(): Promise<void> {
     const { logger } = this.#options;
-    while (!this.#pacer.stopped) {
-      await this.#pacer.sleep(this.#config.backoffMs);
+    while (!this.#throttler.stopped) {
+      await this.#throttler.sleep(this.#config.backoffMs);
       this.#failed = new Set();
       try {
-        while (!this.#pacer.stopped && (await this.#cleanNext()));
+        while (!this.#throttler.stopped && (await this.#cleanNext()));
       } catch (error) {
         logger.error({ err: error }, 'the cleaner failed and tries again');
       }
@@ -104,7 +104,7 @@ export class LogCleaner {
 
   async #choose(): Promise<Candidate | undefined> {
     const { world } = this.#options;
-    this.#pacer.onTurn();
+    this.#throttler.startSlice();
     let best: Candidate | undefined;
     let maxDirtyRatio = 0;
     let maxOverdueMs = 0;
@@ -115,7 +115,7 @@ export class LogCleaner {
       if (plan.cleanableBytes > 0 && plan.dirtyRatio > maxDirtyRatio) maxDirtyRatio = plan.dirtyRatio;
       if (plan.overdueMs > maxOverdueMs) maxOverdueMs = plan.overdueMs;
       if (isDue(plan, state.config) && (best === undefined || isFilthier(plan, best.plan))) best = { state, plan };
-      if (this.#pacer.isDue) await this.#pacer.pause();
+      if (this.#throttler.shouldYield) await this.#throttler.pause();
     }
     this.#metrics.maxDirtyRatio = maxDirtyRatio;
     this.#metrics.maxOverdueMs = maxOverdueMs;
@@ -129,7 +129,7 @@ export class LogCleaner {
     // Choosing may have taken a while: what is true now counts.
     const plan = planOf(state);
     if (plan === undefined || plan.cleanableBytes === 0) return false;
-    const run = new CleaningRun(state, { pacer: this.#pacer, config: this.#config });
+    const run = new CleaningRun(state, { throttler: this.#throttler, config: this.#config });
     const start = world.clock.monotonic();
     try {
       const result = await cleanLog(run, plan);
@@ -150,16 +150,16 @@ export class LogCleaner {
 
   #onFailed(state: LogState, error: unknown): void {
     const { logger } = this.#options;
-    if (error instanceof CleaningInterrupted || state.gone) {
+    if (error instanceof CleaningInterrupted || state.closed) {
       logger.debug({ log: state.name, reason: String(error) }, 'compaction was interrupted');
     } else if (error instanceof LogOfflineError || error instanceof ProtocolError) {
       state.uncleanable = error.message;
       logger.error({ log: state.name }, `the log is not compacted any more: ${error.message}`);
-      if (error instanceof DamagedBatchError) noteDamage(state, error);
+      if (error instanceof CorruptLogError) reportCorruption(state, error);
     } else if (error instanceof DiskError && (error.isLackOfRoom || error.code === 'ENOENT')) {
       logger.warn({ log: state.name, path: error.path, code: error.code }, 'the log could not be compacted now');
     } else if (error instanceof DiskError) {
-      state.directory.takeOffline(offlineBecause(error, 'compacting'));
+      state.directory.takeOffline(toOfflineError(error, 'compacting'));
     } else {
       state.uncleanable = String(error);
       throw error;
@@ -168,9 +168,9 @@ export class LogCleaner {
 }
 
 function isCleanable(state: LogState): boolean {
-  const { config, configured, gone, offline, uncleanable, producers } = state;
+  const { config, configured, closed, offline, uncleanable, producers } = state;
   if (producers.isLost) return false;
-  return config.cleanupPolicy.includes('compact') && configured && !gone && !(offline ?? uncleanable);
+  return config.cleanupPolicy.includes('compact') && configured && !closed && !(offline ?? uncleanable);
 }
 
 /** Undefined where a file that has to be looked at cannot be read; whoever serves the log will notice. */

@@ -2,7 +2,7 @@
  * One cleaning of one log: builds the map of keys over the dirty part, rewrites every segment from the log's start to
  * where the map came, group by group, and says where the next cleaning begins.
  */
-import { lastsOfProducers } from '../core/compaction/batch-fate.ts';
+import { lastRecordsOfProducers } from '../core/compaction/batch-fate.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import { groupSegments } from '../core/compaction/segment-groups.ts';
@@ -38,7 +38,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
   const { state, config } = run;
   const all = state.segments.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
   const aborted = abortedIn(state, plan.firstUncleanableOffset);
-  run.pacer.onTurn();
+  run.throttler.startSlice();
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
   // A restart from older checkpoints would miss what goes now: the marker of a transaction that a snapshot has as open,
   // or a tombstone below the log start, whose key is not in the map.
@@ -50,7 +50,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
     map,
     wallNow: state.context.aging.now(),
     transactions: new CleanedTransactions(aborted),
-    lasts: lastsOfProducers(state.producers.entries()),
+    lastRecords: lastRecordsOfProducers(state.producers.entries()),
     deleteHorizon: Math.min(state.context.world.clock.wall() + state.config.deleteRetentionMs, horizonMax),
   };
   const buffer = Buffer.allocUnsafe(config.ioBufferBytes);
@@ -77,7 +77,7 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
     await cleaned.finish(segments.at(-1)?.modifiedAt ?? first.modifiedAt);
     run.check(segments);
   } catch (error) {
-    if (state.gone) cleaned.segment.close();
+    if (state.closed) cleaned.segment.close();
     else cleaned.discard();
     throw error;
   }

@@ -9,7 +9,7 @@ import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts'
 import { KeyCollector } from '../core/compaction/key-collector.ts';
 import { KeyMap } from '../core/compaction/key-map.ts';
 import type { AbortedEntry } from '../core/transaction-index.ts';
-import { soundPositionBefore } from '../segment/segment-place.ts';
+import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import type { Segment } from '../segment/segment.ts';
 import { payloadOf } from './batch-payload.ts';
 import type { CleaningRun } from './cleaning-run.ts';
@@ -46,7 +46,7 @@ export class MapBuilder {
     const { firstDirtyOffset, firstUncleanableOffset } = this.#plan;
     const dirty = this.#segments.slice(this.#firstDirty());
     for (const segment of dirty) {
-      const from = segment.baseOffset < firstDirtyOffset ? await soundPositionBefore(segment, firstDirtyOffset) : 0;
+      const from = segment.baseOffset < firstDirtyOffset ? await verifiedPositionBefore(segment, firstDirtyOffset) : 0;
       const onBatch = (batch: SourceBatch): boolean | Promise<boolean> => this.#onBatch(batch);
       if (!(await readBatches(segment, { ...this.#run.reader(this.#segments), from, onBatch }))) return this.#map;
     }
@@ -86,7 +86,7 @@ export class MapBuilder {
       const collected = collector.run(recordsPerStep);
       if (collected === 'full') return false;
       if (collected === 'done') return this.#onSeen(header.lastOffset);
-      if (this.#run.pacer.isDue) await this.#run.pause(this.#segments);
+      if (this.#run.throttler.shouldYield) await this.#run.pause(this.#segments);
     }
   }
 

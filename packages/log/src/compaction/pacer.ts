@@ -9,16 +9,16 @@ const sliceMs = 2;
 /** Bytes ahead of the rate are let run up to this many milliseconds' worth. */
 const aheadMsMax = 20;
 
-export class Pacer {
+export class Throttler {
   readonly #world: World;
   /** Infinity for no limit. */
   #bytesPerSecond: number;
   #sliceEnd = 0;
   /** When all bytes so far are paid for. */
-  #paidAt = 0;
-  #rest: { readonly timer: Timer; readonly resolve: () => void } | undefined;
+  #throttledUntil = 0;
+  #currentSleep: { readonly timer: Timer; readonly resolve: () => void } | undefined;
   /** The rest is one for bytes beyond the rate. */
-  #isPaying = false;
+  #isThrottled = false;
   #stopped = false;
 
   constructor(world: World, bytesPerSecond: number) {
@@ -30,8 +30,8 @@ export class Pacer {
   setRate(bytesPerSecond: number): void {
     if (bytesPerSecond === this.#bytesPerSecond) return;
     this.#bytesPerSecond = bytesPerSecond;
-    this.#paidAt = 0;
-    if (this.#isPaying) this.#endRest();
+    this.#throttledUntil = 0;
+    if (this.#isThrottled) this.#wakeUp();
   }
 
   get stopped(): boolean {
@@ -39,49 +39,49 @@ export class Pacer {
   }
 
   /** The loop has just had its turn. */
-  onTurn(): void {
+  startSlice(): void {
     this.#sliceEnd = this.#world.clock.monotonic() + sliceMs;
   }
 
   /** Whether this slice is over: pause before going on. */
-  get isDue(): boolean {
+  get shouldYield(): boolean {
     return this.#world.clock.monotonic() >= this.#sliceEnd;
   }
 
   /** Gives everybody else a turn. */
   async pause(): Promise<void> {
     await this.sleep(0);
-    this.onTurn();
+    this.startSlice();
   }
 
   /** Takes note of bytes that were read or written, and waits while that was too many. */
   async onBytes(bytes: number): Promise<void> {
-    this.onTurn();
+    this.startSlice();
     if (this.#bytesPerSecond === Infinity || this.#stopped) return;
     const now = this.#world.clock.monotonic();
-    this.#paidAt = Math.max(this.#paidAt, now) + (bytes * 1000) / this.#bytesPerSecond;
-    if (this.#paidAt - now <= aheadMsMax) return;
-    this.#isPaying = true;
-    await this.sleep(this.#paidAt - now);
-    this.#isPaying = false;
-    this.onTurn();
+    this.#throttledUntil = Math.max(this.#throttledUntil, now) + (bytes * 1000) / this.#bytesPerSecond;
+    if (this.#throttledUntil - now <= aheadMsMax) return;
+    this.#isThrottled = true;
+    await this.sleep(this.#throttledUntil - now);
+    this.#isThrottled = false;
+    this.startSlice();
   }
 
   /** Rests; `stop` ends it. One rest at a time. */
   sleep(ms: number): Promise<void> {
     if (this.#stopped) return Promise.resolve();
     return new Promise((resolve) => {
-      this.#rest = { timer: this.#world.timers.after(ms, resolve), resolve };
+      this.#currentSleep = { timer: this.#world.timers.after(ms, resolve), resolve };
     });
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#endRest();
+    this.#wakeUp();
   }
 
-  #endRest(): void {
-    this.#rest?.timer.cancel();
-    this.#rest?.resolve();
+  #wakeUp(): void {
+    this.#currentSleep?.timer.cancel();
+    this.#currentSleep?.resolve();
   }
 }

@@ -9,20 +9,20 @@
  */
 import { DiskError, must } from '@tidelog/core';
 import { suffixes } from '../core/segment-names.ts';
-import { offlineBecause } from '../shared/directory-health.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogState } from '../partition/log-state.ts';
-import { removeIfThere, removeLater, removeSnapshots, renameSegment } from '../partition/segment-files.ts';
+import { removeIfExists, removeLater, removeSnapshots, renameSegment } from '../partition/segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 
 /** Throws DiskError; when that happens between the first step and the end of the third the log is offline. */
 export async function replaceSegments(state: LogState, old: readonly Segment[], fresh: Segment): Promise<void> {
   const at = state.segments.indexOf(must(old[0]));
   prepareSwap(state, fresh);
-  const doomed = swap(state, old, fresh);
+  const toRemove = swap(state, old, fresh);
   state.segments = state.segments.toSpliced(at, old.length, fresh);
   const merged = new Set(old.slice(1).map(({ baseOffset }) => baseOffset));
   if (merged.size > 0) removeSnapshots(state, (offset) => merged.has(offset));
-  removeLater(state, doomed, state.config.fileDeleteDelayMs);
+  removeLater(state, toRemove, state.config.fileDeleteDelayMs);
   await state.context.world.disk.syncDirectory(state.path);
 }
 
@@ -31,9 +31,9 @@ function prepareSwap(state: LogState, fresh: Segment): void {
   try {
     renameSegment(state, fresh, { suffix: suffixes.swap, logFirst: false });
   } catch (error) {
-    for (const path of fresh.paths()) removeIfThere(state, path);
-    fresh.becomeSuffixed(suffixes.cleaned);
-    for (const path of fresh.paths()) removeIfThere(state, path);
+    for (const path of fresh.paths()) removeIfExists(state, path);
+    fresh.setSuffix(suffixes.cleaned);
+    for (const path of fresh.paths()) removeIfExists(state, path);
     throw error;
   }
 }
@@ -41,13 +41,13 @@ function prepareSwap(state: LogState, fresh: Segment): void {
 /** Steps 2 and 3; answers the old files. In between only a restart knows which files are the log's. */
 function swap(state: LogState, old: readonly Segment[], fresh: Segment): string[] {
   try {
-    const doomed = old.flatMap((segment) =>
+    const toRemove = old.flatMap((segment) =>
       renameSegment(state, segment, { suffix: suffixes.deleted, logFirst: true }),
     );
     renameSegment(state, fresh, { suffix: '', logFirst: true });
-    return doomed;
+    return toRemove;
   } catch (error) {
-    if (error instanceof DiskError) state.fail(offlineBecause(error, 'replacing compacted segments of'));
+    if (error instanceof DiskError) state.fail(toOfflineError(error, 'replacing compacted segments of'));
     throw error;
   }
 }

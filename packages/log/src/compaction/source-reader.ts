@@ -7,7 +7,7 @@
  */
 import { Chunks } from '@tidelog/core';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
-import { damagedAt, type DamagedBatchError } from '../partition/log-damage.ts';
+import { corruptionAt, type CorruptLogError } from '../partition/log-damage.ts';
 import type { Segment } from '../segment/segment.ts';
 
 export interface SourceBatch {
@@ -47,27 +47,28 @@ export async function readBatches(segment: Segment, read: SourceRead): Promise<b
       needed = header.sizeInBytes;
       checkHeader(segment, header, start + at);
       if (at + needed > buffer.length) break;
-      if (!verifyCrc(whole, at, header)) throw damaged(segment, start + at, 'has a wrong checksum');
-      const goOn = read.onBatch({ header, bytes: buffer.subarray(at, at + needed) });
-      if (!(goOn === true || goOn === false ? goOn : await goOn)) return false;
+      if (!verifyCrc(whole, at, header)) throw corruptBatch(segment, start + at, 'has a wrong checksum');
+      const shouldContinue = read.onBatch({ header, bytes: buffer.subarray(at, at + needed) });
+      if (!(shouldContinue === true || shouldContinue === false ? shouldContinue : await shouldContinue)) return false;
       at += needed;
       const pause = read.afterBatch();
       if (pause !== undefined) await pause;
     }
-    if (at === 0 && (buffer.length < wanted || start + wanted >= size)) throw damaged(segment, start, 'is cut off');
+    if (at === 0 && (buffer.length < wanted || start + wanted >= size))
+      throw corruptBatch(segment, start, 'is cut off');
     length = at === 0 ? Math.max(read.bufferBytes, needed, length * 2) : read.bufferBytes;
     position += at;
   }
   return true;
 }
 
-function damaged(segment: Segment, position: number, problem: string): DamagedBatchError {
-  return damagedAt(segment.path, position, `the batch there ${problem}`);
+function corruptBatch(segment: Segment, position: number, problem: string): CorruptLogError {
+  return corruptionAt(segment.path, position, `the batch there ${problem}`);
 }
 
 function checkHeader(segment: Segment, header: BatchHeader, position: number): void {
   const { magic, batchLength, lastOffsetDelta, baseOffset } = header;
   if (magic !== 2 || batchLength < 49 || lastOffsetDelta < 0 || baseOffset < segment.baseOffset) {
-    throw damaged(segment, position, 'has a header that none can have');
+    throw corruptBatch(segment, position, 'has a header that none can have');
   }
 }

@@ -20,16 +20,16 @@ export interface Clocks {
 export class AgingTime {
   /** What the time was, and when; undefined before anything is known. */
   #known: { readonly time: Millis; readonly at: Millis } | undefined;
-  #isVouchedFor = false;
+  #isTrusted = false;
 
   /** An earlier process, another node or an operator has vouched for this time, or nobody can. */
-  get isVouchedFor(): boolean {
-    return this.#isVouchedFor;
+  get isTrusted(): boolean {
+    return this.#isTrusted;
   }
 
   /** What the time was when the last process stopped; the latest one counts. */
   resume(time: Millis, { monotonic }: Clocks): void {
-    this.#isVouchedFor = true;
+    this.#isTrusted = true;
     if (this.#known === undefined || time > this.#known.time) this.#known = { time, at: monotonic };
   }
 
@@ -45,18 +45,18 @@ export class AgingTime {
 
   /** The wall clock is right, also where a later time was believed before. */
   confirm({ wall, monotonic }: Clocks): void {
-    this.#isVouchedFor = true;
+    this.#isTrusted = true;
     this.#known = { time: wall, at: monotonic };
   }
 
   /** There is nothing else to go by. */
-  believe(): void {
-    this.#isVouchedFor = true;
+  trust(): void {
+    this.#isTrusted = true;
   }
 
   /** Another node, or the past, knows an earlier time, which counts where there is nothing else to go by. */
-  doubt(otherWall: Millis, { monotonic }: Clocks): void {
-    if (!this.#isVouchedFor) this.#known = { time: otherWall, at: monotonic };
+  adoptIfUntrusted(otherWall: Millis, { monotonic }: Clocks): void {
+    if (!this.#isTrusted) this.#known = { time: otherWall, at: monotonic };
   }
 
   /** Whether two clocks say the same, as far as this is concerned. */

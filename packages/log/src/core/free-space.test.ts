@@ -1,45 +1,45 @@
 import { expect, test } from 'vitest';
-import { bytesToKeep, bytesUntilLess, nextRoom, type Room } from './free-space.ts';
+import { minFreeBytes, bytesUntilNextLevel, nextFreeSpaceLevel, type FreeSpaceLevel } from './free-space.ts';
 
 test('of what is to stay free the least counts: a share of a small disk, bytes of a large one', () => {
   const amounts = ['1%', '1000'];
-  expect(bytesToKeep(amounts, 20_000)).toBe(200);
-  expect(bytesToKeep(amounts, 1_000_000)).toBe(1000);
-  expect(bytesToKeep(['0'], 1_000_000)).toBe(0);
-  expect(bytesToKeep([], 1_000_000)).toBe(0);
+  expect(minFreeBytes(amounts, 20_000)).toBe(200);
+  expect(minFreeBytes(amounts, 1_000_000)).toBe(1000);
+  expect(minFreeBytes(['0'], 1_000_000)).toBe(0);
+  expect(minFreeBytes([], 1_000_000)).toBe(0);
 });
 
 test('room ends and comes back at different amounts', () => {
   const seen: string[] = [];
-  let room: Room = 'ample';
+  let level: FreeSpaceLevel = 'normal';
   for (const free of [101, 100, 99, 140, 150, 99, 49, 74, 75, 149, 150, 10, 150]) {
-    room = nextRoom(room, { free, keep: 100 });
-    seen.push(`${free} ${room}`);
+    level = nextFreeSpaceLevel(level, { free, keep: 100 });
+    seen.push(`${free} ${level}`);
   }
   expect(seen).toEqual([
-    '101 ample',
-    '100 ample',
-    '99 scarce',
-    '140 scarce',
-    '150 ample',
-    '99 scarce',
-    '49 spent',
-    '74 spent',
-    '75 scarce',
-    '149 scarce',
-    '150 ample',
-    '10 spent',
-    '150 ample',
+    '101 normal',
+    '100 normal',
+    '99 low',
+    '140 low',
+    '150 normal',
+    '99 low',
+    '49 critical',
+    '74 critical',
+    '75 low',
+    '149 low',
+    '150 normal',
+    '10 critical',
+    '150 normal',
   ]);
 });
 
 test('where nothing is to stay free, a full disk has room until a write fails', () => {
-  expect(nextRoom('ample', { free: 0, keep: 0 })).toBe('ample');
-  expect(bytesUntilLess('ample', { free: 0, keep: 0 })).toBe(Infinity);
+  expect(nextFreeSpaceLevel('normal', { free: 0, keep: 0 })).toBe('normal');
+  expect(bytesUntilNextLevel('normal', { free: 0, keep: 0 })).toBe(Infinity);
 });
 
 test('until the next limit nobody has to look at the disk', () => {
-  expect(bytesUntilLess('ample', { free: 150, keep: 100 })).toBe(50);
-  expect(bytesUntilLess('scarce', { free: 90, keep: 100 })).toBe(40);
-  expect(bytesUntilLess('spent', { free: 10, keep: 100 })).toBe(Infinity);
+  expect(bytesUntilNextLevel('normal', { free: 150, keep: 100 })).toBe(50);
+  expect(bytesUntilNextLevel('low', { free: 90, keep: 100 })).toBe(40);
+  expect(bytesUntilNextLevel('critical', { free: 10, keep: 100 })).toBe(Infinity);
 });

@@ -1,8 +1,8 @@
 import { must, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { LruList, type Used } from './lru-list.ts';
+import { LruList, type LruNode } from './lru-list.ts';
 
-interface Item extends Used<Item> {
+interface Item extends LruNode<Item> {
   readonly id: number;
 }
 

@@ -6,12 +6,12 @@
  */
 
 /** Its neighbors are the order's to write; both are undefined while it is in none. */
-export interface Used<T> {
+export interface LruNode<T> {
   older: T | undefined;
   newer: T | undefined;
 }
 
-export class LruList<T extends Used<T>> {
+export class LruList<T extends LruNode<T>> {
   #oldest: T | undefined;
   #newest: T | undefined;
 

@@ -87,7 +87,7 @@ export interface ReadData {
   readonly logStartOffset: number;
   readonly fromMemory: boolean;
   /** For a reader who is done with the records: their memory may then be used for others. */
-  readonly giveBack?: (() => void) | undefined;
+  readonly release?: (() => void) | undefined;
 }
 
 export type ReadOutcome =
@@ -104,7 +104,7 @@ export interface LogObserver {
   /** Accepted but unwritten appends are lost: logEndOffset is the last value reported by onWritten or onAppended. */
   onFailed(error: ErrorCode, detail: string): void;
   /** Somebody came upon bytes that are not what was written: what is sound is still served. */
-  onDamaged?(detail: string): void;
+  onCorruption?(detail: string): void;
 }
 
 export interface AbortedTransaction {

@@ -38,7 +38,7 @@ export class ProducerHistory {
   }
 
   /** The newest change by a batch that reaches to or beyond the offset, which is taken out. */
-  takeBack(offset: number): ProducerChange | undefined {
+  popChange(offset: number): ProducerChange | undefined {
     const last = this.#changes.length > this.#forgotten ? this.#changes.at(-1) : undefined;
     return last !== undefined && last.lastOffset >= offset ? this.#changes.pop() : undefined;
   }

@@ -56,7 +56,7 @@ export class Producers {
   /** The one that was asked for last is the last. */
   readonly #verifications = new Map<number, Verification>();
   /** As they were at the last `expire`, which would have forgotten them by their timestamps. */
-  #silent = new Set<ProducerEntry>();
+  #expiryCandidates = new Set<ProducerEntry>();
   /** By first offset, ascending. */
   #open: OpenTransaction[] = [];
   /** Ended, but the high watermark has not passed the marker; by first offset, ascending. */
@@ -166,7 +166,7 @@ export class Producers {
     this.#lastChange = offset - 1;
     this.#lost ||= !this.#history.reaches(offset);
     if (this.#lost) return;
-    for (let last = this.#history.takeBack(offset); last !== undefined; last = this.#history.takeBack(offset)) {
+    for (let last = this.#history.popChange(offset); last !== undefined; last = this.#history.popChange(offset)) {
       if (last.before === undefined) this.#entries.delete(last.producerId);
       else this.#entries.set(last.producerId, last.before);
     }
@@ -199,12 +199,12 @@ export class Producers {
    * older than that is not silent: whoever has written since the last call stays.
    */
   expire(wallNow: number, expirationMs: number): void {
-    const before = this.#silent;
-    this.#silent = new Set();
+    const before = this.#expiryCandidates;
+    this.#expiryCandidates = new Set();
     for (const entry of this.#entries.values()) {
       if (entry.currentTxnFirstOffset >= 0 || wallNow - entry.lastTimestamp < expirationMs) continue;
       if (before.has(entry)) this.#entries.delete(entry.producerId);
-      else this.#silent.add(entry);
+      else this.#expiryCandidates.add(entry);
     }
     for (const [producerId, verification] of this.#verifications) {
       if (wallNow - verification.startedAt >= expirationMs) this.#verifications.delete(producerId);

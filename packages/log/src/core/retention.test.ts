@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { defaultLogConfig } from './log-config.ts';
-import { planRetention, type RetentionWait } from './retention.ts';
+import { planRetention, type RetentionHold } from './retention.ts';
 
 /** Five segments of ten records and 100 bytes each, and an active one; all of them are old. */
-function plan(wait?: RetentionWait, logStartOffset = 0): object {
+function plan(hold?: RetentionHold, logStartOffset = 0): object {
   const segments = [0, 10, 20, 30, 40, 50].map((baseOffset) => {
     return { baseOffset, sizeInBytes: baseOffset === 50 ? 0 : 100, largestTimestamp: 0, modifiedAt: 0 };
   });
@@ -11,7 +11,7 @@ function plan(wait?: RetentionWait, logStartOffset = 0): object {
   const { count, waitingBytes, unreadBytes } = planRetention(state, {
     config: { ...defaultLogConfig, retentionMs: 1000 },
     wallNow: 5000,
-    wait,
+    hold,
   });
   return { count, waitingBytes, unreadBytes };
 }

@@ -22,16 +22,16 @@ export interface RetentionState {
 }
 
 /** For readers that time and size wait for. */
-export interface RetentionWait {
+export interface RetentionHold {
   /** They have seen everything below. */
   readonly readUpTo: number;
   /** The most that is kept for them alone. */
   readonly maxBytes: number;
   /** Told with each run. */
-  readonly onWithheld?: (withheld: Withheld) => void;
+  readonly onStats?: (stats: RetentionHoldStats) => void;
 }
 
-export interface Withheld {
+export interface RetentionHoldStats {
   /** Kept for readers alone. */
   readonly waitingBytes: number;
   /** Deleted although they have yet to see it: it was more than is kept for them. */
@@ -40,7 +40,7 @@ export interface Withheld {
 
 export type RetentionReason = 'log start' | 'retention.ms' | 'retention.bytes';
 
-export interface RetentionPlan extends Withheld {
+export interface RetentionPlan extends RetentionHoldStats {
   /** How many of the oldest segments go. */
   readonly count: number;
   /** Why the last of them goes, and with it whatever the log still had: those before may lie below its start. */
@@ -50,22 +50,22 @@ export interface RetentionPlan extends Withheld {
 export interface RetentionRules {
   readonly config: LogConfig;
   readonly wallNow: number;
-  readonly wait?: RetentionWait | undefined;
+  readonly hold?: RetentionHold | undefined;
 }
 
-export function planRetention(state: RetentionState, { config, wallNow, wait }: RetentionRules): RetentionPlan {
+export function planRetention(state: RetentionState, { config, wallNow, hold }: RetentionRules): RetentionPlan {
   const reasons = reasonsOf(state, config, wallNow);
   const { segments, logEndOffset } = state;
   const bytesOf = (from: number, to: number): number =>
     segments.slice(from, to).reduce((sum, segment) => sum + segment.sizeInBytes, 0);
   const isSeen = (index: number): boolean =>
-    wait === undefined ||
+    hold === undefined ||
     reasons[index] === 'log start' ||
-    (segments[index + 1]?.baseOffset ?? logEndOffset) <= wait.readUpTo;
+    (segments[index + 1]?.baseOffset ?? logEndOffset) <= hold.readUpTo;
   let seen = 0;
   while (seen < reasons.length && isSeen(seen)) seen++;
   let count = seen;
-  while (bytesOf(count, reasons.length) > (wait?.maxBytes ?? 0)) count++;
+  while (bytesOf(count, reasons.length) > (hold?.maxBytes ?? 0)) count++;
   return {
     count,
     reason: reasons[count - 1],

@@ -21,7 +21,7 @@ async function read({ world }: LogFixture, log: PartitionLog, offset: number): P
   const outcome: ReadOutcome = await world.run(Promise.resolve(log.read(options)));
   if (outcome.kind !== 'data') return outcome.kind;
   const found = `${outcome.firstOffset} ${outcome.records.toBuffer().includes('changed') ? 'changed' : 'as it was'}`;
-  outcome.giveBack?.();
+  outcome.release?.();
   return found;
 }
 
@@ -69,7 +69,7 @@ test('nothing is read ahead for a reader that has asked for more already', async
     return undefined;
   };
   // Each is sent after the next one was read: only behind the last one there is something to read ahead.
-  for (const outcome of outcomes) if (outcome.kind === 'data') outcome.giveBack?.();
+  for (const outcome of outcomes) if (outcome.kind === 'data') outcome.release?.();
   await readAt(3 * batchesInARead);
   expect(reads).toBe(1);
 });

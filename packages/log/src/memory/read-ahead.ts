@@ -12,7 +12,7 @@ import type { Millis, Timer, World } from '@tidelog/core';
 import type { Segment } from '../segment/segment.ts';
 
 /** Who does not come back in this time does something else. */
-const keptMs: Millis = 5000;
+const expiryMs: Millis = 5000;
 const earlyMax = 64;
 
 /** Bytes of a segment, from the position on that a batch begins at. */
@@ -25,7 +25,7 @@ export interface AheadRead {
 /** What was read, and the buffer that it was read into where that one may be used again. */
 export interface FileBytes {
   readonly bytes: Buffer;
-  readonly lent: Buffer | undefined;
+  readonly pooled: Buffer | undefined;
 }
 
 interface Waiting extends AheadRead {
@@ -84,7 +84,7 @@ export class ReadAhead {
     this.#waiting.push({ ...of, position, length, bytes, since: this.#world.clock.monotonic() });
     this.#bytes += length;
     while (this.#bytes > this.#maxBytes) this.#dropOldest();
-    this.#timer ??= this.#world.timers.after(keptMs, () => this.#dropStale());
+    this.#timer ??= this.#world.timers.after(expiryMs, () => this.#dropStale());
   }
 
   close(): void {
@@ -105,9 +105,9 @@ export class ReadAhead {
   }
 
   #dropStale(): void {
-    const staleBefore = this.#world.clock.monotonic() - keptMs;
+    const staleBefore = this.#world.clock.monotonic() - expiryMs;
     while ((this.#waiting[0]?.since ?? Infinity) <= staleBefore) this.#dropOldest();
     const isIdle = this.#waiting.length === 0;
-    this.#timer = isIdle ? undefined : this.#world.timers.after(keptMs, () => this.#dropStale());
+    this.#timer = isIdle ? undefined : this.#world.timers.after(expiryMs, () => this.#dropStale());
   }
 }

@@ -20,7 +20,7 @@ test('memory of file reads is used again when it was given back, and never befor
     const given = await read(offset);
     expect(given.records.toBuffer().includes(`${offset % 10}`.repeat(1000))).toBe(true);
     used.add(memoryOf(given));
-    given.giveBack?.();
+    given.release?.();
   }
   // One on its way to the reader, one that is read ahead meanwhile.
   expect(used.size).toBeLessThan(4);

@@ -8,12 +8,12 @@
 import type { Millis, Timer, World } from '@tidelog/core';
 
 /** Below this a new one costs little. */
-const worthKeeping = 256 * 1024;
+const minPooledBytes = 256 * 1024;
 const roundedTo = 64 * 1024;
 /** Unused for so long: nobody reads files any more. */
-const keptMs: Millis = 5000;
+const idleTimeoutMs: Millis = 5000;
 
-export class ReadBuffers {
+export class ReadBufferPool {
   readonly #timers: World['timers'];
   readonly #maxBytes: number;
   #free: Buffer[] = [];
@@ -27,8 +27,8 @@ export class ReadBuffers {
   }
 
   /** One of at least that length, and not much more; undefined where it would not be worth it. */
-  lend(length: number): Buffer | undefined {
-    if (length < worthKeeping) return undefined;
+  acquire(length: number): Buffer | undefined {
+    if (length < minPooledBytes) return undefined;
     this.#isUsed = true;
     const index = this.#free.findIndex((buffer) => buffer.length >= length && buffer.length <= 2 * length);
     const [buffer] = index < 0 ? [] : this.#free.splice(index, 1);
@@ -38,11 +38,11 @@ export class ReadBuffers {
   }
 
   /** Nobody reads what is in it any more. */
-  giveBack(buffer: Buffer): void {
+  release(buffer: Buffer): void {
     if (this.#freeBytes + buffer.length > this.#maxBytes) return;
     this.#free.push(buffer);
     this.#freeBytes += buffer.length;
-    this.#timer ??= this.#timers.after(keptMs, () => this.#review());
+    this.#timer ??= this.#timers.after(idleTimeoutMs, () => this.#review());
   }
 
   close(): void {
@@ -55,6 +55,6 @@ export class ReadBuffers {
     this.#timer = undefined;
     if (!this.#isUsed) return this.close();
     this.#isUsed = false;
-    this.#timer = this.#timers.after(keptMs, () => this.#review());
+    this.#timer = this.#timers.after(idleTimeoutMs, () => this.#review());
   }
 }

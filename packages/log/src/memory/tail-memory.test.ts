@@ -32,7 +32,7 @@ test('the memory of a tail is used again for what is appended later', async () =
     const newest = await read(i);
     expect(newest).toMatchObject({ fromMemory: true, firstOffset: i });
     used.add(memoryOf(newest));
-    newest.giveBack?.();
+    newest.release?.();
   }
   expect(used.size).toBeLessThan(12);
 });
@@ -42,10 +42,10 @@ test('what a reader has not given back stays as it was read', async () => {
   const kept = await read(4);
   const before = Buffer.from(kept.records.toBuffer());
   const again = await read(4);
-  again.giveBack?.();
+  again.release?.();
   for (let i = 5; i < 60; i++) {
     put(i);
-    (await read(i)).giveBack?.();
+    (await read(i)).release?.();
   }
   expect((await read(4)).fromMemory).toBe(false);
   expect(kept.records.toBuffer().equals(before)).toBe(true);

@@ -37,7 +37,7 @@ export class Block {
   constructor(bytes: Chunks, memory?: Buffer) {
     this.bytes = bytes;
     this.memory = memory;
-    this.heldBytes = memory?.length ?? bytesBehind(bytes);
+    this.heldBytes = memory?.length ?? backingBytes(bytes);
   }
 }
 
@@ -57,9 +57,9 @@ export class TailMemory {
   keep(records: Chunks, newest?: Block, sharedMaxBytes = sharedBytesMax): Block {
     const size = records.byteLength;
     if (size >= largeBytes) {
-      const asTheyCame = new Block(records);
-      asTheyCame.usedBytes = size;
-      return asTheyCame;
+      const uncopied = new Block(records);
+      uncopied.usedBytes = size;
+      return uncopied;
     }
     const isSmall = size < smallBytes;
     const { memory } = newest ?? {};
@@ -102,7 +102,7 @@ function copyInto(block: Block, memory: Buffer, records: Chunks): Block {
 }
 
 /** The buffers that the pieces are in, in full. */
-function bytesBehind({ pieces }: Chunks): number {
+function backingBytes({ pieces }: Chunks): number {
   let bytes = 0;
   for (const buffer of new Set(pieces.map((piece) => piece.buffer))) bytes += buffer.byteLength;
   return bytes;

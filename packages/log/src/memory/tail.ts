@@ -6,7 +6,7 @@
  */
 import { Chunks } from '@tidelog/core';
 import type { AdmittedBatch } from '../core/admission.ts';
-import { LruList, type Used } from '../core/lru-list.ts';
+import { LruList, type LruNode } from '../core/lru-list.ts';
 import { largeBytes, TailMemory, type Block } from './tail-memory.ts';
 
 /** Of the budget, what may lie ready for the next appends. */
@@ -32,7 +32,7 @@ export interface Appended {
 }
 
 /** One append: a small object, since there may be hundreds of thousands. */
-interface Kept {
+interface TailEntry {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly block: Block;
@@ -54,7 +54,7 @@ export interface TailData {
   readonly records: Chunks;
   readonly firstOffset: number;
   /** For a reader who is done with the records: their memory may then be used for others. */
-  readonly giveBack?: () => void;
+  readonly release?: () => void;
 }
 
 export class TailBudget {
@@ -97,11 +97,11 @@ export class TailBudget {
   }
 }
 
-export class Tail implements Used<Tail> {
+export class Tail implements LruNode<Tail> {
   older: Tail | undefined;
   newer: Tail | undefined;
   readonly #budget: TailBudget;
-  #kept: (Kept | undefined)[] = [];
+  #kept: (TailEntry | undefined)[] = [];
   /** Entries before it are gone; their slots are cut off now and then. */
   #start = 0;
   #heldBytes = 0;
@@ -157,7 +157,7 @@ export class Tail implements Used<Tail> {
       return { records: Chunks.empty, firstOffset: offset };
     }
     let left = Math.max(maxBytes, range.firstBatchLength);
-    const taken = new Taken();
+    const taken = new ReadResultBuilder();
     left -= taken.add(kept, range.start, Math.min(left, range.length));
     for (index++; left > 0; index++) {
       const next = this.#kept[index];
@@ -175,8 +175,9 @@ export class Tail implements Used<Tail> {
    * follows would else stand behind a gap, and readers take gaps for records that were compacted away.
    */
   truncateTo(offset: number): void {
-    const cut = this.#kept[this.#find(offset)];
-    if (cut !== undefined && cut.firstOffset < offset && cut.lastOffset >= offset) return this.clear();
+    const straddling = this.#kept[this.#find(offset)];
+    if (straddling !== undefined && straddling.firstOffset < offset && straddling.lastOffset >= offset)
+      return this.clear();
     for (
       let last = this.#kept.at(-1);
       this.#kept.length > this.#start && last !== undefined;
@@ -228,7 +229,7 @@ export class Tail implements Used<Tail> {
     return low;
   }
 
-  #release({ block }: Kept): void {
+  #release({ block }: TailEntry): void {
     if (--block.appends > 0) return;
     this.#heldBytes -= block.heldBytes;
     this.#budget.shrink(block.heldBytes);
@@ -237,21 +238,21 @@ export class Tail implements Used<Tail> {
 }
 
 /** What a reader is given: a piece for each run of appends that stand one behind the other in a block. */
-class Taken {
+class ReadResultBuilder {
   readonly #pieces: Buffer[] = [];
-  readonly #lent: Block[] = [];
+  readonly #pinned: Block[] = [];
   #block: Block | undefined;
   #start = 0;
   #end = 0;
 
   /** Part of an append; gives how long it is. */
-  add({ block, position }: Kept, start: number, length: number): number {
+  add({ block, position }: TailEntry, start: number, length: number): number {
     const from = position + start;
     if (block !== this.#block || from !== this.#end) {
       this.#endPiece();
       if (block !== this.#block) {
         block.readers++;
-        this.#lent.push(block);
+        this.#pinned.push(block);
       }
       this.#block = block;
       this.#start = from;
@@ -260,12 +261,12 @@ class Taken {
     return length;
   }
 
-  end(): { readonly records: Chunks; readonly giveBack: () => void } {
+  end(): { readonly records: Chunks; readonly release: () => void } {
     this.#endPiece();
-    const giveBack = (): void => {
-      for (const block of this.#lent) block.readers--;
+    const release = (): void => {
+      for (const block of this.#pinned) block.readers--;
     };
-    return { records: Chunks.from(this.#pieces), giveBack };
+    return { records: Chunks.from(this.#pieces), release };
   }
 
   #endPiece(): void {
@@ -276,7 +277,7 @@ class Taken {
 
 /** Where in one append the batch that holds the offset begins, and how much from there on lies below `upTo`. */
 function rangeOf(
-  kept: Kept,
+  kept: TailEntry,
   offset: number,
   upTo: number,
 ): { start: number; length: number; firstBatchLength: number; firstOffset: number } {

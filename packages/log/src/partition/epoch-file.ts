@@ -12,7 +12,7 @@ interface EpochFileOwner {
   readonly path: string;
   readonly context: LogContext;
   readonly epochs: LeaderEpochs;
-  readonly gone: boolean;
+  readonly closed: boolean;
 }
 
 export class EpochFile {
@@ -53,7 +53,7 @@ export class EpochFile {
   /** Makes the last write durable; true when there was one, so that the directory has to be synced too. */
   async sync(): Promise<boolean> {
     // The name may be another log's by now.
-    if (this.#state.gone) return false;
+    if (this.#state.closed) return false;
     this.writeIfChanged();
     if (!this.#unsynced) return false;
     // It may be written again meanwhile.

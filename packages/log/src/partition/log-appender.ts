@@ -35,7 +35,7 @@ export class LogAppender {
   append(records: Chunks, options: AppendOptions): AppendOutcome {
     const { offline, context } = this.#state;
     if (offline !== undefined) return reject(ErrorCode.KAFKA_STORAGE_ERROR, offline.message);
-    if (this.#state.gone) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
+    if (this.#state.closed) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
     if (this.#state.producers.isLost) {
       return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'after a truncation the producers are being read from the log');
     }
@@ -62,7 +62,7 @@ export class LogAppender {
     if (checked.kind === 'rejected') return checked;
     const { header } = checked;
     const marker = readMarker(checked.records, 0, header);
-    const known = header.hasProducerId ? this.#askProducers(header, marker, options) : undefined;
+    const known = header.hasProducerId ? this.#validateProducer(header, marker, options) : undefined;
     if (known !== undefined) return known;
     const { next } = this.#state.offsets;
     this.#rollFor(next, {
@@ -83,7 +83,7 @@ export class LogAppender {
   }
 
   /** A repetition's answer, or a rejection; undefined when the batch may be appended. */
-  #askProducers(
+  #validateProducer(
     header: BatchHeader,
     marker: TransactionMarker | undefined,
     options: AppendOptions,

@@ -7,7 +7,7 @@ import { LogFixture } from '../testing/log-fixture.ts';
 const path = '/data/t-0/00000000000000000000.log';
 
 /** Six batches of which the fourth has changed on the disk between a clean stop and the next start. */
-async function damaged(position = 'value'): Promise<{ fixture: LogFixture; log: PartitionLog; at: number }> {
+async function corruptedLog(position = 'value'): Promise<{ fixture: LogFixture; log: PartitionLog; at: number }> {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const first = fixture.log();
   const ends = [0];
@@ -26,11 +26,11 @@ function read({ world }: LogFixture, log: PartitionLog, offset: number): Promise
 }
 
 test('a damaged batch is an error that says where it is; what is before and behind it is served', async () => {
-  const { fixture, log, at } = await damaged();
-  log.observer = { ...fixture.observer(), onDamaged: (detail) => fixture.events.push(detail) };
+  const { fixture, log, at } = await corruptedLog();
+  log.observer = { ...fixture.observer(), onCorruption: (detail) => fixture.events.push(detail) };
   const before = await read(fixture, log, 0);
   expect(before.kind === 'data' && before.records.byteLength).toBe(at);
-  expect(log.damage).toBeUndefined();
+  expect(log.corruption).toBeUndefined();
   expect(await read(fixture, log, 3)).toMatchObject({ kind: 'error' });
   expect(fixture.events.at(-1)).toBe(
     `${path} is damaged at byte ${at}: the checksum of the batch at offset 3 is wrong`,
@@ -41,22 +41,22 @@ test('a damaged batch is an error that says where it is; what is before and behi
 });
 
 test('a damaged length is no end of the log', async () => {
-  const { fixture, log } = await damaged('length');
+  const { fixture, log } = await corruptedLog('length');
   expect(await read(fixture, log, 3)).toMatchObject({ kind: 'error' });
   expect(log.offline).toBeUndefined();
 });
 
 test('what nobody reads is checked too', async () => {
-  const { fixture, log, at } = await damaged();
-  while (await fixture.world.run(log.checkNext()));
-  expect(log.damage).toMatchObject({ path, position: at });
+  const { fixture, log, at } = await corruptedLog();
+  while (await fixture.world.run(log.scrubNext()));
+  expect(log.corruption).toMatchObject({ path, position: at });
 });
 
 test('a sound log is checked once', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   fixture.put(fixture.log(), ['value']);
   const log = await fixture.restart();
-  expect(await fixture.world.run(log.checkNext())).toBe(true);
-  expect(await fixture.world.run(log.checkNext())).toBe(false);
-  expect(log.damage).toBeUndefined();
+  expect(await fixture.world.run(log.scrubNext())).toBe(true);
+  expect(await fixture.world.run(log.scrubNext())).toBe(false);
+  expect(log.corruption).toBeUndefined();
 });

@@ -9,18 +9,18 @@ import type { LogState } from './log-state.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
 import type { Segment } from '../segment/segment.ts';
 
-export class DamagedBatchError extends LogOfflineError {}
+export class CorruptLogError extends LogOfflineError {}
 
-export function damagedAt(path: string, position: number, problem: string): DamagedBatchError {
-  return new DamagedBatchError(`${path} is damaged at byte ${position}: ${problem}`, { path, position });
+export function corruptionAt(path: string, position: number, problem: string): CorruptLogError {
+  return new CorruptLogError(`${path} is damaged at byte ${position}: ${problem}`, { path, position });
 }
 
-export function noteDamage(state: LogState, error: DamagedBatchError): void {
+export function reportCorruption(state: LogState, error: CorruptLogError): void {
   const { path, position } = error;
-  const isKnown = state.damage?.path === path && state.damage.position === position;
-  state.damage = error;
+  const isKnown = state.corruption?.path === path && state.corruption.position === position;
+  state.corruption = error;
   if (!isKnown) state.context.logger.error({ log: state.name, path, position }, error.message);
-  state.onDamage?.(error);
+  state.onCorruption?.(error);
 }
 
 /** What the transaction index of a segment has. Throws DiskError, and DamagedBatchError. */
@@ -28,8 +28,8 @@ export function abortedOf(state: LogState, segment: Segment): readonly AbortedEn
   const entries = segment.transactions.entries();
   if (entries !== 'damaged') return entries;
   const path = segment.pathOf(suffixes.txnIndex);
-  const error = new DamagedBatchError(`${path} is damaged: it does not say which transactions were aborted`, { path });
-  noteDamage(state, error);
+  const error = new CorruptLogError(`${path} is damaged: it does not say which transactions were aborted`, { path });
+  reportCorruption(state, error);
   throw error;
 }
 
@@ -37,16 +37,16 @@ export function abortedOf(state: LogState, segment: Segment): readonly AbortedEn
 const stepBytes = 1024 * 1024;
 
 /** Checks the next bytes that were in a file when the log was opened; false when there are none left. */
-export async function checkNext(state: LogState): Promise<boolean> {
-  if (state.gone || state.offline !== undefined || state.damage !== undefined) return false;
+export async function scrubNext(state: LogState): Promise<boolean> {
+  if (state.closed || state.offline !== undefined || state.corruption !== undefined) return false;
   const { truncations, segments } = state;
   const segment = segments.find(({ checked }) => checked.next !== undefined);
   const from = segment?.checked.next;
   if (segment === undefined || from === undefined) return false;
   const until = ({ position }: { readonly position: number }): boolean => position >= from + stepBytes;
   const { end, problem } = await scanSegment(segment, { from, checkCrc: true, until });
-  if (state.gone || state.truncations !== truncations || !state.segments.includes(segment)) return true;
+  if (state.closed || state.truncations !== truncations || !state.segments.includes(segment)) return true;
   segment.checked.add(from, end);
-  if (problem !== undefined) noteDamage(state, damagedAt(segment.path, end, problem));
+  if (problem !== undefined) reportCorruption(state, corruptionAt(segment.path, end, problem));
   return true;
 }

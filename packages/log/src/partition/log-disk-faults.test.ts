@@ -174,7 +174,7 @@ test('a log whose former namesake is in the checkpoints cannot be made on a full
   await fixture.restart();
   await fixture.world.run(fixture.store.delete('t', 0));
   disk.capacityBytes = disk.usedBytes();
-  expect(() => fixture.log()).toThrow(expect.objectContaining({ name: 'LogOfflineError', isForNow: true }));
+  expect(() => fixture.log()).toThrow(expect.objectContaining({ name: 'LogOfflineError', isTransient: true }));
   disk.capacityBytes = Infinity;
   expect(fixture.log().logEndOffset).toBe(0);
 });
@@ -245,7 +245,7 @@ test('a write that fails after its log was deleted does not cut the next log of 
   world.disk.fault = () => void (world.now += 100);
   fixture.put(fixture.log(), ['stalls']);
   world.disk.fault = undefined;
-  world.slowly(100, () => fixture.put(fixture.log(), ['fails']));
+  world.withDiskLatency(100, () => fixture.put(fixture.log(), ['fails']));
   await world.run(fixture.store.delete('t', 0));
   const next = fixture.log();
   for (const value of ['a', 'b', 'c']) fixture.put(next, [value]);

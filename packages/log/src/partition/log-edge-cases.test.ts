@@ -203,7 +203,7 @@ test('what a failing disk makes unreadable is told to the owner of the log', asy
 test('a log that is set aside is out of the way and kept over restarts', async () => {
   const fixture = await LogFixture.open();
   fixture.put(fixture.log(), ['kept']);
-  const path = await fixture.world.run(fixture.store.setAside('t', 0));
+  const path = await fixture.world.run(fixture.store.markStray('t', 0));
   expect(fixture.store.get('t', 0)).toBeUndefined();
   expect(path).toMatch(/^\/data\/t-0\.[0-9A-Za-z_-]+-stray$/);
   fixture.put(fixture.log(), ['new']);
@@ -332,7 +332,7 @@ test('a transaction index that cannot be decoded is damage until a recovery make
   await fixture.restart();
   fixture.world.disk.flipBit(path, { position: 1, bit: 0 });
   expect(() => aborted(fixture.log())).toThrow(`${path} is damaged`);
-  expect(fixture.log().damage).toMatchObject({ path });
+  expect(fixture.log().corruption).toMatchObject({ path });
   // The next entry must not make it look sound.
   writeAborted(5);
   await fixture.restart();

@@ -1,6 +1,6 @@
 /** What can be asked of a log without changing it: where it begins and ends, how far it is replicated and durable. */
 import type { Uuid } from '@tidelog/core';
-import type { Room } from '../core/free-space.ts';
+import type { FreeSpaceLevel } from '../core/free-space.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type { EpochEndOffset, ProducerState, SegmentInfo } from '../core/outcomes.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
@@ -24,8 +24,8 @@ export class LogFacts {
   }
 
   /** On the disk that it is on. */
-  get room(): Room {
-    return this.#state.directory.room.now;
+  get freeSpace(): FreeSpaceLevel {
+    return this.#state.directory.freeSpace.level;
   }
 
   get config(): LogConfig {
@@ -82,8 +82,8 @@ export class LogFacts {
   }
 
   /** What is wrong with a file of it, when something is: the rest can be read. */
-  get damage(): LogOfflineError | undefined {
-    return this.#state.damage;
+  get corruption(): LogOfflineError | undefined {
+    return this.#state.corruption;
   }
 
   /** The log's directory. */
@@ -110,7 +110,7 @@ export class LogFacts {
   }
 
   /** Whose open transaction holds back the last stable offset, and when that producer has last written here. */
-  get heldBackBy(): Pick<ProducerState, 'producerId' | 'lastTimestamp'> | undefined {
+  get oldestOpenTransaction(): Pick<ProducerState, 'producerId' | 'lastTimestamp'> | undefined {
     return this.#state.producers.oldestOpen;
   }
 

@@ -11,11 +11,11 @@ import { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogRecovery } from './log-recovery.ts';
 import type { LogState } from './log-state.ts';
 import { readProducers } from './producer-files.ts';
-import { removeIfThere, removeSegments } from './segment-files.ts';
+import { removeIfExists, removeSegments } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 
 /** What the checkpoints of the directory say about a log. */
-export interface LoadFacts {
+export interface LogCheckpoints {
   readonly clean: boolean;
   readonly recoveryPoint: number | undefined;
   readonly logStartOffset: number | undefined;
@@ -23,7 +23,7 @@ export interface LoadFacts {
 }
 
 /** Opens the log; synchronous in effect (no pause) when the stop was clean and the producers' snapshot is there. */
-export async function loadLog(state: LogState, facts: LoadFacts): Promise<void> {
+export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<void> {
   try {
     await load(state, facts);
   } catch (error) {
@@ -33,7 +33,7 @@ export async function loadLog(state: LogState, facts: LoadFacts): Promise<void> 
   }
 }
 
-async function load(state: LogState, facts: LoadFacts): Promise<void> {
+async function load(state: LogState, facts: LogCheckpoints): Promise<void> {
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
   const { epochsKnown, newestSnapshot } = loadSegments(state, facts);
   const { start } = state.offsets;
@@ -41,8 +41,8 @@ async function load(state: LogState, facts: LoadFacts): Promise<void> {
   const lacksEpochs = !epochsKnown && state.segments.some(({ sizeInBytes }) => sizeInBytes > 0);
   const cleanEnd = facts.clean && !lacksEpochs ? cleanEndOf(state, facts.recoveryPoint, newestSnapshot) : undefined;
   // Nothing of a log is vouched for that begins above; its first batch may begin below the start.
-  const vouchedEnd = recoveryPoint > start ? recoveryPoint : must(state.segments[0]).baseOffset;
-  const found = cleanEnd ?? (await new LogRecovery(state, vouchedEnd).run({ epochsKnown }));
+  const durableEnd = recoveryPoint > start ? recoveryPoint : must(state.segments[0]).baseOffset;
+  const found = cleanEnd ?? (await new LogRecovery(state, durableEnd).run({ epochsKnown }));
   if (start > found) restartAt(state, start);
   const end = Math.max(start, found);
   state.offsets.loaded({
@@ -63,10 +63,10 @@ interface FoundFiles {
   readonly newestSnapshot: number;
 }
 
-function loadSegments(state: LogState, facts: LoadFacts): FoundFiles {
+function loadSegments(state: LogState, facts: LogCheckpoints): FoundFiles {
   const { logStartOffset = 0, recoveryPoint = 0 } = facts;
   const { disk } = state.context.world;
-  const names = finishLeftovers(state, disk.list(state.path));
+  const names = finishInterruptedOperations(state, disk.list(state.path));
   const bases: number[] = [];
   const others = new Set<string>();
   let hasEpochs = false;
@@ -100,7 +100,7 @@ function loadSegments(state: LogState, facts: LoadFacts): FoundFiles {
 }
 
 /** What a deletion or a compaction that did not finish has left behind. */
-function finishLeftovers(state: LogState, names: readonly string[]): string[] {
+function finishInterruptedOperations(state: LogState, names: readonly string[]): string[] {
   const { disk } = state.context.world;
   const cleaned = names.filter((name) => name.endsWith(suffixes.cleaned));
   const lowestCleaned = Math.min(...cleaned.map((name) => parseFileName(name)?.offset ?? Infinity));
@@ -108,13 +108,13 @@ function finishLeftovers(state: LogState, names: readonly string[]): string[] {
   const swaps: string[] = [];
   for (const name of names) {
     if (name.endsWith(suffixes.cleaned)) continue;
-    if (name.endsWith(suffixes.deleted)) removeIfThere(state, `${state.path}/${name}`);
+    if (name.endsWith(suffixes.deleted)) removeIfExists(state, `${state.path}/${name}`);
     else if (!name.endsWith(suffixes.swap)) kept.push(name);
-    else if ((parseFileName(name)?.offset ?? Infinity) >= lowestCleaned) removeIfThere(state, `${state.path}/${name}`);
+    else if ((parseFileName(name)?.offset ?? Infinity) >= lowestCleaned) removeIfExists(state, `${state.path}/${name}`);
     else swaps.push(name);
   }
   // These last: without them the next start would take what is left of their .swap files for good.
-  for (const name of cleaned) removeIfThere(state, `${state.path}/${name}`);
+  for (const name of cleaned) removeIfExists(state, `${state.path}/${name}`);
   if (swaps.length === 0) return kept;
   const replaced = completeSwaps(state, swaps, kept);
   return [...kept.filter((name) => !replaced.has(name)), ...swaps.map((name) => name.slice(0, -suffixes.swap.length))]
@@ -134,7 +134,7 @@ function completeSwaps(state: LogState, swaps: readonly string[], names: readonl
       if (parsed === undefined || parsed.offset < base || parsed.offset > end) continue;
       if (parsed.suffix === suffixes.snapshot) continue;
       replaced.add(name);
-      removeIfThere(state, `${state.path}/${name}`);
+      removeIfExists(state, `${state.path}/${name}`);
     }
   }
   // The log first: without it a restart in between would take its indexes for what it has to replace.
@@ -151,7 +151,7 @@ function isLog(swap: string): boolean {
 function lastOffsetIn(bytes: Buffer, base: number): number {
   const scan = new BatchScan(bytes);
   let last = base;
-  for (; scan.look() && scan.isWhole; scan.skip()) last = scan.lastOffset;
+  for (; scan.readHeader() && scan.isComplete; scan.skip()) last = scan.lastOffset;
   return last;
 }
 
@@ -162,7 +162,7 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
   for (const name of names) {
     const parsed = parseFileName(name);
     if (parsed === undefined || !indexes.has(parsed.suffix) || known.has(parsed.offset)) continue;
-    removeIfThere(state, `${state.path}/${name}`);
+    removeIfExists(state, `${state.path}/${name}`);
   }
 }
 
@@ -183,7 +183,7 @@ function hasRecordsBelow({ offsets, segments }: LogState, offset: number): boole
   const first = offset > offsets.start ? segments.find(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
   if (first === undefined) return false;
   const scan = new BatchScan(first.file('read').read(0, 4096));
-  return scan.look() && scan.baseOffset < offset;
+  return scan.readHeader() && scan.baseOffset < offset;
 }
 
 /** Epochs outside of the log are forgotten. */
@@ -210,10 +210,10 @@ function cleanEndOf(
 /** Where the last batch of a segment ends, found from the last index entry on; undefined when the file goes on. */
 function endOf(segment: Segment): number | undefined {
   let end = segment.baseOffset;
-  let position = segment.placeBefore(Number.MAX_SAFE_INTEGER).position;
+  let position = segment.positionBefore(Number.MAX_SAFE_INTEGER).position;
   while (position < segment.writtenBytes) {
     const scan = new BatchScan(segment.file('read').read(position, 64 * 1024));
-    while (scan.look()) {
+    while (scan.readHeader()) {
       end = scan.lastOffset + 1;
       scan.skip();
     }

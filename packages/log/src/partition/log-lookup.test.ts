@@ -7,7 +7,7 @@ test('a search by time that retention overtakes finds the first record that is l
   const log = fixture.log();
   for (let i = 0; i < 5; i++) fixture.put(log, ['x'.repeat(200)]);
   log.updateHighWatermark(5);
-  const found = world.slowly(100, () => log.offsetForTimestamp(1, { upTo: 5 }));
+  const found = world.withDiskLatency(100, () => log.offsetForTimestamp(1, { upTo: 5 }));
   await world.run(store.runRetention());
   world.now += 100;
   expect(await world.run(found)).toMatchObject({ offset: 3 });

@@ -6,7 +6,7 @@ import { DiskError } from '@tidelog/core';
 import { recordsOf, type Record } from '@tidelog/protocol';
 import type { TimestampedOffset } from '../core/outcomes.ts';
 import type { LogState } from './log-state.ts';
-import { soundPositionBefore } from '../segment/segment-place.ts';
+import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment, type ScannedBatch, type ScanOptions } from '../segment/segment-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 
@@ -42,9 +42,9 @@ async function findInSegment(
   timestamp: number,
 ): Promise<TimestampedOffset | undefined> {
   const before = segment.timeIndex.floor(timestamp - 1);
-  const from = before === undefined ? 0 : await soundPositionBefore(segment, segment.baseOffset + before.value);
+  const from = before === undefined ? 0 : await verifiedPositionBefore(segment, segment.baseOffset + before.value);
   let found: TimestampedOffset | undefined;
-  const look = ({ header, bytes }: ScannedBatch): boolean => {
+  const visit = ({ header, bytes }: ScannedBatch): boolean => {
     if (header.maxTimestamp < timestamp || header.lastOffset < state.offsets.start) return false;
     for (const record of recordsOf(bytes, header)) {
       if (record.timestamp < timestamp || record.offset < state.offsets.start) continue;
@@ -53,7 +53,7 @@ async function findInSegment(
     }
     return false;
   };
-  await scanWhole(segment, { from, until: look });
+  await scanWhole(segment, { from, until: visit });
   return found;
 }
 
@@ -64,23 +64,23 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
   let best: TimestampedOffset | undefined;
   // The first one has it, unless its newest record was deleted.
   for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {
-    if (!outdoes({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
+    if (!isLater({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
     const { timestamp, offset } = segment.newest;
-    const look = ({ header, bytes }: ScannedBatch): boolean => {
+    const visit = ({ header, bytes }: ScannedBatch): boolean => {
       if (header.maxTimestamp < (best?.timestamp ?? 0)) return false;
       for (const record of recordsOf(bytes, header)) {
         if (record.offset < start) continue;
-        if (outdoes(record, best)) best = describe(record, header.partitionLeaderEpoch);
+        if (isLater(record, best)) best = describe(record, header.partitionLeaderEpoch);
         if (record.timestamp >= timestamp) return true;
       }
       return false;
     };
-    await scanWhole(segment, { from: await soundPositionBefore(segment, Math.max(offset, start)), until: look });
+    await scanWhole(segment, { from: await verifiedPositionBefore(segment, Math.max(offset, start)), until: visit });
   }
   return best;
 }
 
-function outdoes({ timestamp, offset }: Pick<Record, 'timestamp' | 'offset'>, best?: TimestampedOffset): boolean {
+function isLater({ timestamp, offset }: Pick<Record, 'timestamp' | 'offset'>, best?: TimestampedOffset): boolean {
   if (best === undefined) return timestamp >= 0;
   return timestamp > best.timestamp || (timestamp === best.timestamp && offset < best.offset);
 }

@@ -102,12 +102,12 @@ class Run {
     const offset = boundaries[random.below(boundaries.length)];
     if (offset === undefined) return 'nothing to truncate';
     await this.fixture.world.run(this.log.truncateTo(offset));
-    this.cutModel(offset);
+    this.truncateModel(offset);
     await this.flush();
     return `truncate to ${offset}`;
   }
 
-  cutModel(end: number): void {
+  truncateModel(end: number): void {
     const { model } = this;
     const lost = model.entries.filter((entry) => entry.firstOffset >= end);
     model.sequence -= lost.reduce((sum, entry) => sum + entry.values.length, 0);
@@ -149,7 +149,7 @@ class Run {
     const end = this.log.logEndOffset;
     expect(end).toBeGreaterThanOrEqual(model.durable);
     expect(end).toBeLessThanOrEqual(Math.max(model.end, model.durable));
-    this.cutModel(end);
+    this.truncateModel(end);
     await this.flush();
     return `crash, ${end} left`;
   }
@@ -175,7 +175,7 @@ class Run {
     disk.capacityBytes = Infinity;
     const end = this.log.logEndOffset;
     expect(end).toBeGreaterThanOrEqual(before);
-    this.cutModel(end);
+    this.truncateModel(end);
     return `full disk, ${end} left`;
   }
 

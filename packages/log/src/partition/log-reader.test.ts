@@ -12,7 +12,10 @@ test.each([
   const log = fixture.log();
   for (let i = 0; i < 5; i++) fixture.put(log, ['x'.repeat(20_000)]);
   log.updateHighWatermark(5);
-  const read = world.slowly(100, async () => await log.read({ offset: 0, maxBytes, minOneBatch: true, upTo: 5 }));
+  const read = world.withDiskLatency(
+    100,
+    async () => await log.read({ offset: 0, maxBytes, minOneBatch: true, upTo: 5 }),
+  );
   await world.run(store.runRetention());
   await world.settle();
   expect(log.logStartOffset).toBeGreaterThan(0);
@@ -25,7 +28,10 @@ test('a read that a truncation overtakes does not cost the segment its indexes',
   const { world } = fixture;
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, ['x']);
-  const read = world.slowly(100, async () => await log.read({ offset: 8, maxBytes: 100, minOneBatch: true, upTo: 10 }));
+  const read = world.withDiskLatency(
+    100,
+    async () => await log.read({ offset: 8, maxBytes: 100, minOneBatch: true, upTo: 10 }),
+  );
   await world.run(log.truncateTo(5));
   await world.advance(100);
   await world.run(read);

@@ -7,8 +7,8 @@ import { Chunks, DiskError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { BatchScan } from '../segment/batch-scan.ts';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';
-import { offlineBecause } from '../shared/directory-health.ts';
-import { damagedAt, DamagedBatchError, noteDamage } from './log-damage.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
+import { corruptionAt, CorruptLogError, reportCorruption } from './log-damage.ts';
 import type { LogState } from './log-state.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
@@ -19,7 +19,7 @@ const slackBytes = 8 * 1024;
  * That place is mostly where the batch before begins, which may be as long as all that is wanted. Who wants so much has
  * a glance at it first.
  */
-const glanceFromBytes = 256 * 1024;
+const probeThresholdBytes = 256 * 1024;
 
 /** A read from memory, or of nothing; undefined when it takes the files. */
 export function readFromMemory(state: LogState, options: ReadOptions): ReadOutcome | undefined {
@@ -34,9 +34,9 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
   if (found === undefined) return undefined;
   const { stats } = state.context;
   stats.memoryReads++;
-  const { records, firstOffset, giveBack } = found;
+  const { records, firstOffset, release } = found;
   stats.bytesFromMemory += records.byteLength;
-  return { kind: 'data', records, firstOffset, giveBack, logStartOffset: offsets.start, fromMemory: true };
+  return { kind: 'data', records, firstOffset, release, logStartOffset: offsets.start, fromMemory: true };
 }
 
 export async function readFromFiles(state: LogState, options: ReadOptions): Promise<ReadOutcome> {
@@ -45,17 +45,17 @@ export async function readFromFiles(state: LogState, options: ReadOptions): Prom
     const outcome = await readSegments(state, options);
     return state.truncations === truncations ? outcome : readAgain(state, options);
   } catch (error) {
-    const isDamage = error instanceof DamagedBatchError;
-    if (!isDamage && !(error instanceof DiskError)) throw error;
-    if (state.truncations !== truncations && !state.gone) return readAgain(state, options);
-    if (isDamage) {
-      noteDamage(state, error);
+    const isCorrupt = error instanceof CorruptLogError;
+    if (!isCorrupt && !(error instanceof DiskError)) throw error;
+    if (state.truncations !== truncations && !state.closed) return readAgain(state, options);
+    if (isCorrupt) {
+      reportCorruption(state, error);
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: error.message };
     }
     // Compaction or retention has taken the segment away, and its files are gone already.
     if (isMissing(error) && segments !== state.segments) return readAgain(state, options);
-    if (state.gone || options.offset < state.offsets.start || isMissing(error)) return { kind: 'outOfRange' };
-    const failure = offlineBecause(error, 'reading');
+    if (state.closed || options.offset < state.offsets.start || isMissing(error)) return { kind: 'outOfRange' };
+    const failure = toOfflineError(error, 'reading');
     if (error.code === 'EIO') state.fail(failure);
     return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: failure.message };
   }
@@ -98,7 +98,7 @@ class SegmentRead {
   /** What was read for this reader before it came. */
   #ahead: AheadRead | undefined;
   /** What the newest read went into. */
-  #lent: Buffer | undefined;
+  #pooled: Buffer | undefined;
   /** An index named the place to begin at, which is checked: a flipped bit in it must not have us skip records. */
   #mustPrecede = false;
 
@@ -116,7 +116,7 @@ class SegmentRead {
     this.#ahead = this.#state.context.ahead.take({ segment: this.#segment, offset, truncations });
     const { position: start, isIndexed } =
       this.#ahead === undefined
-        ? this.#segment.placeBefore(offset)
+        ? this.#segment.positionBefore(offset)
         : { position: this.#ahead.position, isIndexed: false };
     this.#mustPrecede = isIndexed;
     const found = await this.#from(start);
@@ -126,12 +126,12 @@ class SegmentRead {
     // What a truncation has taken away meanwhile is not the fault of an index.
     if (start > 0 && this.#state.truncations === truncations) {
       logger.warn({ path, position: start }, 'an index named a place where no batch is; it is not used any more');
-      this.#segment.distrustIndexes();
+      this.#segment.discardIndexes();
       this.#mustPrecede = false;
       const again = await this.#from(0);
       if (again !== 'lost') return again;
     }
-    throw damagedAt(path, start, `there is no whole batch where offset ${offset} should be`);
+    throw corruptionAt(path, start, `there is no whole batch where offset ${offset} should be`);
   }
 
   /** Reads from a position that a batch should begin at; `lost` when there is none. */
@@ -139,19 +139,19 @@ class SegmentRead {
     const { offset, maxBytes } = this.#options;
     let position = start;
     let length = maxBytes + slackBytes;
-    let isGlance = this.#mustPrecede && maxBytes >= glanceFromBytes;
-    for (; position < this.#segment.writtenBytes; isGlance = false) {
-      const scan = new BatchScan(await this.#read(position, isGlance ? slackBytes : length));
+    let isProbe = this.#mustPrecede && maxBytes >= probeThresholdBytes;
+    for (; position < this.#segment.writtenBytes; isProbe = false) {
+      const scan = new BatchScan(await this.#read(position, isProbe ? slackBytes : length));
       if (this.#mustPrecede && position === start && !scan.mayPrecede(offset, this.#segment.baseOffset)) return 'lost';
-      while (scan.look() && scan.lastOffset < offset && scan.isWhole) scan.skip();
-      if (!scan.look()) {
+      while (scan.readHeader() && scan.lastOffset < offset && scan.isComplete) scan.skip();
+      if (!scan.readHeader()) {
         if (scan.at === 0) return 'lost';
         position += scan.at;
       } else if (scan.lastOffset < offset) {
         // This batch is longer than what was read, and not wanted: go on behind it.
         position += scan.at + scan.sizeInBytes;
-      } else if ((scan.isWhole && !isGlance) || !this.#mustBeWhole(scan)) {
-        return this.#cut(scan, position);
+      } else if ((scan.isComplete && !isProbe) || !this.#mustBeWhole(scan)) {
+        return this.#collect(scan, position);
       } else {
         position += scan.at;
         length = Math.max(length, scan.sizeInBytes);
@@ -166,27 +166,27 @@ class SegmentRead {
   }
 
   async #read(position: number, length: number): Promise<Buffer> {
-    if (this.#lent !== undefined) this.#state.context.readBuffers.giveBack(this.#lent);
-    this.#lent = undefined;
+    if (this.#pooled !== undefined) this.#state.context.readBuffers.release(this.#pooled);
+    this.#pooled = undefined;
     const ahead = this.#ahead?.position === position ? await this.#ahead.bytes : undefined;
     this.#ahead = undefined;
-    const { bytes, lent } =
+    const { bytes, pooled } =
       ahead ?? (await this.#readFile(position, Math.min(length, this.#segment.writtenBytes - position)));
-    this.#lent = lent;
+    this.#pooled = pooled;
     return bytes;
   }
 
   async #readFile(position: number, length: number): Promise<FileBytes> {
     const { stats, readBuffers } = this.#state.context;
-    const lent = readBuffers.lend(length);
-    const bytes = await this.#segment.use('read', (file) => file.readAsync(position, length, lent));
+    const pooled = readBuffers.acquire(length);
+    const bytes = await this.#segment.use('read', (file) => file.readAsync(position, length, pooled));
     stats.fileReads++;
     stats.bytesFromFiles += bytes.length;
-    return { bytes, lent };
+    return { bytes, pooled };
   }
 
   /** From the current batch on, as much as is wanted; remembers where the last whole batch ends. */
-  #cut(scan: BatchScan, position: number): ReadData {
+  #collect(scan: BatchScan, position: number): ReadData {
     const { maxBytes, minOneBatch, offset, upTo } = this.#options;
     const logStartOffset = this.#state.offsets.start;
     const start = scan.at;
@@ -199,12 +199,12 @@ class SegmentRead {
     const { checked } = this.#segment;
     const isChecked = checked.has(position + start, position + scan.bytes.length);
     let next = offset;
-    while (scan.look()) {
-      if (scan.baseOffset >= upTo || !scan.isWhole || scan.at + scan.sizeInBytes - start > limit) break;
-      if (!isChecked && !scan.isSound) {
+    while (scan.readHeader()) {
+      if (scan.baseOffset >= upTo || !scan.isComplete || scan.at + scan.sizeInBytes - start > limit) break;
+      if (!isChecked && !scan.hasValidCrc) {
         if (scan.at > start) break;
         const problem = `the checksum of the batch at offset ${scan.baseOffset} is wrong`;
-        throw damagedAt(this.#segment.path, position + start, problem);
+        throw corruptionAt(this.#segment.path, position + start, problem);
       }
       next = scan.lastOffset + 1;
       scan.skip();
@@ -213,13 +213,13 @@ class SegmentRead {
     this.#segment.rememberPosition(next, position + scan.at);
     const records = Chunks.of(scan.bytes.subarray(start, scan.at));
     const found = { kind: 'data', records, firstOffset, logStartOffset, fromMemory: false } as const;
-    const lent = this.#lent;
-    if (lent === undefined) return found;
-    const giveBack = (): void => {
-      this.#state.context.readBuffers.giveBack(lent);
+    const pooled = this.#pooled;
+    if (pooled === undefined) return found;
+    const release = (): void => {
+      this.#state.context.readBuffers.release(pooled);
       if (next < upTo) this.#readAhead(next, position + scan.at);
     };
-    return { ...found, giveBack };
+    return { ...found, release };
   }
 
   /**
@@ -230,7 +230,7 @@ class SegmentRead {
     const segment = this.#segment;
     const { ahead } = this.#state.context;
     const length = Math.min(this.#options.maxBytes + slackBytes, segment.writtenBytes - position);
-    if (length <= 0 || this.#state.gone || this.#state.truncations !== this.#truncations) return;
+    if (length <= 0 || this.#state.closed || this.#state.truncations !== this.#truncations) return;
     const read = (): Promise<FileBytes> => this.#readFile(position, length);
     ahead.begin({ segment, offset, truncations: this.#truncations }, { position, length, read });
   }

@@ -10,7 +10,7 @@ function replicated(baseOffset: number, count: number, epoch: number): Chunks {
   return Chunks.of(buildBatch({ baseOffset, partitionLeaderEpoch: epoch, records }));
 }
 
-function take(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
+function replicate(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
   expect(log.append(records, { origin: 'replication', leaderEpoch: 99, wallNow: 0 }).kind).toBe('accepted');
   fixture.world.turn();
 }
@@ -18,14 +18,14 @@ function take(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
 test('the epochs above the recovery point are those of the batches, not those of an older file', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  take(fixture, log, replicated(0, 100, 3));
-  take(fixture, log, replicated(100, 5, 5));
+  replicate(fixture, log, replicated(0, 100, 3));
+  replicate(fixture, log, replicated(100, 5, 5));
   await fixture.world.run(log.flush());
   // Another leader does not have the last records: from 90 on it has some of epoch 4.
   await fixture.world.run(log.truncateTo(0));
-  take(fixture, log, replicated(0, 90, 3));
-  take(fixture, log, replicated(90, 30, 4));
-  take(fixture, log, replicated(120, 5, 6));
+  replicate(fixture, log, replicated(0, 90, 3));
+  replicate(fixture, log, replicated(90, 30, 4));
+  replicate(fixture, log, replicated(120, 5, 6));
   const epochs = [3, 4, 5, 6];
   const before = epochs.map((epoch) => log.endOffsetForEpoch(epoch));
   // The records get to the disk, and the file of epochs does not.
@@ -39,8 +39,8 @@ test('the epochs above the recovery point are those of the batches, not those of
 test('epochs that a power failure takes just after a clean stop are found again in the batches', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const { world } = fixture;
-  take(fixture, fixture.log(), replicated(0, 5, 3));
-  take(fixture, fixture.log(), replicated(5, 5, 4));
+  replicate(fixture, fixture.log(), replicated(0, 5, 3));
+  replicate(fixture, fixture.log(), replicated(5, 5, 4));
   const log = await fixture.restart();
   log.assignEpoch(5, 10);
   await world.run(fixture.store.close({ brokerEpoch: 7 }));
@@ -71,7 +71,7 @@ test('a log that ends below its recovery point is damaged, also where it ends wi
 test('a batch of an older epoch behind one of a newer epoch is what a truncation has taken away', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
-  take(fixture, log, replicated(0, 2, 4));
+  replicate(fixture, log, replicated(0, 2, 4));
   const { size = 0 } = fixture.world.disk.stat(`${log.path}/00000000000000000000.log`) ?? {};
   const file = fixture.world.disk.open(`${log.path}/00000000000000000000.log`, 'write');
   file.write(replicated(2, 2, 3).pieces, size);
@@ -118,7 +118,7 @@ test('a producer is known after a crash although the log starts behind its batch
 test('records that a crash brings back from below the log start have their epochs again', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
-  for (const epoch of [0, 1, 2, 3]) take(fixture, log, replicated(epoch * 10, 10, epoch));
+  for (const epoch of [0, 1, 2, 3]) replicate(fixture, log, replicated(epoch * 10, 10, epoch));
   log.updateHighWatermark(40);
   await fixture.world.run(log.flush());
   await fixture.world.run(fixture.store.checkpoint());

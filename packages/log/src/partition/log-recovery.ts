@@ -7,11 +7,11 @@
 import { must } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { EpochStart } from '../core/leader-epochs.ts';
-import { damage } from '../shared/log-offline-error.ts';
+import { corruptLogError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
-import { soundPositionBefore } from '../segment/segment-place.ts';
+import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
 import type { Segment, WrittenBatch } from '../segment/segment.ts';
 
@@ -19,7 +19,7 @@ export class LogRecovery {
   readonly #state: LogState;
   readonly #recoveryPoint: number;
   /** What leader-epoch-checkpoint says of the part that is read: it may be older than that, or newer. */
-  #noted: readonly EpochStart[] = [];
+  #checkpointedEpochs: readonly EpochStart[] = [];
   /** Where the log ends, as far as it was read. */
   #end = 0;
 
@@ -35,7 +35,7 @@ export class LogRecovery {
     const start = must(state.segments[first]).baseOffset;
     if (first > 0 && start === this.#recoveryPoint) await sealAgain(must(state.segments[first - 1]));
     if (!epochsKnown) await this.#findEpochs(first);
-    this.#noted = state.epochs.entries;
+    this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
     state.producers = await readProducers(state, start);
     removeSnapshots(state, (offset) => offset > start);
@@ -43,7 +43,7 @@ export class LogRecovery {
     await this.#readFrom(first);
     await this.#syncAborted(must(state.segments.at(-1)));
     state.recovered = true;
-    state.isUnfinished = this.#end > state.offsets.start;
+    state.hasUnsavedState = this.#end > state.offsets.start;
     state.epochFile.write();
     return this.#end;
   }
@@ -62,7 +62,7 @@ export class LogRecovery {
       if (index > first && baseOffset > this.#end && this.#end >= this.#recoveryPoint) {
         // Segments follow each other without a gap: the end of the one before was lost with the power.
         const problem = `offset ${this.#end} to ${baseOffset} are missing`;
-        return this.#cutOff(index - 1, { end: must(state.segments[index - 1]).writtenBytes, problem });
+        return this.#truncateTornWrite(index - 1, { end: must(state.segments[index - 1]).writtenBytes, problem });
       }
       this.#end = Math.max(this.#end, baseOffset);
       if (index > first) await saveSnapshot(state, baseOffset, state.producers.entries());
@@ -71,10 +71,14 @@ export class LogRecovery {
       const isLast = next === undefined;
       if (this.#end < this.#recoveryPoint && (isLast || result.problem !== undefined)) {
         const problem = result.problem ?? `it ends at offset ${this.#end}`;
-        throw damage(segment.path, result.end, `${problem}, and was durable up to offset ${this.#recoveryPoint}`);
+        throw corruptLogError(
+          segment.path,
+          result.end,
+          `${problem}, and was durable up to offset ${this.#recoveryPoint}`,
+        );
       }
-      if (result.problem !== undefined) return this.#cutOff(index, result);
-      if (segment.writtenBytes < segment.sizeInBytes) cutAt(segment, segment.writtenBytes);
+      if (result.problem !== undefined) return this.#truncateTornWrite(index, result);
+      if (segment.writtenBytes < segment.sizeInBytes) truncateFile(segment, segment.writtenBytes);
       if (!isLast) segment.seal();
       segment.spillIndexes({ sync: false });
       await this.#syncAborted(segment);
@@ -99,7 +103,7 @@ export class LogRecovery {
     const { epochs } = this.#state;
     if (epoch <= epochs.latest) return;
     // Its first batches may have been compacted away.
-    const noted = this.#noted.find((entry) => entry.epoch === epoch)?.startOffset ?? -1;
+    const noted = this.#checkpointedEpochs.find((entry) => entry.epoch === epoch)?.startOffset ?? -1;
     epochs.assign(epoch, noted >= this.#end && noted < baseOffset ? noted : baseOffset);
   }
 
@@ -118,12 +122,12 @@ export class LogRecovery {
       checkCrc: true,
       lowestEpoch: state.epochs.latest,
       endOffset,
-      onStart: () => segment.forgetDerived(),
+      onStart: () => segment.resetDerivedState(),
       onBatch,
     });
   }
 
-  #cutOff(index: number, { end: position, problem }: ScanResult): void {
+  #truncateTornWrite(index: number, { end: position, problem }: ScanResult): void {
     const state = this.#state;
     const segment = must(state.segments[index]);
     const lost = state.segments.slice(index + 1);
@@ -134,7 +138,7 @@ export class LogRecovery {
     );
     state.segments = state.segments.slice(0, index + 1);
     removeSegments(state, lost, 0);
-    cutAt(segment, position);
+    truncateFile(segment, position);
     segment.spillIndexes({ sync: false });
   }
 }
@@ -146,11 +150,11 @@ async function sealAgain(segment: Segment): Promise<void> {
     const { maxTimestamp: timestamp, lastOffset: offset } = asWritten(header);
     if (timestamp > newest.timestamp) newest = { timestamp, offset };
   };
-  await scanSegment(segment, { from: await soundPositionBefore(segment, newest.offset), onBatch });
+  await scanSegment(segment, { from: await verifiedPositionBefore(segment, newest.offset), onBatch });
   segment.seal(newest);
 }
 
-function cutAt(segment: Segment, position: number): void {
+function truncateFile(segment: Segment, position: number): void {
   segment.file('write').truncate(position);
   segment.sizeInBytes = segment.writtenBytes;
 }

@@ -1,6 +1,6 @@
 /** Removes the oldest segments that the plan names, and moves the log's start behind them. */
 import { DiskError, must } from '@tidelog/core';
-import { planRetention, type RetentionWait } from '../core/retention.ts';
+import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
 import { saveSnapshot } from './producer-files.ts';
@@ -8,11 +8,11 @@ import { removeSegments, removeSnapshots } from './segment-files.ts';
 
 export interface RetentionRun {
   readonly wallNow: number;
-  readonly wait?: RetentionWait | undefined;
+  readonly hold?: RetentionHold | undefined;
 }
 
 /** Answers how many segments went. Nothing may be waiting to be written. Throws DiskError. */
-export async function applyRetention(state: LogState, { wallNow, wait }: RetentionRun): Promise<number> {
+export async function applyRetention(state: LogState, { wallNow, hold }: RetentionRun): Promise<number> {
   const { config, context } = state;
   const segments = state.segments.map((segment) => ({
     baseOffset: segment.baseOffset,
@@ -22,31 +22,31 @@ export async function applyRetention(state: LogState, { wallNow, wait }: Retenti
   }));
   const { start: logStartOffset, end: logEndOffset, highWatermark } = state.offsets;
   const facts = { logStartOffset, logEndOffset, highWatermark, segments };
-  const rules = { config, wallNow, wait };
+  const rules = { config, wallNow, hold };
   let plan = planRetention(facts, rules);
   if (plan.count === segments.length) {
     const { segments: before } = state;
     const isSaved = state.producers.size === 0 || (await saveProducers(state));
     // What was appended or cut meanwhile is for the next run.
-    if (state.gone || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
+    if (state.closed || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
     // The older ones make the room, and the active one goes with a later run.
     if (!isSaved || !rollAtEnd(state)) {
       plan = planRetention({ ...facts, highWatermark: state.active.baseOffset }, rules);
     }
   }
   if (plan.count === 0) {
-    wait?.onWithheld?.(plan);
+    hold?.onStats?.(plan);
     return 0;
   }
-  const doomed = state.segments.slice(0, plan.count);
+  const expired = state.segments.slice(0, plan.count);
   state.segments = state.segments.slice(plan.count);
   const first = must(state.segments[0]).baseOffset;
   state.offsets.startMoved(Math.max(first, state.offsets.start));
   // Written later: on a full disk there is room only when the segments are gone.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
-  removeOldest(state, doomed);
+  removeOldest(state, expired);
   removeSnapshots(state, (offset) => offset < first);
-  wait?.onWithheld?.(plan);
+  hold?.onStats?.(plan);
   const fields = { log: state.name, segments: plan.count, reason: plan.reason, logStartOffset: first };
   context.logger.info(fields, 'old segments are deleted');
   return plan.count;
@@ -58,7 +58,7 @@ async function saveProducers(state: LogState): Promise<boolean> {
     await saveSnapshot(state, state.offsets.end, state.producers.entries());
     return true;
   } catch (error) {
-    return onNoRoom(state, error);
+    return onDiskFull(state, error);
   }
 }
 
@@ -68,14 +68,14 @@ function rollAtEnd(state: LogState): boolean {
   try {
     fresh.create();
   } catch (error) {
-    return onNoRoom(state, error);
+    return onDiskFull(state, error);
   }
   state.segments = [...state.segments, fresh];
-  state.isUnfinished = true;
+  state.hasUnsavedState = true;
   return true;
 }
 
-function onNoRoom(state: LogState, error: unknown): false {
+function onDiskFull(state: LogState, error: unknown): false {
   if (!(error instanceof DiskError) || !error.isLackOfRoom) throw error;
   const fields = { log: state.name, path: error.path, code: error.code };
   state.context.logger.warn(fields, 'the active segment is too old, but to delete it takes a little room: make some');
@@ -83,11 +83,11 @@ function onNoRoom(state: LogState, error: unknown): false {
 }
 
 /** What cannot be removed now stays for the next run: forgotten, it would be back at a restart, before a hole. */
-function removeOldest(state: LogState, doomed: readonly Segment[]): void {
+function removeOldest(state: LogState, expired: readonly Segment[]): void {
   try {
-    removeSegments(state, doomed, state.config.fileDeleteDelayMs);
+    removeSegments(state, expired, state.config.fileDeleteDelayMs);
   } catch (error) {
-    const left = doomed.filter(({ path }) => state.context.world.disk.stat(path) !== undefined);
+    const left = expired.filter(({ path }) => state.context.world.disk.stat(path) !== undefined);
     state.segments = [...left, ...state.segments];
     throw error;
   }

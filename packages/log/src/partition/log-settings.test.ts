@@ -39,9 +39,9 @@ test('max.message.bytes holds for what a producer sent and for what became of it
   const fixture = await LogFixture.open({ config });
   const log = fixture.log();
   expect(fixture.put(log, compressible)).toMatchObject({ error: ErrorCode.MESSAGE_TOO_LARGE });
-  const packed = batch(compressible, { codec: 'gzip' });
-  expect(packed.byteLength).toBeLessThan(500);
-  expect(fixture.append(log, packed)).toMatchObject({ kind: 'rejected', error: ErrorCode.MESSAGE_TOO_LARGE });
+  const compressed = batch(compressible, { codec: 'gzip' });
+  expect(compressed.byteLength).toBeLessThan(500);
+  expect(fixture.append(log, compressed)).toMatchObject({ kind: 'rejected', error: ErrorCode.MESSAGE_TOO_LARGE });
   expect(fixture.put(log, ['small'], { codec: 'gzip' })).toMatchObject({ kind: 'accepted', firstOffset: 0 });
   expect(readBatchHeader(await stored(fixture, log), 0)?.codec).toBe('none');
 });
@@ -66,13 +66,13 @@ test('under LogAppendTime the broker says when a record was written', async () =
   const log = fixture.log();
   const now = fixture.world.clock.wall();
   const input = { producerId: 3, producerEpoch: 1, baseSequence: 0 };
-  const answer = { firstOffset: 0, logAppendTimeMs: now };
+  const expected = { firstOffset: 0, logAppendTimeMs: now };
   const longAgo = batch(['a', 'b'], { ...input, timestamp: 5 });
-  expect(fixture.append(log, longAgo)).toMatchObject({ kind: 'accepted', ...answer });
+  expect(fixture.append(log, longAgo)).toMatchObject({ kind: 'accepted', ...expected });
   fixture.world.turn();
   fixture.world.now += 1000;
   const again = batch(['a', 'b'], { ...input, timestamp: 5 });
-  expect(fixture.append(log, again)).toMatchObject({ kind: 'duplicate', ...answer });
+  expect(fixture.append(log, again)).toMatchObject({ kind: 'duplicate', ...expected });
   const bytes = await stored(fixture, log);
   const header = readBatchHeader(bytes, 0);
   expect(header).toMatchObject({ timestampType: 'LogAppendTime', maxTimestamp: now });
@@ -106,9 +106,9 @@ test('a follower takes offsets and epochs as they are, up to the epoch that it a
   expect(log.endOffsetForEpoch(1)).toEqual({ epoch: 1, endOffset: 5 });
   const repeated = fixture.append(log, Chunks.of(from(3, 2)), { origin: 'replication', leaderEpoch: 2 });
   expect(repeated).toMatchObject({ error: ErrorCode.OFFSET_OUT_OF_RANGE });
-  const damaged = from(6, 2);
-  damaged[63] = (damaged[63] ?? 0) ^ 1;
-  const rejected = fixture.append(log, Chunks.of(damaged), { origin: 'replication', leaderEpoch: 2 });
+  const corrupt = from(6, 2);
+  corrupt[63] = (corrupt[63] ?? 0) ^ 1;
+  const rejected = fixture.append(log, Chunks.of(corrupt), { origin: 'replication', leaderEpoch: 2 });
   expect(rejected).toMatchObject({ error: ErrorCode.CORRUPT_MESSAGE });
 });
 
@@ -182,7 +182,7 @@ test('logs are spread over the directories; one that fails takes its own logs wi
 });
 
 test('a directory that takes only logs that name it gets no others, however few it has', async () => {
-  const fixture = await LogFixture.open({ directories: ['/data', '/meta'], onlyByName: ['/meta'] });
+  const fixture = await LogFixture.open({ directories: ['/data', '/meta'], explicitOnly: ['/meta'] });
   const directory = fixture.store.directories().find(({ path }) => path === '/meta')?.directoryId ?? '';
   const named = { topic: 'm', topicId, partition: 0, config: fixture.config, directory };
   expect(fixture.store.create(named).path).toBe('/meta/m-0');

@@ -7,7 +7,7 @@ import type { PartitionLog } from './partition-log.ts';
 
 const transactional = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
 
-function take(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
+function replicate(fixture: LogFixture, log: PartitionLog, records: Chunks): void {
   expect(fixture.append(log, records, { origin: 'replication', leaderEpoch: 9 }).kind).toBe('accepted');
   fixture.world.turn();
 }
@@ -28,10 +28,10 @@ function dieAfter({ world }: LogFixture, operations: number): () => boolean {
 }
 
 /** A follower that began anew at 2, and the append of its leader's batch from 1 to 2, which answers how that went. */
-async function begunAnew(): Promise<{ fixture: LogFixture; appendAcrossStart: () => string }> {
+async function restartedFollower(): Promise<{ fixture: LogFixture; appendAcrossStart: () => string }> {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
-  take(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
+  replicate(fixture, log, batch(['a', 'b'], { partitionLeaderEpoch: 0 }));
   await makeDurable(fixture, log);
   await fixture.world.run(log.truncateFullyAndStartAt(2));
   const records = batch(['x', 'y'], { baseOffset: 1, partitionLeaderEpoch: 1 });
@@ -43,10 +43,10 @@ test('a segment that outlives its deletion still knows what was aborted in it', 
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open({ config: { segmentBytes: 200, retentionMs: -1 } });
     const log = fixture.log();
-    take(fixture, log, batch(['aborted'], { ...transactional, partitionLeaderEpoch: 0 }));
+    replicate(fixture, log, batch(['aborted'], { ...transactional, partitionLeaderEpoch: 0 }));
     const marker = { ...transactional, baseOffset: 1, coordinatorEpoch: 0, committed: false, timestamp: 1 };
-    take(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
-    take(fixture, log, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
+    replicate(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
+    replicate(fixture, log, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
     log.updateHighWatermark(3);
     await makeDurable(fixture, log);
     log.reconfigure({ ...fixture.config, retentionBytes: 1 });
@@ -64,7 +64,7 @@ test('a segment that outlives its deletion still knows what was aborted in it', 
 test('records that a crash brings back have their epochs although the file names none', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
-  for (const n of [0, 1, 2]) take(fixture, log, batch(['a'], { baseOffset: n, partitionLeaderEpoch: n }));
+  for (const n of [0, 1, 2]) replicate(fixture, log, batch(['a'], { baseOffset: n, partitionLeaderEpoch: n }));
   log.updateHighWatermark(3);
   await makeDurable(fixture, log);
   // It leads, deletes all records, and follows a leader that knows nothing of that epoch.
@@ -80,7 +80,7 @@ test('records that a crash brings back have their epochs although the file names
 test('a log that begins anew keeps no transaction of the old one, wherever the process dies', async () => {
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open();
-    take(fixture, fixture.log(), batch(['never committed'], { ...transactional, partitionLeaderEpoch: 0 }));
+    replicate(fixture, fixture.log(), batch(['never committed'], { ...transactional, partitionLeaderEpoch: 0 }));
     const log = await fixture.restart();
     const end = dieAfter(fixture, n);
     await fixture.world.run(log.truncateFullyAndStartAt(1));
@@ -92,7 +92,7 @@ test('a log that begins anew keeps no transaction of the old one, wherever the p
 
 test('a log that begins anew within a batch is not taken for damaged after a crash', async () => {
   for (let n = 0, died = true; died; n++) {
-    const { fixture, appendAcrossStart } = await begunAnew();
+    const { fixture, appendAcrossStart } = await restartedFollower();
     const end = dieAfter(fixture, n);
     appendAcrossStart();
     fixture.world.turn();
@@ -120,23 +120,23 @@ test.each([1, 2])('producers outlive the deletion of all before a cut, high wate
 test('a log that ends below its start after a power failure keeps no transaction open', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
-  take(fixture, log, batch(['committed'], { ...transactional, partitionLeaderEpoch: 0 }));
+  replicate(fixture, log, batch(['committed'], { ...transactional, partitionLeaderEpoch: 0 }));
   await makeDurable(fixture, log);
   const marker = { ...transactional, baseOffset: 1, coordinatorEpoch: 0, committed: true, timestamp: 1 };
-  take(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
+  replicate(fixture, log, Chunks.of(buildEndTxnMarker({ ...marker, partitionLeaderEpoch: 0 })));
   log.updateHighWatermark(2);
   log.incrementLogStartOffset(2, 'DeleteRecords');
   await fixture.world.run(fixture.store.checkpoint());
   const again = await fixture.crash();
   expect(again.logStartOffset).toBe(2);
-  take(fixture, again, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
+  replicate(fixture, again, batch(['next'], { baseOffset: 2, partitionLeaderEpoch: 0 }));
   again.updateHighWatermark(3);
   expect(again.lastStableOffset).toBe(3);
 });
 
 test.each(['name', 'write'])('a log begins within a batch after a failed %s', async (failing) => {
   for (let n = 0, died = true; died; n++) {
-    const { fixture, appendAcrossStart } = await begunAnew();
+    const { fixture, appendAcrossStart } = await restartedFollower();
     fixture.world.disk.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
     expect(appendAcrossStart()).toBe('rejected');
     const end = dieAfter(fixture, n);
@@ -151,7 +151,7 @@ test.each(['name', 'write'])('a log begins within a batch after a failed %s', as
 
 test('a log that takes back the batch within which it begins is not taken for damaged after a crash', async () => {
   for (let n = 0, died = true; died; n++) {
-    const { fixture, appendAcrossStart } = await begunAnew();
+    const { fixture, appendAcrossStart } = await restartedFollower();
     const end = dieAfter(fixture, n);
     appendAcrossStart();
     fixture.world.disk.capacityBytes = 0;
@@ -167,7 +167,7 @@ test('a log that takes back the batch within which it begins is not taken for da
 
 test.each(['kill', 'crash'] as const)('a log begins within a batch that it took back, then a %s', async (stop) => {
   for (let n = 0, died = true; died; n++) {
-    const { fixture, appendAcrossStart } = await begunAnew();
+    const { fixture, appendAcrossStart } = await restartedFollower();
     expect(appendAcrossStart()).toBe('accepted');
     fixture.world.disk.capacityBytes = 0;
     fixture.world.turn();
@@ -188,9 +188,9 @@ test('an abort that is cut off does not come back from an index that found no ro
   const log = fixture.log();
   const transaction = (baseOffset: number, producerId: number, committed: boolean): void => {
     const input = { ...transactional, producerId, baseOffset, partitionLeaderEpoch: 0 };
-    take(fixture, log, batch(['a'], input));
+    replicate(fixture, log, batch(['a'], input));
     const marker = { ...input, baseOffset: baseOffset + 1, coordinatorEpoch: 0, committed, timestamp: 1 };
-    take(fixture, log, Chunks.of(buildEndTxnMarker(marker)));
+    replicate(fixture, log, Chunks.of(buildEndTxnMarker(marker)));
   };
   transaction(0, 6, true);
   fixture.world.disk.fault = (operation, path) =>

@@ -22,13 +22,13 @@ export interface LogIdentity {
 }
 
 /** A truncation that is about to happen. */
-export interface PlannedCut {
+export interface PlannedTruncation {
   readonly offset: number;
   /** What the checkpoints may still vouch for. */
   readonly recoveryPoint: number;
 }
 
-export interface LastingOffsets {
+export interface CheckpointOffsets {
   readonly start: number;
   readonly highWatermark: number;
   readonly recoveryPoint: number;
@@ -40,11 +40,11 @@ export class LogState {
   /** Counts truncations: what was synced before one says nothing about what was written after it. */
   truncations = 0;
   /** From when a truncation is asked for until it is made, checkpoints say no more than will hold after it. */
-  cut: PlannedCut | undefined;
+  pendingTruncation: PlannedTruncation | undefined;
   /** Recovery has changed the files, or what it found may be in the page cache only. */
   recovered = false;
   /** A restart would have to derive again what is only in memory: an idle log is closed without touching its files. */
-  isUnfinished = false;
+  hasUnsavedState = false;
   /** Where the last compaction ended: records below it have no later one with their key below it. */
   cleanPoint: number | undefined;
   /** The owner has said how this log is to be cleaned up; before that, nothing of it is. */
@@ -64,15 +64,15 @@ export class LogState {
   config: LogConfig;
   path: string;
   /** The log was deleted or closed: what is still under way must not touch its files. */
-  gone = false;
+  closed = false;
   /** Told when this log alone is found unreadable. */
   onFailure: ((error: LogOfflineError) => void) | undefined;
   /** Set when this log alone cannot be trusted. */
   failure: LogOfflineError | undefined;
   /** Told of damage in a file, each time that somebody comes upon it. */
-  onDamage: ((error: LogOfflineError) => void) | undefined;
+  onCorruption: ((error: LogOfflineError) => void) | undefined;
   /** The newest damage: the rest of the log is served. */
-  damage: LogOfflineError | undefined;
+  corruption: LogOfflineError | undefined;
   #epochFile: EpochFile | undefined;
 
   constructor(identity: LogIdentity, config: LogConfig, context: LogContext, directory: DirectoryHealth) {
@@ -103,15 +103,15 @@ export class LogState {
   }
 
   /** What may be written to the checkpoints. */
-  get lastingOffsets(): LastingOffsets {
-    const { offsets, cut, cleanPoint } = this;
+  get checkpointOffsets(): CheckpointOffsets {
+    const { offsets, pendingTruncation, cleanPoint } = this;
     const { start, highWatermark, recoveryPoint } = offsets;
-    if (cut === undefined) return { start, highWatermark, recoveryPoint, cleanPoint };
+    if (pendingTruncation === undefined) return { start, highWatermark, recoveryPoint, cleanPoint };
     return {
-      start: Math.min(start, cut.offset),
+      start: Math.min(start, pendingTruncation.offset),
       highWatermark,
-      recoveryPoint: Math.min(recoveryPoint, cut.recoveryPoint),
-      cleanPoint: cleanPoint && Math.min(cleanPoint, cut.offset),
+      recoveryPoint: Math.min(recoveryPoint, pendingTruncation.recoveryPoint),
+      cleanPoint: cleanPoint && Math.min(cleanPoint, pendingTruncation.offset),
     };
   }
 

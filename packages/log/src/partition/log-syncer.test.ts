@@ -24,7 +24,7 @@ test('a sync that outlasts its log does not give its epochs to the next log of t
   old.assignEpoch(5, 0);
   fixture.append(old, batch(['a']), { leaderEpoch: 5 });
   world.turn();
-  world.slowly(100, () => old.sync());
+  world.withDiskLatency(100, () => old.sync());
   fixture.append(old, batch(['b']), { leaderEpoch: 6 });
   await world.run(fixture.store.delete('t', 0));
   fixture.put(fixture.log(), ['c']);

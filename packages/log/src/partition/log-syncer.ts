@@ -7,7 +7,7 @@ import { DiskError, type DiskFile } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { partitionMetadataFileName } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';
-import { offlineBecause } from '../shared/directory-health.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { saveSnapshot } from './producer-files.ts';
@@ -29,12 +29,12 @@ export class LogSyncer {
   #newFiles = true;
   #running = false;
   /** Somebody has asked since the last sync began. */
-  #isAsked = false;
+  #isRequested = false;
   /** Set while a sync itself has failed: its error is final, whatever it is. */
   #syncFailed = false;
-  #noRoom: DiskError | undefined;
-  #retryWaits = false;
-  #underWay: Promise<void> = Promise.resolve();
+  #diskFullError: DiskError | undefined;
+  #isRetryScheduled = false;
+  #inFlight: Promise<void> = Promise.resolve();
   #saving: Promise<void> = Promise.resolve();
 
   constructor(state: LogState, events: SyncEvents) {
@@ -58,12 +58,12 @@ export class LogSyncer {
 
   /** Starts a sync of all that is written, or has it follow the one that is under way. */
   request(): Promise<void> {
-    this.#isAsked = true;
+    this.#isRequested = true;
     if (!this.#running) {
       this.#running = true;
-      this.#underWay = this.#run();
+      this.#inFlight = this.#run();
     }
-    return this.#underWay;
+    return this.#inFlight;
   }
 
   /** Resolves once everything written before the call is durable; throws LogOfflineError. */
@@ -73,37 +73,37 @@ export class LogSyncer {
     while (this.#mayReach(target));
     const { offline } = this.#state;
     if (offline !== undefined) throw offline;
-    if (this.#noRoom !== undefined) throw offlineBecause(this.#noRoom, 'making room to sync');
+    if (this.#diskFullError !== undefined) throw toOfflineError(this.#diskFullError, 'making room to sync');
   }
 
   async #run(): Promise<void> {
     const state = this.#state;
     try {
       // What is written during a sync that nobody asks for waits: a busy log would be synced all the time.
-      while (this.#isAsked && (state.offsets.recoveryPoint < state.offsets.end || this.#dirty.size > 0)) {
-        this.#isAsked = false;
+      while (this.#isRequested && (state.offsets.recoveryPoint < state.offsets.end || this.#dirty.size > 0)) {
+        this.#isRequested = false;
         const { truncations } = state;
         const target = state.offsets.end;
         await this.#syncDirty();
-        if (state.gone) return;
+        if (state.closed) return;
         if (truncations !== state.truncations) {
-          this.#isAsked = true;
+          this.#isRequested = true;
           continue;
         }
         state.offsets.synced(target);
         this.#events.synced(target);
       }
     } catch (error) {
-      if (state.gone) return;
+      if (state.closed) return;
       if (!(error instanceof DiskError)) throw error;
       if (!this.#syncFailed && error.isLackOfRoom) {
         // An index could not be written: nothing is lost, and the next sync tries again.
-        this.#noRoom = error;
+        this.#diskFullError = error;
         state.context.logger.warn({ log: state.name, path: error.path, code: error.code }, 'no room to sync');
-        this.#tryAgainLater();
+        this.#scheduleRetry();
         return;
       }
-      const offline = offlineBecause(error, 'syncing');
+      const offline = toOfflineError(error, 'syncing');
       state.directory.takeOffline(offline);
       this.#events.failed(offline);
     } finally {
@@ -115,21 +115,21 @@ export class LogSyncer {
     const state = this.#state;
     const dirty = this.#dirty;
     this.#dirty = new Set();
-    this.#noRoom = undefined;
+    this.#diskFullError = undefined;
     try {
       for (const segment of dirty) {
         if (isPartOf(this.#state, segment)) await this.#syncSegment(segment);
       }
       if (state.metadataUnsynced) await this.#syncMetadata();
       if (await state.epochFile.sync()) this.#newFiles = true;
-      if (this.#newFiles) await this.#syncNames();
+      if (this.#newFiles) await this.#syncLogDirectory();
     } catch (error) {
       for (const segment of dirty) this.#dirty.add(segment);
       throw error;
     }
   }
 
-  async #syncNames(): Promise<void> {
+  async #syncLogDirectory(): Promise<void> {
     this.#newFiles = false;
     try {
       await this.#syncDirectory(this.#state.path);
@@ -140,12 +140,12 @@ export class LogSyncer {
   }
 
   /** Whoever waits for an acknowledgement is answered once there is room again. */
-  #tryAgainLater(): void {
-    if (this.#retryWaits) return;
-    this.#retryWaits = true;
+  #scheduleRetry(): void {
+    if (this.#isRetryScheduled) return;
+    this.#isRetryScheduled = true;
     this.#state.context.world.timers.after(retryMs, () => {
-      this.#retryWaits = false;
-      if (!this.#state.gone && this.#state.offline === undefined) void this.request();
+      this.#isRetryScheduled = false;
+      if (!this.#state.closed && this.#state.offline === undefined) void this.request();
     });
   }
 
@@ -184,8 +184,10 @@ export class LogSyncer {
 
   /** Whether it is any use to try and sync up to an offset. */
   #mayReach(offset: number): boolean {
-    const { offsets, offline, gone } = this.#state;
-    return offsets.recoveryPoint < Math.min(offset, offsets.end) && offline === undefined && !gone && !this.#noRoom;
+    const { offsets, offline, closed } = this.#state;
+    return (
+      offsets.recoveryPoint < Math.min(offset, offsets.end) && offline === undefined && !closed && !this.#diskFullError
+    );
   }
 
   async #syncMetadata(): Promise<void> {
@@ -216,18 +218,18 @@ export class LogSyncer {
   #saveLater(offset: number, producers: readonly ProducerEntry[]): void {
     const state = this.#state;
     const segment = state.segments.find(({ baseOffset }) => baseOffset === offset);
-    if (segment === undefined || state.gone || state.offline !== undefined) return;
+    if (segment === undefined || state.closed || state.offline !== undefined) return;
     state.context.world.timers.after(retryMs, () => {
       if (isPartOf(state, segment) && state.offline === undefined) this.saveProducers(offset, producers);
     });
   }
 
   #onNotSaved(error: unknown): void {
-    const { gone, context, directory, name } = this.#state;
-    if (gone) return;
+    const { closed, context, directory, name } = this.#state;
+    if (closed) return;
     if (!(error instanceof DiskError)) throw error;
     context.logger.warn({ log: name, path: error.path, code: error.code }, 'the producers could not be saved');
-    if (!error.isLackOfRoom) directory.takeOffline(offlineBecause(error, 'saving producers to'));
+    if (!error.isLackOfRoom) directory.takeOffline(toOfflineError(error, 'saving producers to'));
   }
 
   /** After the last flush: everything that a restart reads instead of scanning. */
@@ -243,7 +245,7 @@ export class LogSyncer {
       await state.context.world.disk.syncDirectory(state.path);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      const offline = offlineBecause(error, 'syncing');
+      const offline = toOfflineError(error, 'syncing');
       state.directory.takeOffline(offline);
       throw offline;
     }
@@ -261,6 +263,6 @@ export class LogSyncer {
   }
 }
 
-function isPartOf({ gone, segments }: LogState, segment: Segment): boolean {
-  return !gone && segments.includes(segment);
+function isPartOf({ closed, segments }: LogState, segment: Segment): boolean {
+  return !closed && segments.includes(segment);
 }

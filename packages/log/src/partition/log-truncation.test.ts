@@ -10,7 +10,7 @@ import type { PartitionLog } from './partition-log.ts';
 import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';
 
 /** Takes one batch of two records, as a follower does. */
-function take(fixture: LogFixture, log: PartitionLog, baseOffset: number, epoch: number): void {
+function replicate(fixture: LogFixture, log: PartitionLog, baseOffset: number, epoch: number): void {
   const records = [0, 1].map((i) => ({ key: null, value: Buffer.from(`${epoch}:${baseOffset + i}`), timestamp: 1 }));
   const bytes = Chunks.of(buildBatch({ baseOffset, partitionLeaderEpoch: epoch, records }));
   log.append(bytes, { origin: 'replication', leaderEpoch: epoch, wallNow: 0 });
@@ -28,7 +28,7 @@ async function followed({ segmentBytes, syncedTo }: Shape): Promise<{ fixture: L
   const fixture = await LogFixture.open({ config: { flushBeforeAck: syncedTo === 20, segmentBytes } });
   const log = fixture.log();
   for (let offset = 0; offset < 20; offset += 2) {
-    take(fixture, log, offset, offset < 10 ? 1 : 2);
+    replicate(fixture, log, offset, offset < 10 ? 1 : 2);
     if (offset + 2 !== syncedTo) continue;
     await fixture.world.run(log.flush());
     await fixture.world.run(fixture.store.checkpoint());
@@ -41,7 +41,7 @@ async function changeLeader({ fixture, log }: Awaited<ReturnType<typeof followed
   const { world, store } = fixture;
   try {
     await world.run(log.truncateTo(offset));
-    for (let next = offset; next < 16; next += 2) take(fixture, log, next, 3);
+    for (let next = offset; next < 16; next += 2) replicate(fixture, log, next, 3);
     await world.run(log.flush());
     await world.run(store.checkpoint());
     return log.offline === undefined;
@@ -129,10 +129,10 @@ test('after a truncation below the high watermark nothing is appended before pro
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`], producer(i));
   log.updateHighWatermark(10);
-  const cut = log.truncateTo(5);
+  const truncation = log.truncateTo(5);
   const early = fixture.append(log, batch(['v4'], producer(4)), { leaderEpoch: 1 });
   expect([early.kind, log.logEndOffset, log.lastStableOffset]).toEqual(['rejected', 5, 0]);
-  await fixture.world.run(cut);
+  await fixture.world.run(truncation);
   const repeated = fixture.append(log, batch(['v4'], producer(4)), { leaderEpoch: 1 });
   expect([repeated.kind, log.lastStableOffset]).toEqual(['duplicate', 5]);
 });
@@ -143,10 +143,10 @@ test('a truncation that has to wait is given up when it is not wanted any more',
   for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`]);
   await fixture.world.run(log.flush());
   let isElected = false;
-  const cut = log.truncateTo(9, { unless: () => isElected });
+  const truncation = log.truncateTo(9, { unless: () => isElected });
   isElected = true;
   fixture.put(log, ['v10'], {});
-  await fixture.world.run(cut);
+  await fixture.world.run(truncation);
   expect(log.logEndOffset).toBe(11);
 });
 
@@ -159,16 +159,16 @@ test.each(Object.entries(ends))(
     await world.run(log.truncateFullyAndStartAt(3));
     await world.run(log.flush());
     await world.run(store.checkpoint());
-    take(fixture, log, 2, 1);
+    replicate(fixture, log, 2, 1);
     expect([log.logStartOffset, log.logEndOffset]).toEqual([3, 4]);
     expect(await historyOf(fixture, log)).toBe('1:2 1:3');
     const found = keep === undefined ? await fixture.kill() : await fixture.crash(keep);
     expect(found.offline?.message).toBeUndefined();
     expect(found.logStartOffset).toBe(3);
-    const isThere = found.logEndOffset === 4;
-    expect(await historyOf(fixture, found)).toBe(isThere ? '1:2 1:3' : '');
-    take(fixture, found, isThere ? 4 : 2, 1);
-    expect(found.logEndOffset).toBe(isThere ? 6 : 4);
+    const survived = found.logEndOffset === 4;
+    expect(await historyOf(fixture, found)).toBe(survived ? '1:2 1:3' : '');
+    replicate(fixture, found, survived ? 4 : 2, 1);
+    expect(found.logEndOffset).toBe(survived ? 6 : 4);
   },
 );
 
@@ -195,20 +195,20 @@ test.each([
   const { fixture, log } = await followed({ segmentBytes: 10_000, syncedTo: 20 });
   const { world } = fixture;
   world.disk.fault = (operation, path) => (operation === 'write' && path.includes('checkpoint') ? 'ENOSPC' : undefined);
-  const cut = log.truncateTo(16);
+  const truncation = log.truncateTo(16);
   await world.advance(5000);
   expect([log.offline, log.logEndOffset]).toEqual([undefined, 20]);
   world.disk.fault = undefined;
   if (hasRoomAgain) {
     await world.advance(1000);
-    await world.run(cut);
+    await world.run(truncation);
   }
   const found = await fixture.kill();
   expect([found.offline, found.logEndOffset]).toEqual([undefined, end]);
 });
 
 test('a truncation does as little to the index files of a long segment as to those of a short one', async () => {
-  const operationsOfCut = async (batches: number): Promise<string[]> => {
+  const truncationOperations = async (batches: number): Promise<string[]> => {
     const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 } });
     const log = fixture.log();
     // Each batch has an entry in both indexes.
@@ -226,9 +226,9 @@ test('a truncation does as little to the index files of a long segment as to tho
     await fixture.world.run(restarted.flush());
     return operations;
   };
-  const ofShort = await operationsOfCut(20);
+  const ofShort = await truncationOperations(20);
   expect(ofShort.filter((operation) => operation.startsWith('truncate'))).toHaveLength(2);
-  expect(await operationsOfCut(4000)).toEqual(ofShort);
+  expect(await truncationOperations(4000)).toEqual(ofShort);
 });
 
 test('a cut in the batch in which the log starts leaves it empty at its start', async () => {

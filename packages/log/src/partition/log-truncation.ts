@@ -8,34 +8,34 @@
  */
 import { DiskError, must } from '@tidelog/core';
 import { BatchScan } from '../segment/batch-scan.ts';
-import { offlineBecause } from '../shared/directory-health.ts';
-import { damage, LogOfflineError } from '../shared/log-offline-error.ts';
-import type { LogState, PlannedCut } from './log-state.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
+import { corruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';
+import type { LogState, PlannedTruncation } from './log-state.ts';
 import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
 import { readProducers } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
-import { soundPositionNow } from '../segment/segment-place.ts';
+import { verifiedPositionBeforeSync } from '../segment/segment-place.ts';
 import type { Segment } from '../segment/segment.ts';
 
 /** Between two attempts while there is no room for the checkpoints. */
 const retryMs = 1000;
 
-export interface CutOptions {
+export interface TruncateOptions {
   /** Asked when the cut is about to be made, which may be a while after the call: true gives it up. */
   readonly unless?: () => boolean;
 }
 
 const never = (): boolean => false;
 
-class Cut implements PlannedCut {
+class Truncation implements PlannedTruncation {
   readonly offset: number;
   readonly recoveryPoint: number;
   readonly unless: () => boolean;
   /** The checkpoints on the disk vouch for nothing above the offset. */
   isSafe = false;
 
-  constructor({ offset, recoveryPoint }: PlannedCut, unless: () => boolean) {
+  constructor({ offset, recoveryPoint }: PlannedTruncation, unless: () => boolean) {
     this.offset = offset;
     this.recoveryPoint = recoveryPoint;
     this.unless = unless;
@@ -54,72 +54,72 @@ export class LogTruncation {
   }
 
   /** Removes every record at and above the offset. */
-  async truncateTo(offset: number, { unless = never }: CutOptions): Promise<void> {
+  async truncateTo(offset: number, { unless = never }: TruncateOptions): Promise<void> {
     const state = this.#state;
-    const cut = this.#plan({ offset, recoveryPoint: this.#beginOfLast(offset) }, unless);
-    while (this.#mustWait(cut)) await this.#prepare(cut);
-    if (!this.#begin(cut)) return;
+    const truncation = this.#plan({ offset, recoveryPoint: this.#newLastSegmentBase(offset) }, unless);
+    while (this.#mustWait(truncation)) await this.#prepare(truncation);
+    if (!this.#begin(truncation)) return;
     if (offset >= state.offsets.end) return this.#attempt(() => dropEmptyEpochs(state));
-    if (offset <= state.offsets.start) return this.#cut(() => restartLog(state, cut));
-    this.#cut(() => truncateEnd(state, cut));
+    if (offset <= state.offsets.start) return this.#truncate(() => restartLog(state, truncation));
+    this.#truncate(() => truncateEnd(state, truncation));
     if (state.producers.isLost) await this.#readProducers();
     else this.#saveProducers();
   }
 
   /** Forgets all records; the log goes on at the offset. */
-  async restartAt(offset: number, { unless = never }: CutOptions): Promise<void> {
-    const cut = this.#plan({ offset, recoveryPoint: offset }, unless);
-    while (this.#mustWait(cut)) await this.#prepare(cut);
-    if (this.#begin(cut)) this.#cut(() => restartLog(this.#state, cut));
+  async restartAt(offset: number, { unless = never }: TruncateOptions): Promise<void> {
+    const truncation = this.#plan({ offset, recoveryPoint: offset }, unless);
+    while (this.#mustWait(truncation)) await this.#prepare(truncation);
+    if (this.#begin(truncation)) this.#truncate(() => restartLog(this.#state, truncation));
   }
 
   /**
    * Where the segment begins that will end at the offset. A restart has to read it whole: with the power its end may
    * have come back, and only what is read is held against the segment that follows.
    */
-  #beginOfLast(offset: number): number {
+  #newLastSegmentBase(offset: number): number {
     const { segments, offsets } = this.#state;
     return offset > offsets.start ? must(segments[this.#state.segmentIndexOf(offset)]).baseOffset : offset;
   }
 
-  #plan(cut: PlannedCut, unless: () => boolean): Cut {
-    return (this.#state.cut = new Cut(cut, unless));
+  #plan(truncation: PlannedTruncation, unless: () => boolean): Truncation {
+    return (this.#state.pendingTruncation = new Truncation(truncation, unless));
   }
 
-  #isWanted(cut: Cut): boolean {
-    const { gone, offline } = this.#state;
-    return this.#state.cut === cut && !cut.unless() && !gone && offline === undefined;
+  #isWanted(truncation: Truncation): boolean {
+    const { closed, offline } = this.#state;
+    return this.#state.pendingTruncation === truncation && !truncation.unless() && !closed && offline === undefined;
   }
 
-  #mustWait(cut: Cut): boolean {
-    if (!this.#isWanted(cut)) return false;
-    return !this.#writer.isIdle || (!cut.isSafe && this.#isVouchedFor(cut));
+  #mustWait(truncation: Truncation): boolean {
+    if (!this.#isWanted(truncation)) return false;
+    return !this.#writer.isIdle || (!truncation.isSafe && this.#isCoveredByCheckpoints(truncation));
   }
 
   /** Whether the checkpoints on the disk may speak of what is about to go. */
-  #isVouchedFor({ offset, recoveryPoint }: Cut): boolean {
+  #isCoveredByCheckpoints({ offset, recoveryPoint }: Truncation): boolean {
     const { offsets, cleanPoint = 0 } = this.#state;
     const hidesTheEnd = offset < offsets.end && offsets.recoveryPoint > recoveryPoint;
     return hidesTheEnd || offsets.start > offset || cleanPoint > offset;
   }
 
-  async #prepare(cut: Cut): Promise<void> {
+  async #prepare(truncation: Truncation): Promise<void> {
     if (!this.#writer.isIdle) return this.#writer.drain();
     const { directory, context } = this.#state;
     try {
       await directory.saveCheckpoints?.();
-      cut.isSafe = true;
+      truncation.isSafe = true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!error.isLackOfRoom) return directory.takeOffline(offlineBecause(error, 'lowering recovery points:'));
+      if (!error.isLackOfRoom) return directory.takeOffline(toOfflineError(error, 'lowering recovery points:'));
       await new Promise<void>((resolve) => void context.world.timers.after(retryMs, resolve));
     }
   }
 
   /** False when the cut is not to be made any more. */
-  #begin(cut: Cut): boolean {
-    const isWanted = this.#isWanted(cut);
-    if (this.#state.cut === cut) this.#state.cut = undefined;
+  #begin(truncation: Truncation): boolean {
+    const isWanted = this.#isWanted(truncation);
+    if (this.#state.pendingTruncation === truncation) this.#state.pendingTruncation = undefined;
     return isWanted;
   }
 
@@ -129,12 +129,12 @@ export class LogTruncation {
     const { truncations } = state;
     try {
       const producers = await readProducers(state, state.offsets.end);
-      if (truncations !== state.truncations || state.gone) return;
+      if (truncations !== state.truncations || state.closed) return;
       producers.onHighWatermark(state.offsets.highWatermark);
       state.producers = producers;
       this.#saveProducers();
     } catch (error) {
-      if (truncations === state.truncations && !state.gone) this.#onFailed(error);
+      if (truncations === state.truncations && !state.closed) this.#onFailed(error);
     }
   }
 
@@ -144,16 +144,16 @@ export class LogTruncation {
     if (producers.size > 0 && offline === undefined) this.#syncer.saveProducers(offsets.end, [...producers.entries()]);
   }
 
-  #cut(operation: () => void): void {
+  #truncate(operation: () => void): void {
     this.#attempt(() => {
       operation();
-      this.#writer.onCut();
+      this.#writer.onTruncated();
     });
   }
 
   #attempt(operation: () => void): void {
     const state = this.#state;
-    state.isUnfinished = true;
+    state.hasUnsavedState = true;
     try {
       operation();
       // The one that was cut, and the one behind it.
@@ -167,7 +167,7 @@ export class LogTruncation {
   /** Of a log that is half cut nobody knows what it holds. */
   #onFailed(error: unknown): void {
     if (error instanceof LogOfflineError) this.#state.fail(error);
-    else if (error instanceof DiskError) this.#state.directory.takeOffline(offlineBecause(error, 'truncating'));
+    else if (error instanceof DiskError) this.#state.directory.takeOffline(toOfflineError(error, 'truncating'));
     else throw error;
   }
 }
@@ -176,13 +176,13 @@ export class LogTruncation {
  * The offset lies inside the log. What follows goes into a segment of its own: written over the records that were cut
  * off, it could be found mixed with them after a power failure.
  */
-function truncateEnd(state: LogState, cut: PlannedCut): void {
-  const index = state.segmentIndexOf(cut.offset);
+function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
+  const index = state.segmentIndexOf(truncation.offset);
   const segment = must(state.segments[index]);
-  const { position, end } = endBefore(segment, cut.offset);
+  const { position, end } = endBefore(segment, truncation.offset);
   // The log starts within the batch that goes.
-  if (end < state.offsets.start) return restartLog(state, { ...cut, offset: state.offsets.start });
-  forgetDurable(state, cut);
+  if (end < state.offsets.start) return restartLog(state, { ...truncation, offset: state.offsets.start });
+  forgetDurable(state, truncation);
   const kept = state.segments.slice(0, position > 0 ? index + 1 : index);
   removeSegments(state, state.segments.slice(kept.length), 0);
   if (position > 0) {
@@ -205,9 +205,9 @@ function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
 }
 
 /** A power failure keeps names in the order in which they changed, so a restart finds the old log or the new one. */
-function restartLog(state: LogState, cut: PlannedCut): void {
-  const { offset } = cut;
-  forgetDurable(state, cut);
+function restartLog(state: LogState, truncation: PlannedTruncation): void {
+  const { offset } = truncation;
+  forgetDurable(state, truncation);
   const { segments } = state;
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
@@ -226,7 +226,7 @@ function restartLog(state: LogState, cut: PlannedCut): void {
 }
 
 /** What was durable above the offset is not there any more, and what will be there is neither durable nor clean. */
-function forgetDurable(state: LogState, { offset, recoveryPoint }: PlannedCut): void {
+function forgetDurable(state: LogState, { offset, recoveryPoint }: PlannedTruncation): void {
   state.truncations++;
   state.offsets.unsynced(recoveryPoint);
   if (state.cleanPoint !== undefined && state.cleanPoint > offset) state.cleanPoint = offset;
@@ -234,11 +234,11 @@ function forgetDurable(state: LogState, { offset, recoveryPoint }: PlannedCut): 
 
 /** Where the last batch ends that lies below the offset as a whole. Throws LogOfflineError for damage. */
 function endBefore(segment: Segment, offset: number): { readonly position: number; readonly end: number } {
-  let position = soundPositionNow(segment, offset - 1);
+  let position = verifiedPositionBeforeSync(segment, offset - 1);
   let end = position === 0 ? segment.baseOffset : offset - 1;
   while (position < segment.writtenBytes) {
     const scan = new BatchScan(segment.file('read').read(position, 64 * 1024));
-    while (scan.look()) {
+    while (scan.readHeader()) {
       if (scan.lastOffset >= offset) return { position: position + scan.at, end: Math.min(end, scan.baseOffset) };
       end = scan.lastOffset + 1;
       scan.skip();
@@ -247,5 +247,5 @@ function endBefore(segment: Segment, offset: number): { readonly position: numbe
     position += scan.at;
   }
   if (position === segment.writtenBytes) return { position, end };
-  throw damage(segment.path, position, `no batch leads to offset ${offset}, where the log was to be cut`);
+  throw corruptLogError(segment.path, position, `no batch leads to offset ${offset}, where the log was to be cut`);
 }

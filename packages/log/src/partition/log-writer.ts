@@ -9,12 +9,12 @@
 import { DiskError, must } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { EndedTransaction } from '../core/producers.ts';
-import { offlineBecause } from '../shared/directory-health.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogState } from './log-state.ts';
-import { removeIfThere } from './segment-files.ts';
+import { removeIfExists } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { Appended } from '../memory/tail.ts';
-import type { TurnTask } from '../shared/turn-end.ts';
+import type { DeferredTask } from '../shared/turn-end.ts';
 
 export interface Accepted extends Appended {
   readonly ended: readonly EndedTransaction[];
@@ -47,14 +47,14 @@ export interface WriterEvents {
   failed(error: DiskError): void;
 }
 
-export class LogWriter implements TurnTask {
+export class LogWriter implements DeferredTask {
   readonly #state: LogState;
   readonly #events: WriterEvents;
   #runs: Run[] = [];
   #scheduled = false;
   #nextProducers: readonly ProducerEntry[] | undefined;
   #writing = false;
-  #underWay: Promise<void> = Promise.resolve();
+  #inFlight: Promise<void> = Promise.resolve();
   #pendingBytes = 0;
 
   constructor(state: LogState, events: WriterEvents) {
@@ -77,7 +77,7 @@ export class LogWriter implements TurnTask {
   }
 
   /** The segment that the next append was to begin is gone, and with it what the producers were there. */
-  onCut(): void {
+  onTruncated(): void {
     this.#nextProducers = undefined;
   }
 
@@ -100,15 +100,15 @@ export class LogWriter implements TurnTask {
     this.#state.context.pendingBytes += bytes;
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#state.context.turn.add(this);
+    this.#state.context.deferred.add(this);
   }
 
-  endOfTurn(): void {
+  runDeferred(): void {
     this.#scheduled = false;
-    if (this.#runs.length === 0 || this.#writing || this.#state.gone) return;
+    if (this.#runs.length === 0 || this.#writing || this.#state.closed) return;
     if (this.#state.directory.slow) {
       this.#writing = true;
-      this.#underWay = this.#writeAsync();
+      this.#inFlight = this.#writeAsync();
     } else {
       this.#writeNow();
     }
@@ -117,9 +117,9 @@ export class LogWriter implements TurnTask {
   /** Resolves once nothing is being written. What waits is written first, on the loop where that is allowed. */
   async drain(): Promise<void> {
     while (this.#writing || this.#runs.length > 0) {
-      if (this.#writing) await this.#underWay;
-      else this.endOfTurn();
-      if (this.#state.gone || this.#state.offline !== undefined) return;
+      if (this.#writing) await this.#inFlight;
+      else this.runDeferred();
+      if (this.#state.closed || this.#state.offline !== undefined) return;
     }
   }
 
@@ -138,19 +138,19 @@ export class LogWriter implements TurnTask {
         this.#prepare(run);
         run.segment.file('write').write(run.pieces, run.position);
       } catch (error) {
-        this.#underWay = this.#fail(run, error, written);
+        this.#inFlight = this.#fail(run, error, written);
         return;
       }
       this.#runs.shift();
       this.#finish(run);
       written.push(run.segment);
-      if (directory.onWriteTook(clock.monotonic() - start, run.bytes)) {
+      if (directory.recordWriteLatency(clock.monotonic() - start, run.bytes)) {
         context.logger.info({ directory: directory.path }, 'a write stalled: going over to asynchronous writes');
         break;
       }
     }
     this.#events.written(written);
-    if (this.#runs.length > 0) this.endOfTurn();
+    if (this.#runs.length > 0) this.runDeferred();
   }
 
   async #writeAsync(): Promise<void> {
@@ -167,10 +167,10 @@ export class LogWriter implements TurnTask {
         this.#writing = false;
         return this.#fail(run, error, []);
       }
-      if (this.#state.gone) break;
+      if (this.#state.closed) break;
       this.#finish(run);
       this.#events.written([run.segment]);
-      if (directory.onWriteTook(clock.monotonic() - start, run.bytes)) {
+      if (directory.recordWriteLatency(clock.monotonic() - start, run.bytes)) {
         context.logger.info({ directory: directory.path }, 'writes are quick again: back to synchronous writes');
       }
     }
@@ -219,12 +219,12 @@ export class LogWriter implements TurnTask {
     this.#runs = [];
     this.#release(this.#pendingBytes);
     this.#nextProducers = undefined;
-    if (!error.isLackOfRoom) state.directory.takeOffline(offlineBecause(error, 'writing to'));
+    if (!error.isLackOfRoom) state.directory.takeOffline(toOfflineError(error, 'writing to'));
     // The names of its files may be another log's by now.
-    if (state.gone) return Promise.resolve();
-    const cutOffBytes = revertToWritten(state);
+    if (state.closed) return Promise.resolve();
+    const truncatedBytes = revertToWritten(state);
     // Less than a batch is harmless, and is what each attempt leaves on a disk that stays full.
-    const heldABatch = cutOffBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
+    const heldABatch = truncatedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
     const synced = heldABatch && state.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
     // A segment that has just begun stays: its first batch is still to seal the one before.
     if (state.active === run.segment) this.#nextProducers = run.producers;
@@ -241,19 +241,19 @@ export class LogWriter implements TurnTask {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#writing = false;
-      if (this.#state.gone) return;
+      if (this.#state.closed) return;
       // Also for lack of room: after a sync that failed nobody knows what the disk holds.
-      this.#state.directory.takeOffline(offlineBecause(error, 'syncing'));
+      this.#state.directory.takeOffline(toOfflineError(error, 'syncing'));
       return this.#fail(run, error, []);
     }
     this.#writing = false;
-    this.endOfTurn();
+    this.runDeferred();
   }
 }
 
 /** Takes the log back to what was written whole. Answers how many bytes its files had beyond that. */
 function revertToWritten(state: LogState): number {
-  let cutOffBytes = 0;
+  let truncatedBytes = 0;
   const { end } = state.offsets;
   const kept = state.segments.filter((segment, index) => index === 0 || segment.baseOffset <= end);
   for (const segment of state.segments.slice(kept.length)) segment.close();
@@ -268,7 +268,7 @@ function revertToWritten(state: LogState): number {
       const size = file.size();
       file.truncate(segment.writtenBytes);
       segment.needsTrim = false;
-      cutOffBytes += size - segment.writtenBytes;
+      truncatedBytes += size - segment.writtenBytes;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
     }
@@ -276,7 +276,7 @@ function revertToWritten(state: LogState): number {
   state.producers.revertTo(end);
   if (state.epochs.truncateFromEnd(end + 1)) state.epochFile.onChange();
   state.offsets.lost();
-  return cutOffBytes;
+  return truncatedBytes;
 }
 
 /**
@@ -287,7 +287,7 @@ function beginAtEnd(state: LogState): void {
   const { active, offsets, context } = state;
   try {
     active.close();
-    removeIfThere(state, active.path);
+    removeIfExists(state, active.path);
     if (context.world.disk.stat(active.path) !== undefined) return;
     state.segments = [state.newSegment(offsets.end)];
     state.active.create();

@@ -160,10 +160,10 @@ test('damage below the recovery point takes the log offline and cuts nothing off
   const path = `${log.path}/00000000000000000000.log`;
   const size = fixture.world.disk.stat(path)?.size;
   fixture.world.disk.flipBit(path, { position: 150, bit: 3 });
-  const damaged = await fixture.kill();
-  expect(damaged.offline?.message).toContain(path);
-  expect(damaged.offline?.position).toBeGreaterThan(0);
-  expect(fixture.append(damaged, batch(['x']))).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR });
+  const corrupt = await fixture.kill();
+  expect(corrupt.offline?.message).toContain(path);
+  expect(corrupt.offline?.position).toBeGreaterThan(0);
+  expect(fixture.append(corrupt, batch(['x']))).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR });
   expect(fixture.world.disk.stat(path)?.size).toBe(size);
 });
 

@@ -21,16 +21,16 @@ import type {
 } from '../core/outcomes.ts';
 import type { VerificationStart } from '../core/producers.ts';
 import { collectAborted, type AbortedEntry } from '../core/transaction-index.ts';
-import { offlineBecause } from '../shared/directory-health.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
 import { LogAppender } from './log-appender.ts';
-import { abortedOf, checkNext } from './log-damage.ts';
+import { abortedOf, scrubNext } from './log-damage.ts';
 import { LogFacts } from './log-facts.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
 import { readFromFiles, readFromMemory } from './log-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
 import type { LogState } from './log-state.ts';
 import { LogSyncer } from './log-syncer.ts';
-import { LogTruncation, type CutOptions } from './log-truncation.ts';
+import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
 import { LogWriter, type SegmentStart } from './log-writer.ts';
 import type { Segment } from '../segment/segment.ts';
 
@@ -63,7 +63,7 @@ export class PartitionLog extends LogFacts {
     this.#appender = new LogAppender(state, this.#writer);
     this.#truncation = new LogTruncation(state, { writer: this.#writer, syncer: this.#syncer });
     state.onFailure = (error) => this.#onFailed(error.message);
-    state.onDamage = (error) => this.observer?.onDamaged?.(error.message);
+    state.onCorruption = (error) => this.observer?.onCorruption?.(error.message);
   }
 
   reconfigure(config: LogConfig): void {
@@ -133,12 +133,12 @@ export class PartitionLog extends LogFacts {
    * Removes every record at and above the offset, in one turn: the one of the call where nothing has to be written
    * before. Whoever may have lost interest by then says so.
    */
-  truncateTo(offset: number, options: CutOptions = {}): Promise<void> {
+  truncateTo(offset: number, options: TruncateOptions = {}): Promise<void> {
     return this.#truncation.truncateTo(offset, options);
   }
 
   /** Forgets all records and goes on at the offset. */
-  truncateFullyAndStartAt(offset: number, options: CutOptions = {}): Promise<void> {
+  truncateFullyAndStartAt(offset: number, options: TruncateOptions = {}): Promise<void> {
     return this.#truncation.restartAt(offset, options);
   }
 
@@ -163,9 +163,9 @@ export class PartitionLog extends LogFacts {
   }
 
   /** Checks some of what was in the files when the log was opened; false when all of it is. Never rejects. */
-  async checkNext(): Promise<boolean> {
+  async scrubNext(): Promise<boolean> {
     try {
-      return await checkNext(this.#state);
+      return await scrubNext(this.#state);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return false;
@@ -184,8 +184,8 @@ export class PartitionLog extends LogFacts {
 
   /** Deletes segments that have outlived their retention; none before the owner has said what it is. How many went. */
   async runRetention(run: RetentionRun): Promise<number> {
-    const { configured, offline, gone, producers } = this.#state;
-    if (!configured || offline !== undefined || gone || producers.isLost || !this.#writer.isIdle) return 0;
+    const { configured, offline, closed, producers } = this.#state;
+    if (!configured || offline !== undefined || closed || producers.isLost || !this.#writer.isIdle) return 0;
     try {
       return await applyRetention(this.#state, run);
     } catch (error) {
@@ -200,7 +200,7 @@ export class PartitionLog extends LogFacts {
     if (state.offline === undefined) {
       await this.#writer.drain();
       await this.#syncer.flush();
-      if (state.isUnfinished) await this.#syncer.finish();
+      if (state.hasUnsavedState) await this.#syncer.finish();
     }
     this.abandon();
   }
@@ -208,8 +208,8 @@ export class PartitionLog extends LogFacts {
   /** Lets go of the files as they are; nothing under way will be reported any more. */
   abandon(): void {
     const state = this.#state;
-    state.gone = true;
-    state.cut = undefined;
+    state.closed = true;
+    state.pendingTruncation = undefined;
     this.#writer.abandon();
     state.tail.clear();
     for (const segment of state.segments) segment.close();
@@ -221,7 +221,7 @@ export class PartitionLog extends LogFacts {
     const { config } = state;
     const { end } = state.offsets;
     this.#syncer.onWritten(segments);
-    this.#state.isUnfinished = true;
+    this.#state.hasUnsavedState = true;
     state.producers.onWritten(end);
     for (const segment of segments) if (segment.wantsSpill) this.#attempt(() => segment.spillIndexes({ sync: false }));
     if (config.flushBeforeAck) {
@@ -229,11 +229,11 @@ export class PartitionLog extends LogFacts {
       this.sync();
       return;
     }
-    if (config.flushMessages !== Infinity || config.flushMs !== Infinity) this.#flushInTime();
+    if (config.flushMessages !== Infinity || config.flushMs !== Infinity) this.#applyFlushPolicy();
     this.observer?.onAppended(end);
   }
 
-  #flushInTime(): void {
+  #applyFlushPolicy(): void {
     const { config, context, offsets } = this.#state;
     if (offsets.end - offsets.recoveryPoint >= config.flushMessages || config.flushMs <= 0) {
       this.sync();
@@ -241,7 +241,7 @@ export class PartitionLog extends LogFacts {
       this.#flushTimer = true;
       context.world.timers.after(config.flushMs, () => {
         this.#flushTimer = false;
-        if (!this.#state.gone) this.sync();
+        if (!this.#state.closed) this.sync();
       });
     }
   }
@@ -273,6 +273,6 @@ export class PartitionLog extends LogFacts {
     const state = this.#state;
     state.context.logger.error({ log: state.name, path: error.path, code: error.code }, `${doing} the log failed`);
     if (error.isLackOfRoom) return;
-    state.directory.takeOffline(offlineBecause(error, doing));
+    state.directory.takeOffline(toOfflineError(error, doing));
   }
 }

@@ -6,11 +6,11 @@ import { readMarker } from '../core/admission.ts';
 import { Producers, type EndedTransaction } from '../core/producers.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';
 import type { BatchHeader } from '@tidelog/protocol';
-import { damage } from '../shared/log-offline-error.ts';
+import { corruptLogError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
-import { pause } from '../shared/pause.ts';
-import { removeIfThere, snapshotOffsets } from './segment-files.ts';
-import { soundPositionBefore } from '../segment/segment-place.ts';
+import { yieldToEventLoop } from '../shared/pause.ts';
+import { removeIfExists, snapshotOffsets } from './segment-files.ts';
+import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
 
 function snapshotPath(state: LogState, offset: number): string {
@@ -28,8 +28,8 @@ export async function saveSnapshot(state: LogState, offset: number, producers: I
   const { truncations } = state;
   const { world, handles } = state.context;
   const encoder = new SnapshotEncoder([...producers]);
-  while (!encoder.advance(producersPerSlice)) await pause(world);
-  if (truncations !== state.truncations || state.gone) return;
+  while (!encoder.advance(producersPerSlice)) await yieldToEventLoop(world);
+  if (truncations !== state.truncations || state.closed) return;
   const path = snapshotPath(state, offset);
   await handles.useOnce(path, async (file) => {
     await file.writeAsync([encoder.bytes], 0);
@@ -49,7 +49,7 @@ function loadSnapshot(state: LogState, offset: number, into: Producers): number 
     const entries = decodeSnapshot(state.context.world.disk.readFile(snapshot.path));
     if (entries === undefined) {
       state.context.logger.warn({ path: snapshot.path }, 'a damaged snapshot of producers is left out');
-      removeIfThere(state, snapshot.path);
+      removeIfExists(state, snapshot.path);
       continue;
     }
     into.load(entries, snapshot.offset);
@@ -78,12 +78,12 @@ export async function readProducers(state: LogState, end: number): Promise<Produ
     const next = state.segments[state.segments.indexOf(segment) + 1];
     if (next !== undefined && next.baseOffset <= from) continue;
     const { end: position, problem } = await scanSegment(segment, {
-      from: from > segment.baseOffset ? await soundPositionBefore(segment, from) : 0,
+      from: from > segment.baseOffset ? await verifiedPositionBefore(segment, from) : 0,
       onBatch: ({ header, bytes }) => {
         if (header.lastOffset >= from && header.baseOffset < end) replayProducer(producers, header, bytes);
       },
     });
-    if (problem !== undefined) throw damage(segment.path, position, problem);
+    if (problem !== undefined) throw corruptLogError(segment.path, position, problem);
   }
   return producers;
 }

@@ -8,22 +8,22 @@ import type { LogState } from './log-state.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 
 export function removeSegments(state: LogState, segments: readonly Segment[], delayMs: number): void {
-  const doomed: string[] = [];
+  const toRemove: string[] = [];
   for (const segment of segments) {
     segment.close();
     // The log file goes first: a restart removes indexes without one, but would serve one without its aborts.
     for (const path of segment.paths()) {
-      if (renameIfThere(state, path, `${path}${suffixes.deleted}`)) doomed.push(`${path}${suffixes.deleted}`);
+      if (renameIfExists(state, path, `${path}${suffixes.deleted}`)) toRemove.push(`${path}${suffixes.deleted}`);
     }
   }
-  removeLater(state, doomed, delayMs);
+  removeLater(state, toRemove, delayMs);
 }
 
 /** Removes files that were renamed `.deleted`, off the loop. */
 export function removeLater(state: LogState, paths: readonly string[], delayMs: number): void {
   const { removals, world } = state.context;
   const remove = (): void => {
-    for (const path of paths) void removals.run(() => removeOffLoop(state, path));
+    for (const path of paths) void removals.run(() => removeAsync(state, path));
   };
   if (delayMs <= 0) remove();
   else world.timers.after(delayMs, remove);
@@ -36,16 +36,16 @@ export function renameSegment(
   { suffix, logFirst }: { readonly suffix: string; readonly logFirst: boolean },
 ): string[] {
   const before = segment.paths();
-  segment.becomeSuffixed(suffix);
+  segment.setSuffix(suffix);
   const pairs = segment.paths().map((to, index) => ({ from: before[index] ?? to, to }));
-  const renamed = (logFirst ? pairs : pairs.toReversed()).filter(({ from, to }) => renameIfThere(state, from, to));
+  const renamed = (logFirst ? pairs : pairs.toReversed()).filter(({ from, to }) => renameIfExists(state, from, to));
   return renamed.map(({ to }) => to);
 }
 
 /** Removes the snapshots of producers whose offset the predicate holds for. */
-export function removeSnapshots(state: LogState, isDoomed: (offset: number) => boolean): void {
+export function removeSnapshots(state: LogState, shouldRemove: (offset: number) => boolean): void {
   for (const offset of snapshotOffsets(state)) {
-    if (isDoomed(offset.offset)) removeIfThere(state, offset.path);
+    if (shouldRemove(offset.offset)) removeIfExists(state, offset.path);
   }
 }
 
@@ -59,7 +59,7 @@ export function snapshotOffsets(state: LogState): { readonly offset: number; rea
   return found.sort((a, b) => b.offset - a.offset);
 }
 
-export function removeIfThere(state: LogState, path: string): void {
+export function removeIfExists(state: LogState, path: string): void {
   try {
     state.context.world.disk.remove(path);
   } catch (error) {
@@ -67,7 +67,7 @@ export function removeIfThere(state: LogState, path: string): void {
   }
 }
 
-async function removeOffLoop(state: LogState, path: string): Promise<void> {
+async function removeAsync(state: LogState, path: string): Promise<void> {
   try {
     await state.context.world.disk.removeAsync(path);
   } catch (error) {
@@ -81,7 +81,7 @@ function onNotRemoved(state: LogState, path: string, error: unknown): void {
   state.context.logger.warn({ path, code: error.code }, 'a file could not be removed');
 }
 
-function renameIfThere(state: LogState, from: string, to: string): boolean {
+function renameIfExists(state: LogState, from: string, to: string): boolean {
   try {
     state.context.world.disk.rename(from, to);
     return true;

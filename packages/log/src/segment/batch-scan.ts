@@ -25,7 +25,7 @@ export class BatchScan {
   }
 
   /** Reads the header at the current place; false when it is not all there or no batch's. */
-  look(): boolean {
+  readHeader(): boolean {
     const { bytes, at } = this;
     if (at + headerBytes > bytes.length) return false;
     const length = bytes.readInt32BE(at + 8);
@@ -39,19 +39,19 @@ export class BatchScan {
   }
 
   /** Whether the current batch ends inside the buffer. */
-  get isWhole(): boolean {
+  get isComplete(): boolean {
     return this.at + this.sizeInBytes <= this.bytes.length;
   }
 
   /** Whether the current batch, which is whole, has the checksum of its bytes. */
-  get isSound(): boolean {
+  get hasValidCrc(): boolean {
     const { bytes, at, sizeInBytes } = this;
     return crc32c(bytes.subarray(at + crcEnd, at + sizeInBytes)) === bytes.readUInt32BE(at + crcEnd - 4);
   }
 
   /** Whether a batch begins here that a reader of the offset may begin with. */
   mayPrecede(offset: number, segmentBaseOffset: number): boolean {
-    return this.look() && this.baseOffset >= segmentBaseOffset && this.baseOffset <= offset;
+    return this.readHeader() && this.baseOffset >= segmentBaseOffset && this.baseOffset <= offset;
   }
 
   skip(): void {

@@ -4,15 +4,15 @@
  * half of them are given back and the open is tried once more.
  */
 import { DiskError, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
-import { LruList, type Used } from '../core/lru-list.ts';
+import { LruList, type LruNode } from '../core/lru-list.ts';
 
-interface Handle extends Used<Handle> {
+interface Handle extends LruNode<Handle> {
   readonly path: string;
   readonly file: DiskFile;
   readonly mode: OpenMode;
   users: number;
   /** Closed as soon as the last user is done. */
-  doomed: boolean;
+  closeWhenIdle: boolean;
 }
 
 export class FileHandles {
@@ -39,7 +39,7 @@ export class FileHandles {
       return await operation(handle.file);
     } finally {
       handle.users--;
-      if (handle.doomed && handle.users === 0) handle.file.close();
+      if (handle.closeWhenIdle && handle.users === 0) handle.file.close();
     }
   }
 
@@ -90,7 +90,7 @@ export class FileHandles {
     }
     this.#shrinkTo(this.#max - 1);
     const file = this.#openFile(path, mode);
-    const handle: Handle = { path, file, mode, users: 0, doomed: false, older: undefined, newer: undefined };
+    const handle: Handle = { path, file, mode, users: 0, closeWhenIdle: false, older: undefined, newer: undefined };
     this.#order.touch(handle);
     this.#open.set(path, handle);
     return handle;
@@ -117,5 +117,5 @@ export class FileHandles {
 
 function close(handle: Handle): void {
   if (handle.users === 0) handle.file.close();
-  else handle.doomed = true;
+  else handle.closeWhenIdle = true;
 }

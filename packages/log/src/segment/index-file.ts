@@ -31,7 +31,7 @@ export class IndexFile {
   /** Entries in the file; -1 before anybody has looked. */
   #inFile = -1;
   /** The file may hold entries of somebody before us; the next spill cuts them off. */
-  #hasLeftovers = false;
+  #hasStaleEntries = false;
   #tail: Buffer | undefined;
   #tailCount = 0;
   #last: IndexEntry | undefined;
@@ -45,12 +45,12 @@ export class IndexFile {
   }
 
   get count(): number {
-    this.#look();
+    this.#load();
     return this.#inFile + this.#tailCount;
   }
 
   get last(): IndexEntry | undefined {
-    this.#look();
+    this.#load();
     return this.#last;
   }
 
@@ -58,14 +58,14 @@ export class IndexFile {
   startEmpty(): void {
     this.#cache.forget(this);
     this.#inFile = 0;
-    this.#hasLeftovers = true;
+    this.#hasStaleEntries = true;
     this.#tail = undefined;
     this.#tailCount = 0;
     this.#last = undefined;
   }
 
   append(key: number, value: number): void {
-    this.#look();
+    this.#load();
     this.#tail ??= Buffer.allocUnsafe(8 * this.entryBytes);
     if ((this.#tailCount + 1) * this.entryBytes > this.#tail.length) {
       const bigger = Buffer.allocUnsafe(this.#tail.length * 4);
@@ -84,7 +84,7 @@ export class IndexFile {
 
   /** Appends to the file what is in memory only; with `sync` it is durable when this returns. */
   spill(options: { readonly sync: boolean }): void {
-    if (this.#inFile < 0 || (this.#tailCount === 0 && !options.sync && !this.#hasLeftovers)) return;
+    if (this.#inFile < 0 || (this.#tailCount === 0 && !options.sync && !this.#hasStaleEntries)) return;
     this.#handles.once(this.#path, 'write', (file) => {
       const size = this.#inFile * this.entryBytes;
       if (this.#tail !== undefined && this.#tailCount > 0) {
@@ -94,7 +94,7 @@ export class IndexFile {
       if (file.size() > end) file.truncate(end);
       if (options.sync) file.syncNow();
     });
-    this.#hasLeftovers = false;
+    this.#hasStaleEntries = false;
     this.#inFile += this.#tailCount;
     this.#tail = undefined;
     this.#tailCount = 0;
@@ -103,7 +103,7 @@ export class IndexFile {
 
   /** The last entry whose key is at most the given one. */
   floor(key: number): IndexEntry | undefined {
-    this.#look();
+    this.#load();
     if (this.#tail !== undefined && this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key) {
       return this.#floorIn(this.#tail, this.#tailCount, key);
     }
@@ -123,7 +123,7 @@ export class IndexFile {
     this.#tailCount = Math.max(0, kept - this.#inFile);
     if (kept >= this.#inFile) return;
     this.#inFile = kept;
-    this.#hasLeftovers = true;
+    this.#hasStaleEntries = true;
   }
 
   renameTo(path: string): void {
@@ -135,7 +135,7 @@ export class IndexFile {
     this.#cache.forget(this);
   }
 
-  #look(): void {
+  #load(): void {
     if (this.#inFile >= 0) return;
     const content = this.#content();
     const whole = Math.floor(content.length / this.entryBytes);

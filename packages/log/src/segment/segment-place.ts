@@ -7,29 +7,29 @@ import { batchHeaderLength } from '@tidelog/protocol';
 import { BatchScan } from './batch-scan.ts';
 import type { Segment } from './segment.ts';
 
-export async function soundPositionBefore(segment: Segment, offset: number): Promise<number> {
-  const { position, isIndexed } = segment.placeBefore(offset);
+export async function verifiedPositionBefore(segment: Segment, offset: number): Promise<number> {
+  const { position, isIndexed } = segment.positionBefore(offset);
   if (!isIndexed) return position;
   const head = await segment.use('read', (file) => file.readAsync(position, batchHeaderLength));
   return checked(segment, { offset, position, head });
 }
 
 /** The same on the loop. */
-export function soundPositionNow(segment: Segment, offset: number): number {
-  const { position, isIndexed } = segment.placeBefore(offset);
+export function verifiedPositionBeforeSync(segment: Segment, offset: number): number {
+  const { position, isIndexed } = segment.positionBefore(offset);
   if (!isIndexed) return position;
   return checked(segment, { offset, position, head: segment.file('read').read(position, batchHeaderLength) });
 }
 
-interface Looked {
+interface IndexProbe {
   readonly offset: number;
   readonly position: number;
   readonly head: Buffer;
 }
 
-function checked(segment: Segment, { offset, position, head }: Looked): number {
+function checked(segment: Segment, { offset, position, head }: IndexProbe): number {
   if (new BatchScan(head).mayPrecede(offset, segment.baseOffset)) return position;
   // A truncation may have overtaken the read.
-  if (position < segment.writtenBytes) segment.distrustIndexes();
+  if (position < segment.writtenBytes) segment.discardIndexes();
   return 0;
 }

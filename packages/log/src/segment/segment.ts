@@ -38,19 +38,19 @@ export interface SegmentStart {
 
 export type WrittenBatch = Pick<AdmittedBatch, 'sizeInBytes' | 'lastOffset' | 'maxTimestamp'>;
 
-export interface Place {
+export interface ReadPosition {
   readonly position: number;
   /** An index names it; otherwise it is the front, or where a read has ended. */
   readonly isIndexed: boolean;
 }
 
-interface Newest {
+interface TimestampOffset {
   readonly timestamp: number;
   /** Last offset of the first batch that has it. */
   readonly offset: number;
 }
 
-const noTimestamp: Newest = { timestamp: -1, offset: -1 };
+const noTimestamp: TimestampOffset = { timestamp: -1, offset: -1 };
 
 export class Segment {
   readonly baseOffset: number;
@@ -72,7 +72,7 @@ export class Segment {
   #path: string;
   readonly #handles: FileHandles;
   #firstTimestamp: number | undefined;
-  #newest: Newest | undefined;
+  #newest: TimestampOffset | undefined;
   #bytesSinceEntry = 0;
   /** Where the last file read ended: the next one in sequence begins there without a lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
@@ -123,7 +123,7 @@ export class Segment {
   }
 
   /** The largest timestamp, and where it is. */
-  get newest(): Newest {
+  get newest(): TimestampOffset {
     if (this.#newest === undefined) {
       const { last } = this.timeIndex;
       this.#newest = last === undefined ? noTimestamp : { timestamp: last.key, offset: last.value + this.baseOffset };
@@ -164,7 +164,7 @@ export class Segment {
   }
 
   /** The segment takes no more batches: its largest timestamp, which recovery may know better, becomes findable. */
-  seal(found?: Newest): void {
+  seal(found?: TimestampOffset): void {
     this.#newest = found ?? this.#newest;
     if (this.sizeInBytes > 0 && this.#newest !== undefined) this.#indexTime();
   }
@@ -181,7 +181,7 @@ export class Segment {
   }
 
   /** A place at or before the batch that holds the offset. What an index says is to be checked (segment-place.ts). */
-  placeBefore(offset: number): Place {
+  positionBefore(offset: number): ReadPosition {
     const cursor = this.#cursor;
     if (cursor !== undefined && cursor.offset === offset) return { position: cursor.position, isIndexed: false };
     const entry = this.offsetIndex.floor(offset - this.baseOffset);
@@ -215,7 +215,7 @@ export class Segment {
   }
 
   /** Before a scan that checks the log file, and rebuilds everything that is derived from it. */
-  forgetDerived(): void {
+  resetDerivedState(): void {
     this.checked = new CheckedBytes(0);
     this.#startEmpty();
     this.writtenBytes = 0;
@@ -223,7 +223,7 @@ export class Segment {
   }
 
   /** What the indexes say was found wrong: everything is looked up from the front until the next restart. */
-  distrustIndexes(): void {
+  discardIndexes(): void {
     // Known before the index that names it is emptied.
     this.#newest = this.newest;
     this.#cursor = undefined;
@@ -246,7 +246,7 @@ export class Segment {
   }
 
   /** Its files were given another suffix: `.swap`, `.deleted` or none. Who reads it goes on there. */
-  becomeSuffixed(suffix: string): void {
+  setSuffix(suffix: string): void {
     this.close();
     this.#suffix = suffix;
     this.#path = this.pathOf(suffixes.log);
@@ -266,10 +266,10 @@ export class Segment {
   /** Looks behind the last entry of the time index for a larger timestamp. */
   #findNewest(): void {
     const { offset } = this.newest;
-    let position = offset < 0 ? 0 : this.placeBefore(offset).position;
+    let position = offset < 0 ? 0 : this.positionBefore(offset).position;
     while (position < this.writtenBytes) {
       const scan = new BatchScan(this.file('read').read(position, scanBytes));
-      for (; scan.look(); scan.skip()) {
+      for (; scan.readHeader(); scan.skip()) {
         if (scan.maxTimestamp <= this.maxTimestamp) continue;
         this.#newest = { timestamp: scan.maxTimestamp, offset: scan.lastOffset };
       }

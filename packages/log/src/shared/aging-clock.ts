@@ -15,7 +15,7 @@ export class AgingClock {
   readonly #logger: Logger;
   readonly #directories: readonly string[];
   readonly #time = new AgingTime();
-  #isHeldBack = false;
+  #isJumpPending = false;
   /** Directories whose checkpoint was there while the time was held back. */
   readonly #seen = new Set<string>();
 
@@ -36,22 +36,22 @@ export class AgingClock {
   }
 
   /** False while there is nothing but the wall clock of this machine to go by. */
-  get isVouchedFor(): boolean {
-    return this.#time.isVouchedFor;
+  get isTrusted(): boolean {
+    return this.#time.isTrusted;
   }
 
   /**
    * For the checkpoint; undefined as long as it would pass on what nobody has vouched for. After a jump of the wall
    * clock it is passed on in any case: the next process would not see the jump.
    */
-  get lastingTime(): Millis | undefined {
-    if (!this.#time.isVouchedFor && this.leadMs === 0) return undefined;
+  get checkpointTime(): Millis | undefined {
+    if (!this.#time.isTrusted && this.leadMs === 0) return undefined;
     return Math.floor(this.now() / checkpointStepMs) * checkpointStepMs;
   }
 
   /** Records are judged by it from now on. */
-  believe(): void {
-    this.#time.believe();
+  trust(): void {
+    this.#time.trust();
   }
 
   resume(time: Millis): void {
@@ -68,20 +68,20 @@ export class AgingClock {
   /** What the wall clocks of all other nodes say, undefined for each that is silent. A majority confirms a jump. */
   compareAll(otherWalls: readonly (Millis | undefined)[]): void {
     const clocks = this.#clocks();
-    const told = otherWalls.filter((wall) => wall !== undefined);
-    const { length } = told.filter((wall) => AgingTime.agree(wall, clocks.wall));
+    const reported = otherWalls.filter((wall) => wall !== undefined);
+    const { length } = reported.filter((wall) => AgingTime.agree(wall, clocks.wall));
     if (length * 2 > otherWalls.length) this.#confirm(`${length} of ${otherWalls.length} other nodes agree`);
-    else if (told.length > 0) this.compare(Math.min(...told));
+    else if (reported.length > 0) this.compare(Math.min(...reported));
   }
 
   /** It was so late already: what a process that remembers nothing has to go by. */
   startFrom(time: Millis): void {
     const clocks = this.#clocks();
-    if (time < clocks.wall) this.#time.doubt(time, clocks);
+    if (time < clocks.wall) this.#time.adoptIfUntrusted(time, clocks);
   }
 
   /** An operator confirms the wall clock by removing the checkpoint. */
-  lookForConfirmation(): void {
+  checkOperatorConfirmation(): void {
     if (this.leadMs === 0) return;
     const { disk } = this.#world;
     for (const directory of this.#directories) {
@@ -94,8 +94,8 @@ export class AgingClock {
 
   #confirm(reason: string): void {
     this.#time.confirm(this.#clocks());
-    if (!this.#isHeldBack) return;
-    this.#isHeldBack = false;
+    if (!this.#isJumpPending) return;
+    this.#isJumpPending = false;
     this.#seen.clear();
     this.#logger.info({ reason }, 'the wall clock is right: records grow old by it again');
   }
@@ -107,7 +107,7 @@ export class AgingClock {
 
   #leadOf(clocks: Clocks): Millis {
     const leadMs = this.#time.leadOf(clocks);
-    if (leadMs > 0 && !this.#isHeldBack) {
+    if (leadMs > 0 && !this.#isJumpPending) {
       const hours = Math.round(leadMs / hourMs);
       const what =
         `the wall clock is ${hours} hours ahead of where it was, or of another node's, ` +
@@ -118,7 +118,7 @@ export class AgingClock {
         `${detail}; if it is right, remove ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,
       );
     }
-    this.#isHeldBack = leadMs > 0;
+    this.#isJumpPending = leadMs > 0;
     return leadMs;
   }
 }

@@ -1,13 +1,13 @@
 /** What the logs of one directory share: whether its disk works, and how it is written to. */
 import type { DiskError, Millis, Uuid } from '@tidelog/core';
-import type { DiskRoom } from './disk-room.ts';
+import type { FreeSpaceMonitor } from './disk-room.ts';
 import { LogOfflineError } from './log-offline-error.ts';
 
 export interface LogDirectory {
   readonly path: string;
   readonly directoryId: Uuid;
   /** Takes only logs that name it: a metadata.log.dir of its own holds no partitions. */
-  readonly onlyByName?: boolean;
+  readonly explicitOnly?: boolean;
 }
 
 /** A synchronous write that takes longer sends its directory over to asynchronous ones. */
@@ -26,27 +26,27 @@ const slowBytesPerMs = 200_000;
 export class DirectoryHealth {
   readonly path: string;
   readonly directoryId: Uuid;
-  readonly onlyByName: boolean;
+  readonly explicitOnly: boolean;
   /** Of the disk that it is on. */
-  readonly room: DiskRoom;
+  readonly freeSpace: FreeSpaceMonitor;
   onOffline: ((error: LogOfflineError) => void) | undefined;
   /** It gets no new logs. */
   cordoned = false;
   /** How many logs of the store are in it. */
   logCount = 0;
   /** Logs that the checkpoints on disk may speak of and that are not there any more. */
-  readonly leftovers = new Set<string>();
+  readonly staleCheckpointEntries = new Set<string>();
   /** Resolves once the directory's checkpoints say what holds now. Rejects with DiskError. */
   saveCheckpoints: (() => Promise<void>) | undefined;
   #offline: LogOfflineError | undefined;
   #slow = false;
   #quickWrites = 0;
 
-  constructor({ path, directoryId, onlyByName = false }: LogDirectory, room: DiskRoom) {
+  constructor({ path, directoryId, explicitOnly = false }: LogDirectory, freeSpace: FreeSpaceMonitor) {
     this.path = path;
-    this.room = room;
+    this.freeSpace = freeSpace;
     this.directoryId = directoryId;
-    this.onlyByName = onlyByName;
+    this.explicitOnly = explicitOnly;
   }
 
   get offline(): LogOfflineError | undefined {
@@ -64,8 +64,8 @@ export class DirectoryHealth {
   }
 
   /** Takes note of how long a write took; true when that changes how writes are done. */
-  onWriteTook(tookMs: Millis, bytes: number): boolean {
-    this.room.onWritten(bytes);
+  recordWriteLatency(tookMs: Millis, bytes: number): boolean {
+    this.freeSpace.onWritten(bytes);
     const limitMs = slowWriteMs + bytes / slowBytesPerMs;
     if (!this.#slow) {
       this.#slow = tookMs > limitMs;
@@ -78,6 +78,6 @@ export class DirectoryHealth {
   }
 }
 
-export function offlineBecause(error: DiskError, doing: string): LogOfflineError {
+export function toOfflineError(error: DiskError, doing: string): LogOfflineError {
   return new LogOfflineError(`${doing} ${error.path} failed: ${error.code}`, { path: error.path, cause: error });
 }

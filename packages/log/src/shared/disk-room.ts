@@ -4,43 +4,43 @@
  * It rejects nothing: that is for the owners of the logs.
  */
 import { DiskError, type Logger, type World } from '@tidelog/core';
-import { bytesToKeep, bytesUntilLess, nextRoom, type Room } from '../core/free-space.ts';
+import { minFreeBytes, bytesUntilNextLevel, nextFreeSpaceLevel, type FreeSpaceLevel } from '../core/free-space.ts';
 
 export interface DiskSpace {
   readonly total: number;
   readonly usable: number;
 }
 
-export interface DiskRoomOptions {
+export interface FreeSpaceMonitorOptions {
   readonly world: Pick<World, 'disk'>;
   readonly logger: Logger;
   readonly path: string;
   /** log.min.free.space, which may change while the broker runs. */
-  readonly amountsToKeep: () => readonly string[];
+  readonly minFreeSpace: () => readonly string[];
 }
 
-export class DiskRoom {
-  readonly #options: DiskRoomOptions;
-  #room: Room = 'ample';
+export class FreeSpaceMonitor {
+  readonly #options: FreeSpaceMonitorOptions;
+  #level: FreeSpaceLevel = 'normal';
   #writable = 0;
 
-  constructor(options: DiskRoomOptions) {
+  constructor(options: FreeSpaceMonitorOptions) {
     this.#options = options;
   }
 
-  get now(): Room {
-    return this.#room;
+  get level(): FreeSpaceLevel {
+    return this.#level;
   }
 
   /** Throws DiskError. */
-  look(): DiskSpace {
-    const { world, path, amountsToKeep } = this.#options;
+  refresh(): DiskSpace {
+    const { world, path, minFreeSpace } = this.#options;
     const space = world.disk.freeBytes(path);
-    const facts = { free: space.usable, keep: bytesToKeep(amountsToKeep(), space.total) };
-    const before = this.#room;
-    this.#room = nextRoom(before, facts);
-    this.#writable = bytesUntilLess(this.#room, facts);
-    this.#tell(before, facts);
+    const facts = { free: space.usable, keep: minFreeBytes(minFreeSpace(), space.total) };
+    const before = this.#level;
+    this.#level = nextFreeSpaceLevel(before, facts);
+    this.#writable = bytesUntilNextLevel(this.#level, facts);
+    this.#logLevelChange(before, facts);
     return space;
   }
 
@@ -48,19 +48,19 @@ export class DiskRoom {
     this.#writable -= bytes;
     if (this.#writable >= 0) return;
     try {
-      this.look();
+      this.refresh();
     } catch (error) {
       // A disk that does not answer fails where its files are written, which is what counts.
       if (!(error instanceof DiskError)) throw error;
     }
   }
 
-  #tell(before: Room, { free, keep }: { readonly free: number; readonly keep: number }): void {
-    const isAmple = this.#room === 'ample';
-    if (isAmple === (before === 'ample')) return;
+  #logLevelChange(before: FreeSpaceLevel, { free, keep }: { readonly free: number; readonly keep: number }): void {
+    const isNormal = this.#level === 'normal';
+    if (isNormal === (before === 'normal')) return;
     const { logger, path: directory } = this.#options;
     const fields = { directory, freeBytes: free, keptBytes: Math.round(keep) };
-    if (isAmple) logger.info(fields, 'there is room on the disk again: producers are served');
+    if (isNormal) logger.info(fields, 'there is room on the disk again: producers are served');
     else
       logger.warn(fields, 'the disk is nearly full (log.min.free.space): producers are rejected until there is room');
   }

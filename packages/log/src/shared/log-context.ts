@@ -1,13 +1,13 @@
 /** What all logs of a store share. */
 import type { Logger, World } from '@tidelog/core';
 import type { ReadAhead } from '../memory/read-ahead.ts';
-import type { ReadBuffers } from '../memory/read-buffers.ts';
+import type { ReadBufferPool } from '../memory/read-buffers.ts';
 import type { TailBudget } from '../memory/tail.ts';
 import type { FileHandles } from '../segment/file-handles.ts';
 import type { IndexCache } from '../segment/index-cache.ts';
 import type { AgingClock } from './aging-clock.ts';
 import type { Semaphore } from './semaphore.ts';
-import type { TurnEnd } from './turn-end.ts';
+import type { DeferredTaskQueue } from './turn-end.ts';
 
 export interface LogStoreStats {
   fileReads: number;
@@ -26,9 +26,9 @@ export interface LogContext {
   readonly cache: IndexCache;
   readonly tails: TailBudget;
   readonly ahead: ReadAhead;
-  readonly readBuffers: ReadBuffers;
+  readonly readBuffers: ReadBufferPool;
   readonly stats: LogStoreStats;
-  readonly turn: TurnEnd;
+  readonly deferred: DeferredTaskQueue;
   /** Whatever is deleted for its age asks this clock. */
   readonly aging: AgingClock;
   /** Each lookup by time reads a mebibyte at a time: one request may ask for every partition. */

@@ -6,18 +6,18 @@ export class LogOfflineError extends Error {
   /** The byte position in it, where one is known. */
   readonly position: number | undefined;
   /** It may work when it is tried again. */
-  readonly isForNow: boolean;
+  readonly isTransient: boolean;
 
   constructor(detail: string, where: LogOfflineWhere) {
     super(detail, { cause: where.cause });
     this.path = where.path;
     this.position = where.position;
-    this.isForNow = where.isForNow ?? false;
+    this.isTransient = where.isTransient ?? false;
   }
 }
 
 /** Of a file that does not hold what was once safe in it. */
-export function damage(path: string, position: number, problem: string): LogOfflineError {
+export function corruptLogError(path: string, position: number, problem: string): LogOfflineError {
   const advice = 'Nothing was cut off; restore the file or delete this replica to fetch it again';
   return new LogOfflineError(`${path} is damaged at byte ${position}: ${problem}. ${advice}`, { path, position });
 }
@@ -26,5 +26,5 @@ interface LogOfflineWhere {
   readonly path: string;
   readonly position?: number;
   readonly cause?: unknown;
-  readonly isForNow?: boolean;
+  readonly isTransient?: boolean;
 }

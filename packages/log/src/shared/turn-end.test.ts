@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { createNodeWorld } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { TurnEnd, type TurnTask } from './turn-end.ts';
+import { DeferredTaskQueue, type DeferredTask } from './turn-end.ts';
 
 test('a few tasks run together; many take several turns, and what is added meanwhile waits behind them', async () => {
   const world = createNodeWorld();
-  const turn = new TurnEnd(world);
+  const turn = new DeferredTaskQueue(world);
   const done: number[] = [];
-  const task = (n: number): TurnTask => ({
-    endOfTurn: () => {
+  const task = (n: number): DeferredTask => ({
+    runDeferred: () => {
       const end = world.clock.monotonic() + 1;
       while (world.clock.monotonic() < end);
       done.push(n);

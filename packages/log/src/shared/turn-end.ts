@@ -5,24 +5,24 @@
  */
 import type { Millis, World } from '@tidelog/core';
 
-export interface TurnTask {
-  endOfTurn(): void;
+export interface DeferredTask {
+  runDeferred(): void;
 }
 
 const sliceMs: Millis = 10;
 /** The clock is looked at after so many. */
-const tasksAtOnce = 32;
+const tasksPerClockCheck = 32;
 
-export class TurnEnd {
+export class DeferredTaskQueue {
   readonly #world: Pick<World, 'clock' | 'timers'>;
-  #tasks: TurnTask[] = [];
-  #late: TurnTask[] = [];
+  #tasks: DeferredTask[] = [];
+  #backlog: DeferredTask[] = [];
 
   constructor(world: Pick<World, 'clock' | 'timers'>) {
     this.#world = world;
   }
 
-  add(task: TurnTask): void {
+  add(task: DeferredTask): void {
     this.#tasks.push(task);
     if (this.#tasks.length === 1) this.#world.timers.endOfTurn(() => this.#run());
   }
@@ -30,20 +30,20 @@ export class TurnEnd {
   #run(): void {
     const tasks = this.#tasks;
     this.#tasks = [];
-    if (this.#late.length > 0) for (const task of tasks) this.#late.push(task);
+    if (this.#backlog.length > 0) for (const task of tasks) this.#backlog.push(task);
     else this.#slice(tasks);
   }
 
-  #slice(tasks: readonly TurnTask[]): void {
+  #slice(tasks: readonly DeferredTask[]): void {
     const { clock, timers } = this.#world;
-    const until = tasks.length > tasksAtOnce ? clock.monotonic() + sliceMs : Infinity;
+    const until = tasks.length > tasksPerClockCheck ? clock.monotonic() + sliceMs : Infinity;
     let done = 0;
     for (const task of tasks) {
-      if (done > 0 && done % tasksAtOnce === 0 && clock.monotonic() >= until) break;
-      task.endOfTurn();
+      if (done > 0 && done % tasksPerClockCheck === 0 && clock.monotonic() >= until) break;
+      task.runDeferred();
       done++;
     }
-    this.#late = tasks.slice(done);
-    if (this.#late.length > 0) timers.after(0, () => this.#slice(this.#late));
+    this.#backlog = tasks.slice(done);
+    if (this.#backlog.length > 0) timers.after(0, () => this.#slice(this.#backlog));
   }
 }

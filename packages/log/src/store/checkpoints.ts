@@ -6,7 +6,7 @@ import type { CleanPoints } from '../compaction/clean-points.ts';
 import type { CheckpointEntry } from '../core/checkpoint-text.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogState } from '../partition/log-state.ts';
-import { SharedRun } from './shared-run.ts';
+import { CoalescingRunner } from './shared-run.ts';
 
 export interface CheckpointsOptions {
   readonly world: World;
@@ -19,7 +19,7 @@ export interface CheckpointsOptions {
 
 interface Checkpointed {
   readonly files: CheckpointFiles;
-  readonly saving: SharedRun;
+  readonly saving: CoalescingRunner;
 }
 
 export class Checkpoints {
@@ -33,7 +33,7 @@ export class Checkpoints {
     this.#directories = new Map(
       directories.map((health) => {
         const files = new CheckpointFiles(world.disk, health.path);
-        return [health, { files, saving: new SharedRun(() => this.#save(health, files)) }];
+        return [health, { files, saving: new CoalescingRunner(() => this.#save(health, files)) }];
       }),
     );
   }
@@ -60,7 +60,7 @@ export class Checkpoints {
     try {
       this.#directories.get(health)?.files.writeNow(this.#checkpointsOf(health));
       this.#options.points.write(health);
-      health.leftovers.clear();
+      health.staleCheckpointEntries.clear();
       return true;
     } catch (error) {
       this.#onFailed(health, error);
@@ -75,11 +75,11 @@ export class Checkpoints {
   }
 
   async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
-    let gone = [...health.leftovers];
+    let stale = [...health.staleCheckpointEntries];
     // Where a write on the loop has come before it nobody knows here whether that one has succeeded.
-    while (!(await files.write(this.#checkpointsOf(health)))) gone = [...health.leftovers];
+    while (!(await files.write(this.#checkpointsOf(health)))) stale = [...health.staleCheckpointEntries];
     this.#options.points.write(health);
-    for (const name of gone) health.leftovers.delete(name);
+    for (const name of stale) health.staleCheckpointEntries.delete(name);
   }
 
   #checkpointsOf(health: DirectoryHealth): DirectoryCheckpoints {
@@ -89,13 +89,13 @@ export class Checkpoints {
     for (const state of this.#options.logs()) {
       if (state.directory !== health) continue;
       const { topic, partition } = state.identity;
-      const { recoveryPoint, highWatermark, start } = state.lastingOffsets;
+      const { recoveryPoint, highWatermark, start } = state.checkpointOffsets;
       recoveryPoints.push({ topic, partition, offset: recoveryPoint });
       highWatermarks.push({ topic, partition, offset: highWatermark });
       // Also where the first segment begins just there: those before it may come back with the power.
       if (start > 0) logStarts.push({ topic, partition, offset: start });
     }
-    return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.lastingTime };
+    return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.checkpointTime };
   }
 
   #onFailed({ path }: DirectoryHealth, error: unknown): void {

@@ -13,7 +13,7 @@ import type { LogState } from '../partition/log-state.ts';
 /** Between two attempts while there is no room. */
 const retryMs = 1000;
 
-export class Departures {
+export class LogRemover {
   readonly #context: LogContext;
   readonly #points: CleanPoints;
   /** Names that are still taken. */
@@ -26,7 +26,7 @@ export class Departures {
   }
 
   /** Whether files of a log that is gone are still under this name. */
-  holds(name: string): boolean {
+  isNameInUse(name: string): boolean {
     return this.#unmoved.has(name);
   }
 
@@ -35,7 +35,11 @@ export class Departures {
     const { timers } = this.#context.world;
     this.#unmoved.add(state.name);
     try {
-      for (let failed = await this.#tryTo(state, path); failed !== undefined; failed = await this.#tryTo(state, path)) {
+      for (
+        let failed = await this.#tryMove(state, path);
+        failed !== undefined;
+        failed = await this.#tryMove(state, path)
+      ) {
         await new Promise<void>((resolve) => timers.after(retryMs, resolve));
         if (this.#closed || state.directory.offline !== undefined) throw failed;
       }
@@ -63,7 +67,7 @@ export class Departures {
   }
 
   /** What has failed for lack of room. Throws LogOfflineError after any other failure. */
-  async #tryTo({ name, path: from, directory }: LogState, to: string): Promise<LogOfflineError | undefined> {
+  async #tryMove({ name, path: from, directory }: LogState, to: string): Promise<LogOfflineError | undefined> {
     const { world, logger } = this.#context;
     try {
       if (this.#unmoved.has(name)) world.disk.rename(from, to);

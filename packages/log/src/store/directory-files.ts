@@ -12,7 +12,7 @@ import { isMissing } from '../segment/segment.ts';
 type Offsets = ReadonlyMap<string, number>;
 
 /** What the last process left in a directory; offsets by `<topic>-<partition>`. */
-export interface DirectoryFacts {
+export interface DirectoryState {
   /** Undefined after an unclean stop. */
   readonly cleanBrokerEpoch: number | undefined;
   readonly recoveryPoints: Offsets;
@@ -24,21 +24,21 @@ export interface DirectoryFacts {
 }
 
 /** Takes the directory for this process and reads what the last one left. Throws LogOfflineError or DiskError. */
-export async function openDirectory(disk: Disk, path: string): Promise<DirectoryFacts> {
+export async function openDirectory(disk: Disk, path: string): Promise<DirectoryState> {
   disk.makeDirectory(path);
   const lockPath = `${path}/${directoryFiles.lock}`;
   if (!disk.lock(lockPath)) {
     throw new LogOfflineError(`${path} is in use by another process`, { path: lockPath });
   }
   const markerPath = `${path}/${directoryFiles.cleanShutdown}`;
-  const marker = readIfThere(disk, markerPath);
-  const facts: DirectoryFacts = {
+  const marker = readIfExists(disk, markerPath);
+  const facts: DirectoryState = {
     cleanBrokerEpoch: marker === undefined ? undefined : decodeCleanShutdown(marker),
     recoveryPoints: readOffsets(disk, path, directoryFiles.recoveryPoints),
     highWatermarks: readOffsets(disk, path, directoryFiles.highWatermarks),
     logStarts: readOffsets(disk, path, directoryFiles.logStarts),
     cleanPoints: readOffsets(disk, path, directoryFiles.cleaner),
-    agingTime: decodeTime(readIfThere(disk, `${path}/${directoryFiles.agingTime}`) ?? ''),
+    agingTime: decodeTime(readIfExists(disk, `${path}/${directoryFiles.agingTime}`) ?? ''),
   };
   if (marker !== undefined) {
     disk.remove(markerPath);
@@ -58,7 +58,7 @@ export function writeCleanMarker(disk: Disk, path: string, brokerEpoch: number):
   disk.replaceFile(`${path}/${directoryFiles.cleanShutdown}`, Buffer.from(encodeCleanShutdown(brokerEpoch)));
 }
 
-export function readIfThere(disk: Disk, path: string): string | undefined {
+export function readIfExists(disk: Disk, path: string): string | undefined {
   try {
     return disk.readFile(path).toString();
   } catch (error) {
@@ -69,11 +69,11 @@ export function readIfThere(disk: Disk, path: string): string | undefined {
 
 /** A checkpoint that is missing or damaged costs a longer scan, nothing else. */
 function readOffsets(disk: Disk, path: string, name: string): Offsets {
-  return decodeOffsets(readIfThere(disk, `${path}/${name}`) ?? '') ?? new Map();
+  return decodeOffsets(readIfExists(disk, `${path}/${name}`) ?? '') ?? new Map();
 }
 
 /** Every log that a checkpoint speaks of. */
-export function namesIn({ recoveryPoints, highWatermarks, logStarts }: DirectoryFacts): Set<string> {
+export function namesIn({ recoveryPoints, highWatermarks, logStarts }: DirectoryState): Set<string> {
   return new Set([...recoveryPoints.keys(), ...highWatermarks.keys(), ...logStarts.keys()]);
 }
 

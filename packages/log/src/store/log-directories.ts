@@ -3,9 +3,9 @@
  * one with the fewest. Owns no file of theirs.
  */
 import { zeroUuid, type Logger, type Uuid } from '@tidelog/core';
-import type { Room } from '../core/free-space.ts';
+import type { FreeSpaceLevel } from '../core/free-space.ts';
 import { DirectoryHealth, type LogDirectory } from '../shared/directory-health.ts';
-import { DiskRoom } from '../shared/disk-room.ts';
+import { FreeSpaceMonitor } from '../shared/disk-room.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogStoreOptions } from './store-options.ts';
 
@@ -14,28 +14,31 @@ export interface DirectoryStatus extends LogDirectory {
   /** It gets no new logs. */
   readonly cordoned?: boolean;
   readonly error?: string;
-  readonly room: Room;
+  readonly freeSpace: FreeSpaceLevel;
   readonly totalBytes: number;
   readonly usableBytes: number;
 }
 
-const ofOffline = { offline: true, room: 'ample', totalBytes: -1, usableBytes: -1 } as const;
+const offlineStatus = { offline: true, freeSpace: 'normal', totalBytes: -1, usableBytes: -1 } as const;
 
 export class LogDirectories {
   readonly all: readonly DirectoryHealth[];
   readonly #logger: Logger;
   readonly #unreadable: readonly DirectoryStatus[];
   readonly #offlineCallbacks: ((directory: DirectoryStatus) => void)[] = [];
-  #amountsToKeep: readonly string[];
+  #minFreeSpace: readonly string[];
 
   constructor({ world, logger, logDirs, unreadableDirs = [], config }: LogStoreOptions) {
     this.#logger = logger;
-    this.#amountsToKeep = config.amountsToKeep ?? [];
-    const amountsToKeep = (): readonly string[] => this.#amountsToKeep;
+    this.#minFreeSpace = config.minFreeSpace ?? [];
+    const minFreeSpace = (): readonly string[] => this.#minFreeSpace;
     this.all = logDirs.map((directory) => {
-      return new DirectoryHealth(directory, new DiskRoom({ world, logger, path: directory.path, amountsToKeep }));
+      return new DirectoryHealth(
+        directory,
+        new FreeSpaceMonitor({ world, logger, path: directory.path, minFreeSpace }),
+      );
     });
-    const unreadable = { directoryId: zeroUuid, ...ofOffline };
+    const unreadable = { directoryId: zeroUuid, ...offlineStatus };
     this.#unreadable = unreadableDirs.map((directory) => ({ ...unreadable, ...directory }));
     for (const health of this.all) health.onOffline = (error) => this.#onOffline(health, error);
   }
@@ -49,8 +52,8 @@ export class LogDirectories {
   }
 
   /** `log.min.free.space` has changed. */
-  keepFree(amounts: readonly string[]): void {
-    this.#amountsToKeep = amounts;
+  setMinFreeSpace(amounts: readonly string[]): void {
+    this.#minFreeSpace = amounts;
   }
 
   /**
@@ -76,10 +79,10 @@ export class LogDirectories {
     const online = this.all.filter(
       (health) =>
         health.offline === undefined &&
-        (directoryId === undefined ? !health.onlyByName : health.directoryId === directoryId),
+        (directoryId === undefined ? !health.explicitOnly : health.directoryId === directoryId),
     );
     let best: DirectoryHealth | undefined;
-    const open = online.filter(({ cordoned, room }) => !cordoned && room.now === 'ample');
+    const open = online.filter(({ cordoned, freeSpace }) => !cordoned && freeSpace.level === 'normal');
     for (const health of open.length > 0 ? open : online) {
       if (best === undefined || health.logCount < best.logCount) best = health;
     }
@@ -89,10 +92,18 @@ export class LogDirectories {
   }
 
   #statusOf(health: DirectoryHealth): DirectoryStatus {
-    const { path, directoryId, offline, cordoned, room } = health;
-    if (offline !== undefined) return { path, directoryId, cordoned, error: offline.message, ...ofOffline };
-    const { total, usable } = room.look();
-    return { path, directoryId, cordoned, offline: false, room: room.now, totalBytes: total, usableBytes: usable };
+    const { path, directoryId, offline, cordoned, freeSpace } = health;
+    if (offline !== undefined) return { path, directoryId, cordoned, error: offline.message, ...offlineStatus };
+    const { total, usable } = freeSpace.refresh();
+    return {
+      path,
+      directoryId,
+      cordoned,
+      offline: false,
+      freeSpace: freeSpace.level,
+      totalBytes: total,
+      usableBytes: usable,
+    };
   }
 
   #onOffline(health: DirectoryHealth, error: LogOfflineError): void {

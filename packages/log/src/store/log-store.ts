@@ -5,7 +5,7 @@
 import { isLegalTopicName, randomUuid, zeroUuid, type Logger, type Uuid, type World } from '@tidelog/core';
 import { LogCleaner } from '../compaction/log-cleaner.ts';
 import { encodePartitionMetadata } from '../core/checkpoint-text.ts';
-import type { RetentionWait } from '../core/retention.ts';
+import type { RetentionHold } from '../core/retention.ts';
 import {
   deletedDirectoryName,
   partitionDirectoryName,
@@ -13,7 +13,7 @@ import {
   strayDirectoryName,
 } from '../core/segment-names.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
-import { ReadBuffers } from '../memory/read-buffers.ts';
+import { ReadBufferPool } from '../memory/read-buffers.ts';
 import { TailBudget } from '../memory/tail.ts';
 import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
@@ -23,17 +23,17 @@ import { AgingClock } from '../shared/aging-clock.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
-import { pause } from '../shared/pause.ts';
+import { yieldToEventLoop } from '../shared/pause.ts';
 import { Semaphore } from '../shared/semaphore.ts';
-import { TurnEnd } from '../shared/turn-end.ts';
+import { DeferredTaskQueue } from '../shared/turn-end.ts';
 import { Checkpoints } from './checkpoints.ts';
-import { Departures } from './departures.ts';
+import { LogRemover } from './departures.ts';
 import { asOffline, closeDirectory, namesIn, openDirectory, writeCleanMarker } from './directory-files.ts';
 import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
 import { loadLogs } from './store-loader.ts';
 import type { CreateLog, LogStoreConfig, LogStoreOptions } from './store-options.ts';
 
-interface TakenOut {
+interface DetachedLog {
   readonly state: LogState;
   /** Where its files are now. */
   readonly path: string;
@@ -47,7 +47,7 @@ interface OpenLog {
 }
 
 const mebibyte = 1024 * 1024;
-const lookupsAtATime = 8;
+const maxConcurrentLookups = 8;
 /** How long retention may hold the loop before it pauses, in milliseconds. */
 const sliceMs = 5;
 
@@ -61,14 +61,14 @@ export class LogStore {
   readonly #logger: Logger;
   readonly #config: LogStoreConfig;
   readonly #context: LogContext;
-  readonly #departures: Departures;
+  readonly #remover: LogRemover;
   readonly #checkpoints: Checkpoints;
   readonly #logs = new Map<string, OpenLog>();
   /** Of logs that are in several directories: what is in the others. */
-  #copies: readonly OpenLog[] = [];
+  #duplicates: readonly OpenLog[] = [];
   #previousBrokerEpoch = -1;
   /** A later process will find what the time was, and see a jump. */
-  #remembersTime = false;
+  #isAgingTimeSaved = false;
   #closed = false;
 
   private constructor(options: LogStoreOptions) {
@@ -78,11 +78,11 @@ export class LogStore {
     this.#config = config;
     const paths = options.logDirs.map(({ path }) => path);
     this.aging = new AgingClock(options, paths);
-    this.#context = makeContext(options, this.aging);
+    this.#context = createContext(options, this.aging);
     this.stats = this.#context.stats;
     const logs = (): Iterable<LogState> => statesOf(this.#logs.values());
     this.cleaner = new LogCleaner({ world, logger, metrics, config: config.cleaner, logs });
-    this.#departures = new Departures(this.#context, this.cleaner.points);
+    this.#remover = new LogRemover(this.#context, this.cleaner.points);
     this.logDirs = new LogDirectories(options);
     const directories = this.logDirs.all;
     this.#checkpoints = new Checkpoints({
@@ -132,10 +132,10 @@ export class LogStore {
     if (known !== undefined) return this.#adopt(known, options);
     this.#checkName(partitionDirectoryName({ topic, partition }));
     const health = this.logDirs.pick(options.directory);
-    this.#forgetOffsets(health, partitionDirectoryName({ topic, partition }));
+    this.#removeStaleCheckpointEntries(health, partitionDirectoryName({ topic, partition }));
     const state = new LogState({ topic, topicId, partition }, config, this.#context, health);
     try {
-      this.#makeFiles(state);
+      this.#createFiles(state);
     } catch (error) {
       throw asOffline(error, state.path);
     }
@@ -145,15 +145,15 @@ export class LogStore {
 
   /** Takes the log out at once; its files go after file.delete.delay.ms. */
   async delete(topic: string, partition: number): Promise<void> {
-    const out = this.#takeOut(this.#logs.get(partitionDirectoryName({ topic, partition })), deletedDirectoryName);
+    const out = this.#detach(this.#logs.get(partitionDirectoryName({ topic, partition })), deletedDirectoryName);
     if (out === undefined) return;
     await out.durable;
-    this.#world.timers.after(out.state.config.fileDeleteDelayMs, () => this.#departures.remove(out.path));
+    this.#world.timers.after(out.state.config.fileDeleteDelayMs, () => this.#remover.remove(out.path));
   }
 
   /** Takes the log out and keeps its files, under a name that no start looks at; answers where they are. */
-  async setAside(topic: string, partition: number): Promise<string | undefined> {
-    const out = this.#takeOut(this.#logs.get(partitionDirectoryName({ topic, partition })), strayDirectoryName);
+  async markStray(topic: string, partition: number): Promise<string | undefined> {
+    const out = this.#detach(this.#logs.get(partitionDirectoryName({ topic, partition })), strayDirectoryName);
     await out?.durable;
     return out?.path;
   }
@@ -163,16 +163,16 @@ export class LogStore {
    * them is the replica only the controller knows. The one in this directory is kept (where none is there, the one that
    * is open), the others are set aside. Answers where their files are.
    */
-  async choose(topic: string, partition: number, directoryId: Uuid): Promise<readonly string[]> {
+  async resolveDuplicates(topic: string, partition: number, directoryId: Uuid): Promise<readonly string[]> {
     const name = partitionDirectoryName({ topic, partition });
-    const copies = this.#copies.filter(({ state }) => state.name === name);
+    const duplicates = this.#duplicates.filter(({ state }) => state.name === name);
     const open = this.#logs.get(name);
     // The one that was open may have been set aside as a stray.
-    const all = open === undefined ? copies : [open, ...copies];
+    const all = open === undefined ? duplicates : [open, ...duplicates];
     const chosen = all.find(({ log }) => log.directoryId === directoryId) ?? all[0];
-    if (copies.length === 0 || chosen === undefined) return [];
-    this.#copies = this.#copies.filter((one) => !copies.includes(one));
-    const out = all.flatMap((one) => (one === chosen ? [] : (this.#takeOut(one, strayDirectoryName) ?? [])));
+    if (duplicates.length === 0 || chosen === undefined) return [];
+    this.#duplicates = this.#duplicates.filter((one) => !duplicates.includes(one));
+    const out = all.flatMap((one) => (one === chosen ? [] : (this.#detach(one, strayDirectoryName) ?? [])));
     this.#logs.set(name, chosen);
     await Promise.all(out.map(({ durable }) => durable));
     return out.map(({ path }) => path);
@@ -187,11 +187,11 @@ export class LogStore {
   }
 
   /** Every log.retention.check.interval.ms. Pauses, so that it does not hold the loop. Some logs wait for readers. */
-  async runRetention(waitOf: (log: PartitionLog) => RetentionWait | undefined = () => undefined): Promise<void> {
-    this.aging.believe();
-    if (!this.#remembersTime) await this.#checkpoints.write();
-    this.#remembersTime = true;
-    await this.#forEachLog(({ log }) => log.runRetention({ wallNow: this.aging.now(), wait: waitOf(log) }));
+  async runRetention(waitOf: (log: PartitionLog) => RetentionHold | undefined = () => undefined): Promise<void> {
+    this.aging.trust();
+    if (!this.#isAgingTimeSaved) await this.#checkpoints.write();
+    this.#isAgingTimeSaved = true;
+    await this.#forEachLog(({ log }) => log.runRetention({ wallNow: this.aging.now(), hold: waitOf(log) }));
   }
 
   /** Every producer.id.expiration.check.interval.ms. */
@@ -201,7 +201,7 @@ export class LogStore {
 
   /** Writes recovery points, high watermarks and log starts; every log.flush.offset.checkpoint.interval.ms. */
   checkpoint(): Promise<void> {
-    this.aging.lookForConfirmation();
+    this.aging.checkOperatorConfirmation();
     return this.#checkpoints.write();
   }
 
@@ -212,7 +212,7 @@ export class LogStore {
     await this.cleaner.stop();
     await this.#checkpoints.close();
     await Promise.all(this.logDirs.all.map((health) => this.#closeDirectory(health, brokerEpoch)));
-    await this.#departures.close();
+    await this.#remover.close();
     this.#context.ahead.close();
     this.#context.readBuffers.close();
     this.#context.handles.closeAll();
@@ -225,7 +225,7 @@ export class LogStore {
       const facts = await openDirectory(this.#world.disk, health.path);
       if (facts.agingTime !== undefined) {
         this.aging.resume(facts.agingTime);
-        this.#remembersTime = true;
+        this.#isAgingTimeSaved = true;
       }
       const clean = facts.cleanBrokerEpoch !== undefined;
       const start = this.#world.clock.monotonic();
@@ -235,14 +235,14 @@ export class LogStore {
         const other = this.#logs.get(state.name);
         if (other === undefined) this.#add(state);
         else {
-          this.#copies = [...this.#copies, { log: new PartitionLog(state), state }];
+          this.#duplicates = [...this.#duplicates, { log: new PartitionLog(state), state }];
           state.directory.logCount++;
           this.#logger.warn({ one: other.state.path, other: state.path }, 'one log is in two directories');
         }
       }
       this.cleaner.points.onLoaded(health, facts.cleanPoints);
-      for (const name of namesIn(facts)) health.leftovers.add(name);
-      for (const { name } of loaded) health.leftovers.delete(name);
+      for (const name of namesIn(facts)) health.staleCheckpointEntries.add(name);
+      for (const { name } of loaded) health.staleCheckpointEntries.delete(name);
       const tookMs = Math.round(this.#world.clock.monotonic() - start);
       this.#logger.info({ directory: health.path, logs: loaded.length, clean, tookMs }, 'log directory opened');
       return facts.cleanBrokerEpoch;
@@ -271,24 +271,24 @@ export class LogStore {
   }
 
   #checkName(name: string): void {
-    if (!this.#departures.holds(name)) return;
+    if (!this.#remover.isNameInUse(name)) return;
     throw new LogOfflineError(`the files of a deleted log ${name} are not out of the way yet`, {
       path: name,
-      isForNow: true,
+      isTransient: true,
     });
   }
 
   /** A new log must not be taken for an old one of its name: what the checkpoints say of that is taken out first. */
-  #forgetOffsets(health: DirectoryHealth, name: string): void {
-    if (health.leftovers.has(name)) this.#checkpoints.writeNow(health);
-    if (!health.leftovers.has(name)) return;
+  #removeStaleCheckpointEntries(health: DirectoryHealth, name: string): void {
+    if (health.staleCheckpointEntries.has(name)) this.#checkpoints.writeNow(health);
+    if (!health.staleCheckpointEntries.has(name)) return;
     throw new LogOfflineError(`the checkpoints of ${health.path} cannot be written`, {
       path: health.path,
-      isForNow: true,
+      isTransient: true,
     });
   }
 
-  #makeFiles(state: LogState): void {
+  #createFiles(state: LogState): void {
     this.#world.disk.makeDirectory(state.path);
     this.#writeMetadata(state);
     const first = state.newSegment(0);
@@ -305,16 +305,16 @@ export class LogStore {
     state.metadataUnsynced = true;
   }
 
-  #takeOut(open: OpenLog | undefined, renamed: typeof strayDirectoryName): TakenOut | undefined {
+  #detach(open: OpenLog | undefined, renamed: typeof strayDirectoryName): DetachedLog | undefined {
     if (open === undefined) return undefined;
     const { log, state } = open;
     const { directory, name } = state;
     if (this.#logs.get(name) === open) this.#logs.delete(name);
     directory.logCount--;
     log.abandon();
-    directory.leftovers.add(name);
+    directory.staleCheckpointEntries.add(name);
     const path = `${directory.path}/${renamed(state.identity, randomUuid(this.#world.random))}`;
-    return { state, path, durable: this.#departures.move(state, path) };
+    return { state, path, durable: this.#remover.move(state, path) };
   }
 
   async #forEachLog(operation: (open: OpenLog) => unknown): Promise<void> {
@@ -324,25 +324,26 @@ export class LogStore {
       if (this.#closed) return;
       await operation(open);
       if (clock.monotonic() - since < sliceMs) continue;
-      await pause(this.#world);
+      await yieldToEventLoop(this.#world);
       since = clock.monotonic();
     }
   }
 
   async #closeDirectory(health: DirectoryHealth, brokerEpoch: number): Promise<void> {
     if (health.offline !== undefined) return;
-    const copies = this.#copies;
-    const logs = [...this.#logs.values(), ...copies].filter(({ state }) => state.directory === health);
+    const duplicates = this.#duplicates;
+    const logs = [...this.#logs.values(), ...duplicates].filter(({ state }) => state.directory === health);
     // A log that failed must be scanned again at the next start, so the stop does not count as clean; nor does it with
     // a second log that nobody chose or set aside, of which the checkpoints say nothing.
-    const damaged = logs.some((one) => one.state.failure !== undefined || copies.includes(one));
+    const isUnclean = logs.some((one) => one.state.failure !== undefined || duplicates.includes(one));
     try {
       const next = logs.values();
       const worker = async (): Promise<void> => {
         for (const { log } of next) await log.close();
       };
       await Promise.all(Array.from({ length: 8 }, worker));
-      if (this.#checkpoints.writeNow(health) && !damaged) writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
+      if (this.#checkpoints.writeNow(health) && !isUnclean)
+        writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
     } catch (error) {
       this.#logger.error(
         { directory: health.path, error: String(error) },
@@ -356,7 +357,7 @@ function* statesOf(logs: Iterable<OpenLog>): Generator<LogState, void, undefined
   for (const { state } of logs) yield state;
 }
 
-function makeContext({ world, logger, config }: LogStoreOptions, aging: AgingClock): LogContext {
+function createContext({ world, logger, config }: LogStoreOptions, aging: AgingClock): LogContext {
   const total = config.tailBytes ?? 64 * mebibyte;
   return {
     world,
@@ -365,7 +366,7 @@ function makeContext({ world, logger, config }: LogStoreOptions, aging: AgingClo
     cache: new IndexCache(),
     tails: new TailBudget({ total, perLog: config.tailBytesPerLog ?? total / 4 }),
     ahead: new ReadAhead(world, config.readAheadBytes ?? 32 * mebibyte),
-    readBuffers: new ReadBuffers(world, 32 * mebibyte),
+    readBuffers: new ReadBufferPool(world, 32 * mebibyte),
     stats: {
       fileReads: 0,
       bytesFromFiles: 0,
@@ -375,9 +376,9 @@ function makeContext({ world, logger, config }: LogStoreOptions, aging: AgingClo
       bytesWritten: 0,
       syncs: 0,
     },
-    turn: new TurnEnd(world),
+    deferred: new DeferredTaskQueue(world),
     aging,
-    lookups: new Semaphore(lookupsAtATime),
+    lookups: new Semaphore(maxConcurrentLookups),
     removals: new Semaphore(1),
     pendingBytes: 0,
     producerRules: {

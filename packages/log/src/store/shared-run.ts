@@ -1,5 +1,5 @@
 /** An operation that runs one at a time. Those who ask while it runs, or in the same turn, share the run after it. */
-export class SharedRun {
+export class CoalescingRunner {
   readonly #operation: () => Promise<void>;
   #last: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;

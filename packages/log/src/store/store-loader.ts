@@ -15,8 +15,8 @@ import { loadLog } from '../partition/log-loader.ts';
 import { LogState } from '../partition/log-state.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
-import { pause } from '../shared/pause.ts';
-import { readIfThere, type DirectoryFacts } from './directory-files.ts';
+import { yieldToEventLoop } from '../shared/pause.ts';
+import { readIfExists, type DirectoryState } from './directory-files.ts';
 
 /** How long the loop is held at most between two pauses, in milliseconds. */
 const sliceMs = 10;
@@ -24,7 +24,7 @@ const sliceMs = 10;
 export interface LoadDirectory {
   readonly context: LogContext;
   readonly health: DirectoryHealth;
-  readonly facts: DirectoryFacts;
+  readonly facts: DirectoryState;
   /** Until the owner of a log knows its topic's. */
   readonly config: LogConfig;
   readonly concurrency: number;
@@ -48,7 +48,7 @@ export async function loadLogs(load: LoadDirectory): Promise<LogState[]> {
     for (const log of next) {
       loaded.push(await loadOne(load, log));
       if (context.world.clock.monotonic() - since < sliceMs) continue;
-      await pause(context.world);
+      await yieldToEventLoop(context.world);
       since = context.world.clock.monotonic();
     }
   };
@@ -60,7 +60,7 @@ export async function loadLogs(load: LoadDirectory): Promise<LogState[]> {
 async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<LogState> {
   const { context, health, facts } = load;
   const name = partitionDirectoryName(log);
-  const metadata = readIfThere(context.world.disk, `${health.path}/${name}/${partitionMetadataFileName}`);
+  const metadata = readIfExists(context.world.disk, `${health.path}/${name}/${partitionMetadataFileName}`);
   const topicId = decodePartitionMetadata(metadata ?? '') ?? zeroUuid;
   const state = new LogState({ ...log, topicId }, load.config, context, health);
   await loadLog(state, {

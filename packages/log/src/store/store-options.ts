@@ -24,7 +24,7 @@ export interface LogStoreConfig {
   /** transaction.partition.verification.enable. Default true. */
   readonly transactionVerification?: boolean;
   /** log.min.free.space: what is to stay free of each disk; nothing where it is left out. */
-  readonly amountsToKeep?: readonly string[];
+  readonly minFreeSpace?: readonly string[];
   /** How compacted logs are cleaned; `defaultCleanerConfig` where nothing is said. */
   readonly cleaner?: Partial<CleanerConfig>;
 }

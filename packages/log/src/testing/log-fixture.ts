@@ -16,7 +16,7 @@ export interface FixtureOptions {
   readonly store?: Partial<LogStoreConfig>;
   readonly directories?: readonly string[];
   /** Of these, the ones that take only logs that name them. */
-  readonly onlyByName?: readonly string[];
+  readonly explicitOnly?: readonly string[];
 }
 
 export class LogFixture {
@@ -40,9 +40,9 @@ export class LogFixture {
 
   async openStore(): Promise<LogStore> {
     const ids = new SeededRandom(99);
-    const { directories = ['/data'], onlyByName = [] } = this.#options;
+    const { directories = ['/data'], explicitOnly = [] } = this.#options;
     const logDirs = directories.map((path) => {
-      return { path, directoryId: randomUuid(ids), onlyByName: onlyByName.includes(path) };
+      return { path, directoryId: randomUuid(ids), explicitOnly: explicitOnly.includes(path) };
     });
     const config = { logDefaults: this.config, ...this.#options.store };
     this.store = await this.world.run(LogStore.open({ world: this.world, logger: silentLogger, logDirs, config }));

@@ -39,7 +39,7 @@ export class TestWorld implements World {
   }
 
   /** What `begin` asks of the disk takes so long; all else takes no time. */
-  slowly<T>(delayMs: number, begin: () => T): T {
+  withDiskLatency<T>(delayMs: number, begin: () => T): T {
     const quick = this.#defer;
     this.#defer = (complete) => void this.timers.after(delayMs, complete);
     const begun = begin();
@@ -63,13 +63,13 @@ export class TestWorld implements World {
     for (let round = 0; !state.settled; round++) {
       if (round > 10_000) throw new Error('the promise does not settle');
       this.turn();
-      await this.breathe();
+      await this.flushMicrotasks();
     }
     return done;
   }
 
   /** Lets every completion that is on its way arrive, without ending a turn. */
-  async breathe(): Promise<void> {
+  async flushMicrotasks(): Promise<void> {
     for (let i = 0; i < 10; i++) await Promise.resolve();
   }
 
@@ -77,7 +77,7 @@ export class TestWorld implements World {
   async settle(): Promise<void> {
     for (let i = 0; i < 20; i++) {
       this.turn();
-      await this.breathe();
+      await this.flushMicrotasks();
     }
   }
 

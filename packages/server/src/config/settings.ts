@@ -115,7 +115,7 @@ export function logStoreConfig({ reader, nodeId }: NodeConfig): LogStoreConfig {
       enabled: reader.boolean('log.cleaner.enable'),
       ...cleanerConfigOf(ofBroker),
     },
-    amountsToKeep: amountsToKeep(ofBroker),
+    minFreeSpace: amountsToKeep(ofBroker),
   };
 }
 

@@ -44,7 +44,7 @@ function exposeDirectories(metrics: Metrics, store: LogStore): void {
       help: '1 while less of the disk is free than log.min.free.space says, and producers are rejected.',
       labels,
     },
-    byPath(({ room }) => (room === 'ample' ? 0 : 1)),
+    byPath(({ freeSpace }) => (freeSpace === 'normal' ? 0 : 1)),
   );
   metrics.gaugeOf(
     { name: 'kafka_log_logmanager_offlinelogdirectorycount', help: 'Log directories whose disks have failed.' },

@@ -8,21 +8,21 @@ import type { ProducerEntry } from '../producer-entry.ts';
 import { lastOffsetOf } from '../producer-entry.ts';
 
 /** The last thing in the log that a producer's state hangs on. */
-export interface LastOfProducer {
+export interface LastRecord {
   /** Of its data; -1 when only a marker is left. */
   readonly lastDataOffset: number;
   readonly producerEpoch: number;
 }
 
-export interface BatchFacts {
+export interface BatchContext {
   /** Data of an aborted transaction, or a marker of which no data is left. */
   readonly isRemovable: boolean;
   /** Its last offset is the last one before the next segment: it stays, so that no gap lies between two segments. */
   readonly isLastOfGroup: boolean;
-  readonly lastOfProducer: LastOfProducer | undefined;
+  readonly lastOfProducer: LastRecord | undefined;
 }
 
-export interface BatchFate {
+export interface BatchRetention {
   /** Whether the records are looked at one by one, kept all, or dropped all. */
   readonly records: 'filter' | 'keep' | 'drop';
   /** A batch without records is written all the same. */
@@ -31,7 +31,7 @@ export interface BatchFate {
   readonly needsHorizon: boolean;
 }
 
-export function decideFate(header: BatchHeader, facts: BatchFacts, wallNow: number): BatchFate {
+export function decideBatchRetention(header: BatchHeader, facts: BatchContext, wallNow: number): BatchRetention {
   const keepEmpty = facts.isLastOfGroup || isLastOfProducer(header, facts.lastOfProducer);
   if (!header.isControl) return { records: facts.isRemovable ? 'drop' : 'filter', keepEmpty, needsHorizon: false };
   const expired = header.recordCount === 0 || hasPassedHorizon(header, wallNow);
@@ -44,8 +44,8 @@ export function hasPassedHorizon(header: BatchHeader, wallNow: number): boolean 
   return header.hasDeleteHorizon && header.baseTimestamp <= wallNow;
 }
 
-export function lastsOfProducers(entries: Iterable<ProducerEntry>): Map<number, LastOfProducer> {
-  const lasts = new Map<number, LastOfProducer>();
+export function lastRecordsOfProducers(entries: Iterable<ProducerEntry>): Map<number, LastRecord> {
+  const lasts = new Map<number, LastRecord>();
   for (const entry of entries) {
     lasts.set(entry.producerId, { lastDataOffset: lastOffsetOf(entry), producerEpoch: entry.producerEpoch });
   }
@@ -53,7 +53,7 @@ export function lastsOfProducers(entries: Iterable<ProducerEntry>): Map<number, 
 }
 
 /** The last sequence of a producer that is still known, or the epoch that its last marker tells. */
-function isLastOfProducer(header: BatchHeader, last: LastOfProducer | undefined): boolean {
+function isLastOfProducer(header: BatchHeader, last: LastRecord | undefined): boolean {
   if (last === undefined || !header.hasProducerId) return false;
   if (last.lastDataOffset >= 0) return header.lastOffset === last.lastDataOffset;
   return header.isControl && header.producerEpoch === last.producerEpoch;

@@ -13,7 +13,7 @@ interface Aborted {
   seen: boolean;
 }
 
-export interface MarkerFate {
+export interface MarkerRetention {
   /** Nothing of its transaction is left. */
   readonly isRemovable: boolean;
   /** An entry of the transaction index that readers still need. */
@@ -42,7 +42,7 @@ export class CleanedTransactions {
   }
 
   /** `type` is undefined for a marker that an earlier cleaning has emptied. */
-  onMarker(header: BatchHeader, type: 'commit' | 'abort' | undefined): MarkerFate {
+  onMarker(header: BatchHeader, type: 'commit' | 'abort' | undefined): MarkerRetention {
     this.#advance(header.lastOffset);
     const { producerId } = header;
     if (type === 'commit') return { isRemovable: !this.#ongoingCommitted.delete(producerId), aborted: undefined };

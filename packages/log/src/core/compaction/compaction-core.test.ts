@@ -3,7 +3,7 @@ import { Chunks } from '@tidelog/core';
 import { buildBatch, readBatchHeader, recordsOf, recordsPayload, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { defaultLogConfig } from '../log-config.ts';
-import { decideFate, hasPassedHorizon } from './batch-fate.ts';
+import { decideBatchRetention, hasPassedHorizon } from './batch-fate.ts';
 import { isDue, isFilthier, planCleaning, type CleanableLog, type CleaningPlan } from './candidates.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import { KeyMap } from './key-map.ts';
@@ -100,13 +100,18 @@ describe('the fate of a batch', () => {
   const data = headerOf(buildBatch({ records, producerId: 7, producerEpoch: 0, baseSequence: 0 }));
 
   test('data of an aborted transaction goes', () => {
-    expect(decideFate(data, { ...facts, isRemovable: true }, 0)).toMatchObject({ records: 'drop', keepEmpty: false });
+    expect(decideBatchRetention(data, { ...facts, isRemovable: true }, 0)).toMatchObject({
+      records: 'drop',
+      keepEmpty: false,
+    });
   });
 
   test('the batch with the last sequence of a producer stays without its records', () => {
     const last = { lastDataOffset: 0, producerEpoch: 0 };
-    expect(decideFate(data, { ...facts, lastOfProducer: last }, 0).keepEmpty).toBe(true);
-    expect(decideFate(data, { ...facts, lastOfProducer: { ...last, lastDataOffset: 9 } }, 0).keepEmpty).toBe(false);
+    expect(decideBatchRetention(data, { ...facts, lastOfProducer: last }, 0).keepEmpty).toBe(true);
+    expect(decideBatchRetention(data, { ...facts, lastOfProducer: { ...last, lastDataOffset: 9 } }, 0).keepEmpty).toBe(
+      false,
+    );
   });
 
   test('a marker of which no data is left goes once its horizon has passed', () => {
@@ -114,10 +119,10 @@ describe('the fate of a batch', () => {
     const fresh = headerOf(buildBatch(input));
     const marked = headerOf(buildBatch({ ...input, deleteHorizon: 100 }));
     const removable = { ...facts, isRemovable: true };
-    expect(decideFate(fresh, removable, 1e9)).toMatchObject({ records: 'keep', needsHorizon: true });
-    expect(decideFate(marked, removable, 99).records).toBe('keep');
-    expect(decideFate(marked, removable, 100).records).toBe('drop');
-    expect(decideFate(marked, facts, 100).records).toBe('keep');
+    expect(decideBatchRetention(fresh, removable, 1e9)).toMatchObject({ records: 'keep', needsHorizon: true });
+    expect(decideBatchRetention(marked, removable, 99).records).toBe('keep');
+    expect(decideBatchRetention(marked, removable, 100).records).toBe('drop');
+    expect(decideBatchRetention(marked, facts, 100).records).toBe('keep');
     expect(hasPassedHorizon(fresh, 1e9)).toBe(false);
   });
 });
