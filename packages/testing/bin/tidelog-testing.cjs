@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command of the published package; see run-with-cluster.ts.
+// Entry point of the published package's command; see run-with-cluster.ts.
 try {
   require('../index.js').main(process.argv.slice(2));
 } catch (error) {

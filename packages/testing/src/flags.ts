@@ -1,6 +1,6 @@
 /**
- * Options of the commands that test and measure (bench, simulate, chaos, fuzz): --help prints what they are, a wrong
- * one ends the command with a word.
+ * Parses the command-line options of the test and benchmark runners (bench, simulate, chaos, fuzz). `--help` prints the
+ * usage text and exits; an invalid option prints an error and exits with code 2.
  */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 

@@ -1,13 +1,13 @@
 /**
- * Ports of this machine that nobody listens on, below those that systems give to whoever asks for any: until the
- * process that they are for has started, and while it is down, they are nobody else's.
+ * Allocates unused local ports below the ephemeral range, so that the operating system cannot assign them to another
+ * socket before a node starts or while it is down.
  */
 import { randomInt } from 'node:crypto';
 import { createNodeWorld } from '@tidelog/core';
 
 const { network } = createNodeWorld();
 const lowest = 10_000;
-/** Linux gives out ports from 32,768 on, others from 49,152. */
+/** The ephemeral port range starts at 32,768 on Linux and at 49,152 on other systems. */
 const highest = 32_000;
 
 export async function freePorts(count: number): Promise<number[]> {

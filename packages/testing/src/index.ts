@@ -1,4 +1,4 @@
-/** Tidelog clusters inside a test process, with faults; and what the commands that test and measure share. */
+/** In-process Tidelog clusters with fault injection, for tests. */
 export { readFlags } from './flags.ts';
 export { freePorts } from './free-ports.ts';
 export {

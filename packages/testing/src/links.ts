@@ -1,10 +1,10 @@
 /**
- * The cables between the nodes of a cluster: whose port is whose, and which pairs are cut off from each other. A cut
- * holds up what is sent, as a network does that drops packets; when it is healed, TCP delivers what was held up.
+ * Tracks which node owns each port and which pairs of nodes are partitioned from each other. A partition delays
+ * traffic, like a network that drops packets: when it heals, TCP retransmits everything that was sent in the meantime.
  */
 export class Links {
   readonly #ownerOfPort: ReadonlyMap<number, number>;
-  readonly #cuts = new Set<string>();
+  readonly #partitions = new Set<string>();
   readonly #watchers = new Set<() => void>();
 
   constructor(ownerOfPort: ReadonlyMap<number, number>) {
@@ -15,21 +15,21 @@ export class Links {
     return this.#ownerOfPort.get(port);
   }
 
-  areCut(one: number, other: number): boolean {
-    return this.#cuts.has(keyOf(one, other));
+  arePartitioned(one: number, other: number): boolean {
+    return this.#partitions.has(keyOf(one, other));
   }
 
-  cut(some: readonly number[], others: readonly number[]): void {
-    for (const one of some) for (const other of others) this.#cuts.add(keyOf(one, other));
+  partition(some: readonly number[], others: readonly number[]): void {
+    for (const one of some) for (const other of others) this.#partitions.add(keyOf(one, other));
     this.#changed();
   }
 
   heal(): void {
-    this.#cuts.clear();
+    this.#partitions.clear();
     this.#changed();
   }
 
-  /** Calls back after each cut and healing; returns what ends that. */
+  /** Calls `onChange` whenever a partition is created or healed. Returns a function that unsubscribes. */
   watch(onChange: () => void): () => void {
     this.#watchers.add(onChange);
     return () => this.#watchers.delete(onChange);

@@ -1,4 +1,4 @@
-/** Four brokers, of which one does not come back: what it held is soon whole again without it. */
+/** Tests that a four-broker cluster restores the replication factor after one broker is lost permanently. */
 import { must } from '@tidelog/core';
 import { Metadata, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -9,25 +9,25 @@ const sorted = (ids: readonly number[]): number[] => ids.toSorted((a, b) => a - 
 
 type Partition = ResponseOf<typeof Metadata>['topics'][number]['partitions'][number];
 
-test('replicas of a broker that stays away are made anew on another', { timeout: 120_000 }, async () => {
+test('the replicas of a permanently lost broker are recreated on another broker', { timeout: 120_000 }, async () => {
   await using cluster = await createCluster({ brokers: 4, settings: { 'replace.lost.replicas.after.ms': 1000 } });
   using client = new WireClient(cluster);
   await client.createTopic('t');
   for (let i = 0; i < 20; i++) await client.produce('t', `v${i}`);
   const partition = async (): Promise<Partition> => {
-    const asked = { topics: [{ name: 't' }], allowAutoTopicCreation: false };
-    const { topics } = await client.send(must(living), Metadata, asked);
+    const request = { topics: [{ name: 't' }], allowAutoTopicCreation: false };
+    const { topics } = await client.send(must(survivor), Metadata, request);
     return must(topics[0]?.partitions[0]);
   };
-  let living = cluster.brokers[0]?.id;
+  let survivor = cluster.brokers[0]?.id;
   const { replicaNodes } = await partition();
   const lost = must(replicaNodes[1]);
-  living = must(replicaNodes[0]);
+  survivor = must(replicaNodes[0]);
   cluster.kill(lost);
   const others = [1, 2, 3, 4].filter((id) => id !== lost);
   await expect.poll(async () => sorted((await partition()).isrNodes)).toEqual(others);
   expect(sorted((await partition()).replicaNodes)).toEqual(others);
   await cluster.restart(lost);
   expect(await client.readAll('t')).toHaveLength(20);
-  expect(sorted((await partition()).replicaNodes), 'nothing moves back').toEqual(others);
+  expect(sorted((await partition()).replicaNodes), 'replicas are not reassigned back').toEqual(others);
 });

@@ -1,8 +1,10 @@
 /**
- * The third-party programs that tests and benchmarks drive, installed by the project itself where they are missing:
- * kcat, Prometheus, Java, Maven and Chromium from Debian, Apache Kafka from Maven Central, librdkafka with its Python
- * module. What Maven and pip fetched stays in the user's cache, for every clone on the machine. What cannot be had
- * makes its tests skip, with the reason printed, and in CI fail.
+ * Locates the third-party tools that tests and benchmarks use, and installs those that are missing: kcat, Prometheus,
+ * Java, Maven and Chromium from Debian, Apache Kafka from Maven Central, and librdkafka with its Python module from
+ * PyPI. Maven and pip downloads are kept in the user's cache directory and shared by all clones.
+ *
+ * Each `find` function returns `{ missing: reason }` if the tool cannot be installed. Tests that need the tool are then
+ * skipped with that reason, or fail in CI.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,43 +16,43 @@ const librdkafkaVersion = '2.16.1';
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'tidelog');
 const attempts = 3;
 
-/** The path of kcat, or why there is none. */
+/** Returns the kcat command, or the reason why it is unavailable. */
 export function findKcat(): string | { readonly missing: string } {
   const missing = installed('kcat', ['-V'], 'kcat');
   return missing === undefined ? 'kcat' : { missing };
 }
 
-/** The path of Chromium, or why there is none. */
+/** Returns the path of Chromium, or the reason why it is unavailable. */
 export function findChromium(): string | { readonly missing: string } {
   const missing = installed('chromium', ['--version'], 'chromium');
   return missing === undefined ? spawnSync('which', ['chromium'], { encoding: 'utf8' }).stdout.trim() : { missing };
 }
 
-/** The path of Prometheus, which comes with promtool, or why there is none. */
+/** Returns the Prometheus command, or the reason why it is unavailable. The package includes promtool. */
 export function findPrometheus(): string | { readonly missing: string } {
   const missing = installed('prometheus', ['--version'], 'prometheus');
   return missing === undefined ? 'prometheus' : { missing };
 }
 
-/** The class path of Apache Kafka, its tools included, or why there is none. */
+/** Returns the class path of Apache Kafka and its tools, or the reason why it is unavailable. */
 export function findKafka(): string | { readonly missing: string } {
   const noJava = installed('java', ['-version'], 'default-jre-headless');
   return noJava === undefined ? jars('kafka', ['kafka_2.13', 'kafka-tools']) : { missing: noJava };
 }
 
-/** The class path of Kafka Streams, with a Java that compiles, or why there is none. */
+/** Returns the class path of Kafka Streams, or the reason why it is unavailable. Also installs a JDK. */
 export function findKafkaStreams(): string | { readonly missing: string } {
   const noJava = installed('javac', ['-version'], 'default-jdk-headless');
   return noJava === undefined ? jars('kafka-streams', ['kafka-streams']) : { missing: noJava };
 }
 
-/** The class path of Kafka Connect, with a Java that compiles, or why there is none. */
+/** Returns the class path of Kafka Connect, or the reason why it is unavailable. Also installs a JDK. */
 export function findKafkaConnect(): string | { readonly missing: string } {
   const noJava = installed('javac', ['-version'], 'default-jdk-headless');
   return noJava === undefined ? jars('kafka-connect', ['connect-runtime']) : { missing: noJava };
 }
 
-/** Where Python finds the module `confluent_kafka`, which brings librdkafka, or why there is none. */
+/** Returns the PYTHONPATH of `confluent_kafka`, which bundles librdkafka, or the reason why it is unavailable. */
 export function findLibrdkafka(): string | { readonly missing: string } {
   mkdirSync(cache, { recursive: true });
   const noPip = installed('python3', ['-m', 'pip', '--version'], 'python3-pip');
@@ -66,7 +68,7 @@ export function findLibrdkafka(): string | { readonly missing: string } {
   return existsSync(modules) ? modules : { missing: `pip could not install ${wanted}` };
 }
 
-/** Artifacts of Apache Kafka with all that they need, in a folder of the user's cache. */
+/** Returns the class path of the given Apache Kafka artifacts and their dependencies, downloading them if necessary. */
 function jars(name: string, artifacts: readonly string[]): string | { readonly missing: string } {
   const libs = join(cache, `${name}-${kafkaVersion}`);
   if (!existsSync(libs)) {
@@ -75,10 +77,12 @@ function jars(name: string, artifacts: readonly string[]): string | { readonly m
     mkdirSync(cache, { recursive: true });
     for (let attempt = 1; attempt <= attempts && !existsSync(libs); attempt++) fetchJars(libs, artifacts);
   }
-  return existsSync(libs) ? join(libs, '*') : { missing: `Maven could not fetch the jars of ${artifacts.join(', ')}` };
+  return existsSync(libs) ? join(libs, '*') : { missing: `Maven could not download ${artifacts.join(', ')}` };
 }
 
-/** Others may be at it too, so the jars appear under their name when they are complete. */
+/**
+ * Downloads into a temporary directory and renames it, so that concurrent callers never see an incomplete set of jars.
+ */
 function fetchJars(libs: string, artifacts: readonly string[]): void {
   const work = mkdtempSync(`${libs}-`);
   const pom = join(work, 'pom.xml');
@@ -101,10 +105,10 @@ function project(artifacts: readonly string[]): string {
 `;
 }
 
-/** Why a program cannot be had; undefined when it works, if need be after installing its Debian package. */
+/** Installs the program's Debian package if necessary. Returns undefined on success, or the reason for the failure. */
 function installed(program: string, args: readonly string[], debianPackage: string): string | undefined {
   if (works(program, args)) return undefined;
-  if (process.getuid?.() !== 0) return `${program} is missing, and only root can: apt-get install ${debianPackage}`;
+  if (process.getuid?.() !== 0) return `${program} is not installed; run as root: apt-get install ${debianPackage}`;
   const patiently = ['-qq', '-o', 'DPkg::Lock::Timeout=300', '-o', 'Acquire::Retries=3'];
   for (let attempt = 1; attempt <= attempts && !works(program, args); attempt++) {
     run('apt-get', ['update', ...patiently]);

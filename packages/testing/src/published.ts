@@ -1,3 +1,3 @@
-/** What the published package has: the cluster, and the runner of its command, which is not in its types. */
+/** Entry point of the published bundle. `main` is exported for the package's command and omitted from its types. */
 export { createCluster, TestCluster } from './test-cluster.ts';
 export { main } from './run-with-cluster.ts';

@@ -8,18 +8,18 @@ test.each([
   ['pytest --brokers 3', { command: ['pytest', '--brokers', '3'] }],
   ['--brokers 3 -- pytest -- -x', { brokers: 3, command: ['pytest', '--', '-x'] }],
   ['--env A --env B --setting a.b=c=d go test', { variables: [...variables, 'A', 'B'], settings: { 'a.b': 'c=d' } }],
-])('%s is understood', (typed, understood) => {
+])('parses the arguments "%s"', (typed, understood) => {
   expect(readArguments(typed.split(' '))).toMatchObject({ variables, ...understood });
 });
 
-test('without a command there is help, and a mistake is named', () => {
+test('prints help when no command is given, and rejects invalid options', () => {
   expect(readArguments([])).toBe('help');
   expect(readArguments(['--help'])).toBe('help');
   expect(() => readArguments(['--broker', '3', '--', 'x'])).toThrow("Unknown option '--broker'");
-  expect(() => readArguments(['--setting', 'x', '--', 'x'])).toThrow('--setting takes key=value, not "x"');
+  expect(() => readArguments(['--setting', 'x', '--', 'x'])).toThrow('invalid --setting "x": expected key=value');
 });
 
-test('the command finds the cluster in its environment, and its exit code is passed on', async () => {
+test('passes the bootstrap servers to the command and returns its exit code', async () => {
   const program = `
     const [host, port] = process.env.KAFKA_BOOTSTRAP_SERVERS.split(':');
     require('node:net').connect(port, host).on('connect', () => process.exit(7)).on('error', () => process.exit(1));

@@ -10,7 +10,7 @@ const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeo
 async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
   const deadline = Date.now() + 60_000;
   while (!(await holds())) {
-    if (Date.now() > deadline) throw new Error(`not within a minute: ${what}`);
+    if (Date.now() > deadline) throw new Error(`timed out after 60 seconds waiting for ${what}`);
     await pause(10);
   }
 }
@@ -23,9 +23,9 @@ async function produceAll(client: WireClient, topic: string, all: readonly strin
   return acknowledged;
 }
 
-async function expectToHold(client: WireClient, topic: string, acknowledged: readonly string[]): Promise<void> {
-  const there = new Set(await client.readAll(topic));
-  expect(acknowledged.filter((record) => !there.has(record))).toEqual([]);
+async function expectToContain(client: WireClient, topic: string, acknowledged: readonly string[]): Promise<void> {
+  const stored = new Set(await client.readAll(topic));
+  expect(acknowledged.filter((record) => !stored.has(record))).toEqual([]);
 }
 
 async function withTopic(cluster: TestCluster): Promise<{ client: WireClient; leader: number }> {
@@ -34,7 +34,7 @@ async function withTopic(cluster: TestCluster): Promise<{ client: WireClient; le
   return { client, leader: await client.leaderOf('t') };
 }
 
-test('a cluster of three comes up, again and again in the same process', async () => {
+test('starts a three-node cluster repeatedly in the same process', async () => {
   for (let i = 0; i < 3; i++) {
     await using cluster = await createCluster({ brokers: 3 });
     expect(cluster.controllerId).toBeGreaterThan(0);
@@ -42,7 +42,7 @@ test('a cluster of three comes up, again and again in the same process', async (
   }
 });
 
-test('a process that ends without closing its cluster leaves no data behind', () => {
+test('deletes the data directory if the process exits without closing the cluster', () => {
   const program = `
     const { createCluster } = await import(${JSON.stringify(new URL('index.ts', import.meta.url))});
     console.log((await createCluster()).directory);
@@ -55,7 +55,7 @@ test('a process that ends without closing its cluster leaves no data behind', ()
   expect(existsSync(stdout.trim())).toBe(false);
 });
 
-test('nothing acknowledged is lost when the leader is killed, and the killed one comes back', async () => {
+test('no acknowledged record is lost when the leader is killed and restarted', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   const { client, leader } = await withTopic(cluster);
   using _ = client;
@@ -65,10 +65,10 @@ test('nothing acknowledged is lost when the leader is killed, and the killed one
   expect(await client.leaderOf('t')).not.toBe(leader);
   await cluster.restart(leader);
   const after = await produceAll(client, 't', values(100, 120));
-  await expectToHold(client, 't', [...before, ...during, ...after]);
+  await expectToContain(client, 't', [...before, ...during, ...after]);
 });
 
-test('a node that stops in good order hands over what it leads first', async () => {
+test('a node transfers its leaderships during a controlled shutdown', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   const { client, leader } = await withTopic(cluster);
   using _ = client;
@@ -77,10 +77,10 @@ test('a node that stops in good order hands over what it leads first', async () 
   expect(cluster.isRunning(leader)).toBe(false);
   const after = await produceAll(client, 't', values(20, 40));
   await cluster.restart(leader);
-  await expectToHold(client, 't', [...before, ...after]);
+  await expectToContain(client, 't', [...before, ...after]);
 });
 
-test('the cluster survives the loss of every node at once', async () => {
+test('the cluster recovers after all nodes are killed at once', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   const { client } = await withTopic(cluster);
   using _ = client;
@@ -88,48 +88,48 @@ test('the cluster survives the loss of every node at once', async () => {
   for (const { id } of cluster.brokers) cluster.kill(id);
   await Promise.all(cluster.brokers.map(({ id }) => cluster.restart(id)));
   const after = await produceAll(client, 't', values(30, 40));
-  await expectToHold(client, 't', [...before, ...after]);
+  await expectToContain(client, 't', [...before, ...after]);
 });
 
-test('a leader that stands still is replaced, and follows when it runs again', async () => {
+test('a paused leader is replaced, and becomes a follower when it resumes', async () => {
   await using cluster = await createCluster({ brokers: 3, settings: { 'broker.session.timeout.ms': 1000 } });
   const { client, leader } = await withTopic(cluster);
   using _ = client;
   const before = await produceAll(client, 't', values(0, 20));
   cluster.pause(leader);
-  await until('another leader', async () => (await client.leaderOf('t', { except: leader })) !== leader);
+  await until('a new leader', async () => (await client.leaderOf('t', { except: leader })) !== leader);
   cluster.resume(leader);
   const after = await produceAll(client, 't', values(20, 40));
-  await expectToHold(client, 't', [...before, ...after]);
+  await expectToContain(client, 't', [...before, ...after]);
 });
 
-test('a leader that is cut off from the others acknowledges nothing, and what the others took is kept', async () => {
+test('a partitioned leader is replaced, and no acknowledged record is lost', async () => {
   await using cluster = await createCluster({ brokers: 3, settings: { 'broker.session.timeout.ms': 1000 } });
   const { client, leader } = await withTopic(cluster);
   using _ = client;
   const before = await produceAll(client, 't', values(0, 20));
   const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== leader);
   cluster.partition([leader], others);
-  await until('another leader', async () => (await client.leaderOf('t', { except: leader })) !== leader);
+  await until('a new leader', async () => (await client.leaderOf('t', { except: leader })) !== leader);
   const replaced = await client.leaderOf('t', { except: leader });
   expect(others).toContain(replaced);
   cluster.heal();
   const after = await produceAll(client, 't', values(20, 40));
-  await expectToHold(client, 't', [...before, ...after]);
+  await expectToContain(client, 't', [...before, ...after]);
 });
 
-test('a broker that starts says nothing of topics before it knows them', async () => {
+test('a starting broker does not serve Metadata requests until it has loaded the metadata', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   const { client, leader } = await withTopic(cluster);
   using _ = client;
   const [one = 0, other = 0] = cluster.brokers.map(({ id }) => id).filter((id) => id !== leader);
   for (const { id } of cluster.brokers) cluster.kill(id);
-  // Alone it cannot find out what is committed.
+  // Without a quorum, the node cannot determine which metadata records are committed.
   const alone = cluster.restart(one);
   const codes = new Set<number | undefined>();
   for (const until = Date.now() + 700; Date.now() < until; await pause(20)) {
-    const asked = client.send(one, Metadata, { topics: [{ name: 't' }] }).catch(() => undefined);
-    const response = await Promise.race([asked, pause(50)]);
+    const request = client.send(one, Metadata, { topics: [{ name: 't' }] }).catch(() => undefined);
+    const response = await Promise.race([request, pause(50)]);
     if (response !== undefined) codes.add(response.topics[0]?.errorCode);
   }
   expect([...codes]).toEqual([]);
@@ -138,12 +138,12 @@ test('a broker that starts says nothing of topics before it knows them', async (
   expect(response.topics[0]?.errorCode).toBe(ErrorCode.NONE);
 });
 
-test('a node that does not exist is rejected with the ones that do', async () => {
+test('an unknown node ID is rejected with the range of valid IDs', async () => {
   await using cluster = await createCluster({ brokers: 1 });
-  expect(() => cluster.kill(4)).toThrow('the cluster has the nodes 1 to 1, not 4');
+  expect(() => cluster.kill(4)).toThrow('unknown node ID 4: expected 1 to 1');
 });
 
-test('a stop comes to an end for a node that stands still, is stopping already, or is killed meanwhile', async () => {
+test('stop() resolves for a node that is paused, already stopping, or killed during shutdown', async () => {
   await using cluster = await createCluster();
   cluster.pause(1);
   await cluster.restart(1);
@@ -154,7 +154,7 @@ test('a stop comes to an end for a node that stands still, is stopping already, 
   expect(cluster.isRunning(1)).toBe(false);
 });
 
-test('a cluster that was closed starts no node again', async () => {
+test('restart() rejects after the cluster is closed', async () => {
   const cluster = await createCluster();
   const rejected = expect(cluster.restart(1)).rejects.toThrow('the cluster is closed');
   await cluster.close();
@@ -163,8 +163,8 @@ test('a cluster that was closed starts no node again', async () => {
   expect(existsSync(cluster.directory)).toBe(false);
 });
 
-test('a cut from a node that does not exist is rejected, and so is a cluster without nodes', async () => {
+test('partition() rejects an unknown node ID, and createCluster() rejects zero brokers', async () => {
   await using cluster = await createCluster();
-  expect(() => cluster.partition([0], [1])).toThrow('the cluster has the nodes 1 to 1, not 0');
-  await expect(createCluster({ brokers: 0 })).rejects.toThrow('brokers is a whole number from 1 on, not 0');
+  expect(() => cluster.partition([0], [1])).toThrow('unknown node ID 0: expected 1 to 1');
+  await expect(createCluster({ brokers: 0 })).rejects.toThrow('invalid brokers option 0: expected a positive integer');
 });

@@ -1,12 +1,4 @@
-/**
- * A real cluster inside the test process: every node is a broker and a controller of its own over real sockets on free
- * ports and a temporary directory. Nothing is mocked; what differs from `tidelog server` is that a node can be killed,
- * paused and cut off without ending the process.
- *
- *   await using cluster = await createCluster({ brokers: 3 });
- *   const kafka = new Kafka({ brokers: cluster.bootstrapBrokers });
- *   cluster.kill(1);
- */
+/** The public API of the test kit: a real cluster that runs inside the test process. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,34 +8,69 @@ import { Links } from './links.ts';
 import type { LogLine } from './log-line.ts';
 import { TestNode } from './test-node.ts';
 
+/** Options for {@link createCluster}. */
 export interface ClusterOptions {
-  /** How many nodes, with the ids 1 to that; 1 when not given. */
+  /**
+   * Number of nodes. Node IDs run from 1 to this number, and every node is both a broker and a controller.
+   *
+   * @defaultValue 1
+   */
   readonly brokers?: number;
-  /** Settings of every node, under Kafka's keys. */
+  /**
+   * Broker configuration for every node, with Kafka's keys, for example `{ 'num.partitions': 6 }`.
+   *
+   * These settings override the cluster's defaults: replication factors of `min(3, brokers)`, a minimum ISR of one less
+   * (at least 1), `group.initial.rebalance.delay.ms=0`, and no HTTP or admin listeners.
+   *
+   * @defaultValue `{}`
+   */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
-  /** What the nodes log; dropped when not given. */
+  /**
+   * Receives every log entry of every node, at all levels.
+   *
+   * @defaultValue Log entries are discarded.
+   */
   readonly onLog?: (line: LogLine) => void;
 }
 
+/** The address of a broker's PLAINTEXT listener. */
 export interface BrokerAddress {
+  /** The broker's `node.id`. */
   readonly id: number;
+  /** Always `127.0.0.1`. */
   readonly host: string;
+  /** TCP port, which stays the same across restarts. */
   readonly port: number;
 }
 
 const host = '127.0.0.1';
 
-/** Of clusters that are not closed yet. A test that fails may end its process before it closes them. */
+/**
+ * Data directories of the clusters that are still open. They are deleted on exit, because a failing test may not close
+ * its cluster.
+ */
 const directories = new Set<string>();
 
 function removeDirectories(): void {
   for (const directory of directories) rmSync(directory, { recursive: true, force: true });
 }
 
-/** Starts a cluster and resolves when all its brokers serve. */
+/**
+ * Starts a cluster in the current process, on free ports of 127.0.0.1 and in a temporary directory. Resolves when every
+ * broker is ready to serve requests. Close the cluster with `await using` or {@link TestCluster.close}.
+ *
+ * @throws {Error} If `brokers` is not a positive integer, or if a node fails to start, for example because of an
+ *   invalid setting.
+ * @example
+ * ```ts
+ * await using cluster = await createCluster({ brokers: 3, settings: { 'num.partitions': 6 } });
+ * const kafka = new Kafka({ brokers: cluster.bootstrapBrokers });
+ * ```
+ */
 export async function createCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   const { brokers: count = 1, settings = {}, onLog = () => undefined } = options;
-  if (!Number.isInteger(count) || count < 1) throw new Error(`brokers is a whole number from 1 on, not ${count}`);
+  if (!Number.isInteger(count) || count < 1)
+    throw new Error(`invalid brokers option ${count}: expected a positive integer`);
   const ports = await freePorts(count * 2);
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-testing-'));
   if (directories.size === 0) process.on('exit', removeDirectories);
@@ -102,10 +129,25 @@ interface TestClusterParts {
   readonly links: Links;
 }
 
+/**
+ * A running cluster, returned by {@link createCluster}. Each node runs the production broker and controller over real
+ * sockets and files. Unlike `tidelog server`, nodes skip fsync, and can be killed, paused and partitioned without
+ * affecting the test process.
+ *
+ * @example
+ * ```ts
+ * await using cluster = await createCluster({ brokers: 3 });
+ * cluster.kill(1);
+ * // Check that the application tolerates the failover.
+ * await cluster.restart(1);
+ * ```
+ */
 export class TestCluster implements AsyncDisposable {
+  /** Addresses of all brokers in node ID order, including brokers that are down. */
   readonly brokers: readonly BrokerAddress[];
+  /** The randomly generated cluster ID. */
   readonly clusterId: string;
-  /** Where the nodes keep their data, each under `node-<id>`; removed at the end. */
+  /** Temporary directory that holds each node's data in `node-<id>`. {@link close} deletes it. */
   readonly directory: string;
   readonly #nodes: readonly TestNode[];
   readonly #links: Links;
@@ -120,17 +162,20 @@ export class TestCluster implements AsyncDisposable {
     this.#links = links;
   }
 
-  /** For `bootstrap.servers`: `127.0.0.1:17234,127.0.0.1:29001`. */
+  /** Comma-separated broker addresses for `bootstrap.servers`, for example `127.0.0.1:17234,127.0.0.1:29001`. */
   get bootstrap(): string {
     return this.bootstrapBrokers.join(',');
   }
 
-  /** The same as a list, as clients for Node take it. */
+  /** Broker addresses as an array of `host:port` strings, the form that kafkajs and other Node.js clients accept. */
   get bootstrapBrokers(): string[] {
     return this.brokers.map((broker) => `${broker.host}:${broker.port}`);
   }
 
-  /** The active controller as most of the running nodes know it; undefined during an election. */
+  /**
+   * Node ID of the active controller that the most running nodes report, or undefined if none reports one, as during an
+   * election.
+   */
   get controllerId(): number | undefined {
     const votes = new Map<number, number>();
     for (const { running } of this.#nodes) {
@@ -140,69 +185,115 @@ export class TestCluster implements AsyncDisposable {
     return [...votes].toSorted(([, a], [, b]) => b - a)[0]?.[0];
   }
 
+  /**
+   * Returns true if the node has finished starting and has not been stopped or killed. A paused node counts as running.
+   *
+   * @throws {Error} If the node ID is unknown.
+   */
   isRunning(id: number): boolean {
     return this.#node(id).running !== undefined;
   }
 
-  /** As SIGKILL: the node is gone at once. What it has written is still in its directory. */
+  /**
+   * Kills a node immediately, like SIGKILL. Its connections close without a controlled shutdown, and the data that it
+   * has written stays in its directory. Does nothing if the node is already down.
+   *
+   * @throws {Error} If the node ID is unknown.
+   */
   kill(id: number): void {
     this.#node(id).kill();
   }
 
-  /** As SIGTERM: the node leaves in good order, also one that was paused. */
+  /**
+   * Performs a controlled shutdown of a node, like SIGTERM: the node transfers its leaderships and closes its logs. A
+   * paused node is resumed first. Resolves when the node is down.
+   *
+   * @throws {Error} If the node ID is unknown.
+   */
   async stop(id: number): Promise<void> {
     await this.#node(id).stop();
   }
 
-  /** Starts a node that was killed or stopped; resolves when it serves again. */
+  /**
+   * Starts a node again with the same data and ports, after stopping it if it is still running. Resolves when the node
+   * is ready to serve requests.
+   *
+   * This requires a controller quorum. If a majority of the nodes is down, restart them concurrently with
+   * `Promise.all`.
+   *
+   * @throws {Error} If the node ID is unknown, the cluster is closed, or the node is already starting, fails to start
+   *   or is killed during startup.
+   */
   async restart(id: number): Promise<void> {
     const node = this.#node(id);
     if (node.running !== undefined || node.isStopping) await node.stop();
-    if (this.#isClosed) throw new Error(`node ${id} does not start again: the cluster is closed`);
+    if (this.#isClosed) throw new Error(`cannot restart node ${id}: the cluster is closed`);
     await node.start();
   }
 
-  /** As SIGSTOP: the node stands still with its connections open. */
+  /**
+   * Suspends a node, like SIGSTOP. Its connections stay open, but it handles no requests or timers until {@link resume}
+   * is called.
+   *
+   * @throws {Error} If the node ID is unknown.
+   */
   pause(id: number): void {
     this.#node(id).pause();
   }
 
+  /**
+   * Resumes a paused node, like SIGCONT. The node then handles the requests and timers that were due during the pause.
+   * Does nothing if the node is not paused.
+   *
+   * @throws {Error} If the node ID is unknown.
+   */
   resume(id: number): void {
     this.#node(id).resume();
   }
 
-  /** Cuts the nodes of one side off from those of the other, in both directions. Clients still reach all of them. */
-  partition(some: readonly number[], others: readonly number[]): void {
-    // A cut that cuts nothing would let a test pass that has tried nothing.
-    for (const id of [...some, ...others]) this.#node(id);
-    this.#links.cut(some, others);
+  /**
+   * Creates a network partition between two groups of nodes. Traffic in both directions is delayed until {@link heal}
+   * is called. Clients can still reach every node. Repeated calls add further partitions.
+   *
+   * @throws {Error} If a node ID is unknown.
+   * @example
+   * ```ts
+   * cluster.partition([1], [2, 3]); // isolate node 1
+   * // Check the application's behavior.
+   * cluster.heal();
+   * ```
+   */
+  partition(side: readonly number[], otherSide: readonly number[]): void {
+    // Validate the IDs. Otherwise a typo would partition nothing and the test would pass vacuously.
+    for (const id of [...side, ...otherSide]) this.#node(id);
+    this.#links.partition(side, otherSide);
   }
 
-  /** Mends every cut; what was sent meanwhile arrives. */
+  /** Removes all network partitions and delivers the traffic that they delayed. */
   heal(): void {
     this.#links.heal();
   }
 
-  /** Ends all nodes at once and removes what they wrote. */
+  /** Kills all nodes and deletes the cluster's data directory. Calling it again has no effect. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#links.heal();
     for (const node of this.#nodes) node.kill();
-    // Operations that were under way in the thread pool may still make files.
+    // In-flight thread pool operations may still create files.
     await new Promise((done) => void setImmediate(done));
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
     directories.delete(this.directory);
     if (directories.size === 0) process.off('exit', removeDirectories);
   }
 
-  /** `await using` closes the cluster where the test ends. */
+  /** Calls {@link close} at the end of the scope of an `await using` declaration. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
 
   #node(id: number): TestNode {
     const node = this.#nodes.find(({ nodeId }) => nodeId === id);
-    if (node === undefined) throw new Error(`the cluster has the nodes 1 to ${this.#nodes.length}, not ${id}`);
+    if (node === undefined) throw new Error(`unknown node ID ${id}: expected 1 to ${this.#nodes.length}`);
     return node;
   }
 }

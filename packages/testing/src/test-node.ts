@@ -1,17 +1,17 @@
 /**
- * One broker and controller of a test cluster, over its lives: production code in a world that can be stopped, killed
- * and paused without ending the test process.
+ * One combined broker and controller of a test cluster, across restarts. It runs the production code in a virtual
+ * process, which can be stopped, killed and paused without affecting the test process.
  *
- *   down ──start──▶ starting ──▶ up ──stop──▶ stopping ──▶ down
- *                      └───── kill, fatal ───────┴───────▶ down
+ *    down ──start──▶ starting ──▶ up ──stop──▶ stopping ──▶ down
+ *                       └───── kill, fatal ───────┴───────▶ down
  */
 import type { Properties } from '@tidelog/config';
 import type { LogFields } from '@tidelog/core';
 import { MetricsRegistry, TidelogNode, type ServerLogger } from '@tidelog/server';
-import { Gate } from './gate.ts';
-import { createGatedWorld } from './gated-world.ts';
 import type { Links } from './links.ts';
 import type { LogLine } from './log-line.ts';
+import { createProcessWorld } from './process-world.ts';
+import { VirtualProcess } from './virtual-process.ts';
 
 export interface TestNodeOptions {
   readonly nodeId: number;
@@ -24,7 +24,7 @@ export interface TestNodeOptions {
 export class TestNode {
   readonly nodeId: number;
   readonly #options: TestNodeOptions;
-  #gate: Gate | undefined;
+  #process: VirtualProcess | undefined;
   #node: TidelogNode | undefined;
   #stopping: TidelogNode | undefined;
   #failure: Error | undefined;
@@ -34,7 +34,7 @@ export class TestNode {
     this.#options = options;
   }
 
-  /** The production node while it serves. */
+  /** The underlying node, or undefined while it is down, starting or stopping. */
   get running(): TidelogNode | undefined {
     return this.#node;
   }
@@ -43,82 +43,85 @@ export class TestNode {
     return this.#stopping !== undefined;
   }
 
-  /** Resolves when it serves. */
+  /** Starts the node and resolves when it is ready to serve requests. */
   async start(): Promise<void> {
-    if (this.#gate !== undefined) throw new Error(`node ${this.nodeId} runs already`);
+    if (this.#process !== undefined) throw new Error(`node ${this.nodeId} is already running`);
     const { nodeId, texts, clusterId, links } = this.#options;
-    const gate = new Gate();
-    this.#gate = gate;
+    const process = new VirtualProcess();
+    this.#process = process;
     this.#failure = undefined;
     const killed = new Promise<never>((_, reject) => {
-      gate.onKill(() => reject(this.#failure ?? new Error(`node ${nodeId} was killed before it was up`)));
+      process.onKill(() => reject(this.#failure ?? new Error(`node ${nodeId} was killed during startup`)));
     });
     killed.catch(() => undefined);
     const started = TidelogNode.start({
-      world: createGatedWorld({ nodeId, gate, links }),
+      world: createProcessWorld({ nodeId, process, links }),
       texts,
       clusterId,
-      logger: this.#loggerFor(gate),
+      logger: this.#loggerFor(process),
       metrics: new MetricsRegistry(),
       format: true,
-      onFatal: (error) => this.#die(gate, error),
+      onFatal: (error) => this.#fail(process, error),
     });
     try {
       const node = await Promise.race([started, killed]);
-      if (this.#gate === gate) this.#node = node;
+      if (this.#process === process) this.#node = node;
     } catch (error) {
-      this.#die(gate, error instanceof Error ? error : new Error(String(error)));
+      this.#fail(process, error instanceof Error ? error : new Error(String(error)));
       throw error;
     }
   }
 
-  /** As SIGTERM does: leaderships move away, the logs are flushed and marked clean. One that stands still goes on. */
+  /**
+   * Performs a controlled shutdown: transfers leaderships, flushes the logs and marks them clean. Resumes a paused node
+   * first.
+   */
   async stop(): Promise<void> {
-    const gate = this.#gate;
-    if (gate === undefined) return;
+    const process = this.#process;
+    if (process === undefined) return;
     this.#stopping ??= this.#node;
     this.#node = undefined;
-    gate.resume();
-    // Nothing that a dead node waits for comes any more.
-    const killed = new Promise<void>((resolve) => gate.onKill(resolve));
+    process.resume();
+    // If the node is killed during shutdown, its stop() never settles.
+    const killed = new Promise<void>((resolve) => process.onKill(resolve));
     try {
       await Promise.race([this.#stopping?.stop(), killed]);
     } finally {
-      if (this.#gate === gate) this.kill();
+      if (this.#process === process) this.kill();
     }
   }
 
-  /** As SIGKILL does: nothing is flushed, nobody is told; peers see their connections break. */
+  /** Emulates SIGKILL: nothing is flushed, and peers only see their connections close. */
   kill(): void {
-    const gate = this.#gate;
-    this.#gate = undefined;
+    const process = this.#process;
+    this.#process = undefined;
     this.#node = undefined;
     this.#stopping = undefined;
-    gate?.kill();
+    process?.kill();
   }
 
-  /** As SIGSTOP does: connections stay open, nothing answers. */
+  /** Emulates SIGSTOP: connections stay open, but the node stops responding. */
   pause(): void {
-    this.#gate?.pause();
+    this.#process?.pause();
   }
 
   resume(): void {
-    this.#gate?.resume();
+    this.#process?.resume();
   }
 
-  #die(gate: Gate, error: Error): void {
-    if (this.#gate !== gate) return;
+  #fail(process: VirtualProcess, error: Error): void {
+    if (this.#process !== process) return;
     this.#failure = error;
     this.#options.onLog({ nodeId: this.nodeId, level: 'error', fields: { err: error }, message: error.message });
     this.kill();
   }
 
-  #loggerFor(gate: Gate): ServerLogger {
+  #loggerFor(process: VirtualProcess): ServerLogger {
     const { nodeId, onLog } = this.#options;
     const at =
       (level: LogLine['level']) =>
       (fields: LogFields, message: string): void => {
-        if (!gate.isDead) onLog({ nodeId, level, fields, message });
+        if (!process.isDead) onLog({ nodeId, level, fields, message });
       };
     return {
       debug: at('debug'),

@@ -21,7 +21,7 @@ import {
 import type { TestCluster } from '../test-cluster.ts';
 
 const requestTimeoutMs = 1500;
-/** For what nobody but one broker can be asked. */
+/** For requests that cannot be retried on another broker. */
 const patientTimeoutMs = 30_000;
 const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 

@@ -1,25 +1,28 @@
-/** Timers that stand still with their process and end with it. What came due during a pause fires when it is over. */
+/**
+ * The timers of a virtual process. They are canceled when the process is killed. Timers that expire during a pause fire
+ * when the process resumes.
+ */
 import { NodeTimers, type Millis, type Timer, type Timers } from '@tidelog/core';
-import type { Gate } from './gate.ts';
+import type { VirtualProcess } from './virtual-process.ts';
 
-export class GatedTimers implements Timers {
-  readonly #gate: Gate;
+export class ProcessTimers implements Timers {
+  readonly #process: VirtualProcess;
   readonly #timers = new NodeTimers();
   readonly #pending = new Set<Timer>();
 
-  constructor(gate: Gate) {
-    this.#gate = gate;
-    gate.onKill(() => {
+  constructor(process: VirtualProcess) {
+    this.#process = process;
+    process.onKill(() => {
       for (const timer of this.#pending) timer.cancel();
     });
   }
 
   after(delayMs: Millis, callback: () => void): Timer {
-    if (this.#gate.isDead) return { cancel: () => undefined };
+    if (this.#process.isDead) return { cancel: () => undefined };
     let cancelled = false;
     const inner = this.#timers.after(delayMs, () => {
       this.#pending.delete(timer);
-      this.#gate.pass(() => {
+      this.#process.dispatch(() => {
         if (!cancelled) callback();
       });
     });
@@ -35,6 +38,6 @@ export class GatedTimers implements Timers {
   }
 
   endOfTurn(callback: () => void): void {
-    this.#timers.endOfTurn(() => this.#gate.pass(callback));
+    this.#timers.endOfTurn(() => this.#process.dispatch(callback));
   }
 }

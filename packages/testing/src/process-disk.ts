@@ -1,30 +1,33 @@
 /**
- * The real disk, for as long as the process lives. A killed one's files are closed (each as soon as no operation of it
- * is under way in the thread pool, because the descriptor may be given to another file next), its locks are given back,
- * and what it still tries is rejected. Nothing that the page cache has is lost: that is a SIGKILL, not a power failure.
+ * The real disk, as seen by a virtual process. When the process is killed, its locks are released, further operations
+ * fail with EIO, and its files are closed. A file is closed only after its in-flight thread pool operations have
+ * completed, because the descriptor may be reused. Data in the page cache survives: this emulates SIGKILL, not a power
+ * failure.
  *
- * For the same reason nothing is synced, which on a slow disk would take longer than all the rest of a test: the data
- * goes with the test, and no end of a node in this process can lose what was written.
+ * For the same reason fsync is skipped. Killing an in-process node cannot lose written data, and on a slow disk fsync
+ * would dominate the duration of a test.
  */
 import { DiskError, NodeDisk, type Disk, type DiskFile, type FileStat, type OpenMode } from '@tidelog/core';
-import type { Gate } from './gate.ts';
+import type { VirtualProcess } from './virtual-process.ts';
 
-/** The directories of test clusters are their own, so only nodes of this process can be in each other's way. */
+/**
+ * Paths locked by any node in this process. Test cluster directories are private, so in-memory locks are sufficient.
+ */
 const locked = new Set<string>();
 
-export class GatedDisk implements Disk {
-  readonly #gate: Gate;
+export class ProcessDisk implements Disk {
+  readonly #process: VirtualProcess;
   readonly #disk = new NodeDisk();
-  readonly #files = new Set<GatedFile>();
+  readonly #files = new Set<ProcessFile>();
   readonly #locks = new Set<string>();
 
-  constructor(gate: Gate) {
-    this.#gate = gate;
-    gate.onKill(() => this.#release());
+  constructor(process: VirtualProcess) {
+    this.#process = process;
+    process.onKill(() => this.#release());
   }
 
   open(path: string, mode: OpenMode): DiskFile {
-    const file = new GatedFile(this.#gate, this.#alive(path).open(path, mode), () => this.#files.delete(file));
+    const file = new ProcessFile(this.#process, this.#alive(path).open(path, mode), () => this.#files.delete(file));
     this.#files.add(file);
     return file;
   }
@@ -50,7 +53,7 @@ export class GatedDisk implements Disk {
   }
 
   removeAsync(path: string): Promise<void> {
-    return this.#gate.passed(this.#alive(path).removeAsync(path));
+    return this.#process.dispatchResult(this.#alive(path).removeAsync(path));
   }
 
   removeDirectory(path: string): void {
@@ -58,7 +61,7 @@ export class GatedDisk implements Disk {
   }
 
   removeDirectoryAsync(path: string): Promise<void> {
-    return this.#gate.passed(this.#alive(path).removeDirectoryAsync(path));
+    return this.#process.dispatchResult(this.#alive(path).removeDirectoryAsync(path));
   }
 
   readFile(path: string): Buffer {
@@ -77,7 +80,7 @@ export class GatedDisk implements Disk {
 
   syncDirectory(path: string): Promise<void> {
     this.#alive(path);
-    return this.#gate.passed(Promise.resolve());
+    return this.#process.dispatchResult(Promise.resolve());
   }
 
   freeBytes(path: string): { readonly total: number; readonly usable: number } {
@@ -98,7 +101,7 @@ export class GatedDisk implements Disk {
   }
 
   #alive(path: string): Disk {
-    if (this.#gate.isDead) throw new DiskError('EIO', path);
+    if (this.#process.isDead) throw new DiskError('EIO', path);
     return this.#disk;
   }
 
@@ -108,17 +111,17 @@ export class GatedDisk implements Disk {
   }
 }
 
-class GatedFile implements DiskFile {
+class ProcessFile implements DiskFile {
   readonly path: string;
-  readonly #gate: Gate;
+  readonly #process: VirtualProcess;
   readonly #file: DiskFile;
   readonly #onClosed: () => void;
-  #underWay = 0;
+  #inFlight = 0;
   #abandoned = false;
 
-  constructor(gate: Gate, file: DiskFile, onClosed: () => void) {
+  constructor(process: VirtualProcess, file: DiskFile, onClosed: () => void) {
     this.path = file.path;
-    this.#gate = gate;
+    this.#process = process;
     this.#file = file;
     this.#onClosed = onClosed;
   }
@@ -132,7 +135,7 @@ class GatedFile implements DiskFile {
   }
 
   writeAsync(pieces: readonly Uint8Array[], position: number): Promise<void> {
-    return this.#later((file) => file.writeAsync(pieces, position));
+    return this.#async((file) => file.writeAsync(pieces, position));
   }
 
   read(position: number, length: number): Buffer {
@@ -140,7 +143,7 @@ class GatedFile implements DiskFile {
   }
 
   readAsync(position: number, length: number, into?: Buffer): Promise<Buffer> {
-    return this.#later((file) => file.readAsync(position, length, into));
+    return this.#async((file) => file.readAsync(position, length, into));
   }
 
   truncate(size: number): void {
@@ -148,7 +151,7 @@ class GatedFile implements DiskFile {
   }
 
   sync(): Promise<void> {
-    return this.#later(() => Promise.resolve());
+    return this.#async(() => Promise.resolve());
   }
 
   syncNow(): void {
@@ -160,29 +163,29 @@ class GatedFile implements DiskFile {
     this.#onClosed();
   }
 
-  /** The process has died: the descriptor goes when the thread pool has let go of it. */
+  /** Closes the descriptor of a killed process as soon as its in-flight operations have completed. */
   abandon(): void {
     this.#abandoned = true;
-    if (this.#underWay === 0) this.#file.close();
+    if (this.#inFlight === 0) this.#file.close();
   }
 
   #alive(): DiskFile {
-    if (this.#gate.isDead) throw new DiskError('EIO', this.path);
+    if (this.#process.isDead) throw new DiskError('EIO', this.path);
     return this.#file;
   }
 
-  async #later<T>(operation: (file: DiskFile) => Promise<T>): Promise<T> {
+  async #async<T>(operation: (file: DiskFile) => Promise<T>): Promise<T> {
     const file = this.#alive();
-    return await this.#gate.passed(this.#counted(operation(file)));
+    return await this.#process.dispatchResult(this.#counted(operation(file)));
   }
 
   async #counted<T>(operation: Promise<T>): Promise<T> {
-    this.#underWay++;
+    this.#inFlight++;
     try {
       return await operation;
     } finally {
-      this.#underWay--;
-      if (this.#abandoned && this.#underWay === 0) this.#file.close();
+      this.#inFlight--;
+      if (this.#abandoned && this.#inFlight === 0) this.#file.close();
     }
   }
 }

@@ -1,0 +1,64 @@
+/**
+ * Emulates the run state of an operating system process for one incarnation of an in-process node. Every external event
+ * (a timer, socket I/O, a completed disk operation) is dispatched through this class. Events run immediately while the
+ * process is running, are queued while it is paused (SIGSTOP), and are dropped once it has been killed (SIGKILL).
+ *
+ *    running ◀──pause, resume──▶ paused
+ *       └──────── kill ────────────┴──▶ dead
+ */
+export class VirtualProcess {
+  #state: 'running' | 'paused' | 'dead' = 'running';
+  #queued: (() => void)[] = [];
+  readonly #onKill: (() => void)[] = [];
+
+  get isDead(): boolean {
+    return this.#state === 'dead';
+  }
+
+  /**
+   * Runs the event immediately, queues it if the process is paused, or drops it if it is dead. Preserves event order.
+   */
+  dispatch(event: () => void): void {
+    if (this.#state === 'running' && this.#queued.length === 0) event();
+    else if (this.#state !== 'dead') this.#queued.push(event);
+  }
+
+  /**
+   * Returns a promise whose settlement is dispatched like any other event. It never settles if the process is killed.
+   */
+  dispatchResult<T>(promise: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      promise.then(
+        (value) => this.dispatch(() => resolve(value)),
+        (error: unknown) => this.dispatch(() => reject(error instanceof Error ? error : new Error(String(error)))),
+      );
+    });
+  }
+
+  pause(): void {
+    if (this.#state === 'running') this.#state = 'paused';
+  }
+
+  resume(): void {
+    if (this.#state !== 'paused') return;
+    this.#state = 'running';
+    const isRunning = (): boolean => this.#state === 'running';
+    while (isRunning()) {
+      const event = this.#queued.shift();
+      if (event === undefined) return;
+      event();
+    }
+  }
+
+  /** Drops the queued events and releases the process's resources, as the operating system does when a process dies. */
+  kill(): void {
+    if (this.isDead) return;
+    this.#state = 'dead';
+    this.#queued = [];
+    for (const release of this.#onKill) release();
+  }
+
+  onKill(release: () => void): void {
+    this.#onKill.push(release);
+  }
+}
