@@ -1,6 +1,6 @@
 /**
- * Bytes as a list of pieces, in the pieces they came off the socket or the disk. Never concatenated on the hot path:
- * a slice shares memory, a gathering write takes the list, CRC-32C runs over the list.
+ * A byte sequence stored as a list of buffers ("pieces"), as they were read from a socket or a disk. The hot path never
+ * concatenates them: slices share memory, and vectored writes and CRC-32C operate on the list.
  *
  *   pieces  [ 64 KiB ][ 64 KiB ][ 12 KiB ]      byteLength = 140 KiB
  *   slice        └──────────────┘
@@ -34,9 +34,12 @@ export class Chunks {
     return Chunks.from(parts.flatMap((part) => part.pieces));
   }
 
-  /** The bytes in [start, end), sharing memory. */
+  /** Returns the bytes in [start, end) without copying them. */
   slice(start: number, end: number = this.byteLength): Chunks {
-    assert(start >= 0 && start <= end && end <= this.byteLength, () => `slice ${start}..${end} of ${this.byteLength}`);
+    assert(
+      start >= 0 && start <= end && end <= this.byteLength,
+      () => `slice ${start}..${end} is out of bounds for ${this.byteLength} bytes`,
+    );
     if (start === 0 && end === this.byteLength) return this;
     if (start === end) return Chunks.empty;
     const out: Buffer[] = [];
@@ -51,13 +54,13 @@ export class Chunks {
     return new Chunks(out, end - start);
   }
 
-  /** One contiguous buffer: the piece itself where there is just one, a copy otherwise. */
+  /** Returns all bytes as one contiguous buffer. Copies them unless there is exactly one piece. */
   toBuffer(): Buffer {
     if (this.pieces.length === 1) return this.pieces[0] as Buffer;
     return Buffer.concat(this.pieces, this.byteLength);
   }
 
-  /** The bytes in [start, start + length) as one buffer: shared memory unless they cross a piece's end. */
+  /** Returns the bytes in [start, start + length) as one buffer. Copies them only if they span several pieces. */
   contiguous(start: number, length: number): Buffer {
     let at = start;
     for (const piece of this.pieces) {
@@ -67,11 +70,11 @@ export class Chunks {
       }
       at -= piece.length;
     }
-    assert(length === 0, () => `${length} bytes at ${start} of ${this.byteLength}`);
+    assert(length === 0, () => `range ${start}+${length} is out of bounds for ${this.byteLength} bytes`);
     return Buffer.alloc(0);
   }
 
-  /** Writes bytes over the ones at a position, through piece borders. */
+  /** Overwrites the bytes at `start` in place, across piece boundaries. */
   patch(start: number, bytes: Uint8Array): void {
     let at = start;
     let done = 0;
@@ -86,6 +89,6 @@ export class Chunks {
         at -= piece.length;
       }
     }
-    assert(done === bytes.length, () => `patch of ${bytes.length} bytes at ${start} of ${this.byteLength}`);
+    assert(done === bytes.length, () => `patch ${start}+${bytes.length} exceeds ${this.byteLength} bytes`);
   }
 }

@@ -1,15 +1,15 @@
 /**
- * The shape of everything that decides: a pure, synchronous state machine.
+ * A pure, synchronous state machine that turns inputs into effects and performs no I/O.
  *
- * Inputs are past tense (`voted`, `appended`), effects are imperatives (`append`, `persistVote`, `send`). The order in
- * `out` is the contract: a shell performs effects in that order, so "persist before send" is a matter of order alone.
- * A finished effect comes back as an input.
+ * Inputs are named in the past tense (`voted`, `appended`) and effects in the imperative (`append`, `persistVote`,
+ * `send`). The caller (the "shell") must perform the effects in the order of `out`, which is how rules such as "persist
+ * before send" are enforced. The shell reports a completed effect as another input.
  */
 import type { Millis } from './world.ts';
 
 export interface Core<Input, Effect> {
-  /** Advances the state machine; appends what must happen next to `out`, in order. */
+  /** Applies one input and appends the resulting effects to `out`, in the order in which they must be performed. */
   step(input: Input, now: Millis, out: Effect[]): void;
-  /** When to step with a tick if nothing else happens first, on the monotonic clock; Infinity for never. */
+  /** Returns the monotonic time at which the state machine next needs a tick input, or Infinity if it needs none. */
   nextDeadline(): Millis;
 }

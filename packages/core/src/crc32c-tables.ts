@@ -1,6 +1,6 @@
 /**
- * CRC-32C in JavaScript, eight bytes at a time: table k has the checksum of a byte that k further bytes follow, so that
- * eight look-ups, joined by XOR, do the work of eight steps that would wait for each other.
+ * CRC-32C in JavaScript, using the slicing-by-8 algorithm. Table k holds the checksum of a byte followed by k zero
+ * bytes, so eight independent lookups combined with XOR replace eight sequential steps.
  */
 
 const polynomial = 0x82f6_3b78;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { crc32cByTables } from './crc32c-tables.ts';
 import { SeededRandom } from './random.ts';
 
-test('the tables give what the processor gives, at every length and from every seed', () => {
+test('the table-based CRC-32C matches the native one for any length and seed', () => {
   expect(crc32cByTables(Buffer.from('123456789'))).toBe(0xe306_9283);
   const random = new SeededRandom(1);
   const bytes = Buffer.from(Array.from({ length: 300 }, () => random.below(256)));

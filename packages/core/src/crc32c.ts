@@ -1,4 +1,4 @@
-/** CRC-32C (Castagnoli): by the processor's own instruction, or by tables where the library for that is missing. */
+/** CRC-32C (Castagnoli). Uses the CPU instruction if the native library is available, and lookup tables otherwise. */
 import type { Chunks } from './chunks.ts';
 import { crc32cByTables } from './crc32c-tables.ts';
 import { nativeLibrary } from './native-library.ts';
@@ -7,21 +7,21 @@ type Crc = (bytes: Uint8Array, seed: number) => number;
 
 const native = nativeLibrary('@node-rs/crc32', import.meta.url) as () => { readonly crc32c: Crc } | undefined;
 
-/** Chosen by the first call: to load a native library takes longer than all else that some commands do. */
+/** Selected on first use, because loading the native library takes longer than some CLI commands take in total. */
 let checksum: Crc = (bytes, seed) => {
   checksum = native()?.crc32c ?? crc32cByTables;
   return checksum(bytes, seed);
 };
 
-/** To call native code takes as long as the tables take for so many bytes. */
+/** Below this input size, the lookup tables are faster than a call into native code. */
 const nativeBytesMin = 256;
 
-/** CRC-32C of the bytes, continuing from `seed`, the value of the bytes before. */
+/** Returns the CRC-32C of `bytes`. To continue a checksum, pass the CRC of the preceding bytes as `seed`. */
 export function crc32c(bytes: Uint8Array, seed = 0): number {
   return bytes.length < nativeBytesMin ? crc32cByTables(bytes, seed) : checksum(bytes, seed);
 }
 
-/** CRC-32C over a list of pieces from a position on, without joining them. */
+/** Returns the CRC-32C of the range [from, to) of `chunks`, without concatenating the pieces. */
 export function crc32cOf(chunks: Chunks, from = 0, to: number = chunks.byteLength): number {
   let crc = 0;
   let at = 0;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';
 import { SeededRandom } from './random.ts';
 
-test('entries come out by deadline, ties in the order they were added, removed ones never', () => {
+test('pops entries by deadline, breaks ties by insertion order and skips removed entries', () => {
   const random = new SeededRandom(7);
   const queue = new DeadlineQueue<number>();
   const entries: DeadlineEntry<number>[] = [];
@@ -18,7 +18,7 @@ test('entries come out by deadline, ties in the order they were added, removed o
   expect(actual).toEqual(expected);
 });
 
-test('nothing is due before its time', () => {
+test('does not pop an entry before its deadline', () => {
   const queue = new DeadlineQueue<string>();
   queue.add('later', 10);
   expect(queue.popDue(9)).toBeUndefined();

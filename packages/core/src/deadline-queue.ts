@@ -1,6 +1,6 @@
 /**
- * A queue of things with deadlines: a binary heap whose entries know their place, so that one is moved or taken out in
- * O(log n). Ties are served in the order they were added, which keeps runs reproducible.
+ * A priority queue ordered by deadline. It is a binary heap whose entries store their index, so removing any entry
+ * takes O(log n). Ties are broken by insertion order, which keeps runs deterministic.
  */
 import type { Millis } from './world.ts';
 
@@ -24,7 +24,7 @@ export class DeadlineQueue<T> {
     return this.#heap.length;
   }
 
-  /** The earliest deadline, or Infinity. */
+  /** Returns the earliest deadline, or Infinity if the queue is empty. */
   nextDeadline(): Millis {
     return this.#heap[0]?.deadline ?? Infinity;
   }
@@ -37,11 +37,11 @@ export class DeadlineQueue<T> {
     return slot;
   }
 
-  /** Takes an entry out; false when it is not in the queue (any more). */
+  /** Removes an entry. Returns false if it is not in the queue. */
   remove(entry: DeadlineEntry<T>): boolean {
     const slot = entry as Slot<T>;
     const { index } = slot;
-    // Below 0 an array looks for a property of that name, which takes longer than all the rest.
+    // Check the sign first: a negative array index causes a slow property lookup.
     if (index < 0 || this.#heap[index] !== slot) return false;
     const last = this.#heap.pop() as Slot<T>;
     if (last !== slot) {
@@ -53,7 +53,7 @@ export class DeadlineQueue<T> {
     return true;
   }
 
-  /** Takes out the earliest entry whose deadline has come. */
+  /** Removes and returns the earliest entry if its deadline is at or before `now`. */
   popDue(now: Millis): T | undefined {
     const first = this.#heap[0];
     if (first === undefined || first.deadline > now) return undefined;
@@ -66,7 +66,7 @@ export class DeadlineQueue<T> {
     slot.index = index;
   }
 
-  /** Puts the slot at the free place or above it, and moves down what comes after it. */
+  /** Sifts `slot` up from the vacant heap index `free`. */
   #up(slot: Slot<T>, free: number): void {
     let index = free;
     while (index > 0) {
@@ -79,7 +79,7 @@ export class DeadlineQueue<T> {
     this.#put(slot, index);
   }
 
-  /** Puts the slot at the free place or below it, and moves up what comes before it. */
+  /** Sifts `slot` down from the vacant heap index `free`. */
   #down(slot: Slot<T>, free: number): void {
     const heap = this.#heap;
     const { length } = heap;

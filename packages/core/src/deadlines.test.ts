@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Deadlines } from './deadlines.ts';
 import type { Timer, World } from './world.ts';
 
-/** One clock that stands until told, and the timers that were asked for. */
+/** A clock that the test advances manually. It also tracks the pending timers. */
 class Hands {
   now = 0;
   readonly timers = new Map<Timer, { readonly at: number; readonly callback: () => void }>();
@@ -25,7 +25,7 @@ class Hands {
   }
 }
 
-test('many deadlines share one timer, which follows the earliest and goes with the last', () => {
+test('deadlines share one timer, which tracks the earliest and is canceled with the last', () => {
   const hands = new Hands();
   const deadlines = new Deadlines(hands.world);
   const seen: string[] = [];
@@ -45,7 +45,7 @@ test('many deadlines share one timer, which follows the earliest and goes with t
   expect(hands.timers.size).toBe(0);
 });
 
-test('where it is closed in the end, the timer stays for the next deadline', () => {
+test('with keepTimerUntilClose, the timer is reused for the next deadline', () => {
   const hands = new Hands();
   const deadlines = new Deadlines(hands.world, { isClosedInTheEnd: true });
   const seen: string[] = [];
@@ -63,7 +63,7 @@ test('where it is closed in the end, the timer stays for the next deadline', () 
   expect(hands.timers.size).toBe(0);
 });
 
-test('nobody is called after it was closed, those included who come later', () => {
+test('no callback runs after close(), even one that is added later', () => {
   const hands = new Hands();
   const deadlines = new Deadlines(hands.world);
   const fail = (): never => {

@@ -1,6 +1,7 @@
 /**
- * Many deadlines on one timer: what is answered in time costs two heap operations and mostly no timer of its own. The
- * timer moves only when a deadline comes in front of the one it is armed for; a cancelled one is let pass.
+ * Multiplexes many deadlines onto one timer, so a deadline that is canceled in time costs two heap operations and
+ * usually no timer. The timer is re-armed only for an earlier deadline. If its own deadline was canceled, it fires
+ * without effect.
  */
 import { DeadlineQueue, type DeadlineEntry } from './deadline-queue.ts';
 import type { Millis, Timer, World } from './world.ts';
@@ -8,7 +9,9 @@ import type { Millis, Timer, World } from './world.ts';
 export type Deadline = DeadlineEntry<() => void>;
 
 export interface DeadlinesOptions {
-  /** The owner will call `close`. Until then the timer stays for the next deadline, which saves making one. */
+  /**
+   * Keeps the timer armed when no deadline is left, so that the next one can reuse it. The owner must call `close()`.
+   */
   readonly isClosedInTheEnd?: boolean;
 }
 
@@ -34,14 +37,17 @@ export class Deadlines {
     return entry;
   }
 
-  /** Unless `close` will come the timer goes with the last deadline: it would keep an idle process alive. */
+  /**
+   * Cancels a deadline. Canceling the last one also cancels the timer, which would otherwise keep an idle process
+   * alive, unless `keepTimerUntilClose` is set.
+   */
   cancel(deadline: Deadline | undefined): void {
     if (deadline === undefined) return;
     this.#queue.remove(deadline);
     if (this.#queue.size === 0 && !this.#isClosedInTheEnd) this.#disarm();
   }
 
-  /** Forgets everybody, also those that still come; nobody is called. */
+  /** Cancels all pending and future deadlines without running their callbacks. */
   close(): void {
     this.#disarm();
     this.#armedFor = -Infinity;

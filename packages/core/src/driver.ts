@@ -1,12 +1,13 @@
 /**
- * Runs a core inside a world: drains its mailbox once per turn, steps every input, then performs all effects together.
+ * Runs a `Core` state machine. Once per event loop iteration, it applies all queued inputs and then performs the
+ * resulting effects as one batch.
  *
  *   submit(input) ─┐
- *   submit(input) ─┼─▶ end of turn: step, step, tick? ─▶ perform(effects in order) ─▶ re-arm the deadline
+ *   submit(input) ─┼─▶ end of iteration: step, step, tick? ─▶ perform(effects in order) ─▶ re-arm the deadline
  *   timer ─────────┘
  *
- * Load makes batches bigger, not turns more frequent. Inputs submitted while effects are performed wait for the next
- * turn, so an effect never re-enters the core.
+ * Higher load produces larger batches rather than more of them. An input submitted while effects are being performed
+ * waits for the next batch, so an effect never re-enters the state machine.
  */
 import type { Core } from './core.ts';
 import type { Timer, World } from './world.ts';
@@ -14,9 +15,9 @@ import type { Timer, World } from './world.ts';
 export interface DriverOptions<Input, Effect> {
   readonly world: World;
   readonly core: Core<Input, Effect>;
-  /** The input that tells the core that its deadline has come. */
+  /** The input to apply when the state machine's deadline has passed. */
   readonly tick: Input;
-  /** Performs the effects of one turn, in order. */
+  /** Performs one batch of effects, in order. */
   readonly perform: (effects: readonly Effect[]) => void;
 }
 
@@ -33,14 +34,14 @@ export class Driver<Input, Effect> {
     this.#arm();
   }
 
-  /** Hands an input to the core at the end of this turn. After stop() it is dropped. */
+  /** Queues an input for the end of the current event loop iteration. Does nothing after `stop()`. */
   submit(input: Input): void {
     if (this.#stopped) return;
     this.#mailbox.push(input);
     this.#schedule();
   }
 
-  /** Drops what is in the mailbox and never steps again. */
+  /** Discards the queued inputs and stops the driver permanently. */
   stop(): void {
     this.#stopped = true;
     this.#mailbox = [];

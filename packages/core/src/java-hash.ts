@@ -1,6 +1,6 @@
 /**
- * The hash of Java's String, which Kafka uses to find the partition that coordinates a group or a transactional id:
- * over UTF-16 code units, h = 31 * h + c in 32 bits.
+ * Computes Java's `String.hashCode()`: h = 31 * h + c over the UTF-16 code units, in 32 bits. Kafka uses it to map a
+ * group ID or transactional ID to its coordinator partition.
  */
 export function javaStringHash(text: string): number {
   let hash = 0;
@@ -8,7 +8,10 @@ export function javaStringHash(text: string): number {
   return hash;
 }
 
-/** The coordinator's partition of a key. As in Kafka, the one number without an absolute value counts as 0. */
+/**
+ * Returns the coordinator partition for a group ID or transactional ID. As in Kafka, a hash of `Integer.MIN_VALUE` is
+ * treated as 0.
+ */
 export function coordinatorPartition(key: string, partitionCount: number): number {
   const hash = javaStringHash(key);
   return (hash === -2_147_483_648 ? 0 : Math.abs(hash)) % partitionCount;

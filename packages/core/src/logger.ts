@@ -1,9 +1,9 @@
 /**
- * The log as the rooms see it: structured lines, one per event an operator cares about. The server gives a pino logger;
- * tests and the simulator give their own. Fields that came off the wire are escaped by the sink.
+ * The structured logger that all packages use: one line per event that matters to an operator. The server supplies a
+ * pino logger; tests and the simulator supply their own. The implementation escapes field values received from clients.
  */
 export interface Logger {
-  /** What is below it is not written. Where there is a level it can be set at any time. */
+  /** The minimum level that is logged. If the logger has this property, it can be changed at any time. */
   level?: LogLevel;
   debug(fields: LogFields, message: string): void;
   info(fields: LogFields, message: string): void;

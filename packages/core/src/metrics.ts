@@ -1,8 +1,8 @@
 /**
- * Measurements as the rooms see them. The server gives an implementation that Prometheus can read; tests count by
- * themselves or give `noMetrics`. Names are Kafka's in their Prometheus form
- * (`kafka_server_brokertopicmetrics_bytesin_total`). A metric is asked for once, at construction; labels come from a
- * closed set, never from the wire without a bound.
+ * The metrics interface that all packages use. The server supplies a Prometheus implementation; tests supply their own
+ * or `noMetrics`. Names are Kafka's metric names in Prometheus form (`kafka_server_brokertopicmetrics_bytesin_total`).
+ * Register each metric once, in a constructor. Label values must have bounded cardinality, especially if they come from
+ * clients.
  */
 export type Labels = Readonly<Record<string, string>>;
 
@@ -14,9 +14,9 @@ export interface Gauge {
   set(value: number, labels?: Labels): void;
 }
 
-/** Tells how values are spread: how many there were, their sum, and the quantiles of the last minutes. */
+/** Records a distribution of values: their count, their sum, and quantiles over the last few minutes. */
 export interface Histogram {
-  /** Milliseconds, bytes or a count, as the name says; not negative. */
+  /** Records a non-negative value, in the unit that the metric name states (milliseconds, bytes or a count). */
   observe(value: number): void;
 }
 
@@ -26,17 +26,17 @@ export interface MetricOptions {
   readonly labels?: readonly string[];
 }
 
-/** One number, or one for each set of labels. */
+/** The current value of a metric: a single number, or one number per label set. */
 export type Reading = number | Iterable<readonly [Labels, number]>;
 
 export interface Metrics {
   counter(options: MetricOptions): Counter;
   gauge(options: MetricOptions): Gauge;
-  /** A gauge that is read when somebody looks. */
+  /** Registers a gauge whose value is computed by `read` at scrape time. */
   gaugeOf(options: MetricOptions, read: () => Reading): void;
-  /** The same for a number that only grows: its owner counts, which costs the least. */
+  /** Registers a counter whose value is returned by `read` at scrape time. This is cheaper than calling `add()`. */
   counterOf(options: MetricOptions, read: () => Reading): void;
-  /** One series of it. */
+  /** Returns the histogram series with the given labels. */
   histogram(options: MetricOptions, labels?: Labels): Histogram;
 }
 

@@ -1,12 +1,13 @@
 /**
- * Libraries with native code are an acceleration: for each there is another, slower way. That way is taken where one is
- * not installed, or has nothing for this system.
+ * Loads optional native libraries. Each one only improves performance and has a slower fallback, which is used if the
+ * library is not installed or has no binary for this platform.
  */
 import { createRequire } from 'node:module';
 
 /**
- * The library, loaded at the first call, so that a process that never needs it starts without it. `from` is the
- * import.meta.url of the module whose dependency it is.
+ * Returns a function that loads the library on its first call, so that a process that never uses the library does not
+ * pay for it at startup. The function returns undefined if loading fails. `from` is the `import.meta.url` of the module
+ * that depends on the library.
  */
 export function nativeLibrary(name: string, from: string): () => unknown {
   let library: unknown;

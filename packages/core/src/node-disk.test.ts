@@ -10,7 +10,7 @@ const makeRoot = (): string => mkdtempSync(join(tmpdir(), 'tidelog-disk-'));
 
 testDiskContract('node disk', () => ({ disk: new NodeDisk(), root: makeRoot() }));
 
-test('a lock held by another process is rejected, and free again once that process is gone', () => {
+test('lock() fails while another process holds the lock and succeeds after it exits', () => {
   const path = `${makeRoot()}/.lock`;
   const script = `
     import { NodeDisk } from ${JSON.stringify(new URL('./node-disk.ts', import.meta.url).pathname)};

@@ -1,20 +1,20 @@
 /**
- * The disk of the Node world. Owns the mapping from the operating system's errors to DiskError, whole writes (a short
- * write goes on or throws), and durable replacement of small files. It never retries a failed sync.
+ * The `Disk` implementation for Node.js. It maps operating system errors to `DiskError`, retries short writes until
+ * they complete or fail, and replaces small files atomically and durably. It never retries a failed fsync.
  *
- * Synchronous calls run on the loop because a buffered write of a few KiB takes microseconds there and fifty in the
- * thread pool; whoever finds them slow goes over to the asynchronous ones.
+ * Synchronous calls block the event loop on purpose: a buffered write of a few KiB takes a few microseconds there and
+ * about fifty in the thread pool. Callers that observe slow calls switch to the asynchronous ones.
  */
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
 import { DiskError, type Disk, type DiskErrorCode, type DiskFile, type FileStat, type OpenMode } from './world.ts';
 
 const knownCodes: ReadonlySet<string> = new Set(['ENOENT', 'EEXIST', 'ENOSPC', 'EIO', 'EMFILE', 'EACCES', 'ENOTDIR']);
-/** Small pieces are gathered here, because an iovec per piece costs more than copying it. */
+/** Small buffers are coalesced here before a write, because an iovec per buffer costs more than the copy. */
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
 
-/** Windows rejects to sync a directory; its file system keeps a journal of what happens to them. */
+/** Windows cannot fsync a directory. Its file system journals directory changes instead. */
 const syncsDirectories = process.platform !== 'win32';
 
 export class NodeDisk implements Disk {
@@ -99,8 +99,9 @@ export class NodeDisk implements Disk {
   }
 
   /**
-   * Node has no flock. SQLite takes a real lock of the operating system on an empty file, at once, and the kernel
-   * gives it back when the process dies, however it dies; it also excludes a JVM's FileChannel.lock on that file.
+   * Locks the file through SQLite, because Node.js has no flock. SQLite takes an operating system lock on the empty
+   * file without waiting, and the kernel releases it however the process exits. The lock also excludes a JVM's
+   * `FileChannel.lock()` on the same file.
    */
   lock(path: string): boolean {
     const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
@@ -220,7 +221,7 @@ function gathered(pieces: readonly Uint8Array[]): readonly Uint8Array[] {
   return [scratch.subarray(0, total)];
 }
 
-/** What is left of the pieces after so many bytes were written. */
+/** Returns the part of `pieces` that remains after the first `written` bytes. */
 function behind(pieces: readonly Uint8Array[], written: number): readonly Uint8Array[] {
   let skip = written;
   let index = 0;

@@ -7,7 +7,7 @@ const until = async (condition: () => boolean): Promise<void> => {
   expect(condition()).toBe(true);
 };
 
-test('a process that is out of descriptors does not spin, and accepts again when some are free', async () => {
+test('a listener does not busy-loop without file descriptors and accepts again once some are free', async () => {
   const script = `
     import { NodeNetwork } from ${JSON.stringify(new URL('./node-network.ts', import.meta.url).href)};
     let open = 0;
@@ -36,7 +36,7 @@ test('a process that is out of descriptors does not spin, and accepts again when
   await until(() => reports.length >= from + 3);
   const full = reports.slice(from);
   expect(full.every(({ open = 0 }) => open < 60)).toBe(true);
-  // One that spins is busy in every interval; on a slow machine compiling may fill one.
+  // A busy loop would fill every interval. Use the minimum, since JIT compilation can fill one on a slow machine.
   expect(Math.min(...full.map(({ busyMs = 0 }) => busyMs))).toBeLessThan(100);
   for (const client of clients) client.destroy();
   await until(() => reports.at(-1)?.open === 0);

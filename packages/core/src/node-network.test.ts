@@ -9,7 +9,7 @@ testNetworkContract('node network', () => ({
   advance: () => new Promise((resolve) => setTimeout(resolve, 5)),
 }));
 
-test('gathering keeps the bytes, copies no large piece and leaves few pieces', () => {
+test('gather() preserves the bytes, coalesces small buffers and does not copy large ones', () => {
   const random = new SeededRandom(3);
   for (let round = 0; round < 300; round++) {
     const pieces = Array.from({ length: random.below(60) }, () => random.bytes(random.below(4) === 0 ? 5000 : 900));
@@ -21,7 +21,7 @@ test('gathering keeps the bytes, copies no large piece and leaves few pieces', (
   }
 });
 
-test('what arrives is put where the receiver wants it, and elsewhere when it names no place', async () => {
+test('a socket reads directly into the buffer from receiveBuffer() when one is provided', async () => {
   const network = new NodeNetwork();
   const sent = new SeededRandom(7).bytes(3_000_000);
   const listening = await network.listen({ host: '127.0.0.1', port: 0 }, (socket) => {

@@ -1,11 +1,11 @@
 /**
- * Stream sockets over node:net, without delay (Nagle) and with keep-alive. Half-open is allowed: a peer that ended its
- * side still gets what is written. The streams' high-water marks are one byte: data goes to `onData` at once and is not
- * hoarded while paused.
+ * The `Network` implementation for Node.js: TCP sockets with TCP_NODELAY and keep-alive. Half-open connections are
+ * allowed, so a peer that has sent FIN still receives data. The stream high-water marks are one byte, so data reaches
+ * `onData` immediately and does not accumulate while a socket is paused.
  *
- * Many small pieces of one write are gathered into one buffer first, since an entry of a writev costs more than copying
- * a few hundred bytes; large pieces are passed on as they are. When descriptors run out libuv accepts and closes what
- * knocks (so there is no busy loop); errors of the accepting socket that do surface go to `onError`.
+ * Small buffers of one write are coalesced first, because a writev entry costs more than copying a few hundred bytes.
+ * Large buffers are not copied. When file descriptors run out, libuv accepts and closes incoming connections, which
+ * avoids a busy loop. Other errors of the listening socket are passed to `onError`.
  */
 import net, {
   createServer,
@@ -32,14 +32,15 @@ import type {
 const smallPieceBytes = 2048;
 const gatheredBytes = 65_536;
 /**
- * A turn reads no more than this from a TLS client, once it has a whole request. A client that has enough requests in
- * flight waits for answers: when they come early, it encrypts its next requests while the rest is served.
+ * The maximum number of bytes to read from a TLS client per event loop iteration, once a complete request has arrived.
+ * A client at its in-flight limit is waiting for responses. Sending them early lets it encrypt its next requests while
+ * the broker handles the remaining ones.
  */
 const secureTurnBytes = 262_144;
 
 /**
- * Opens the stream of an outbound connection, and says when it may be written to: with TLS, after the handshake. For
- * what does not lead straight to the broker, such as a proxy.
+ * Opens the stream for an outbound connection and calls `onOpen` when it is writable (with TLS, after the handshake).
+ * Supply one to connect indirectly, for example through a proxy.
  */
 export type OpenStream = (to: StreamTarget, onOpen: () => void) => Stream;
 
@@ -55,7 +56,7 @@ function openStream({ host, port, tls }: StreamTarget, onOpen: () => void, onrea
 
 export interface NodeNetworkOptions {
   readonly openStream?: OpenStream | undefined;
-  /** Hears how many bytes have come, of any connection, before its handlers do. */
+  /** Called with the number of bytes received on any connection, before that connection's handlers run. */
   readonly onReceived?: OnReceived | undefined;
 }
 
@@ -107,7 +108,7 @@ export class NodeNetwork implements Network {
     };
     const stream = this.#open({ host, port, tls }, onOpen, inPlace);
     if (timeoutMs !== undefined) {
-      const fail = () => stream.destroy(new Error(`no connection to ${host}:${port} within ${timeoutMs} ms`));
+      const fail = () => stream.destroy(new Error(`connection to ${host}:${port} timed out after ${timeoutMs} ms`));
       timer = setTimeout(fail, timeoutMs);
       stream.once('close', cancel);
     }
@@ -119,8 +120,9 @@ export class NodeNetwork implements Network {
 }
 
 /**
- * An address is bound here, where Node can do that: given a host it looks it up and then compiles an expression for
- * IPv6 addresses, which is a tenth of what the first broker of a process takes to start.
+ * Returns the arguments for `server.listen()`, binding an IPv4 address directly if this Node.js version supports it.
+ * Given a host, Node.js resolves it and compiles a regular expression for IPv6 addresses, which takes a tenth of the
+ * startup time of the first broker in a process.
  */
 function placeOf({ host, port }: ListenOptions): NetListenOptions {
   const { BoundSocket } = net as { readonly BoundSocket?: typeof net.BoundSocket };
@@ -128,17 +130,17 @@ function placeOf({ host, port }: ListenOptions): NetListenOptions {
 }
 
 /**
- * What is read here is copied out at once: all connections share it. It takes in one read what a busy leader answers a
- * follower; two cost a sixth more.
+ * The default read buffer. All connections share it, so data is copied out immediately. It is large enough to receive a
+ * busy leader's fetch response in one read; two reads cost a sixth more.
  */
 const sharedPlace = Buffer.allocUnsafeSlow(262_144);
 
 /**
- * Has Node read into memory that the receiver names, for as long as it names some: a large answer is then in one piece,
- * and was never copied. Without it Node makes a buffer of 64 KiB for each read.
+ * Makes Node.js read directly into the buffer that the `receiveBuffer` handler provides, so that a large response
+ * arrives contiguously and without a copy. By default, Node.js allocates a 64 KiB buffer for each read.
  */
 class ReadInPlace implements OnReadOpts {
-  /** Node asks for the first buffer before there is one. */
+  /** Undefined at first, because Node.js requests the first buffer before the socket is constructed. */
   socket: NodeSocket | undefined;
 
   readonly buffer = (): Buffer => this.socket?.place() ?? sharedPlace;
@@ -146,12 +148,12 @@ class ReadInPlace implements OnReadOpts {
   readonly callback = (length: number, from: Uint8Array): boolean => {
     const read = Buffer.from(from.buffer, from.byteOffset, length);
     this.socket?.onData(from === sharedPlace ? copyOf(read) : read);
-    // Node begins to read although it was paused before the connection stood: no more than this once.
+    // Node.js starts reading even if the socket was paused before it connected. Returning false stops it again.
     return this.socket?.isPaused !== true;
   };
 }
 
-/** In memory of its own, so that whoever keeps it keeps nothing else. */
+/** Copies the bytes into an unpooled buffer, so that retaining the copy does not retain other memory. */
 function copyOf(bytes: Buffer): Buffer {
   const copy = Buffer.allocUnsafeSlow(bytes.length);
   copy.set(bytes);
@@ -159,8 +161,9 @@ function copyOf(bytes: Buffer): Buffer {
 }
 
 /**
- * After each piece that a stream is given it asks for more, in a tick of its own; over TLS that is every 16 KiB. A
- * socket goes on reading unasked, so while nothing waits in it the pieces go straight to who listens.
+ * Makes the stream emit incoming data directly while it is flowing and has nothing buffered. Normally a stream
+ * schedules another read in a separate tick after each chunk (every 16 KiB with TLS), which is unnecessary because a
+ * socket keeps reading anyway.
  */
 function passReadsOn(stream: Stream): Stream {
   const push = stream.push.bind(stream);
@@ -173,7 +176,7 @@ function passReadsOn(stream: Stream): Stream {
 }
 
 class NodeSocket implements Socket, Handshake {
-  /** With TLS, another one after the handshake. */
+  /** The underlying stream. With TLS, it is replaced by the TLS stream after the handshake. */
   #stream: Stream;
   readonly #onReceived: OnReceived | undefined;
   #isInUse = false;
@@ -181,9 +184,9 @@ class NodeSocket implements Socket, Handshake {
   readonly remoteAddress: string;
   readonly remotePort: number;
   #error: Error | undefined;
-  /** By the receiver. */
+  /** True if the socket's owner has called `pause()`. */
   #isPaused = false;
-  /** Until the turn ends: it has read enough. */
+  /** True while reading is suspended because the read limit for this event loop iteration was reached. */
   #isHeld = false;
   #limitsTurns = false;
   #bytesSinceHeld = 0;
@@ -211,7 +214,7 @@ class NodeSocket implements Socket, Handshake {
     this.#handlers = handlers;
   }
 
-  /** Reads, and tells what happens. */
+  /** Starts reading from the stream and forwards its events to the handlers. */
   use(stream: Stream): void {
     this.#isInUse = true;
     stream.on('data', (chunk) => this.onData(chunk as Buffer));
@@ -248,7 +251,7 @@ class NodeSocket implements Socket, Handshake {
   }
 
   write(pieces: readonly Uint8Array[]): void {
-    assert(this.#isInUse, 'nothing is written before a connection is secure');
+    assert(this.#isInUse, 'cannot write to a socket before its TLS handshake has completed');
     const stream = this.#stream;
     if (stream.destroyed || stream.writableEnded) return;
     const gathered = pieces.length === 1 ? pieces : gather(pieces);
@@ -296,7 +299,7 @@ class NodeSocket implements Socket, Handshake {
   }
 }
 
-/** The same bytes in fewer pieces: runs of small ones are copied together. */
+/** Coalesces each run of small buffers into one buffer. Large buffers are not copied. */
 export function gather(pieces: readonly Uint8Array[]): readonly Uint8Array[] {
   const out: Uint8Array[] = [];
   let runStart = 0;
@@ -324,7 +327,7 @@ export function gather(pieces: readonly Uint8Array[]): readonly Uint8Array[] {
   return out;
 }
 
-/** IPv4 addresses that a dual-stack listener reports in their IPv6 form, as IPv4. */
+/** Converts an IPv4-mapped IPv6 address, as reported by a dual-stack listener, to plain IPv4. */
 function plainAddress(address: string): string {
   return address.startsWith('::ffff:') ? address.slice(7) : address;
 }

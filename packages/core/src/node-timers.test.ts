@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { NodeClock, NodeRandom, NodeTimers } from './node-timers.ts';
 
-/** Polls are counted, not timed: a busy machine may come to a timer before it comes to them. */
+/** Waits for three event loop iterations. A timer would be unreliable: on a busy machine it can fire before them. */
 async function nextTurn(): Promise<void> {
   for (let polls = 0; polls < 3; polls++) await new Promise<void>((resolve) => void setImmediate(resolve));
 }
 
-test('callbacks asked for at the end of a turn run in order, later passes before the next poll', async () => {
+test('endOfTurn callbacks run in order, and nested ones run before the next I/O poll', async () => {
   const timers = new NodeTimers();
   const seen: string[] = [];
   timers.endOfTurn(() => {
@@ -20,7 +20,7 @@ test('callbacks asked for at the end of a turn run in order, later passes before
   expect(seen).toEqual(['log written', 'other', 'response sent', 'next in the phase']);
 });
 
-test('what promises ask for that were settled there runs before the next poll, too', async () => {
+test('an endOfTurn callback added by a promise continuation runs before the next I/O poll', async () => {
   const timers = new NodeTimers();
   const seen: string[] = [];
   timers.endOfTurn(() => {
@@ -31,12 +31,12 @@ test('what promises ask for that were settled there runs before the next poll, t
     for (let hop = 0; hop < 10; hop++) await Promise.resolve();
     timers.endOfTurn(() => seen.push('response sent'));
   };
-  setImmediate(() => setImmediate(() => seen.push('behind a poll')));
+  setImmediate(() => setImmediate(() => seen.push('after a poll')));
   await nextTurn();
-  expect(seen).toEqual(['log written', 'response sent', 'behind a poll']);
+  expect(seen).toEqual(['log written', 'response sent', 'after a poll']);
 });
 
-test('a callback that always asks for another does not hold the loop', async () => {
+test('an endOfTurn callback that keeps rescheduling itself does not block the event loop', async () => {
   const timers = new NodeTimers();
   let runs = 0;
   let stopped = false;
@@ -50,7 +50,7 @@ test('a callback that always asks for another does not hold the loop', async () 
   expect(runs).toBeGreaterThan(8);
 });
 
-test('a callback that throws does not take the turn from the ones behind it', async () => {
+test('an endOfTurn callback that throws does not prevent later callbacks from running', async () => {
   const timers = new NodeTimers();
   const seen: string[] = [];
   const errors: unknown[] = [];
@@ -69,7 +69,7 @@ test('a callback that throws does not take the turn from the ones behind it', as
   expect(seen).toEqual(['behind', 'later']);
 });
 
-test('timers fire once, cancelled ones never', async () => {
+test('a timer fires once, and a canceled timer does not fire', async () => {
   const timers = new NodeTimers();
   const seen: string[] = [];
   timers.after(1, () => seen.push('fired'));
@@ -78,7 +78,7 @@ test('timers fire once, cancelled ones never', async () => {
   expect(seen).toEqual(['fired']);
 });
 
-test('the clock goes on and randomness stays in its range', () => {
+test('the clock is monotonic and random numbers stay within their range', () => {
   const clock = new NodeClock();
   expect(clock.monotonic()).toBeLessThanOrEqual(clock.monotonic());
   expect(Math.abs(clock.wall() - Date.now())).toBeLessThan(1000);

@@ -1,8 +1,10 @@
 /**
- * The clock, the timers and the randomness of a real process. `endOfTurn` callbacks run in the loop's check phase,
- * so everything that one poll brought in is handled first. Callbacks that they ask for in their turn run in the same
- * phase, in later passes, and so do those of promises that they settle: a log written in the first pass lets the
- * responses it releases leave in the second, without another poll in between.
+ * The clock, timers and random number generator for Node.js.
+ *
+ * `endOfTurn` callbacks run in the event loop's check phase, after all I/O events of the poll phase have been handled.
+ * Callbacks that they add, directly or through promises that they settle, run in later passes of the same phase. For
+ * example, a log write in the first pass lets the waiting responses be sent in the second, without another poll in
+ * between.
  */
 import { randomBytes, randomFillSync } from 'node:crypto';
 import type { Random } from './random.ts';
@@ -24,7 +26,7 @@ export class NodeClock implements Clock {
 
 export class NodeTimers implements Timers {
   readonly #atEndOfTurn = new TurnCallbacks();
-  /** From when somebody asks until the turn is over. */
+  /** True from the first `endOfTurn()` call until all callbacks have run. */
   #scheduled = false;
   #passes = 0;
   readonly #endTurn = (): void => {
@@ -33,7 +35,7 @@ export class NodeTimers implements Timers {
         this.#atEndOfTurn.runPass();
       }
     } finally {
-      // Behind all that the passes have settled: a tick comes when no promise has anything left to do.
+      // Continue after all promise continuations: `nextTick` runs only once the microtask queue is empty.
       void settled.then(() => process.nextTick(this.#goOn));
     }
   };
@@ -60,7 +62,7 @@ export class NodeTimers implements Timers {
   }
 }
 
-/** Randomness from the operating system, drawn in blocks. Good for secrets. */
+/** A cryptographically secure random number generator that reads from the operating system in blocks. */
 export class NodeRandom implements Random {
   readonly #pool = new Uint32Array(1024);
   #used = this.#pool.length;

@@ -11,7 +11,7 @@ const trusting = { ca: testAuthority };
 const mutual = { ...testNode, ...trusting, requestCert: true };
 const ignored = { onData: () => undefined };
 
-/** Whoever listens gets connections that are secure. */
+/** A network that uses mutual TLS and passes connections to the listener after the handshake. */
 const secured: Network = {
   listen: (options, onConnection) =>
     node.listen({ ...options, tls: () => mutual }, (socket) => {
@@ -31,7 +31,7 @@ interface Outcome {
   readonly code?: string | undefined;
 }
 
-test('a turn reads only a part of what a client has sent, and the next ones the rest', async () => {
+test('reads from a TLS client are limited per event loop iteration', async () => {
   const bytes = 4 << 20;
   const turns: number[] = [];
   let ofTurn = 0;
@@ -54,7 +54,7 @@ test('a turn reads only a part of what a client has sent, and the next ones the 
   await listening.close();
 });
 
-/** What the listening side learns of each connection. */
+/** Starts a TLS listener that records each connection's certificate subject or error code. */
 async function listen(tls: () => TlsOptions = () => ({ ...mutual, handshakeTimeout: 200 })) {
   const outcomes: Outcome[] = [];
   const sockets: Socket[] = [];
@@ -93,8 +93,8 @@ const foreign = { code: 'SELF_SIGNED_CERT_IN_CHAIN' };
 test.each([
   ['required', mutual, [alice, silent, foreign]],
   ['requested', { ...mutual, rejectUnauthorized: false }, [alice, nameless, foreign]],
-  ['not asked for', testNode, [nameless, nameless, nameless]],
-])('who connects is known by its certificate, where that is %s', async (_, options, expected) => {
+  ['not requested', testNode, [nameless, nameless, nameless]],
+])('the listener identifies clients correctly when a client certificate is %s', async (_, options, expected) => {
   let trusted = testAuthority;
   const { listening, outcomes, close } = await listen(() => ({ ...options, ca: trusted }));
   const clients: Socket[] = [];
@@ -113,7 +113,7 @@ test.each([
   ['HTTP', Buffer.from('GET / HTTP/1.1\r\n\r\n').toString('hex'), 'ERR_SSL_HTTP_REQUEST'],
   ['nothing', '', 'ERR_TLS_HANDSHAKE_TIMEOUT'],
   ['half a handshake', '16030102010001fc0303', 'ERR_TLS_HANDSHAKE_TIMEOUT'],
-])('a client that sends %s is closed with a reason', async (_, hex, code) => {
+])('the listener closes the connection with an error if the client sends %s', async (_, hex, code) => {
   const { listening, outcomes, close } = await listen();
   const client = connect(listening.port, '127.0.0.1').on('error', () => undefined);
   client.write(Buffer.from(hex, 'hex'));
@@ -123,7 +123,7 @@ test.each([
   await close();
 });
 
-test('a client that goes in the middle of the handshake is not waited for', async () => {
+test('a disconnect during the TLS handshake fails the connection immediately', async () => {
   const { listening, outcomes, close } = await listen(() => mutual);
   const client = connect(listening.port, '127.0.0.1', () => client.end());
   await until(() => outcomes.length === 1);
@@ -131,7 +131,7 @@ test('a client that goes in the middle of the handshake is not waited for', asyn
   await close();
 });
 
-test('other options are taken for the next connections, and what is open lives on', async () => {
+test('new TLS options apply to new connections and do not affect open ones', async () => {
   let options = { ...mutual, rejectUnauthorized: true };
   const { listening, outcomes, received, close } = await listen(() => options);
   const first = dial(listening, { ...trusting, ...testClient });

@@ -1,25 +1,26 @@
 /**
- * The server's side of TLS, over connections that were accepted already: Node's own TLS server, which does not listen
- * itself. It works on the sockets' handles, so no stream of JavaScript's lies between TLS and the connection.
+ * Server-side TLS for connections that have already been accepted. It passes them to a Node.js TLS server that does not
+ * listen itself. That server works on the socket handles, so there is no JavaScript stream between TLS and TCP.
  *
- * Its options are asked for at each connection: others than before are taken from then on, and what is open lives on.
+ * The TLS options are read for each connection. Changed options apply to new connections and do not affect open ones.
  */
 import { constants } from 'node:crypto';
 import type { Socket as Stream } from 'node:net';
 import type * as Tls from 'node:tls';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 
-/** Loaded when first needed: commands and clients that speak plaintext start without it, 20 ms sooner. */
+/** Loads `node:tls` on first use, which lets plaintext clients and CLI commands start 20 ms faster. */
 export function nodeTls(): typeof Tls {
   return process.getBuiltinModule('node:tls');
 }
 
-/** From here on a write of its own costs less than copying. */
+/** From this size on, a separate write is cheaper than copying the buffer. */
 const largePieceBytes = 131_072;
 
 /**
- * What waits to be written Node copies into one buffer before it is encrypted. Large pieces go one by one from here on:
- * that saves a fifth of what sending costs, and memory for all that waits. Small ones are still joined.
+ * Patches a TLS stream to write large buffers individually. By default, Node.js copies all pending writes into one
+ * buffer before encrypting them. Skipping that copy saves memory and a fifth of the cost of sending. Small buffers are
+ * still coalesced.
  */
 export function writeLargePiecesApart(stream: TLSSocket): void {
   const write = stream._write.bind(stream);
@@ -42,10 +43,10 @@ export function writeLargePiecesApart(stream: TLSSocket): void {
 const isLarge = (piece: { readonly chunk: Uint8Array } | undefined): boolean =>
   piece !== undefined && piece.chunk.length >= largePieceBytes;
 
-/** One of them is called, once. */
+/** Receives the result of a TLS handshake. Exactly one method is called, once. */
 export interface Handshake {
   onSecure(stream: TLSSocket): void;
-  /** The connection is closed, or about to be. */
+  /** Called if the handshake fails. The connection is already closed or closing. */
   onFailed(error: Error): void;
 }
 
@@ -60,12 +61,12 @@ export class TlsAcceptor {
 
   accept(stream: Stream, handshake: Handshake, delayMs = 0): void {
     this.#handshakes.set(stream, handshake);
-    // Who ends its side before it is secure has given up.
+    // A client that sends FIN during the handshake has aborted it, so close the connection.
     stream.allowHalfOpen = false;
     if (delayMs === 0) return void this.#server().emit('connection', stream);
     const onClose = (): void => {
       clearTimeout(timer);
-      handshake.onFailed(new Error('closed before its handshake began'));
+      handshake.onFailed(new Error('the connection was closed before the TLS handshake started'));
     };
     const timer = setTimeout(() => {
       stream.off('close', onClose);
@@ -100,20 +101,25 @@ export class TlsAcceptor {
     return server;
   }
 
-  /** Node does not tell officially over which connection a TLS socket goes, and knows no other way to find out. */
+  /**
+   * Finds the handshake of a TLS socket through the private `_parent` field, since Node.js has no public API for it.
+   */
   #handshakeOf(stream: TLSSocket & { readonly _parent?: Stream }): Handshake | undefined {
     return stream._parent && this.#handshakes.get(stream._parent);
   }
 }
 
-/** OpenSSL declines it in silence, and leaves the connection open. TLS 1.3 has no such thing. */
+/**
+ * Closes the connection if the peer attempts TLS renegotiation. OpenSSL would ignore the attempt and leave the
+ * connection open. TLS 1.3 has no renegotiation.
+ */
 function closeOnRenegotiation(stream: TLSSocket): void {
   if (stream.getProtocol() === 'TLSv1.3') return;
   stream.disableRenegotiation();
   stream.on('error', () => stream.destroy());
 }
 
-/** Node's code for why a certificate does not count, such as CERT_HAS_EXPIRED. */
+/** Creates the error for an untrusted certificate from a Node.js verification code such as CERT_HAS_EXPIRED. */
 function distrust(code: Error | string): Error {
   return Object.assign(new Error(`the peer's certificate is not trusted: ${String(code)}`), { code });
 }

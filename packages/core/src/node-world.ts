@@ -1,4 +1,4 @@
-/** The world of a real process: its clock and timers, the operating system's randomness, its disks and its network. */
+/** Creates the production `World`, backed by the real clock, timers, random number generator, disk and network. */
 import { NodeDisk } from './node-disk.ts';
 import { NodeNetwork, type NodeNetworkOptions } from './node-network.ts';
 import { NodeClock, NodeRandom, NodeTimers } from './node-timers.ts';

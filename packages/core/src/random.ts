@@ -1,14 +1,14 @@
-/** Randomness as a value, so that a seed derives everything. */
+/** An injectable source of randomness, so that a simulation can be reproduced from one seed. */
 export interface Random {
-  /** A float in [0, 1). */
+  /** Returns a float in [0, 1). */
   next(): number;
-  /** An integer in [0, limit). */
+  /** Returns an integer in [0, limit). */
   below(limit: number): number;
-  /** Sixteen random bytes or however many are asked for. */
+  /** Returns `length` random bytes. */
   bytes(length: number): Buffer;
 }
 
-/** A deterministic generator (xoshiro128**, seeded through splitmix32). Not for secrets. */
+/** A deterministic generator (xoshiro128**, seeded with splitmix32). It is not cryptographically secure. */
 export class SeededRandom implements Random {
   readonly #state = new Uint32Array(4);
 
@@ -37,14 +37,14 @@ export class SeededRandom implements Random {
     return out;
   }
 
-  /** A generator whose stream is independent of this one's later use. */
+  /** Returns a new generator whose sequence is unaffected by later calls to this one. */
   fork(): SeededRandom {
     return new SeededRandom(this.#next32());
   }
 
   #next32(): number {
     const s = this.#state;
-    // By index: taken apart as a list it goes through an iterator, and costs several times as much.
+    // Index access is several times faster than array destructuring, which uses an iterator.
     const s0 = s[0] as number;
     const s1 = s[1] as number;
     const s2 = s[2] as number;

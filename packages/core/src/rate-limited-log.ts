@@ -1,6 +1,6 @@
 /**
- * Lines that a stranger can provoke, or that are written again with every attempt at something: at most one line per
- * kind and second, saying how many it stands for.
+ * Rate-limits log lines that a remote client can trigger or that repeat on every retry. It writes at most one line per
+ * kind per second and reports the number of dropped lines in the `suppressed` field.
  */
 import type { LogFields, Logger } from './logger.ts';
 import type { Millis, World } from './world.ts';
@@ -17,7 +17,7 @@ export class RateLimitedLog {
     this.#logger = logger;
   }
 
-  /** `kind` comes from a closed set, never off the wire. */
+  /** Logs the line unless its `kind` was logged in the last second. `kind` must be a constant, never client input. */
   write(level: 'info' | 'warn' | 'error', kind: string, fields: LogFields, message: string): void {
     const now = this.#world.clock.monotonic();
     const seen = this.#kinds.get(kind);

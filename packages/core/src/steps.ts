@@ -1,10 +1,10 @@
 /**
- * Work in parts, for what would hold the loop when done at once: each `next()` does one part, and whoever takes them
- * may let others go first in between.
+ * A long task split into steps so that it does not block the event loop. Each `next()` call runs one step, and the
+ * caller can yield between steps.
  */
 export type Steps = Iterator<void, void>;
 
-/** Takes the first step; what comes back is the rest, if there is one. */
+/** Runs the first step. Returns the remaining steps, or undefined if the task is complete. */
 export function firstStepOf(steps: Steps): Steps | undefined {
   return steps.next().done === true ? undefined : steps;
 }

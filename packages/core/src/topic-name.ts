@@ -1,7 +1,10 @@
-/** Kafka's rule for the name of a topic. It is a directory's name too: none leads out of the log directory. */
+/** Kafka's rules for topic names. A topic name is also a directory name, so these rules prevent path traversal. */
 const maxLength = 249;
 
-/** Undefined for 1 to 249 of letters, digits, dot, underscore and dash, other than "." and "..". */
+/**
+ * Returns the reason why a topic name is invalid, or undefined if it is valid. A valid name has 1 to 249 ASCII letters,
+ * digits, dots, underscores or dashes, and is not "." or "..".
+ */
 export function topicNameProblem(name: string): string | undefined {
   if (name === '') return 'the empty string is not allowed';
   if (name === '.' || name === '..') return `'.' or '..' is not allowed`;

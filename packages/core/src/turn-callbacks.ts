@@ -1,6 +1,6 @@
 /**
- * What is to run at the end of a turn, in passes: what the callbacks of one ask for comes in the next. A turn has so
- * many passes at most, so that sockets are never starved.
+ * The callbacks to run at the end of an event loop iteration. They run in passes: a callback added during one pass runs
+ * in the next. The number of passes per iteration is limited so that socket I/O is never starved.
  */
 export const maxPassesPerTurn = 8;
 
@@ -15,7 +15,7 @@ export class TurnCallbacks {
     this.#callbacks.push(callback);
   }
 
-  /** A callback that throws takes nothing from the others: they keep their turn, and the error surfaces. */
+  /** Runs the queued callbacks. If one throws, the error propagates and the remaining callbacks stay queued. */
   runPass(): void {
     const callbacks = this.#callbacks;
     this.#callbacks = [];

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { NodeRandom } from './node-timers.ts';
 import { metadataTopicId, randomUuid, uuidFromBytes, writeUuid, zeroUuid } from './uuid.ts';
 
-test('a UUID is written as the bytes that it is read from', () => {
+test('a UUID round-trips through writeUuid and uuidFromBytes', () => {
   const random = new NodeRandom();
   const out = Buffer.alloc(18, 0xee);
   for (const uuid of [zeroUuid, metadataTopicId, ...Array.from({ length: 1000 }, () => randomUuid(random))]) {
@@ -13,7 +13,7 @@ test('a UUID is written as the bytes that it is read from', () => {
 });
 
 test.each(['', 'short', `${zeroUuid}A`, `!${zeroUuid.slice(1)}`, `${zeroUuid.slice(1)}!`, `${zeroUuid.slice(1)}é`])(
-  'what is no UUID is rejected: "%s"',
+  'writeUuid rejects the invalid UUID "%s"',
   (text) => {
     expect(writeUuid(text, Buffer.alloc(16), 0)).toBe(false);
   },

@@ -1,15 +1,15 @@
 /**
- * Kafka's UUIDs as people read them: 16 bytes in URL-safe base64 without padding, 22 characters. Everywhere in Tidelog
- * a UUID is that string; the wire's 16 bytes are made at the codec.
+ * A Kafka UUID in its text form: 16 bytes as 22 characters of unpadded URL-safe base64. Tidelog uses this string
+ * everywhere, and only the codecs convert it to the 16 bytes of the wire format.
  */
 import type { Random } from './random.ts';
 
 export type Uuid = string;
 
-/** Sixteen zero bytes: "no id". */
+/** The all-zero UUID, which means "no ID". */
 export const zeroUuid: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA';
 
-/** The id of the metadata log's topic, fixed by Kafka: fifteen zero bytes and a one. */
+/** The topic ID of the metadata log. Kafka defines it as fifteen zero bytes followed by a one. */
 export const metadataTopicId: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
 export function uuidFromBytes(bytes: Buffer, at = 0): Uuid {
@@ -25,12 +25,12 @@ const digits = new Int8Array(128).fill(-1);
 for (let value = 0; value < alphabet.length; value++) digits[alphabet.charCodeAt(value)] = value;
 
 /**
- * Writes the 16 bytes; false when the text is no UUID. Nearly every message has one, and Node's own decoder takes ten
- * times as long for so little.
+ * Writes the UUID's 16 bytes to `out`. Returns false if the text is not a valid UUID. The base64 decoding is inlined
+ * because nearly every message contains a UUID, and Node.js's decoder is ten times slower on such short input.
  */
 export function writeUuid(uuid: Uuid, out: Uint8Array, at: number): boolean {
   if (uuid.length !== 22) return false;
-  // Below zero for what is no digit, and then so is all that is made of it.
+  // Returns -1 for an invalid character, which makes every value combined with it negative.
   const digit = (index: number): number => digits[Math.min(uuid.charCodeAt(index), 127)] as number;
   let to = at;
   for (let i = 0; i < 20; i += 4) {
@@ -45,7 +45,7 @@ export function writeUuid(uuid: Uuid, out: Uint8Array, at: number): boolean {
   return last >= 0;
 }
 
-/** A version 4 UUID whose text does not begin with a dash, as Kafka's are. */
+/** Returns a random version 4 UUID. As in Kafka, its text form never starts with a dash. */
 export function randomUuid(random: Random): Uuid {
   for (;;) {
     const bytes = random.bytes(16);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { WindowedRate } from './windowed-rate.ts';
 
-test('a burst counts for as long as its window is among the last ones', () => {
+test('a burst affects the rate until its window expires', () => {
   const rate = new WindowedRate({ windows: 11, windowMs: 1000 });
   rate.record(20_000, 5000);
   expect(rate.perSecond(5000)).toBe(20_000);
@@ -10,7 +10,7 @@ test('a burst counts for as long as its window is among the last ones', () => {
   expect(rate.perSecond(16_000)).toBe(0);
 });
 
-test('what is recorded in several windows adds up, also over a long silence', () => {
+test('the rate sums all current windows and resets after a long idle period', () => {
   const rate = new WindowedRate({ windows: 2, windowMs: 100 });
   rate.record(10, 1000);
   rate.record(10, 1100);

@@ -1,7 +1,7 @@
 /**
- * How much a second over the last windows of time, of which the newest is still filling (Kafka's Rate over
- * SampledStats). Windows in which nothing happened count, so that a burst after silence may be within a bound; those
- * before the first record do not: who has just come has saved nothing.
+ * Measures a per-second rate over a sliding set of time windows, like Kafka's `Rate` with a `SampledStat`. The newest
+ * window is partial. Idle windows count, so a burst after an idle period can stay within a quota. Time before the first
+ * sample does not count, so a new client has no burst allowance.
  */
 import type { Millis } from './world.ts';
 
@@ -13,7 +13,7 @@ export interface Windows {
 export class WindowedRate {
   readonly #windowMs: Millis;
   readonly #sums: number[];
-  /** The number of the newest window; the first one begins with the first record. */
+  /** The sequence number of the newest window. Window 0 starts at the first sample. */
   #newest = 0;
   #firstAt: Millis | undefined;
   #total = 0;
@@ -31,7 +31,7 @@ export class WindowedRate {
     this.#total += amount;
   }
 
-  /** Of all windows together. */
+  /** Returns the sum of the amounts in all current windows. */
   total(now: Millis): number {
     this.#advance(now);
     return this.#total;
@@ -41,7 +41,7 @@ export class WindowedRate {
     return (this.total(now) * 1000) / Math.max(this.#coveredMs(now), this.#windowMs);
   }
 
-  /** The time that the windows stand for. */
+  /** Returns the length of time that the current windows cover. */
   #coveredMs(now: Millis): Millis {
     const knownMs = this.#knownMs(now);
     const full = Math.max(1, this.#sums.length - 1);
@@ -60,7 +60,7 @@ export class WindowedRate {
       this.#sums[window % length] = 0;
     }
     this.#newest = newest;
-    // Added up anew, so that what was rounded does not gather.
+    // Recompute the total so that floating-point errors do not accumulate.
     this.#total = this.#sums.reduce((total, sum) => total + sum, 0);
   }
 }

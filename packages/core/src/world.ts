@@ -1,13 +1,13 @@
 /**
- * Everything outside: clock, timers, randomness, disk, network. Production code takes a World and never reaches for
- * `node:*`, `Date`, `Math.random` or `setTimeout` itself. There are exactly two implementations: the Node one
- * (node-world.ts) and the simulated one (test/simulation); both pass the same exported contract tests.
+ * `World` abstracts the environment: clock, timers, randomness, disk and network. Production code takes a `World` and
+ * never uses `node:*`, `Date`, `Math.random` or `setTimeout` directly. There are two implementations, one for Node.js
+ * (node-world.ts) and one for the simulator (test/simulation), and both pass the same contract tests.
  */
 import type { X509Certificate } from 'node:crypto';
 import type { ConnectionOptions as TlsClientOptions, TlsOptions as TlsServerOptions } from 'node:tls';
 import type { Random } from './random.ts';
 
-/** Milliseconds; which clock they are on is said where they are used. */
+/** A duration or a time in milliseconds. For a time, each use states whether it is monotonic or wall-clock. */
 export type Millis = number;
 
 export interface World {
@@ -19,9 +19,9 @@ export interface World {
 }
 
 export interface Clock {
-  /** Never goes back, has no meaning across processes. All timeouts are on this clock. */
+  /** Returns the monotonic time, which is meaningful only within this process. All timeouts use this clock. */
   monotonic(): Millis;
-  /** Milliseconds since 1970. It jumps. Only record timestamps and retention look at it. */
+  /** Returns milliseconds since the Unix epoch. This clock can jump, so use it only for timestamps and retention. */
   wall(): Millis;
 }
 
@@ -31,14 +31,14 @@ export interface Timer {
 
 export interface Timers {
   after(delayMs: Millis, callback: () => void): Timer;
-  /** Runs the callback once, after everything that this turn of the loop brings in was handled. */
+  /** Runs the callback once, at the end of the current event loop iteration, after its I/O events are handled. */
   endOfTurn(callback: () => void): void;
 }
 
 export type OpenMode =
   /** Read only; the file must exist. */
   | 'read'
-  /** Read and write; created when missing, never truncated. */
+  /** Read and write. The file is created if it is missing and is never truncated. */
   | 'write';
 
 export interface FileStat {
@@ -48,8 +48,9 @@ export interface FileStat {
 }
 
 /**
- * Files. Synchronous calls throw a DiskError; asynchronous ones reject with one. Data written is durable only after
- * `sync`; names (create, rename, remove) are durable only after `syncDirectory` of their parent.
+ * File system access. Synchronous calls throw a `DiskError`, and asynchronous calls reject with one. Written data is
+ * durable only after `sync()`. Creating, renaming or removing a file is durable only after `syncDirectory()` on its
+ * parent.
  */
 export interface Disk {
   open(path: string, mode: OpenMode): DiskFile;
@@ -58,44 +59,46 @@ export interface Disk {
   makeDirectory(path: string): void;
   rename(from: string, to: string): void;
   remove(path: string): void;
-  /** Removes a file off the loop: a large one takes a while. */
+  /** Removes a file without blocking the event loop. Use it for large files, which are slow to remove. */
   removeAsync(path: string): Promise<void>;
-  /** Removes a directory and all it holds. */
+  /** Removes a directory recursively. */
   removeDirectory(path: string): void;
   removeDirectoryAsync(path: string): Promise<void>;
   readFile(path: string): Buffer;
-  /** Writes beside the target, syncs, renames over it and syncs the directory: all or nothing. */
+  /** Replaces a file atomically and durably: writes and syncs a temporary file, renames it, and syncs the directory. */
   replaceFile(path: string, content: Uint8Array): void;
   syncDirectory(path: string): Promise<void>;
-  /** Free bytes on the volume that holds the path. */
+  /** Returns the total and usable bytes of the volume that contains `path`. */
   freeBytes(path: string): { readonly total: number; readonly usable: number };
-  /** Takes an exclusive advisory lock; false when another process, or somebody else in this one, holds it. */
+  /** Takes an exclusive advisory lock. Returns false if this or another process already holds it. */
   lock(path: string): boolean;
-  /** Gives back a lock that was taken by `lock`; the end of the process does so too. */
+  /** Releases a lock taken with `lock()`. Locks are also released when the process exits. */
   unlock(path: string): void;
 }
 
 export interface DiskFile {
   readonly path: string;
   size(): number;
-  /** Writes all pieces at the position, or throws having written an unknown part of them. */
+  /** Writes all buffers at `position`. If it throws, an unknown part of them may have been written. */
   write(pieces: readonly Uint8Array[], position: number): void;
   writeAsync(pieces: readonly Uint8Array[], position: number): Promise<void>;
-  /** Reads up to `length` bytes; shorter at the end of the file. */
+  /** Reads `length` bytes at `position`, or fewer at the end of the file. */
   read(position: number, length: number): Buffer;
-  /** The same off the loop. Into the buffer that is given, of which the part that was filled comes back. */
+  /**
+   * Like `read()`, but does not block the event loop. If `into` is given, reads into it and returns the filled part.
+   */
   readAsync(position: number, length: number, into?: Buffer): Promise<Buffer>;
   truncate(size: number): void;
-  /** fdatasync, off the loop. After a rejection nothing may be assumed durable and the file must be given up. */
+  /** Runs fdatasync asynchronously. If it fails, no data can be assumed durable and the file must not be used again. */
   sync(): Promise<void>;
-  /** fdatasync on the loop: for start and stop only. */
+  /** Runs fdatasync and blocks the event loop. Use it only during startup and shutdown. */
   syncNow(): void;
   close(): void;
 }
 
 export type DiskErrorCode = 'ENOENT' | 'EEXIST' | 'ENOSPC' | 'EIO' | 'EMFILE' | 'EACCES' | 'ENOTDIR' | 'OTHER';
 
-/** A disk operation that failed; `code` is the operating system's name for it. */
+/** A failed disk operation. `code` is the operating system's error code. */
 export class DiskError extends Error {
   override readonly name = 'DiskError';
   readonly code: DiskErrorCode;
@@ -107,30 +110,30 @@ export class DiskError extends Error {
     this.path = path;
   }
 
-  /** Whether the operation can succeed once there is room, or a descriptor, again: nothing is broken. */
+  /** True if the disk is full or file descriptors ran out. The disk is intact, so a later retry can succeed. */
   get isLackOfRoom(): boolean {
     return this.code === 'ENOSPC' || this.code === 'EMFILE';
   }
 }
 
-/** Stream sockets. Addresses are a host name or IP and a port; port 0 listens on a free one. */
+/** Creates TCP sockets. An address is a host name or IP address and a port. Listening on port 0 picks a free port. */
 export interface Network {
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<ListeningSocket>;
-  /** Calls back on the socket's handlers: onOpen, or onClose with the reason when it cannot be had. */
+  /** Starts connecting. The socket's `onOpen` handler is called on success, and `onClose` with the error on failure. */
   connect(options: ConnectOptions): Socket;
 }
 
 export interface ListenOptions {
   readonly host: string;
   readonly port: number;
-  /** The socket could not accept for a while (descriptors ran out); it goes on listening. */
+  /** Called when accepting fails, for example because file descriptors ran out. The socket keeps listening. */
   readonly onError?: (error: Error) => void;
   /**
-   * TLS with these options of Node's, asked for at each connection: one that is accepted opens after its handshake, or
-   * closes with a reason. Only a real network has it.
+   * Enables TLS. Called for each accepted connection to get the Node.js TLS options. The connection then gets `onOpen`
+   * after the handshake, or `onClose` with an error. The simulated network does not support TLS.
    */
   readonly tls?: (() => TlsServerOptions) | undefined;
-  /** How long the handshake of the connection that was accepted just now has to wait: it costs processor time. */
+  /** Returns how long to delay the TLS handshake of a newly accepted connection, to limit CPU use. */
   readonly handshakeDelayMs?: () => Millis;
 }
 
@@ -138,55 +141,60 @@ export interface ConnectOptions {
   readonly host: string;
   readonly port: number;
   readonly timeoutMs?: Millis;
-  /** TLS with these options of Node's; the connection opens after the handshake. Only a real network has it. */
+  /**
+   * Node.js TLS options. If set, `onOpen` is called after the handshake. The simulated network does not support TLS.
+   */
   readonly tls?: TlsClientOptions | undefined;
 }
 
 export interface ListeningSocket {
   readonly port: number;
-  /** Stops accepting; open connections live on. */
+  /** Stops accepting connections. Existing connections stay open. */
   close(): Promise<void>;
 }
 
-/** Who an accepted connection comes from, as its handshake says. */
+/** The identity of a client, as established by the TLS handshake. */
 export interface TlsPeer {
-  /** That the peer has shown and that is trusted. */
+  /** The client's verified certificate, or undefined if it presented none. */
   readonly certificate: X509Certificate | undefined;
 }
 
 export interface SocketHandlers {
-  /** A connection that was made here stands, or one that was accepted with TLS is secure. */
+  /** Called when an outbound connection is established, or when an inbound connection completes its TLS handshake. */
   onOpen?(peer?: TlsPeer): void;
   onData(chunk: Buffer): void;
   /**
-   * Where to put what comes next, when it is known how much that is: `onData` gets the part that was filled. A network
-   * may do without.
+   * Returns a buffer to read the next bytes into directly, if their size is known. `onData` then receives the filled
+   * part. A `Network` implementation may ignore this handler.
    */
   place?(): Buffer | undefined;
-  /** False while there is no request to answer: a network gains nothing then by reading the rest in a later turn. */
+  /**
+   * Returns true if a received request is waiting for its response. Otherwise the network gains nothing by deferring
+   * further reads to the next event loop iteration.
+   */
   owesAnswer?(): boolean;
-  /** The peer has ended its side; what is written may still reach it. */
+  /** Called when the peer has closed its sending side. The peer may still receive data. */
   onEnd?(): void;
-  /** All that was written has left for the kernel; called after every write that could not leave at once. */
+  /** Called when all buffered data has been passed to the kernel, after any write that did not complete immediately. */
   onDrain?(): void;
-  /** Called once, last. */
+  /** Called exactly once, when the connection is closed. No handler is called afterwards. */
   onClose(reason: Error | undefined): void;
 }
 
 export interface Socket {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** Bytes that were written and have not left yet. */
+  /** The number of written bytes that have not yet been passed to the kernel. */
   readonly bufferedBytes: number;
-  /** Must be called in the turn the socket was made; later handlers take the place of earlier ones. */
+  /** Sets or replaces the handlers. The first call must be in the event loop iteration that created the socket. */
   handle(handlers: SocketHandlers): void;
-  /** Queues the pieces as one gathering write; they must not change until they have left. */
+  /** Queues the buffers as one vectored write. The caller must not modify them until they have been sent. */
   write(pieces: readonly Uint8Array[]): void;
-  /** Stops reading, so that the peer feels back-pressure. */
+  /** Stops reading, which applies backpressure to the peer. */
   pause(): void;
   resume(): void;
-  /** Sends what is queued, then closes. */
+  /** Sends all queued data, then closes the connection. */
   end(): void;
-  /** Closes now and drops what is queued. */
+  /** Closes the connection immediately and discards queued data. */
   destroy(reason?: Error): void;
 }

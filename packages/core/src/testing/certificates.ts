@@ -1,6 +1,6 @@
 /**
- * Certificates for tests, valid for a hundred years: an authority, a node that is called localhost, and a client. Their
- * keys are public, so nothing else may trust them.
+ * Test certificates, valid for 100 years: a certificate authority (CA), a node named localhost, and a client. Their
+ * private keys are public, so never trust them outside of tests.
  */
 export const testAuthority = `-----BEGIN CERTIFICATE-----
 MIIBrjCCAVOgAwIBAgIUHAa+AlGl568VtcCSR4wwl3VdWMkwCgYIKoZIzj0EAwIw
@@ -60,7 +60,7 @@ ctPhleH9dZ4oW2Mvbcg4tv+Pds91HuMc1OyF6byxcAi4XMJEdTZn4NkL
 `,
 };
 
-/** The next certificate of the same node. */
+/** A second certificate for the same node, for testing certificate rotation. */
 export const testRenewedNode = {
   cert: `-----BEGIN CERTIFICATE-----
 MIIBrjCCAVSgAwIBAgIUeD0qvmLjUhH71N0MGG6CTWilNs8wCgYIKoZIzj0EAwIw

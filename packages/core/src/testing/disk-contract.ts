@@ -1,13 +1,13 @@
 /**
- * What every Disk must do, as tests that the Node disk and the simulated one both run. Only behavior that callers rely
- * on is here; what a crash leaves behind is the simulated disk's own test.
+ * Contract tests that both the Node.js and the simulated `Disk` must pass. They cover only behavior that callers rely
+ * on. Crash behavior is tested separately for the simulated disk.
  */
 import { expect, test } from 'vitest';
 import { DiskError, type Disk } from '../world.ts';
 
-/** Registers the tests; `makeDisk` gives a fresh disk and an existing, empty directory on it. */
+/** Registers the contract tests. `makeDisk` returns a new disk and an existing, empty directory on it. */
 export function testDiskContract(name: string, makeDisk: () => { readonly disk: Disk; readonly root: string }): void {
-  test(`${name}: written pieces are read back from any position`, async () => {
+  test(`${name}: written data can be read back from any position`, async () => {
     const { disk, root } = makeDisk();
     const file = disk.open(`${root}/a`, 'write');
     file.write([Buffer.from('hello '), Buffer.from('wide '), Buffer.from('world')], 0);
@@ -24,7 +24,7 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     expect(disk.readFile(`${root}/a`).toString()).toBe('hello wide world!?');
   });
 
-  test(`${name}: many small pieces and big ones are written whole`, () => {
+  test(`${name}: a write of thousands of small buffers is complete`, () => {
     const { disk, root } = makeDisk();
     const pieces = Array.from({ length: 3000 }, (_, i) => Buffer.alloc(1 + (i % 90), i));
     const file = disk.open(`${root}/many`, 'write');
@@ -33,7 +33,7 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     expect(disk.readFile(`${root}/many`).subarray(10).equals(Buffer.concat(pieces))).toBe(true);
   });
 
-  test(`${name}: opening for writing keeps what is there, opening for reading needs it`, () => {
+  test(`${name}: write mode keeps existing content, and read mode requires the file to exist`, () => {
     const { disk, root } = makeDisk();
     const file = disk.open(`${root}/b`, 'write');
     file.write([Buffer.from('abc')], 0);
@@ -47,7 +47,7 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     expect(codeOf(() => disk.readFile(`${root}/none`))).toBe('ENOENT');
   });
 
-  test(`${name}: names are listed, renamed and removed`, async () => {
+  test(`${name}: files and directories can be listed, renamed and removed`, async () => {
     const { disk, root } = makeDisk();
     disk.makeDirectory(`${root}/x/y`);
     disk.replaceFile(`${root}/x/y/f`, Buffer.from('1'));
@@ -67,7 +67,7 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     expect(disk.list(root)).toEqual([]);
   });
 
-  test(`${name}: files and directories are removed off the loop`, async () => {
+  test(`${name}: files and directories can be removed asynchronously`, async () => {
     const { disk, root } = makeDisk();
     disk.makeDirectory(`${root}/x/y`);
     disk.replaceFile(`${root}/x/y/f`, Buffer.from('1'));
@@ -79,7 +79,7 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     expect(disk.list(root)).toEqual([]);
   });
 
-  test(`${name}: an open file survives its renaming and removal`, async () => {
+  test(`${name}: an open file remains usable after it is renamed or removed`, async () => {
     const { disk, root } = makeDisk();
     const file = disk.open(`${root}/c`, 'write');
     file.write([Buffer.from('one')], 0);
@@ -93,7 +93,7 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     file.close();
   });
 
-  test(`${name}: a lock is held once, until it is given back`, () => {
+  test(`${name}: a lock is exclusive until it is released`, () => {
     const { disk, root } = makeDisk();
     expect(disk.lock(`${root}/.lock`)).toBe(true);
     expect(disk.lock(`${root}/.lock`)).toBe(false);

@@ -9,7 +9,7 @@ testDiskContract('memory disk', () => {
   return { disk, root: '/root' };
 });
 
-test('a crash keeps what was synced and loses what was not', async () => {
+test('a crash keeps synced data and loses unsynced data', async () => {
   const disk = new MemoryDisk();
   disk.makeDirectory('/d');
   const file = disk.open('/d/f', 'write');
@@ -24,7 +24,7 @@ test('a crash keeps what was synced and loses what was not', async () => {
   expect(() => file.read(0, 1)).toThrow('OTHER');
 });
 
-test('a torn crash keeps whole sectors, in any combination', () => {
+test('a crash with torn writes keeps an arbitrary subset of whole sectors', () => {
   const seen = new Set<string>();
   for (let seed = 1; seed < 40; seed++) {
     const disk = new MemoryDisk();
@@ -37,7 +37,7 @@ test('a torn crash keeps whole sectors, in any combination', () => {
   expect(seen).toEqual(new Set(['0 - -', '512 1 -', '1024 0 1', '1024 1 1']));
 });
 
-test('what was read stays as it was read', () => {
+test('a buffer returned by read() is not affected by later changes to the file', () => {
   const disk = new MemoryDisk();
   const file = disk.open('/f', 'write');
   file.write([Buffer.from('abcdef')], 0);
@@ -50,7 +50,7 @@ test('what was read stays as it was read', () => {
   expect(file.read(0, 10).toString()).toBe('a');
 });
 
-test('a full disk takes what fits and says ENOSPC', () => {
+test('a write to a full disk stores the bytes that fit and throws ENOSPC', () => {
   const disk = new MemoryDisk();
   disk.capacityBytes = 5;
   const file = disk.open('/f', 'write');

@@ -1,9 +1,9 @@
 /**
- * One file of the in-memory disk: what readers see, what is durable, and the changes between the two in their order. A
- * crash keeps an arbitrary part of those changes, sector by sector, as a page cache does.
+ * The content of one file on the in-memory disk: the visible bytes, the durable bytes, and the ordered list of unsynced
+ * changes. Like a page cache, it keeps an arbitrary subset of the unsynced sectors in a crash.
  *
- * What is read is lent, not copied: whoever reads must not write into it. It stays as it was, since a change to what is
- * lent is made in a copy.
+ * `read()` returns a view instead of a copy, which the caller must not modify. The view never changes, because later
+ * writes to that range are copy-on-write.
  */
 import type { Random } from '../random.ts';
 
@@ -15,13 +15,13 @@ type Change =
 
 export class MemoryFileContent {
   #visible = Buffer.alloc(0);
-  /** Up to here parts of `#visible` may be in the hands of readers. */
+  /** Readers may hold views of `#visible` up to this position. */
   #lentEnd = 0;
   #durable = Buffer.alloc(0);
   #size = 0;
   #durableSize = 0;
   #changes: Change[] = [];
-  /** How many changes were synced or lost before the ones in the list. */
+  /** The number of changes before those in `#changes`, which were either synced or lost in a crash. */
   #settledChanges = 0;
   modifiedMs = 0;
 
@@ -34,7 +34,7 @@ export class MemoryFileContent {
     return this.#changes.reduce((sum, change) => sum + (change.kind === 'write' ? change.bytes.length : 0), 0);
   }
 
-  /** Takes the bytes over: nobody may change them any more. */
+  /** Writes at `position` and takes ownership of `bytes`, which the caller must not modify afterwards. */
   write(bytes: Buffer, position: number): void {
     this.#prepare(position, position + bytes.length);
     this.#visible.set(bytes, position);
@@ -55,12 +55,12 @@ export class MemoryFileContent {
     return this.#visible.subarray(Math.min(position, end), end);
   }
 
-  /** How many changes there have been: a sync that begins now covers them and none that follow. */
+  /** The total number of changes so far. A sync that starts now covers exactly these. */
   get changeCount(): number {
     return this.#settledChanges + this.#changes.length;
   }
 
-  /** Makes the first so many changes durable; those made while a sync was under way may stay behind. */
+  /** Makes the first `upTo` changes durable. Changes made while the sync was in progress remain unsynced. */
   sync(upTo: number = this.changeCount): void {
     const covered = Math.min(this.#changes.length, Math.max(0, upTo - this.#settledChanges));
     for (const change of this.#changes.slice(0, covered)) this.#applyDurably(change);
@@ -68,7 +68,7 @@ export class MemoryFileContent {
     this.#settledChanges += covered;
   }
 
-  /** Bit rot: the change is durable and nobody is told. */
+  /** Simulates silent corruption by flipping one bit in both the visible and the durable content. */
   flipBit(position: number, bit: number): void {
     this.#prepare(position, 0);
     for (const image of [this.#visible, this.#durable]) {
@@ -76,7 +76,7 @@ export class MemoryFileContent {
     }
   }
 
-  /** Power is lost: of the unsynced changes each sector survives with the given probability. */
+  /** Simulates a power failure. Each unsynced sector survives with `keepProbability`. */
   crash(random: Random, keepProbability: number): void {
     for (const change of this.#changes) {
       if (change.kind === 'truncate') {
@@ -99,7 +99,7 @@ export class MemoryFileContent {
     this.#size = this.#durableSize;
   }
 
-  /** Before a change from the position on, with room up to the end. */
+  /** Prepares for a change at `position`: grows the buffer to `end` bytes, and copies it if readers hold a view. */
   #prepare(position: number, end: number): void {
     const before = this.#visible;
     this.#visible = grown(before, end);

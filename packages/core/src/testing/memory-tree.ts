@@ -1,5 +1,7 @@
-/** The names on the in-memory disk: a tree of directories whose leaves are file contents. Changes are values, so that a
- * second, durable tree can follow the visible one at a distance. */
+/**
+ * The directory tree of the in-memory disk, with file contents as leaves. Changes are represented as values, so that
+ * they can be applied to the visible tree immediately and to the durable tree later.
+ */
 import { DiskError } from '../world.ts';
 import type { MemoryFileContent } from './memory-file-content.ts';
 
@@ -24,7 +26,7 @@ export function lookUp(root: MemoryDirectory, path: string): MemoryNode | undefi
   return node;
 }
 
-/** Applies a change; one that no longer fits (its parent is not there) throws ENOENT. */
+/** Applies a change to the tree. Throws ENOENT if the path or its parent directory does not exist. */
 export function applyChange(root: MemoryDirectory, change: NameChange): void {
   if (change.kind === 'directory') {
     makeDirectories(root, change.path);
@@ -42,7 +44,7 @@ export function applyChange(root: MemoryDirectory, change: NameChange): void {
   }
 }
 
-/** The same names over the same files, in maps of their own. */
+/** Copies the directory structure. The copy shares its file contents with the original. */
 export function copyTree(root: MemoryDirectory): MemoryDirectory {
   const copy = new MemoryDirectory();
   for (const [name, node] of root.children) {

@@ -1,6 +1,6 @@
 /**
- * The seeds of a test that plays random histories. The gate takes the same few every time, so that it says of a commit
- * what it said before. Others come from `npm run explore`, or by hand:
+ * Returns the seeds for a randomized test. CI always uses the same seeds, so that a commit's result is reproducible. To
+ * try others, run `npm run explore` or set them manually:
  *
  *   TIDELOG_SEED=1208 TIDELOG_SEEDS=1 npx vitest run packages/raft/src/core/raft-core.test.ts
  */

@@ -1,21 +1,21 @@
 /**
- * What every Network must do, as tests that the Node network and the simulated one both run. Only what callers rely on
- * is here: order and completeness of bytes, back-pressure, who learns what when a side closes, errors as `onClose`.
+ * Contract tests that both the Node.js and the simulated `Network` must pass. They cover only behavior that callers
+ * rely on: ordered and complete delivery, backpressure, close notifications, and errors reported through `onClose`.
  */
 import { expect, test } from 'vitest';
 import type { ListeningSocket, Network, Socket, SocketHandlers } from '../world.ts';
 
 export interface NetworkUnderTest {
   readonly network: Network;
-  /** A host name or address that both sides of the tests use. */
+  /** The host name or address that the tests listen on and connect to. */
   readonly host: string;
-  /** Lets the world go on for a moment (a few milliseconds of its time). */
+  /** Advances real or simulated time by a few milliseconds. */
   advance(): Promise<void>;
 }
 
-/** Registers the tests. */
+/** Registers the contract tests. `make` returns a new network for each test. */
 export function testNetworkContract(name: string, make: () => NetworkUnderTest): void {
-  test(`${name}: bytes arrive whole and in order, both ways`, async () => {
+  test(`${name}: bytes arrive complete and in order in both directions`, async () => {
     const { left, right, until, close } = await pair(make());
     const sent = Array.from({ length: 300 }, (_, i) => Buffer.alloc(i * 17, i));
     left.socket.write(sent.slice(0, 200));
@@ -28,7 +28,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await close();
   });
 
-  test(`${name}: large pieces and small ones between them arrive in order, both ways`, async () => {
+  test(`${name}: a mix of large and small buffers arrives in order in both directions`, async () => {
     const { left, right, until, close } = await pair(make());
     const sizes = [100, 400_000, 200_000, 70_000, 70_000, 1, 300_000, 3000];
     const sent = sizes.map((size, i) => Buffer.alloc(size, i));
@@ -40,7 +40,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await close();
   });
 
-  test(`${name}: a socket that is paused reads nothing, and the writer's bytes pile up until it goes on`, async () => {
+  test(`${name}: a paused socket applies backpressure to the writer until it resumes`, async () => {
     const { left, right, until, advance, close } = await pair(make());
     const total = 16 * 1024 * 1024;
     const ways = [
@@ -62,7 +62,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await close();
   });
 
-  test(`${name}: end delivers what was written, the peer sees the end, then the close`, async () => {
+  test(`${name}: end() flushes pending data, and the peer gets onEnd before onClose`, async () => {
     const { left, right, until, close } = await pair(make());
     left.socket.write([Buffer.alloc(500_000, 1)]);
     left.socket.end();
@@ -75,11 +75,11 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await close();
   });
 
-  test(`${name}: destroy closes at once, and nothing is called after onClose`, async () => {
+  test(`${name}: destroy() closes immediately, and no handler is called after onClose`, async () => {
     const { left, right, until, advance, close } = await pair(make());
     right.socket.write([Buffer.from('late')]);
     left.socket.destroy(new Error('enough'));
-    left.socket.write([Buffer.from('into the void')]);
+    left.socket.write([Buffer.from('discarded')]);
     await until(() => left.closed && (right.closed || right.ended));
     expect(left.reason?.message).toBe('enough');
     right.socket.destroy();
@@ -89,7 +89,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await close();
   });
 
-  test(`${name}: a connection that cannot be had is an onClose with a reason`, async () => {
+  test(`${name}: a failed connection attempt calls onClose with an error`, async () => {
     const under = make();
     const listening = await under.network.listen({ host: under.host, port: 0 }, () => undefined);
     await listening.close();
@@ -99,7 +99,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     expect(probe.reason).toBeInstanceOf(Error);
   });
 
-  test(`${name}: what is written before the connection stands is sent when it does`, async () => {
+  test(`${name}: data written while connecting is sent once the connection is established`, async () => {
     const under = make();
     const accepted: Probe[] = [];
     const listening = await listen(under, accepted);
@@ -111,7 +111,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
     await listening.close();
   });
 
-  test(`${name}: a closed listener accepts no more, its connections live on; a port in use is rejected`, async () => {
+  test(`${name}: a listener holds its port, and closing it rejects only new connections`, async () => {
     const under = make();
     const accepted: Probe[] = [];
     const listening = await listen(under, accepted);
@@ -130,7 +130,7 @@ export function testNetworkContract(name: string, make: () => NetworkUnderTest):
   });
 }
 
-/** A socket with all that was heard on it. */
+/** Wraps a socket and records all of its events. */
 class Probe {
   readonly socket: Socket;
   readonly #chunks: Buffer[] = [];
