@@ -6,7 +6,7 @@
  * were: large buffers to read into (`onread`), joining a request's pieces, reading less of a connection per turn than
  * 256 KiB, a larger young generation.
  */
-import { must, testAuthority, testNode } from '@tidelog/core';
+import { must, testCa, testNode } from '@tidelog/core';
 import { BrokerProcess, tidelog, type Product } from '../support/broker-process.ts';
 import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
@@ -33,7 +33,7 @@ const settings = {
   // Without these Apache Kafka does not start.
   'inter.broker.listener.name': 'PLAINTEXT',
   'ssl.truststore.type': 'PEM',
-  'ssl.truststore.certificates': line(testAuthority),
+  'ssl.truststore.certificates': line(testCa),
 };
 
 /** Apache Kafka is still compiling in the second, and would in the turns of the others. */
@@ -48,7 +48,7 @@ export const tls: Part = {
     const open = async (product: Product, usesTls: boolean): Promise<Contender> => {
       const broker = brokers.use(await BrokerProcess.prepare(product, usesTls ? settings : deletingAtOnce));
       broker.spawn();
-      const connection = connectTo(broker.port, usesTls ? { tls: () => ({ ca: testAuthority }) } : {});
+      const connection = connectTo(broker.port, usesTls ? { tls: () => ({ ca: testCa }) } : {});
       brokers.defer(() => connection.close());
       await firstAcknowledgedRecord(connection, 'warm');
       return { broker, connection, usesTls };

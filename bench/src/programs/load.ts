@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, TLSSocket } from 'node:tls';
-import { testAuthority, writeLargePiecesApart } from '@tidelog/core';
+import { testCa, writeLargeBuffersSeparately } from '@tidelog/core';
 import { answerOrders } from '../support/answer-orders.ts';
 import { FrameCounter } from '../support/frame-counter.ts';
 import { fetchRequest, produceRequest, type Shape } from '../support/requests.ts';
@@ -66,8 +66,8 @@ async function run(order: LoadOrder): Promise<LoadResult> {
 async function open({ port, usesTls = false }: LoadOrder): Promise<Socket> {
   const callback = (length: number): boolean => socket.emit('data', readInto.subarray(0, length));
   const to = { port, host: '127.0.0.1', onread: { buffer: readInto, callback } };
-  const socket = usesTls ? connectTls({ ...to, ca: testAuthority }) : connect(to);
-  if (socket instanceof TLSSocket) writeLargePiecesApart(socket);
+  const socket = usesTls ? connectTls({ ...to, ca: testCa }) : connect(to);
+  if (socket instanceof TLSSocket) writeLargeBuffersSeparately(socket);
   // Whoever waits for answers hears that it has closed.
   socket.on('error', () => undefined).on('close', () => kept.delete(port));
   await once(socket, usesTls ? 'secureConnect' : 'connect');

@@ -12,19 +12,19 @@ export interface DeadlinesOptions {
   /**
    * Keeps the timer armed when no deadline is left, so that the next one can reuse it. The owner must call `close()`.
    */
-  readonly isClosedInTheEnd?: boolean;
+  readonly keepTimerUntilClose?: boolean;
 }
 
 export class Deadlines {
   readonly #world: Pick<World, 'clock' | 'timers'>;
-  readonly #isClosedInTheEnd: boolean;
+  readonly #keepTimerUntilClose: boolean;
   readonly #queue = new DeadlineQueue<() => void>();
   #timer: Timer | undefined;
   #armedFor: Millis = Infinity;
 
-  constructor(world: Pick<World, 'clock' | 'timers'>, { isClosedInTheEnd = false }: DeadlinesOptions = {}) {
+  constructor(world: Pick<World, 'clock' | 'timers'>, { keepTimerUntilClose = false }: DeadlinesOptions = {}) {
     this.#world = world;
-    this.#isClosedInTheEnd = isClosedInTheEnd;
+    this.#keepTimerUntilClose = keepTimerUntilClose;
   }
 
   get size(): number {
@@ -44,7 +44,7 @@ export class Deadlines {
   cancel(deadline: Deadline | undefined): void {
     if (deadline === undefined) return;
     this.#queue.remove(deadline);
-    if (this.#queue.size === 0 && !this.#isClosedInTheEnd) this.#disarm();
+    if (this.#queue.size === 0 && !this.#keepTimerUntilClose) this.#disarm();
   }
 
   /** Cancels all pending and future deadlines without running their callbacks. */

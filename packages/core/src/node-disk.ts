@@ -151,7 +151,7 @@ class NodeFile implements DiskFile {
       const current = left;
       const offset = at;
       const written = await promised<number>(this.path, (done) => fs.writev(this.#fd, current, offset, done));
-      left = behind(left, written);
+      left = remainingAfter(left, written);
       at += written;
     }
   }
@@ -206,7 +206,7 @@ function writeAll(fd: number, pieces: readonly Uint8Array[], position: number): 
   while (left.length > 0) {
     const first = left[0] as Uint8Array;
     const written = left.length === 1 ? fs.writeSync(fd, first, 0, first.length, at) : fs.writevSync(fd, left, at);
-    left = behind(left, written);
+    left = remainingAfter(left, written);
     at += written;
   }
 }
@@ -222,7 +222,7 @@ function gathered(pieces: readonly Uint8Array[]): readonly Uint8Array[] {
 }
 
 /** Returns the part of `pieces` that remains after the first `written` bytes. */
-function behind(pieces: readonly Uint8Array[], written: number): readonly Uint8Array[] {
+function remainingAfter(pieces: readonly Uint8Array[], written: number): readonly Uint8Array[] {
   let skip = written;
   let index = 0;
   for (const piece of pieces) {

@@ -38,7 +38,7 @@ test('a socket reads directly into the buffer from receiveBuffer() when one is p
     const socket = network.connect({ host: '127.0.0.1', port: listening.port });
     socket.handle({
       onOpen: () => socket.write([Buffer.from('go')]),
-      place: () => (at < 1_000_000 || at >= 2_000_000 ? undefined : received.subarray(at, 2_000_000)),
+      receiveBuffer: () => (at < 1_000_000 || at >= 2_000_000 ? undefined : received.subarray(at, 2_000_000)),
       onData(chunk) {
         if (chunk.buffer === received.buffer) inPlace += chunk.length;
         else received.set(chunk, at);

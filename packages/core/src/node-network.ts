@@ -18,7 +18,7 @@ import net, {
 } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { assert } from './assert.ts';
-import { nodeTls, TlsAcceptor, writeLargePiecesApart, type Handshake } from './node-tls.ts';
+import { nodeTls, TlsAcceptor, writeLargeBuffersSeparately, type Handshake } from './node-tls.ts';
 import type {
   ConnectOptions,
   ListenOptions,
@@ -36,7 +36,7 @@ const gatheredBytes = 65_536;
  * A client at its in-flight limit is waiting for responses. Sending them early lets it encrypt its next requests while
  * the broker handles the remaining ones.
  */
-const secureTurnBytes = 262_144;
+const maxTlsBytesPerIteration = 262_144;
 
 /**
  * Opens the stream for an outbound connection and calls `onOpen` when it is writable (with TLS, after the handshake).
@@ -78,12 +78,12 @@ export class NodeNetwork implements Network {
       server.on('connection', (stream) => {
         const socket = new NodeSocket(stream, this.#onReceived);
         onConnection(socket);
-        if (acceptor === undefined || stream.destroyed) socket.use(passReadsOn(stream));
+        if (acceptor === undefined || stream.destroyed) socket.use(bypassReadBuffer(stream));
         else acceptor.accept(stream, socket, options.handshakeDelayMs?.());
       });
       server.once('error', reject);
       const { port } = options;
-      server.listen(placeOf(options), () => {
+      server.listen(listenArguments(options), () => {
         server.off('error', reject);
         server.on('error', (error) => options.onError?.(error));
         const address = server.address();
@@ -124,7 +124,7 @@ export class NodeNetwork implements Network {
  * Given a host, Node.js resolves it and compiles a regular expression for IPv6 addresses, which takes a tenth of the
  * startup time of the first broker in a process.
  */
-function placeOf({ host, port }: ListenOptions): NetListenOptions {
+function listenArguments({ host, port }: ListenOptions): NetListenOptions {
   const { BoundSocket } = net as { readonly BoundSocket?: typeof net.BoundSocket };
   return BoundSocket !== undefined && isIPv4(host) ? { handle: new BoundSocket({ host, port }) } : { host, port };
 }
@@ -133,7 +133,7 @@ function placeOf({ host, port }: ListenOptions): NetListenOptions {
  * The default read buffer. All connections share it, so data is copied out immediately. It is large enough to receive a
  * busy leader's fetch response in one read; two reads cost a sixth more.
  */
-const sharedPlace = Buffer.allocUnsafeSlow(262_144);
+const sharedReadBuffer = Buffer.allocUnsafeSlow(262_144);
 
 /**
  * Makes Node.js read directly into the buffer that the `receiveBuffer` handler provides, so that a large response
@@ -143,11 +143,11 @@ class ReadInPlace implements OnReadOpts {
   /** Undefined at first, because Node.js requests the first buffer before the socket is constructed. */
   socket: NodeSocket | undefined;
 
-  readonly buffer = (): Buffer => this.socket?.place() ?? sharedPlace;
+  readonly buffer = (): Buffer => this.socket?.receiveBuffer() ?? sharedReadBuffer;
 
   readonly callback = (length: number, from: Uint8Array): boolean => {
     const read = Buffer.from(from.buffer, from.byteOffset, length);
-    this.socket?.onData(from === sharedPlace ? copyOf(read) : read);
+    this.socket?.onData(from === sharedReadBuffer ? copyOf(read) : read);
     // Node.js starts reading even if the socket was paused before it connected. Returning false stops it again.
     return this.socket?.isPaused !== true;
   };
@@ -165,7 +165,7 @@ function copyOf(bytes: Buffer): Buffer {
  * schedules another read in a separate tick after each chunk (every 16 KiB with TLS), which is unnecessary because a
  * socket keeps reading anyway.
  */
-function passReadsOn(stream: Stream): Stream {
+function bypassReadBuffer(stream: Stream): Stream {
   const push = stream.push.bind(stream);
   stream.push = (chunk: Buffer | null): boolean => {
     if (chunk === null || stream.readableFlowing !== true || stream.readableLength > 0) return push(chunk);
@@ -187,9 +187,9 @@ class NodeSocket implements Socket, Handshake {
   /** True if the socket's owner has called `pause()`. */
   #isPaused = false;
   /** True while reading is suspended because the read limit for this event loop iteration was reached. */
-  #isHeld = false;
-  #limitsTurns = false;
-  #bytesSinceHeld = 0;
+  #isYielding = false;
+  #limitsReads = false;
+  #bytesSinceYield = 0;
   readonly #onWritten = (error: Error | null | undefined): void => {
     if (!error && this.#stream.writableLength === 0) this.#handlers?.onDrain?.();
   };
@@ -229,19 +229,19 @@ class NodeSocket implements Socket, Handshake {
   onData(chunk: Buffer): void {
     this.#onReceived?.(chunk.length);
     this.#handlers?.onData(chunk);
-    if (this.#limitsTurns) this.#limitTurn(chunk.length);
+    if (this.#limitsReads) this.#limitReads(chunk.length);
   }
 
-  place(): Buffer | undefined {
-    return this.#handlers?.place?.();
+  receiveBuffer(): Buffer | undefined {
+    return this.#handlers?.receiveBuffer?.();
   }
 
   onSecure(stream: TLSSocket): void {
     stream.on('error', (error) => this.#onError(error));
-    writeLargePiecesApart(stream);
+    writeLargeBuffersSeparately(stream);
     this.#stream = stream;
-    this.#limitsTurns = true;
-    this.use(passReadsOn(stream));
+    this.#limitsReads = true;
+    this.use(bypassReadBuffer(stream));
     this.onOpen({ certificate: stream.getPeerX509Certificate() });
   }
 
@@ -270,7 +270,7 @@ class NodeSocket implements Socket, Handshake {
 
   resume(): void {
     this.#isPaused = false;
-    if (!this.#isHeld) this.#stream.resume();
+    if (!this.#isYielding) this.#stream.resume();
   }
 
   end(): void {
@@ -282,14 +282,14 @@ class NodeSocket implements Socket, Handshake {
     this.#stream.destroy();
   }
 
-  #limitTurn(bytes: number): void {
-    this.#bytesSinceHeld += bytes;
-    if (this.#bytesSinceHeld < secureTurnBytes || this.#handlers?.owesAnswer?.() === false) return;
-    this.#bytesSinceHeld = 0;
-    this.#isHeld = true;
+  #limitReads(bytes: number): void {
+    this.#bytesSinceYield += bytes;
+    if (this.#bytesSinceYield < maxTlsBytesPerIteration || this.#handlers?.hasPendingResponse?.() === false) return;
+    this.#bytesSinceYield = 0;
+    this.#isYielding = true;
     this.#stream.pause();
     setImmediate(() => {
-      this.#isHeld = false;
+      this.#isYielding = false;
       if (!this.#isPaused) this.#stream.resume();
     });
   }

@@ -25,9 +25,9 @@ test('an endOfTurn callback added by a promise continuation runs before the next
   const seen: string[] = [];
   timers.endOfTurn(() => {
     seen.push('log written');
-    void answer();
+    void respond();
   });
-  const answer = async (): Promise<void> => {
+  const respond = async (): Promise<void> => {
     for (let hop = 0; hop < 10; hop++) await Promise.resolve();
     timers.endOfTurn(() => seen.push('response sent'));
   };

@@ -36,10 +36,10 @@ export class NodeTimers implements Timers {
       }
     } finally {
       // Continue after all promise continuations: `nextTick` runs only once the microtask queue is empty.
-      void settled.then(() => process.nextTick(this.#goOn));
+      void settled.then(() => process.nextTick(this.#continuePasses));
     }
   };
-  readonly #goOn = (): void => {
+  readonly #continuePasses = (): void => {
     if (this.#atEndOfTurn.isEmpty) this.#scheduled = false;
     else if (this.#passes < maxPassesPerTurn) this.#endTurn();
     else this.#schedule();

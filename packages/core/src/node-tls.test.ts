@@ -3,11 +3,11 @@ import type { TlsOptions } from 'node:tls';
 import { expect, test } from 'vitest';
 import { testNetworkContract } from './testing/network-contract.ts';
 import { NodeNetwork } from './node-network.ts';
-import { testAuthority, testClient, testNode } from './testing/certificates.ts';
+import { testCa, testClient, testNode } from './testing/certificates.ts';
 import type { ListeningSocket, Network, Socket } from './world.ts';
 
 const node = new NodeNetwork();
-const trusting = { ca: testAuthority };
+const trusting = { ca: testCa };
 const mutual = { ...testNode, ...trusting, requestCert: true };
 const ignored = { onData: () => undefined };
 
@@ -95,7 +95,7 @@ test.each([
   ['requested', { ...mutual, rejectUnauthorized: false }, [alice, nameless, foreign]],
   ['not requested', testNode, [nameless, nameless, nameless]],
 ])('the listener identifies clients correctly when a client certificate is %s', async (_, options, expected) => {
-  let trusted = testAuthority;
+  let trusted = testCa;
   const { listening, outcomes, close } = await listen(() => ({ ...options, ca: trusted }));
   const clients: Socket[] = [];
   for (const own of [testClient, {}, testClient]) {

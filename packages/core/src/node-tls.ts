@@ -22,7 +22,7 @@ const largePieceBytes = 131_072;
  * buffer before encrypting them. Skipping that copy saves memory and a fifth of the cost of sending. Small buffers are
  * still coalesced.
  */
-export function writeLargePiecesApart(stream: TLSSocket): void {
+export function writeLargeBuffersSeparately(stream: TLSSocket): void {
   const write = stream._write.bind(stream);
   const writeJoined = stream._writev?.bind(stream);
   if (writeJoined === undefined) return;
@@ -90,13 +90,13 @@ export class TlsAcceptor {
     server.on('secureConnection', (stream) => {
       stream.allowHalfOpen = true;
       closeOnRenegotiation(stream);
-      const isDistrusted = !stream.authorized && stream.getPeerX509Certificate() !== undefined;
-      if (isDistrusted) fail(stream, distrust(stream.authorizationError));
+      const isUntrusted = !stream.authorized && stream.getPeerX509Certificate() !== undefined;
+      if (isUntrusted) fail(stream, untrustedCertificateError(stream.authorizationError));
       else this.#handshakeOf(stream)?.onSecure(stream);
     });
     server.on('tlsClientError', (error, stream) => {
       const { authorizationError } = stream;
-      fail(stream, authorizationError ? distrust(authorizationError) : error);
+      fail(stream, authorizationError ? untrustedCertificateError(authorizationError) : error);
     });
     return server;
   }
@@ -120,6 +120,6 @@ function closeOnRenegotiation(stream: TLSSocket): void {
 }
 
 /** Creates the error for an untrusted certificate from a Node.js verification code such as CERT_HAS_EXPIRED. */
-function distrust(code: Error | string): Error {
+function untrustedCertificateError(code: Error | string): Error {
   return Object.assign(new Error(`the peer's certificate is not trusted: ${String(code)}`), { code });
 }

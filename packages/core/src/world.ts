@@ -111,7 +111,7 @@ export class DiskError extends Error {
   }
 
   /** True if the disk is full or file descriptors ran out. The disk is intact, so a later retry can succeed. */
-  get isLackOfRoom(): boolean {
+  get isResourceExhausted(): boolean {
     return this.code === 'ENOSPC' || this.code === 'EMFILE';
   }
 }
@@ -167,12 +167,12 @@ export interface SocketHandlers {
    * Returns a buffer to read the next bytes into directly, if their size is known. `onData` then receives the filled
    * part. A `Network` implementation may ignore this handler.
    */
-  place?(): Buffer | undefined;
+  receiveBuffer?(): Buffer | undefined;
   /**
    * Returns true if a received request is waiting for its response. Otherwise the network gains nothing by deferring
    * further reads to the next event loop iteration.
    */
-  owesAnswer?(): boolean;
+  hasPendingResponse?(): boolean;
   /** Called when the peer has closed its sending side. The peer may still receive data. */
   onEnd?(): void;
   /** Called when all buffered data has been passed to the kernel, after any write that did not complete immediately. */

@@ -111,7 +111,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#idleCheck = deadlines.after(limits.connectionsMaxIdleMs, () => this.#checkIdle());
     socket.handle({
       onData: (chunk) => this.#onData(chunk),
-      owesAnswer: () => this.#pipeline.size > 0 || !this.#outbox.isEmpty,
+      hasPendingResponse: () => this.#pipeline.size > 0 || !this.#outbox.isEmpty,
       onEnd: () => this.#onEnd(),
       onDrain: () => this.#onDrain(),
       onClose: (reason) => {

@@ -104,7 +104,7 @@ export class PeerLink {
     socket.handle({
       onOpen: () => this.#negotiate(ApiVersions.latestStable),
       onData: (chunk) => this.#onData(chunk),
-      ...(answersInOnePiece === true && { place: () => this.#frames.place() }),
+      ...(answersInOnePiece === true && { receiveBuffer: () => this.#frames.place() }),
       onDrain: () => this.#outbox.onDrain(),
       onEnd: () => this.#onEnd(),
       onClose: (reason) => this.#onClose(reason),

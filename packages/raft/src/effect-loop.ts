@@ -88,7 +88,7 @@ export class EffectLoop {
         this.#hasToldOfNoRoom = false;
         if (pending !== undefined) this.#wait(pending);
       } catch (error) {
-        if (error instanceof DiskError && error.isLackOfRoom) this.#waitForRoom(error);
+        if (error instanceof DiskError && error.isResourceExhausted) this.#waitForRoom(error);
         else this.#fail(error);
       }
     }

@@ -4,7 +4,7 @@ import { get } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { MemoryDisk, testAuthority, testNode, testRenewedNode } from '@tidelog/core';
+import { MemoryDisk, testCa, testNode, testRenewedNode } from '@tidelog/core';
 import { httpsOptions, listen, ListenerCertificates } from '@tidelog/security';
 import { createCluster, freePorts } from '@tidelog/testing';
 import { fastify } from 'fastify';
@@ -15,7 +15,7 @@ const patiently = { timeout: 60_000 };
 /** The text, and the number of the certificate that the server showed. */
 function ask(url: string, headers: Readonly<Record<string, string>> = {}): Promise<{ body: string; serial: string }> {
   return new Promise((resolve, reject) => {
-    const request = get(url, { ca: testAuthority, headers, agent: false }, (response) => {
+    const request = get(url, { ca: testCa, headers, agent: false }, (response) => {
       const serial = (response.socket as TLSSocket).getPeerX509Certificate()?.serialNumber ?? '';
       let body = '';
       response.setEncoding('utf8').on('data', (text: string) => void (body += text));

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
-import { testAuthority, testNode } from '@tidelog/core';
+import { testCa, testNode } from '@tidelog/core';
 import { findKcat, freePorts } from '@tidelog/testing';
 import { afterAll, expect, test } from 'vitest';
 import { patiently } from './support/patience.ts';
@@ -32,7 +32,7 @@ const security = {
   'ssl.keystore.type': 'PEM',
   'ssl.keystore.location': write('node.pem', testNode.key + testNode.cert),
   'ssl.truststore.type': 'PEM',
-  'ssl.truststore.location': write('authority.pem', testAuthority),
+  'ssl.truststore.location': write('authority.pem', testCa),
   'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
   'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512',
   'sasl.mechanism.controller.protocol': 'SCRAM-SHA-512',
@@ -53,7 +53,7 @@ test.each(['static', 'dynamic'])(
     const secure = nodes.map((node) => `127.0.0.1:${portsOf(node)[0]}`).join(',');
     const as = (username: string): Kafka => {
       const sasl = { mechanism: 'SCRAM-SHA-512', username, password: `${username}-secret` } as const;
-      return new Kafka({ brokers: secure, tls: { ca: [testAuthority] }, sasl, timeoutMs: 300_000 });
+      return new Kafka({ brokers: secure, tls: { ca: [testCa] }, sasl, timeoutMs: 300_000 });
     };
 
     const open = new Kafka(cluster.bootstrap);
@@ -139,7 +139,7 @@ test.each(['static', 'dynamic'])(
     await expect.poll(() => seen.size, patiently).toBe(count);
     expect(await numbersIn(shop, 'orders', partitions)).toEqual(numbersBy(partitions, count));
 
-    await using anonymous = new Kafka({ brokers: secure, tls: { ca: [testAuthority] }, timeoutMs: 10_000 });
+    await using anonymous = new Kafka({ brokers: secure, tls: { ca: [testCa] }, timeoutMs: 10_000 });
     await expect(anonymous.admin.listTopics()).rejects.toThrow();
     await using before = new Kafka({ brokers: cluster.bootstrap, timeoutMs: 10_000 });
     await expect(before.admin.listTopics()).rejects.toThrow();

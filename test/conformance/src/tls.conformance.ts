@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, string, topic } from '@tidelog/client';
-import { testAuthority, testClient, testNode } from '@tidelog/core';
+import { testCa, testClient, testNode } from '@tidelog/core';
 import { createCluster, findKcat, type LogLine } from '@tidelog/testing';
 import { Kafka as KafkaJs, logLevel } from 'kafkajs';
 import { expect, test } from 'vitest';
@@ -18,7 +18,7 @@ const settings = {
   'ssl.keystore.key': testNode.key,
   'ssl.keystore.certificate.chain': testNode.cert,
   'ssl.truststore.type': 'PEM',
-  'ssl.truststore.certificates': testAuthority,
+  'ssl.truststore.certificates': testCa,
   'ssl.client.auth': 'required',
 };
 const secrets = topic('secrets', { key: string, value: string });
@@ -29,7 +29,7 @@ test('kcat, kafkajs and our own client meet on a cluster that speaks nothing but
   const onLog = (line: LogLine): void => void (line.level === 'warn' && warnings.push(line));
   await using cluster = await createCluster({ brokers: 3, settings, onLog });
   const brokers = cluster.bootstrapBrokers;
-  const ssl = { ca: [testAuthority], ...testClient };
+  const ssl = { ca: [testCa], ...testClient };
   await using kafka = new Kafka({ brokers, tls: ssl });
   await kafka.admin.createTopics({ secrets: { partitions: 3 } });
 
@@ -65,7 +65,7 @@ async function writeAndReadWithKcat(bootstrap: string): Promise<string[]> {
     return join(directory, name);
   };
   const files = {
-    'ssl.ca.location': write('ca.pem', testAuthority),
+    'ssl.ca.location': write('ca.pem', testCa),
     'ssl.certificate.location': write('client.pem', testClient.cert),
     'ssl.key.location': write('client.key', testClient.key),
   };

@@ -77,7 +77,7 @@ export class ReplicaLogs {
       return log;
     } catch (cause) {
       const fields = { topic, partition, cause: String(cause) };
-      if (isLackOfRoom(cause)) {
+      if (isResourceExhausted(cause)) {
         logger.debug(fields, 'there is no room for the log of a partition');
         return 'noRoom';
       }
@@ -170,8 +170,8 @@ export class ReplicaLogs {
 }
 
 /** Disk space, or descriptors, also for what stands in the way: what an operator, or retention, makes again. */
-function isLackOfRoom(error: unknown): boolean {
+function isResourceExhausted(error: unknown): boolean {
   if (error instanceof LogOfflineError && error.isTransient) return true;
   const cause = error instanceof LogOfflineError ? error.cause : error;
-  return cause instanceof DiskError && cause.isLackOfRoom;
+  return cause instanceof DiskError && cause.isResourceExhausted;
 }

@@ -60,7 +60,7 @@ export class Replicas {
   constructor(deps: ReplicasDeps) {
     this.#deps = deps;
     const { world, logger, metrics, config, brokerEpoch, controller, peers, replicationRates } = deps;
-    this.deadlines = new Deadlines(world, { isClosedInTheEnd: true });
+    this.deadlines = new Deadlines(world, { keepTimerUntilClose: true });
     this.#repeated = new RateLimitedLog(world, logger);
     this.#work = new SlicedWork(world);
     const { nodeId, quotaWindows: windows, quotaWindowMs: windowMs } = config;

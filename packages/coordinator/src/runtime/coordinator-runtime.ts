@@ -41,7 +41,7 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
 
   constructor(deps: CoordinatorRuntimeDeps<Input, Rec, State>) {
     this.#deps = deps;
-    this.#deadlines = new Deadlines(deps.world, { isClosedInTheEnd: true });
+    this.#deadlines = new Deadlines(deps.world, { keepTimerUntilClose: true });
     deps.replicas.addLeadershipListener(this);
   }
 

@@ -2,7 +2,7 @@
  * Test certificates, valid for 100 years: a certificate authority (CA), a node named localhost, and a client. Their
  * private keys are public, so never trust them outside of tests.
  */
-export const testAuthority = `-----BEGIN CERTIFICATE-----
+export const testCa = `-----BEGIN CERTIFICATE-----
 MIIBrjCCAVOgAwIBAgIUHAa+AlGl568VtcCSR4wwl3VdWMkwCgYIKoZIzj0EAwIw
 KzEQMA4GA1UECgwHVGlkZWxvZzEXMBUGA1UEAwwOdGVzdCBhdXRob3JpdHkwIBcN
 MjYxMjE4MTgyNTQzWhgPMjEyNjExMjQxODI1NDNaMCsxEDAOBgNVBAoMB1RpZGVs

@@ -16,7 +16,7 @@ type Change =
 export class MemoryFileContent {
   #visible = Buffer.alloc(0);
   /** Readers may hold views of `#visible` up to this position. */
-  #lentEnd = 0;
+  #sharedEnd = 0;
   #durable = Buffer.alloc(0);
   #size = 0;
   #durableSize = 0;
@@ -51,7 +51,7 @@ export class MemoryFileContent {
 
   read(position: number, length: number): Buffer {
     const end = Math.min(position + length, this.#size);
-    this.#lentEnd = Math.max(this.#lentEnd, end);
+    this.#sharedEnd = Math.max(this.#sharedEnd, end);
     return this.#visible.subarray(Math.min(position, end), end);
   }
 
@@ -95,7 +95,7 @@ export class MemoryFileContent {
     this.#settledChanges += this.#changes.length;
     this.#changes = [];
     this.#visible = Buffer.from(this.#durable);
-    this.#lentEnd = 0;
+    this.#sharedEnd = 0;
     this.#size = this.#durableSize;
   }
 
@@ -103,8 +103,8 @@ export class MemoryFileContent {
   #prepare(position: number, end: number): void {
     const before = this.#visible;
     this.#visible = grown(before, end);
-    if (this.#visible === before && position < this.#lentEnd) this.#visible = Buffer.from(before);
-    if (this.#visible !== before) this.#lentEnd = 0;
+    if (this.#visible === before && position < this.#sharedEnd) this.#visible = Buffer.from(before);
+    if (this.#visible !== before) this.#sharedEnd = 0;
   }
 
   #applyDurably(change: Change): void {

@@ -144,12 +144,12 @@ class Probe {
   constructor(socket: Socket) {
     this.socket = socket;
     const handlers: SocketHandlers = {
-      onOpen: () => this.#heard(() => (this.opened = true)),
-      onData: (chunk) => this.#heard(() => this.#chunks.push(chunk)),
-      onEnd: () => this.#heard(() => (this.ended = true)),
-      onDrain: () => this.#heard(() => this.drains++),
+      onOpen: () => this.#record(() => (this.opened = true)),
+      onData: (chunk) => this.#record(() => this.#chunks.push(chunk)),
+      onEnd: () => this.#record(() => (this.ended = true)),
+      onDrain: () => this.#record(() => this.drains++),
       onClose: (reason) =>
-        this.#heard(() => {
+        this.#record(() => {
           this.closed = true;
           this.reason = reason;
         }),
@@ -165,7 +165,7 @@ class Probe {
     return Buffer.concat(this.#chunks);
   }
 
-  #heard(note: () => unknown): void {
+  #record(note: () => unknown): void {
     if (this.closed) this.callsAfterClose++;
     note();
   }

@@ -156,7 +156,7 @@ export class LogCleaner {
       state.uncleanable = error.message;
       logger.error({ log: state.name }, `the log is not compacted any more: ${error.message}`);
       if (error instanceof CorruptLogError) reportCorruption(state, error);
-    } else if (error instanceof DiskError && (error.isLackOfRoom || error.code === 'ENOENT')) {
+    } else if (error instanceof DiskError && (error.isResourceExhausted || error.code === 'ENOENT')) {
       logger.warn({ log: state.name, path: error.path, code: error.code }, 'the log could not be compacted now');
     } else if (error instanceof DiskError) {
       state.directory.takeOffline(toOfflineError(error, 'compacting'));

@@ -76,7 +76,7 @@ function rollAtEnd(state: LogState): boolean {
 }
 
 function onDiskFull(state: LogState, error: unknown): false {
-  if (!(error instanceof DiskError) || !error.isLackOfRoom) throw error;
+  if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
   const fields = { log: state.name, path: error.path, code: error.code };
   state.context.logger.warn(fields, 'the active segment is too old, but to delete it takes a little room: make some');
   return false;

@@ -96,7 +96,7 @@ export class LogSyncer {
     } catch (error) {
       if (state.closed) return;
       if (!(error instanceof DiskError)) throw error;
-      if (!this.#syncFailed && error.isLackOfRoom) {
+      if (!this.#syncFailed && error.isResourceExhausted) {
         // An index could not be written: nothing is lost, and the next sync tries again.
         this.#diskFullError = error;
         state.context.logger.warn({ log: state.name, path: error.path, code: error.code }, 'no room to sync');
@@ -229,7 +229,7 @@ export class LogSyncer {
     if (closed) return;
     if (!(error instanceof DiskError)) throw error;
     context.logger.warn({ log: name, path: error.path, code: error.code }, 'the producers could not be saved');
-    if (!error.isLackOfRoom) directory.takeOffline(toOfflineError(error, 'saving producers to'));
+    if (!error.isResourceExhausted) directory.takeOffline(toOfflineError(error, 'saving producers to'));
   }
 
   /** After the last flush: everything that a restart reads instead of scanning. */

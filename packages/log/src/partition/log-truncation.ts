@@ -111,7 +111,7 @@ export class LogTruncation {
       truncation.isSafe = true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!error.isLackOfRoom) return directory.takeOffline(toOfflineError(error, 'lowering recovery points:'));
+      if (!error.isResourceExhausted) return directory.takeOffline(toOfflineError(error, 'lowering recovery points:'));
       await new Promise<void>((resolve) => void context.world.timers.after(retryMs, resolve));
     }
   }

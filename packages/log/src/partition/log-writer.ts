@@ -219,7 +219,7 @@ export class LogWriter implements DeferredTask {
     this.#runs = [];
     this.#release(this.#pendingBytes);
     this.#nextProducers = undefined;
-    if (!error.isLackOfRoom) state.directory.takeOffline(toOfflineError(error, 'writing to'));
+    if (!error.isResourceExhausted) state.directory.takeOffline(toOfflineError(error, 'writing to'));
     // The names of its files may be another log's by now.
     if (state.closed) return Promise.resolve();
     const truncatedBytes = revertToWritten(state);

@@ -272,7 +272,7 @@ export class PartitionLog extends LogFacts {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
     state.context.logger.error({ log: state.name, path: error.path, code: error.code }, `${doing} the log failed`);
-    if (error.isLackOfRoom) return;
+    if (error.isResourceExhausted) return;
     state.directory.takeOffline(toOfflineError(error, doing));
   }
 }

@@ -77,7 +77,7 @@ export class LogRemover {
       return undefined;
     } catch (error) {
       const offline = asOffline(error, from);
-      if (error instanceof DiskError && error.isLackOfRoom) {
+      if (error instanceof DiskError && error.isResourceExhausted) {
         logger.warn({ path: from, code: error.code }, 'a log cannot be moved out of the way now; it is tried again');
         return offline;
       }

@@ -1,14 +1,14 @@
 import { once } from 'node:events';
 import { connect as connectTls, type ConnectionOptions, type TlsOptions } from 'node:tls';
-import { silentLogger, testAuthority, testClient, testNode } from '@tidelog/core';
+import { silentLogger, testCa, testClient, testNode } from '@tidelog/core';
 import { Heartbeat } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { Connection } from '../connection.ts';
 import type { KafkaListenerOptions } from '../kafka-listener.ts';
 import { startListener, until, world } from '../testing/wire.ts';
 
-const server: TlsOptions = { ...testNode, ca: testAuthority, requestCert: true, handshakeTimeout: 60_000 };
-const client: ConnectionOptions = { ca: testAuthority, ...testClient };
+const server: TlsOptions = { ...testNode, ca: testCa, requestCert: true, handshakeTimeout: 60_000 };
+const client: ConnectionOptions = { ca: testCa, ...testClient };
 
 async function start(options: TlsOptions = server, limits: KafkaListenerOptions['limits'] = {}) {
   const tls: KafkaListenerOptions['tls'] = {
@@ -44,11 +44,11 @@ test('a client is who its certificate says, and nobody where none is asked for',
   await open.listener.stop();
 });
 
-const nameless: ConnectionOptions = { ca: testAuthority, ...testNode };
+const nameless: ConnectionOptions = { ca: testCa, ...testNode };
 const old: ConnectionOptions = { ...client, maxVersion: 'TLSv1.1', minVersion: 'TLSv1.1', ciphers: 'ALL@SECLEVEL=0' };
 
 test.each([
-  ['shows no certificate', server, { ca: testAuthority }, 'it shows no certificate, which ssl.client.auth demands'],
+  ['shows no certificate', server, { ca: testCa }, 'it shows no certificate, which ssl.client.auth demands'],
   ['shows a foreign one', { ...server, ca: testNode.cert }, client, 'its certificate was signed by nobody whom'],
   ['has a name without a rule', server, nameless, 'no rule of ssl.principal.mapping.rules has a name for'],
   ['knows only old versions', server, old, 'it knows no version of TLS that ssl.enabled.protocols allows here'],

@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { testAuthority, testNode, testRenewedNode } from '@tidelog/core';
+import { testCa, testNode, testRenewedNode } from '@tidelog/core';
 import { AlterConfigs, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { X509Certificate } from 'node:crypto';
@@ -15,10 +15,10 @@ test('a running broker takes another certificate, and rejects one that it cannot
     'ssl.keystore.key': testNode.key,
     'ssl.keystore.certificate.chain': testNode.cert,
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.certificates': testAuthority,
+    'ssl.truststore.certificates': testCa,
   };
   await using cluster = await createCluster({ settings });
-  await using kafka = new Kafka({ brokers: cluster.bootstrap, tls: { ca: [testAuthority] } });
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, tls: { ca: [testCa] } });
   const set = ({ cert }: typeof testNode): Promise<unknown> =>
     kafka.admin.alterConfig({ broker: 1 }, { [`${key}.key`]: testRenewedNode.key, [`${key}.certificate.chain`]: cert });
   await expect(set(testNode)).rejects.toThrow('does not belong to the private key');
@@ -40,7 +40,7 @@ test('a running broker takes another certificate, and rejects one that it cannot
 function serialOf(address: string): Promise<string | undefined> {
   const [host = '', port] = address.split(':');
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port: Number(port), ca: [testAuthority] }, () => {
+    const socket = connect({ host, port: Number(port), ca: [testCa] }, () => {
       resolve(socket.getPeerX509Certificate()?.serialNumber);
       socket.destroy();
     });

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { testAuthority, testNode } from '@tidelog/core';
+import { testCa, testNode } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { readStores } from './key-stores.ts';
 import { sslTexts } from './ssl-texts.ts';
@@ -69,7 +69,7 @@ test("stores that Java's keytool wrote are read, also one with nothing but trust
   });
   expect(key).toBe(testNode.key);
   expect(new X509Certificate(cert ?? '').serialNumber).toBe(new X509Certificate(testNode.cert).serialNumber);
-  expect(ca).toEqual([testAuthority]);
+  expect(ca).toEqual([testCa]);
 });
 
 test('PEM is read from a file or the settings, with a key that has a password, and with its lines lost', async () => {
@@ -78,7 +78,7 @@ test('PEM is read from a file or the settings, with a key that has a password, a
   expect(await stores({ ...pem, 'ssl.keystore.location': 'node.pem' })).toEqual(expected);
   const chain = testNode.cert.replaceAll('\n', ' ');
   expect(await stores({ 'ssl.keystore.key': testNode.key, 'ssl.keystore.certificate.chain': chain })).toEqual(expected);
-  expect(await stores({ 'ssl.truststore.certificates': testAuthority })).toEqual({ ca: [testAuthority] });
+  expect(await stores({ 'ssl.truststore.certificates': testCa })).toEqual({ ca: [testCa] });
   expect(await stores({})).toEqual({});
 });
 

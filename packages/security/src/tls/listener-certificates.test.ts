@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { MemoryDisk, testAuthority, testClient, testNode, testRenewedNode } from '@tidelog/core';
+import { MemoryDisk, testCa, testClient, testNode, testRenewedNode } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { ListenerCertificates } from './listener-certificates.ts';
 
@@ -10,7 +10,7 @@ async function certificates(settings: Readonly<Record<string, string>> = {}) {
   };
   disk.makeDirectory('/tls');
   write('/tls/node.pem', testNode.key, testNode.cert);
-  write('/tls/authority.pem', testAuthority);
+  write('/tls/authority.pem', testCa);
   const texts = new Map(
     Object.entries({
       'ssl.keystore.type': 'PEM',
@@ -32,7 +32,7 @@ test('a file that was replaced is read again, and nothing else is', async () => 
   const before = read.inbound?.options();
   expect(await read.refresh()).toBe(false);
   expect(read.inbound?.options()).toBe(before);
-  write('/tls/node.pem', testRenewedNode.key, testRenewedNode.cert, testAuthority);
+  write('/tls/node.pem', testRenewedNode.key, testRenewedNode.cert, testCa);
   expect(await read.refresh()).toBe(true);
   expect(read.certificate?.serialNumber).toBe(new X509Certificate(testRenewedNode.cert).serialNumber);
   expect(read.inbound?.options().key).not.toBe(before?.key);
@@ -40,7 +40,7 @@ test('a file that was replaced is read again, and nothing else is', async () => 
 
 test('another file that is set for the listener counts at once, one that is missing does not', async () => {
   const { write, texts, read } = await certificates();
-  write('/tls/renewed.pem', testRenewedNode.key, testRenewedNode.cert, testAuthority);
+  write('/tls/renewed.pem', testRenewedNode.key, testRenewedNode.cert, testCa);
   texts.set('listener.name.ssl.ssl.keystore.location', '/tls/renewed.pem');
   expect(await read.refresh()).toBe(true);
   const { serialNumber } = new X509Certificate(testRenewedNode.cert);
@@ -84,7 +84,7 @@ test('a certificate without alternative names may be followed by one that has so
 
 test('a certificate that takes longer to read does not replace the one that was set after it', async () => {
   const { write, texts, read } = await certificates();
-  write('/tls/node.pem', testNode.key, testNode.cert, testAuthority);
+  write('/tls/node.pem', testNode.key, testNode.cert, testCa);
   const older = read.refresh();
   texts.set('ssl.keystore.key', testRenewedNode.key);
   texts.set('ssl.keystore.certificate.chain', testRenewedNode.cert);

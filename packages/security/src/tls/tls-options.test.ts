@@ -1,5 +1,5 @@
 import { connect, createServer } from 'node:tls';
-import { testAuthority, testNode } from '@tidelog/core';
+import { testCa, testNode } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { sslTexts } from './ssl-texts.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';
@@ -10,7 +10,7 @@ async function agreed(settings: Readonly<Record<string, string>>): Promise<strin
   await new Promise<void>((done) => void server.listen(0, '127.0.0.1', done));
   const address = server.address();
   const port = typeof address === 'object' ? (address?.port ?? 0) : 0;
-  const client = connect({ port, host: '127.0.0.1', ca: testAuthority });
+  const client = connect({ port, host: '127.0.0.1', ca: testCa });
   try {
     await new Promise((done, fail) => void client.once('secureConnect', done).once('error', fail));
     return `${client.getProtocol()} ${client.getCipher().name}`;
