@@ -35,6 +35,9 @@ importers:
       oxlint-tsgolint:
         specifier: 7.0.2007
         version: 7.0.2007
+      protobufjs:
+        specifier: 8.8.1
+        version: 8.8.1
       tidelog:
         specifier: workspace:*
         version: link:packages/cli

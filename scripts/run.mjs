@@ -24,6 +24,7 @@ const tasks = {
   test: ['scripts/test.ts'],
   check: ['scripts/test.ts', '--fast'],
   build: ['scripts/build.ts'],
+  generate: ['scripts/metadata-codec/main.ts'],
   release: ['scripts/release.ts'],
   format: ['scripts/format.ts'],
   bench: ['bench/src/main.ts'],

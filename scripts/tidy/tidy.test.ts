@@ -107,7 +107,7 @@ function exceptions(): Record<string, number> {
   };
   for (const measure of measures) {
     note(`${measure.path}: columns`, measure.longestLine, budget.lineColumns);
-    if (!isTest(measure.path)) noteSizes(measure, note);
+    if (!isTest(measure.path) && !measure.path.includes('/generated/')) noteSizes(measure, note);
   }
   return found;
 }

@@ -1,10 +1,10 @@
 /**
- * Addresses that brokers tell clients to connect to and that cannot be meant, as far as the addresses themselves show
- * it. Whether one can be reached, only a client knows: `tidelog doctor` tries it from where it runs.
+ * Detects advertised listener addresses that are evidently misconfigured. It inspects only the addresses. Reachability
+ * depends on the client's network, so `tidelog doctor` tests it from the machine where it runs.
  */
 import { isLoopback } from '@tidelog/core';
 
-/** Of one listener, the same for all brokers. */
+/** The address that one broker advertises. All addresses in one check must belong to the same listener. */
 export interface AdvertisedAddress {
   readonly nodeId: number;
   readonly host: string;
@@ -19,25 +19,26 @@ export interface AddressFinding {
 
 export function addressFindings(addresses: readonly AdvertisedAddress[]): AddressFinding[] {
   return addresses.flatMap((one) => {
-    const why = whyNotMeant(one, addresses);
+    const why = describeProblem(one, addresses);
     if (why === undefined) return [];
     const { nodeId, host, port } = one;
-    const told = `Broker ${nodeId} tells clients to connect to ${host.includes(':') ? `[${host}]` : host}:${port}`;
+    const subject = `Broker ${nodeId} advertises ${host.includes(':') ? `[${host}]` : host}:${port}`;
     const setting = `advertised.listeners of broker ${nodeId} (KAFKA_ADVERTISED_LISTENERS in a container)`;
-    const remedy = `Set ${setting} to the host and port under which clients reach it, and start it again.`;
-    return [{ nodeId, problem: `${told}, ${why}.`, remedy }];
+    const remedy = `Set ${setting} to the host and port that clients use to reach the broker, and restart it.`;
+    return [{ nodeId, problem: `${subject}, ${why}.`, remedy }];
   });
 }
 
-/** As the end of a sentence about the address. */
-function whyNotMeant(one: AdvertisedAddress, all: readonly AdvertisedAddress[]): string | undefined {
+/** Returns a clause that describes the problem with the address, or undefined if there is none. */
+function describeProblem(one: AdvertisedAddress, all: readonly AdvertisedAddress[]): string | undefined {
   const { nodeId, host, port } = one;
   const twin = all.find((other) => other.nodeId < nodeId && other.host === host && other.port === port);
-  if (twin !== undefined) return `as broker ${twin.nodeId} does: what is for one of them goes to the other`;
+  if (twin !== undefined)
+    return `the same address as broker ${twin.nodeId}, so requests for one broker reach the other`;
   if (isLoopback(host) && all.some((other) => !isLoopback(other.host))) {
-    return 'where each client finds its own machine, though other brokers are elsewhere';
+    return 'a loopback address that remote clients cannot reach, while other brokers advertise remote addresses';
   }
-  // What Docker calls a container that was given no name.
-  if (/^[0-9a-f]{12}$/.test(host)) return 'the id of a container, which nobody outside of its network knows';
+  // Docker's default host name for a container.
+  if (/^[0-9a-f]{12}$/.test(host)) return 'a container ID that cannot be resolved outside the container network';
   return undefined;
 }

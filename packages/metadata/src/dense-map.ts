@@ -1,5 +1,6 @@
 /**
- * An immutable map from small non-negative integers (partition indexes), in ascending order, in shared chunks of 32.
+ * An immutable map whose keys are small non-negative integers, such as partition indexes. It iterates in ascending key
+ * order. Values are stored in chunks of 32, which versions of the map share.
  *
  *   chunks  [ 0..31 ][ 32..63 ][ 64..95 ]      a change copies one chunk and the list of chunks
  */
@@ -10,7 +11,9 @@ type Chunk<V> = readonly (V | undefined)[];
 const bits = 5;
 const mask = (1 << bits) - 1;
 export class DenseMap<V> implements ReadonlyMap<number, V> {
-  /** Keys are below this: above any partition count that can work, so that a greater one is a broken record. */
+  /**
+   * The exclusive upper bound for keys. It exceeds any practical partition count, so a larger key means a bad record.
+   */
   static readonly maxKey = 1 << 22;
   static readonly #empty = new DenseMap<never>([], 0);
 
@@ -46,13 +49,13 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
     return this.with([[key, undefined]]);
   }
 
-  /** All changes at once; undefined deletes. */
+  /** Returns a new map with all the changes applied. An undefined value deletes its key. */
   with(changes: Iterable<readonly [number, V | undefined]>): DenseMap<V> {
     const chunks = this.#chunks.slice();
     const copied = new Map<number, (V | undefined)[]>();
     let size = this.size;
     for (const [key, value] of changes) {
-      assert(Number.isInteger(key) && key >= 0 && key < DenseMap.maxKey, () => `key ${key} of a dense map`);
+      assert(Number.isInteger(key) && key >= 0 && key < DenseMap.maxKey, () => `invalid DenseMap key ${key}`);
       const at = key >> bits;
       let chunk = copied.get(at);
       if (chunk === undefined) {

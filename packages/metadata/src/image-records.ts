@@ -1,6 +1,4 @@
-/**
- * An image as the records that make it: what a snapshot holds. Replayed on an empty image they give the same image.
- */
+/** Converts an image to the records of a snapshot. Replaying them on an empty image reproduces the image. */
 import type { ClusterImage } from './image/cluster-image.ts';
 import { resourceOfKey } from './image/configs-image.ts';
 import { metadataVersionFeature, type MetadataImage } from './image/metadata-image.ts';
@@ -9,7 +7,7 @@ import { MetadataDelta } from './delta/metadata-delta.ts';
 import type { MetadataRecord } from './metadata-record.ts';
 import { encodeRecord } from './record-codec.ts';
 
-/** The feature levels come first (metadata.version before all), a topic before its partitions. */
+/** Yields the feature levels first, starting with metadata.version, and each topic before its partitions. */
 export function* imageToRecords(image: MetadataImage): Generator<MetadataRecord> {
   yield* featureRecords(image);
   yield* clusterRecords(image.cluster);
@@ -29,12 +27,12 @@ export function* imageToRecords(image: MetadataImage): Generator<MetadataRecord>
   for (const token of image.delegationTokens.values()) yield { type: 'delegationToken', ...token };
 }
 
-/** The values of a snapshot's records, made as they are asked for. */
+/** Lazily yields the encoded records of a snapshot of the image. */
 export function* snapshotValues(image: MetadataImage): Generator<Buffer> {
   for (const record of imageToRecords(image)) yield encodeRecord(record);
 }
 
-/** The delta that leads from nothing to an image, for a publisher that has seen nothing yet. */
+/** Returns the delta from the empty image to `image`, for the first update of a publisher. */
 export function deltaFromEmpty(image: MetadataImage): MetadataDelta {
   const delta = new MetadataDelta();
   for (const record of imageToRecords(image)) delta.replay(record);

@@ -30,7 +30,7 @@ function batch(baseOffset: number, ...records: (MetadataRecord | Buffer)[]): Com
   };
 }
 
-/** Writes what it is told as lines: `name@offset +created -deleted`. */
+/** Returns a publisher that records each update as a line: `name@offset +created -deleted`. */
 function recorder(name: string, lines: string[]): MetadataPublisher {
   return {
     name,
@@ -51,7 +51,7 @@ function loaderWith(options: Partial<MetadataLoaderOptions> = {}): { loader: Met
   return { loader, lines };
 }
 
-test('publishers are told in order, batch by batch, and a late one is told everything', () => {
+test('publishers receive each batch in order, and a publisher added later receives the full image', () => {
   const { loader, lines } = loaderWith();
   loader.addPublisher(recorder('b', lines));
   loader.onCommitted(batch(0, topic(0)));
@@ -62,7 +62,7 @@ test('publishers are told in order, batch by batch, and a late one is told every
   expect([loader.lastLoadedOffset, loader.lastLoadedEpoch, loader.lastLoadedTimestamp]).toEqual([3, 5, 1003]);
 });
 
-test('the time of the last batch before the newest epoch is kept', () => {
+test('the loader keeps the timestamp of the last batch of the previous epoch', () => {
   const { loader } = loaderWith();
   loader.onCommitted(batch(0));
   expect(loader.earlierTimestamp).toBe(-1);
@@ -71,7 +71,7 @@ test('the time of the last batch before the newest epoch is kept', () => {
   expect([loader.lastLoadedTimestamp, loader.earlierTimestamp]).toEqual([1002, 1000]);
 });
 
-test('nothing is published before the log is read up to the high watermark', () => {
+test('the loader publishes nothing until it has reached the high watermark', () => {
   const log: { highWatermark: number | undefined } = { highWatermark: undefined };
   const { loader, lines } = loaderWith({ highWatermark: () => log.highWatermark });
   loader.onCommitted(batch(0, topic(0)));
@@ -82,19 +82,19 @@ test('nothing is published before the log is read up to the high watermark', () 
   expect([lines, loader.caughtUp]).toEqual([['a@2 +t0 +t1 +t2'], true]);
 });
 
-test('what led to each image is told with its time, also from before anything is published', () => {
-  const told: string[] = [];
+test('onChange receives every delta with its timestamp, even before publishing starts', () => {
+  const changes: string[] = [];
   const onChange: MetadataLoaderOptions['onChange'] = ({ image, delta, time }) => {
     const names = [...delta.changes.topics.changed.values()].map(({ name }) => name);
-    told.push(`${names.join()}@${image.offset} ${time}`);
+    changes.push(`${names.join()}@${image.offset} ${time}`);
   };
   const { loader, lines } = loaderWith({ onChange, highWatermark: () => 2 });
   loader.onCommitted(batch(0, topic(0)));
   loader.onCommitted(batch(1, topic(1)));
-  expect([told, lines]).toEqual([['t0@0 1000', 't1@1 1001'], ['a@1 +t0 +t1']]);
+  expect([changes, lines]).toEqual([['t0@0 1000', 't1@1 1001'], ['a@1 +t0 +t1']]);
 });
 
-test('a batch of thousands of records is replayed in steps, and published whole with the last one', () => {
+test('a large batch is replayed in steps and published atomically after the last step', () => {
   const { loader, lines } = loaderWith();
   const partitions = Array.from({ length: 1000 }, (_, n): MetadataRecord => {
     return newPartition({ topicId: ids[0] ?? '', partitionId: n, replicas: [1] });
@@ -108,7 +108,7 @@ test('a batch of thousands of records is replayed in steps, and published whole 
   expect(loader.image.topics.get('t0')?.partitions.size).toBe(1000);
 });
 
-test('a transaction is visible at its end, over any number of batches', () => {
+test('a metadata transaction that spans batches is published when it ends', () => {
   const { loader, lines } = loaderWith();
   loader.onCommitted(batch(0, topic(0), begin, topic(1)));
   loader.onCommitted(batch(3, topic(2)));
@@ -117,14 +117,14 @@ test('a transaction is visible at its end, over any number of batches', () => {
   expect(lines).toEqual(['a@0 +t0', 'a@4 +t1 +t2']);
 });
 
-test('an aborted transaction never was', () => {
+test('the records of an aborted metadata transaction are discarded', () => {
   const { loader, lines } = loaderWith();
   loader.onCommitted(batch(0, begin, topic(0)));
   loader.onCommitted(batch(2, abort, topic(1)));
   expect(lines).toEqual(['a@3 +t1']);
 });
 
-test('a snapshot replaces what was there, and publishers are told the difference', () => {
+test('a snapshot replaces the image, and publishers receive the difference', () => {
   const source = loaderWith().loader;
   source.onCommitted(batch(0, topic(1), topic(2)));
   const { loader, lines } = loaderWith();
@@ -134,7 +134,7 @@ test('a snapshot replaces what was there, and publishers are told the difference
   expect([loader.image.epoch, loader.image.topics.size]).toEqual([9, 2]);
 });
 
-test('a record that does not fit is logged, counted and left out; the rest of its batch counts', () => {
+test('an invalid record is logged, counted and skipped, and the rest of its batch is applied', () => {
   const errors: string[] = [];
   const logger: Logger = { ...silentLogger, error: (fields) => errors.push(String(fields['error'])) };
   const { loader, lines } = loaderWith({ logger });
@@ -144,7 +144,7 @@ test('a record that does not fit is logged, counted and left out; the rest of it
   expect(errors.map((error) => error.split(':')[0])).toEqual(['ReplayError', 'MetadataRecordError']);
 });
 
-test('a record that needs a newer build halts the loader at the batch before', () => {
+test('a record that requires a newer version halts the loader after the previous batch', () => {
   const required: string[] = [];
   const { loader, lines } = loaderWith({ onUpgradeRequired: (error) => required.push(error.message) });
   loader.onCommitted(batch(0, topic(0)));
@@ -154,7 +154,7 @@ test('a record that needs a newer build halts the loader at the batch before', (
   expect(required).toEqual([expect.stringMatching(/metadata.version 1000 .*Upgrade Tidelog/)]);
 });
 
-test('a publisher that throws is counted and does not keep the others from being told', () => {
+test('an exception in one publisher is counted and does not affect the other publishers', () => {
   const loader = new MetadataLoader({ logger: silentLogger });
   const lines: string[] = [];
   const bad: MetadataPublisher = {
@@ -170,7 +170,7 @@ test('a publisher that throws is counted and does not keep the others from being
   expect([lines, loader.publishErrors]).toEqual([['good@0 +t0', 'good@1 +t1'], 2]);
 });
 
-test('a snapshot that is due is written of the last complete image, not of an open transaction', () => {
+test('a snapshot contains the last complete image and excludes an open transaction', () => {
   const written: string[] = [];
   const { loader } = loaderWith({
     writeSnapshot: (image) => written.push([image.offset, ...image.topics.byName.keys()].join(' ')),
@@ -181,7 +181,7 @@ test('a snapshot that is due is written of the last complete image, not of an op
   expect(written).toEqual(['0 t0']);
 });
 
-test('a snapshot that is due before anything is read is answered, or raft would never ask again', () => {
+test('the loader responds to a snapshot request even before it has read any record', () => {
   const offsets: number[] = [];
   const { loader } = loaderWith({ writeSnapshot: (image) => offsets.push(image.offset) });
   loader.onSnapshotDue();

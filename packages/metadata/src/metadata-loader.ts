@@ -1,12 +1,12 @@
 /**
- * Turns the committed metadata log into images and hands them to publishers. It is a listener of raft in shape (raft is
- * not imported here); a batch is one atomic unit, and what stands between the records of a metadata transaction is
- * published at its end or never (KIP-868).
+ * Builds images from the committed metadata log and passes them to publishers. It has the shape of a Raft listener but
+ * does not import the raft package. Each batch is applied atomically, and a metadata transaction is published only when
+ * it ends (KIP-868).
  *
- *   catching up ── read up to the high watermark ──> publishing ── a record needs a newer build ──> halted
+ *   catching up ── high watermark reached ──> publishing ── a record requires a newer version ──> halted
  *
- * A record that cannot be read or replayed is logged, counted and left out; a record that says that it must not be left
- * out halts the loader.
+ * A record that cannot be decoded or replayed is logged, counted and skipped. A record that requires a newer
+ * metadata.version halts the loader.
  */
 import { firstStepOf, type Logger, type Steps } from '@tidelog/core';
 import { MetadataDelta } from './delta/metadata-delta.ts';
@@ -15,17 +15,17 @@ import { emptyMetadataImage, type MetadataImage } from './image/metadata-image.t
 import type { MetadataPublisher } from './metadata-publisher.ts';
 import { decodeRecord, MetadataRecordError } from './record-codec.ts';
 
-/** A committed batch of the metadata log: one atomic unit. Control batches come without records. */
+/** A committed batch of the metadata log, which is applied atomically. A control batch has no records. */
 export interface CommittedMetadata {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly epoch: number;
-  /** Milliseconds since 1970, by the leader's clock. */
+  /** The append time on the leader's clock, in milliseconds since the epoch. */
   readonly appendTimestamp: number;
   readonly records: readonly { readonly offset: number; readonly value: Buffer }[];
 }
 
-/** A snapshot as raft hands it over: every record below `offset`; `epoch` is that of the last one. */
+/** A Raft snapshot. It covers all records below `offset`, and `epoch` is the epoch of the last of them. */
 export interface SnapshotSource {
   readonly offset: number;
   readonly epoch: number;
@@ -35,28 +35,28 @@ export interface SnapshotSource {
 
 export interface MetadataChange {
   readonly image: MetadataImage;
-  /** From the image before. */
+  /** The delta from the previous image. */
   readonly delta: MetadataDelta;
-  /** When it was appended, by the clock of the controller that led. */
+  /** The append time of the batch on the active controller's clock, in milliseconds since the epoch. */
   readonly time: number;
 }
 
 export interface MetadataLoaderOptions {
   readonly logger: Logger;
-  /** The end of what is committed (exclusive), if known. The first publication waits until the log is read up to it. */
+  /** Returns the high watermark, or undefined if it is unknown. Publishing starts when the loader reaches it. */
   readonly highWatermark?: () => number | undefined;
-  /** The log holds a record that this build must not leave out. The loader has stopped; the process should too. */
+  /** Called when the loader halts at a record that requires a newer version. The process should then exit. */
   readonly onUpgradeRequired?: (error: MetadataRecordError) => void;
   /**
-   * Each image of a batch, with what led to it and when, also of those from before the start: publishers begin at the
-   * end of what is committed. Must not throw.
+   * Called with the image, delta and time of every batch. Unlike publishers, it also receives the batches that are
+   * replayed while the loader catches up. It must not throw.
    */
   readonly onChange?: (change: MetadataChange) => void;
-  /** Raft asks for a snapshot: write this image, as of (excluding) offset `image.offset + 1`. */
+  /** Called when Raft requests a snapshot. The snapshot's exclusive end offset is `image.offset + 1`. */
   readonly writeSnapshot?: (image: MetadataImage) => void;
 }
 
-/** So many records are replayed before the loop may be given back. */
+/** The number of records to replay before the loader may yield to the event loop. */
 const recordsPerStep = 256;
 
 interface Position {
@@ -68,12 +68,12 @@ interface Position {
 export class MetadataLoader {
   readonly #options: MetadataLoaderOptions;
   readonly #publishers: MetadataPublisher[] = [];
-  /** As of the last complete batch outside a transaction. */
+  /** The image after the last complete batch that is not part of an open transaction. */
   #image: MetadataImage = emptyMetadataImage;
-  /** What was replayed over #image since: nothing, or the records of the batch or transaction under way. */
+  /** The records of the current batch or open transaction, replayed on top of #image. */
   #delta = new MetadataDelta();
   #inTransaction = false;
-  /** Where the batch under way begins. */
+  /** The base offset of the current batch. */
   #batchStart = 0;
   #loaded: Position = { offset: -1, epoch: -1, timestamp: -1 };
   #earlierTimestamp = -1;
@@ -86,17 +86,17 @@ export class MetadataLoader {
     this.#options = options;
   }
 
-  /** The newest complete image. Publishers have seen it once the loader has caught up. */
+  /** The latest complete image. Once the loader has caught up, all publishers have received it. */
   get image(): MetadataImage {
     return this.#image;
   }
 
-  /** Whether the log was read up to the high watermark once, so that publishers are told. */
+  /** True once the loader has reached the high watermark and started publishing. */
   get caughtUp(): boolean {
     return this.#publishing;
   }
 
-  /** The last offset that was read, also of a transaction that is not complete; -1 before any. */
+  /** The last offset that was read, including the records of an open transaction. -1 if none was read. */
   get lastLoadedOffset(): number {
     return this.#loaded.offset;
   }
@@ -110,28 +110,28 @@ export class MetadataLoader {
     return this.#loaded.timestamp;
   }
 
-  /** That of the last batch of an earlier epoch; -1: none was read. */
+  /** The append time of the last batch before the latest epoch, or -1 if no such batch was read. */
   get earlierTimestamp(): number {
     return this.#earlierTimestamp;
   }
 
-  /** Records that could not be read or replayed, since the start. */
+  /** The number of records that could not be decoded or replayed since startup. */
   get replayErrors(): number {
     return this.#replayErrors;
   }
 
-  /** Publishers that threw, since the start. */
+  /** The number of exceptions that publishers have thrown since startup. */
   get publishErrors(): number {
     return this.#publishErrors;
   }
 
-  /** A publisher that comes late is told everything at once, before this returns. */
+  /** Adds a publisher. If publishing has started, it receives the full image before this method returns. */
   addPublisher(publisher: MetadataPublisher): void {
     this.#publishers.push(publisher);
-    if (this.#publishing) this.#tell(publisher, this.#image, deltaFromEmpty(this.#image));
+    if (this.#publishing) this.#publishTo(publisher, this.#image, deltaFromEmpty(this.#image));
   }
 
-  /** What is left of a large batch comes back as steps, to be taken before anything else is told. */
+  /** Replays a batch. For a large batch it returns the remaining steps, which the caller must finish first. */
   onCommitted(batch: CommittedMetadata): Steps | undefined {
     return this.#halted === undefined ? firstStepOf(this.#replay(batch)) : undefined;
   }
@@ -148,13 +148,13 @@ export class MetadataLoader {
     if (!this.#inTransaction) this.#completed(batch.lastOffset, batch.epoch);
   }
 
-  /** The snapshot replaces everything; publishers are told what is different. */
+  /** Replaces the image with a snapshot. Publishers receive the difference. */
   onSnapshot(snapshot: SnapshotSource): void {
     if (this.#halted !== undefined) return;
     const offset = snapshot.offset - 1;
     this.#batchStart = offset;
     this.#inTransaction = false;
-    this.#delta = new MetadataDelta(this.#image, { ofSnapshot: true });
+    this.#delta = new MetadataDelta(this.#image, { isSnapshot: true });
     for (const value of snapshot.records()) {
       this.#onRecord(value, { offset, epoch: snapshot.epoch });
       if (this.#halted !== undefined) return;
@@ -169,12 +169,12 @@ export class MetadataLoader {
     this.#loaded = position;
   }
 
-  /** A new leader may have settled the high watermark below what is read already. */
+  /** Rechecks whether the loader has caught up, because a new leader may have established the high watermark. */
   onLeaderChange(): void {
     if (this.#halted === undefined && !this.#publishing && this.#loaded.offset >= 0) this.#startPublishing();
   }
 
-  /** Also of the empty image: raft writes nothing then, but it asks again only when it has been answered. */
+  /** Requests a snapshot even of the empty image, because Raft sends no further request until it gets a response. */
   onSnapshotDue(): void {
     if (this.#halted === undefined) this.#options.writeSnapshot?.(this.#image);
   }
@@ -196,16 +196,19 @@ export class MetadataLoader {
     } catch (error) {
       if (error instanceof MetadataRecordError && error.code === 'upgradeRequired') return this.#halt(error, at.offset);
       this.#replayErrors++;
-      this.#options.logger.error({ error, offset: at.offset, epoch: at.epoch }, 'a metadata record was left out');
+      this.#options.logger.error(
+        { error, offset: at.offset, epoch: at.epoch },
+        'skipped a metadata record that could not be decoded or replayed',
+      );
     }
   }
 
-  /** What stands before the transaction in the same batch is complete without it. */
+  /** Begins a transaction. Earlier records of the same batch are not part of it and are applied first. */
   #begin(at: { readonly offset: number; readonly epoch: number }): void {
     if (this.#inTransaction) {
       this.#options.logger.error(
         { offset: at.offset },
-        'a metadata transaction began inside another one, which is lost',
+        'a metadata transaction began while another was open; discarding the open transaction',
       );
       this.#replayErrors++;
       this.#delta = new MetadataDelta(this.#image);
@@ -225,19 +228,19 @@ export class MetadataLoader {
     this.#halted = error;
     this.#options.logger.error(
       { error, offset },
-      'the metadata log needs a newer build of Tidelog; nothing more is read',
+      'the metadata log requires a newer version of Tidelog; stopped loading metadata',
     );
     this.#options.onUpgradeRequired?.(error);
   }
 
-  /** The open delta is whole: it makes the next image. */
+  /** Applies the pending delta and publishes the resulting image. */
   #completed(offset: number, epoch: number): void {
     const delta = this.#delta;
     this.#image = delta.apply({ offset, epoch });
     this.#delta = new MetadataDelta(this.#image);
-    if (!delta.ofSnapshot) this.#options.onChange?.({ image: this.#image, delta, time: this.#loaded.timestamp });
+    if (!delta.isSnapshot) this.#options.onChange?.({ image: this.#image, delta, time: this.#loaded.timestamp });
     if (!this.#publishing) return this.#startPublishing();
-    this.#tellAll(delta);
+    this.#publishToAll(delta);
   }
 
   #startPublishing(): void {
@@ -249,22 +252,22 @@ export class MetadataLoader {
     this.#publishing = true;
     if (this.#publishers.length === 0) return;
     const delta = deltaFromEmpty(this.#image);
-    this.#tellAll(delta);
+    this.#publishToAll(delta);
   }
 
-  #tellAll(delta: MetadataDelta): void {
-    // A copy: one that is added meanwhile is told at once.
+  #publishToAll(delta: MetadataDelta): void {
+    // Iterate over a copy, because a publisher added during the loop already receives the full image.
     const publishers = this.#publishers.slice();
-    for (const publisher of publishers) this.#tell(publisher, this.#image, delta);
+    for (const publisher of publishers) this.#publishTo(publisher, this.#image, delta);
   }
 
-  #tell(publisher: MetadataPublisher, image: MetadataImage, delta: MetadataDelta): void {
+  #publishTo(publisher: MetadataPublisher, image: MetadataImage, delta: MetadataDelta): void {
     try {
       publisher.onMetadata(image, delta);
     } catch (error) {
       this.#publishErrors++;
       const where = { error, publisher: publisher.name, offset: image.offset };
-      this.#options.logger.error(where, 'a publisher of metadata failed');
+      this.#options.logger.error(where, 'a metadata publisher threw an exception');
     }
   }
 }

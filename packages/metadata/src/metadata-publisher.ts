@@ -1,15 +1,13 @@
-/**
- * What follows the metadata: replicas, coordinators, quotas, ACLs, the HTTP views.
- */
+/** A component that receives metadata updates, such as the replicas, coordinators, quotas, ACLs or HTTP views. */
 import type { MetadataDelta } from './delta/metadata-delta.ts';
 import type { MetadataImage } from './image/metadata-image.ts';
 
 export interface MetadataPublisher {
   readonly name: string;
   /**
-   * The metadata moved to `image` by `delta` (whose `image` is the one before). Called in the order in which publishers
-   * were added, never concurrently; the first call of a publisher has a delta from the empty image. Must not throw;
-   * if it does, the error is logged and counted and the others go on.
+   * Called with each new image and the delta that produced it. `delta.image` is the previous image; in the first call
+   * it is the empty image. Publishers are called in the order in which they were added, never concurrently. This method
+   * must not throw. If it does, the loader logs and counts the error and continues with the next publisher.
    */
   onMetadata(image: MetadataImage, delta: MetadataDelta): void;
 }

@@ -1,24 +1,24 @@
-/** The record that a partition begins with. */
+/** The fields that the caller of `newPartition` must provide. */
 import { LeaderRecoveryState, type PartitionRecord } from './metadata-record.ts';
 
-type Place = Pick<PartitionRecord, 'topicId' | 'partitionId' | 'replicas'>;
+type RequiredFields = Pick<PartitionRecord, 'topicId' | 'partitionId' | 'replicas'>;
 
 const none: readonly never[] = [];
 
-/** Unless something else is said all replicas are in sync, and the first of them leads. */
-export function newPartition(place: Place & Partial<PartitionRecord>): PartitionRecord {
+/** Returns the record for a new partition. By default all replicas are in the ISR and the first one is the leader. */
+export function newPartition(fields: RequiredFields & Partial<PartitionRecord>): PartitionRecord {
   return {
     type: 'partition',
     directories: none,
-    isr: place.replicas,
+    isr: fields.replicas,
     eligibleLeaderReplicas: none,
     lastKnownElr: none,
     addingReplicas: none,
     removingReplicas: none,
-    leader: place.replicas[0] ?? -1,
+    leader: fields.replicas[0] ?? -1,
     leaderEpoch: 0,
     partitionEpoch: 0,
     leaderRecoveryState: LeaderRecoveryState.RECOVERED,
-    ...place,
+    ...fields,
   };
 }

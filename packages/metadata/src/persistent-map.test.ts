@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { DenseMap } from './dense-map.ts';
 import { PersistentMap } from './persistent-map.ts';
 
-test('a persistent map does what a Map does, and older versions stay as they were', () => {
+test('PersistentMap behaves like Map and leaves older versions unchanged', () => {
   const random = new SeededRandom(7);
   let map = PersistentMap.empty<string, number>();
   const model = new Map<string, number>();
@@ -26,7 +26,7 @@ test('a persistent map does what a Map does, and older versions stay as they wer
   }
 });
 
-test('keys whose hashes are equal are told apart', () => {
+test('PersistentMap distinguishes keys with equal hashes', () => {
   const [a, b] = ['key-901258', 'key-1540052'];
   expect(hashOf(a)).toBe(hashOf(b));
   let map = PersistentMap.from<string, number>([
@@ -40,14 +40,14 @@ test('keys whose hashes are equal are told apart', () => {
   expect([...map.delete(a).delete('other')]).toEqual([]);
 });
 
-/** The map's own hash, which it keeps to itself. */
+/** A copy of the map's private hash function. */
 function hashOf(key: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
   return hash ^ (hash >>> 15);
 }
 
-test('iteration order does not depend on the order of insertion, and small numbers are in order', () => {
+test('iteration order is independent of insertion order, and ascending for small integer keys', () => {
   const keys = Array.from({ length: 500 }, (_, i) => `t-${i}`);
   const forward = PersistentMap.from(keys.map((key) => [key, 1]));
   const backward = PersistentMap.from(keys.toReversed().map((key) => [key, 1]));
@@ -55,13 +55,13 @@ test('iteration order does not depend on the order of insertion, and small numbe
   expect([...PersistentMap.from([9, 3, 0, 31, 12].map((n) => [n, 'x'])).keys()]).toEqual([0, 3, 9, 12, 31]);
 });
 
-test('a change that changes nothing gives the same map', () => {
+test('a no-op change returns the same map', () => {
   const map = PersistentMap.from<string, number>([['a', 1]]);
   expect(map.set('a', 1)).toBe(map);
   expect(map.delete('b')).toBe(map);
 });
 
-test('a dense map is in order of its keys, whatever the order of insertion', () => {
+test('DenseMap iterates in key order regardless of insertion order', () => {
   const random = new SeededRandom(3);
   let map = DenseMap.empty<string>();
   const model = new Map<number, string>();

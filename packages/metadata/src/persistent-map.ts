@@ -1,11 +1,11 @@
 /**
- * An immutable map that shares structure with the maps it was made from: a hash trie, 32 ways per level.
+ * An immutable map with structural sharing, implemented as a hash array mapped trie with 32 branches per level.
  *
  *   Branch(bitmap) ── Leaf(key, value)
  *                 └── Branch ── Leaf ...          Collision: leaves whose 32-bit hashes are equal
  *
- * Lookup walks one node per five bits of hash (three for ten thousand keys); a change copies just that path. Iteration
- * order is that of the hashes: the same for the same keys whatever their history, and ascending for numbers below 32.
+ * A lookup visits one node per five bits of the hash, about three for 10,000 keys. A change copies only that path.
+ * Iteration follows hash order, so it is independent of insertion order, and ascending for numeric keys below 32.
  */
 
 interface Leaf<K, V> {
@@ -38,7 +38,7 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
   }
 
   static empty<K extends string | number, V>(): PersistentMap<K, V> {
-    // An empty map holds neither keys nor values, so it is one of any type.
+    // The empty map has no keys or values, so one instance serves all types.
     return PersistentMap.#empty;
   }
 
@@ -62,7 +62,7 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
     return this.with([[key, undefined]]);
   }
 
-  /** All changes at once; undefined deletes. */
+  /** Returns a new map with all the changes applied. An undefined value deletes its key. */
   with(changes: Iterable<readonly [K, V | undefined]>): PersistentMap<K, V> {
     let root = this.#root;
     let size = this.size;
@@ -103,7 +103,10 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
   }
 }
 
-/** FNV-1a, its bits stirred once more since the trie reads the low ones first; small numbers are their own hash. */
+/**
+ * Returns the FNV-1a hash of a string, mixed once more because the trie uses the low bits first. A number is its own
+ * hash.
+ */
 function hashOf(key: string | number): number {
   if (typeof key === 'number') return key | 0;
   let hash = 0x811c9dc5;
@@ -135,7 +138,7 @@ function find<K extends string | number, V>(root: TrieNode<K, V> | undefined, ke
   return undefined;
 }
 
-/** The node with the leaf in it, in the place of a leaf with the same key if there is one. */
+/** Returns a copy of the node that contains the leaf, replacing any leaf with the same key. */
 function insert<K, V>(node: TrieNode<K, V>, leaf: Leaf<K, V>, shift: number): TrieNode<K, V> {
   if ('bitmap' in node) {
     const bit = bitOf(leaf.hash, shift);
@@ -151,11 +154,11 @@ function insert<K, V>(node: TrieNode<K, V>, leaf: Leaf<K, V>, shift: number): Tr
     const others = 'leaves' in node ? node.leaves.filter((other) => other.key !== leaf.key) : [node];
     return { hash: leaf.hash, leaves: [...others, leaf] };
   }
-  // Push the node one level down, and try again there.
+  // Push the node down one level and insert there.
   return insert({ bitmap: bitOf(node.hash, shift), children: [node] }, leaf, shift);
 }
 
-/** The node without the leaf, which is known to be in it. A branch left with one leaf becomes that leaf. */
+/** Returns a copy of the node without the leaf, which must be present. A branch with one remaining leaf collapses. */
 function remove<K, V>(node: TrieNode<K, V> | undefined, leaf: Leaf<K, V>, shift: number): TrieNode<K, V> | undefined {
   if (node === undefined || 'key' in node) return undefined;
   if ('leaves' in node) {

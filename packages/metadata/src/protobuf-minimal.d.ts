@@ -1,5 +1,5 @@
-// The one-file build of protobufjs/minimal: the same values, loaded in a third of the time (one module, no optional
-// `long`, so that 64-bit readers give numbers).
+// Types for the single-file build of protobufjs/minimal. It loads in a third of the time, and it omits the optional
+// `long` package, so 64-bit integers decode as numbers.
 declare module 'protobufjs/dist/minimal/protobuf.min.js' {
   import type { Reader, Writer } from 'protobufjs';
   export type { Reader, Writer };

@@ -1,21 +1,26 @@
 /**
- * Metadata records to and from the protobuf bytes of metadata.proto. A record's value in the log is one envelope:
+ * Encodes and decodes the values of the metadata log with the codec generated from metadata.proto. Each value is one
+ * envelope:
  *
  *   MetadataRecord { 1: required_level   10 + Kafka's record type: the record }
  *
- * A reader that is older than `required_level` rejects the record: going on without it would diverge. A record or field
- * that it does not know and that does not require it is kept as bytes, so that decoding and encoding loses nothing.
+ * A node that does not support `required_level` rejects the record, because skipping it would make its metadata diverge.
+ * Other unknown records and fields are preserved as bytes, so decoding and re-encoding a record loses nothing.
  */
 import minimal, { type Writer } from 'protobufjs/dist/minimal/protobuf.min.js';
-import type { AnyMetadataRecord, MetadataRecord, UnknownRecord } from './metadata-record.ts';
-import { firstRecordField, recordSchemas, schemaByField } from './record-schema.ts';
+import { converters, decodeEnvelope, encodeEnvelope } from './generated/codec.ts';
+import type { AnyMetadataRecord, UnknownRecord } from './metadata-record.ts';
+import { copyBytes, emptyBytes, type Envelope } from './wire-values.ts';
 
-/** The newest metadata.version whose records this build understands (4.3-IV0). */
+/** The highest metadata.version that this version of Tidelog supports (4.3-IV0). */
 export const supportedMetadataLevel = 30;
 
-const requiredLevelTag = (1 << 3) | 0;
+/** The lowest envelope field number that holds a record. */
+const firstRecordField = 10;
+/** The protobuf wire type of an embedded message. */
+const lengthDelimited = 2;
 
-/** A value of the metadata log that cannot be read: broken bytes, or a record that needs a newer build. */
+/** A value of the metadata log cannot be decoded: it is corrupt, or it requires a newer version of Tidelog. */
 export class MetadataRecordError extends Error {
   override readonly name = 'MetadataRecordError';
   readonly code: 'corrupt' | 'upgradeRequired';
@@ -26,97 +31,85 @@ export class MetadataRecordError extends Error {
   }
 }
 
-const noBytes = new Uint8Array(0);
-/** For all records, one after the other; what is finished is a copy. */
+/** Reused for every record. This is safe because `finish()` returns a copy. */
 let idleWriter: Writer | undefined;
 
 export function encodeRecord(record: AnyMetadataRecord): Buffer {
-  // One that failed half-way is not used again.
+  const envelope = toEnvelope(record);
+  // If encoding throws, the partly filled writer is dropped.
   const writer = idleWriter ?? minimal.Writer.create();
   idleWriter = undefined;
-  const bytes = writeRecord(writer, record).finish();
+  const bytes = encodeEnvelope(envelope, writer).finish();
   idleWriter = writer.reset();
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
 }
 
-function writeRecord(writer: Writer, record: AnyMetadataRecord): Writer {
-  if (record.requiredLevel !== undefined) writer.uint32(requiredLevelTag).uint32(record.requiredLevel);
-  if (record.type === 'unknown') {
-    if (record.fieldNumber > 0) writer.uint32((record.fieldNumber << 3) | 2).bytes(record.bytes);
-  } else {
-    const schema = recordSchemas[record.type];
-    writer.uint32((schema.fieldNumber << 3) | 2).fork();
-    schema.message.write(writer, record);
-    writer.ldelim();
+function toEnvelope(record: AnyMetadataRecord): Envelope {
+  const { requiredLevel, unknownEnvelopeFields } = record;
+  const envelope: Envelope = { requiredLevel, $unknowns: unknownEnvelopeFields && [unknownEnvelopeFields] };
+  if (record.type !== 'unknown') {
+    envelope[record.type] = converters[record.type].toWire(record);
+  } else if (record.fieldNumber > 0) {
+    const tag = (record.fieldNumber << 3) | lengthDelimited;
+    const field = minimal.Writer.create().uint32(tag).bytes(record.bytes).finish();
+    envelope.$unknowns = [field, ...(envelope.$unknowns ?? [])];
   }
-  if (record.unknownEnvelopeFields !== undefined) writer.raw(record.unknownEnvelopeFields);
-  return writer;
+  return envelope;
 }
 
 /**
- * Throws MetadataRecordError: `upgradeRequired` where the record requires a level above `supportedLevel`, `corrupt`
- * where the bytes are not an envelope.
+ * Decodes one value of the metadata log.
+ *
+ * @throws {MetadataRecordError} `upgradeRequired` if the record requires a metadata.version above `supportedLevel`, or
+ *   `corrupt` if the bytes are not a valid envelope.
  */
 export function decodeRecord(bytes: Buffer, supportedLevel: number = supportedMetadataLevel): AnyMetadataRecord {
-  const envelope = cutEnvelope(bytes);
-  const { requiredLevel, fieldNumber, body, unknown } = envelope;
-  if (requiredLevel !== undefined && requiredLevel > supportedLevel) {
-    throw new MetadataRecordError(
-      'upgradeRequired',
-      `the metadata log has a record (field ${fieldNumber}) that readers must understand from metadata.version ` +
-        `${requiredLevel} on; this node supports ${supportedLevel}. Upgrade Tidelog on this node.`,
-    );
-  }
-  const extras = {
-    ...(requiredLevel === undefined ? {} : { requiredLevel }),
-    ...(unknown.length === 0 ? {} : { unknownEnvelopeFields: Buffer.concat(unknown) }),
-  };
-  const schema = schemaByField.get(fieldNumber);
-  if (schema === undefined) {
-    return { type: 'unknown', fieldNumber, bytes: Buffer.from(body), ...extras } satisfies UnknownRecord;
-  }
-  const seed = { type: schema.type, ...extras } as Partial<MetadataRecord>;
-  return guarded(`the ${schema.type} record`, () => {
-    const reader = minimal.Reader.create(body);
-    return schema.message.read(reader, reader.len, seed);
-  });
-}
-
-interface Envelope {
-  requiredLevel: number | undefined;
-  fieldNumber: number;
-  body: Uint8Array;
-  readonly unknown: Uint8Array[];
-}
-
-function cutEnvelope(bytes: Buffer): Envelope {
-  return guarded('the envelope', () => {
-    const reader = minimal.Reader.create(bytes);
-    const out: Envelope = { requiredLevel: undefined, fieldNumber: 0, body: noBytes, unknown: [] };
-    while (reader.pos < reader.len) {
-      const start = reader.pos;
-      const tag = reader.uint32();
-      if (tag === requiredLevelTag) {
-        out.requiredLevel = reader.uint32();
-      } else if (tag >>> 3 >= firstRecordField && (tag & 7) === 2) {
-        if (out.fieldNumber > 0) throw new RangeError(`fields ${out.fieldNumber} and ${tag >>> 3} in one envelope`);
-        out.fieldNumber = tag >>> 3;
-        out.body = reader.bytes();
-      } else {
-        reader.skipType(tag & 7, 0, tag >>> 3);
-        out.unknown.push(bytes.subarray(start, reader.pos));
-      }
-    }
-    return out;
-  });
-}
-
-/** protobufjs throws plain errors at broken bytes; ours say what was being read. */
-function guarded<T>(what: string, read: () => T): T {
   try {
-    return read();
+    const reader = minimal.Reader.create(bytes);
+    reader.discardUnknown = false;
+    const envelope = decodeEnvelope(reader);
+    // Check the level before converting: a newer record may contain values that this version considers invalid.
+    checkLevel(envelope, supportedLevel);
+    return fromEnvelope(envelope);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new MetadataRecordError('corrupt', `${what} of a metadata record is broken: ${why}`, { cause: error });
+    if (error instanceof MetadataRecordError) throw error;
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new MetadataRecordError('corrupt', `corrupt metadata record: ${reason}`, { cause: error });
   }
+}
+
+function checkLevel({ requiredLevel, record, $unknowns = [] }: Envelope, supportedLevel: number): void {
+  if (requiredLevel === undefined || requiredLevel <= supportedLevel) return;
+  const { fieldNumber } = record === undefined ? extractUnknownRecord($unknowns).record : converters[record];
+  throw new MetadataRecordError(
+    'upgradeRequired',
+    `the metadata log contains a record (field ${fieldNumber}) that requires metadata.version ${requiredLevel} or ` +
+      `higher, but this node supports at most ${supportedLevel}. Upgrade Tidelog on this node.`,
+  );
+}
+
+function fromEnvelope(envelope: Envelope): AnyMetadataRecord {
+  const { record: type, requiredLevel, $unknowns } = envelope;
+  if (type !== undefined) {
+    return withExtras(converters[type].fromWire(envelope[type] ?? {}), requiredLevel, $unknowns);
+  }
+  const { record, otherFields } = extractUnknownRecord($unknowns ?? []);
+  return withExtras(record, requiredLevel, otherFields);
+}
+
+function withExtras(record: AnyMetadataRecord, requiredLevel?: number, unknowns?: Uint8Array[]): AnyMetadataRecord {
+  const result = requiredLevel === undefined ? record : { ...record, requiredLevel };
+  return unknowns?.length ? { ...result, unknownEnvelopeFields: Buffer.concat(unknowns) } : result;
+}
+
+/** Finds the record of a newer version among the unknown fields of an envelope. */
+function extractUnknownRecord(fields: Uint8Array[]): { record: UnknownRecord; otherFields: Uint8Array[] } {
+  for (const [index, field] of fields.entries()) {
+    const reader = minimal.Reader.create(field);
+    const tag = reader.uint32();
+    if (tag >>> 3 < firstRecordField || (tag & 7) !== lengthDelimited) continue;
+    const record = { type: 'unknown', fieldNumber: tag >>> 3, bytes: copyBytes(reader.bytes()) } as const;
+    return { record, otherFields: fields.toSpliced(index, 1) };
+  }
+  return { record: { type: 'unknown', fieldNumber: 0, bytes: emptyBytes }, otherFields: fields };
 }

@@ -1,6 +1,6 @@
 /**
- * What registration records make of brokers and controllers. A change that names another broker epoch than the
- * registered one belongs to an incarnation that is gone, and is rejected.
+ * Applies broker and controller registration records. A record whose broker epoch differs from the registered epoch
+ * refers to another incarnation of the broker and is rejected.
  */
 import type { BrokerImage, ControllerImage } from '../image/cluster-image.ts';
 import type {
@@ -46,7 +46,7 @@ export function changedBroker(before: BrokerImage, record: BrokerRegistrationCha
   };
 }
 
-/** The broker that the record is about. */
+/** Returns the broker that the record refers to. Throws ReplayError if it is unregistered or has another epoch. */
 export function brokerInEpoch(
   broker: BrokerImage | undefined,
   record: BrokerRegistrationChangeRecord | UnregisterBrokerRecord,
@@ -54,7 +54,8 @@ export function brokerInEpoch(
   if (broker === undefined) throw new ReplayError(`${record.type}: broker ${record.brokerId} is not registered`);
   if (broker.epoch !== record.brokerEpoch) {
     throw new ReplayError(
-      `${record.type}: broker ${record.brokerId} is in epoch ${broker.epoch}, the record in ${record.brokerEpoch}`,
+      `${record.type}: broker ${record.brokerId} is registered with epoch ${broker.epoch}, but the record has ` +
+        `epoch ${record.brokerEpoch}`,
     );
   }
   return broker;

@@ -1,27 +1,27 @@
 /**
- * Pending changes over one immutable map: later ones win. In the delta of a snapshot the map before is only what to
- * compare with: nothing of it is read, and what the snapshot did not mention is gone in the end.
+ * Pending changes to an immutable map. A later change to a key replaces an earlier one. When a snapshot is replayed,
+ * the base map is used only to compute the difference, and keys that the snapshot does not contain are deleted.
  */
 import { isDeepStrictEqual } from 'node:util';
 
 export class MapDelta<K, V> {
   readonly #base: ReadonlyMap<K, V>;
-  readonly #ofSnapshot: boolean;
+  readonly #isSnapshot: boolean;
   readonly #changes = new Map<K, V | undefined>();
 
-  constructor(base: ReadonlyMap<K, V>, options: { readonly ofSnapshot: boolean }) {
+  constructor(base: ReadonlyMap<K, V>, options: { readonly isSnapshot: boolean }) {
     this.#base = base;
-    this.#ofSnapshot = options.ofSnapshot;
+    this.#isSnapshot = options.isSnapshot;
   }
 
-  /** The changed keys with their new values; undefined where the key is gone. */
+  /** The changed keys with their new values. The value of a deleted key is undefined. */
   get changes(): ReadonlyMap<K, V | undefined> {
     return this.#changes;
   }
 
-  /** The value as it will be. */
+  /** Returns the value with the pending changes applied. */
   get(key: K): V | undefined {
-    if (this.#ofSnapshot || this.#changes.has(key)) return this.#changes.get(key);
+    if (this.#isSnapshot || this.#changes.has(key)) return this.#changes.get(key);
     return this.#base.get(key);
   }
 
@@ -34,7 +34,7 @@ export class MapDelta<K, V> {
     else this.#changes.delete(key);
   }
 
-  /** After all records of a snapshot: what it did not mention is gone, and what it says again is no change. */
+  /** Deletes the keys that the snapshot did not contain, and drops changes that equal the base value. */
   finishSnapshot(): void {
     for (const [key, before] of this.#base) {
       if (!this.#changes.has(key)) this.#changes.set(key, undefined);

@@ -10,7 +10,7 @@ import { ReplayError } from './replay-error.ts';
 
 const provenance = { offset: 100, epoch: 3 };
 
-/** Everything in an image as plain data. */
+/** Converts an image to plain data for comparison. */
 function plain(image: MetadataImage): unknown {
   return {
     at: [image.offset, image.epoch],
@@ -36,7 +36,7 @@ function replayAll(image: MetadataImage, records: Iterable<MetadataRecord>): Met
 
 const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
 
-test.each(seeds)('many small deltas come to the same image as one big one (seed %i)', (seed) => {
+test.each(seeds)('many small deltas produce the same image as one large delta (seed %i)', (seed) => {
   const random = new SeededRandom(seed);
   const history = randomHistory(random, 400);
   let image = emptyMetadataImage;
@@ -49,7 +49,7 @@ test.each(seeds)('many small deltas come to the same image as one big one (seed 
   expect(plain(image)).toEqual(plain(replayAll(emptyMetadataImage, history)));
 });
 
-test.each(seeds)('an image survives as the bytes of a snapshot (seed %i)', (seed) => {
+test.each(seeds)('an image is unchanged after a round trip through a snapshot (seed %i)', (seed) => {
   const image = replayAll(emptyMetadataImage, randomHistory(new SeededRandom(seed), 400));
   const delta = new MetadataDelta();
   for (const value of snapshotValues(image)) delta.replay(decodeRecord(value));
@@ -57,16 +57,16 @@ test.each(seeds)('an image survives as the bytes of a snapshot (seed %i)', (seed
   expect(plain(deltaFromEmpty(image).apply(provenance))).toEqual(plain(image));
 });
 
-test.each(seeds)('a snapshot replaces an older image, and its delta names only what differs (seed %i)', (seed) => {
+test.each(seeds)('a snapshot replaces an older image, and its delta lists only the differences (seed %i)', (seed) => {
   const history = randomHistory(new SeededRandom(seed), 500);
   const old = replayAll(emptyMetadataImage, history.slice(0, 250));
   const snapshot = replayAll(emptyMetadataImage, history);
-  const delta = new MetadataDelta(old, { ofSnapshot: true });
+  const delta = new MetadataDelta(old, { isSnapshot: true });
   for (const record of imageToRecords(snapshot)) delta.replay(record);
   delta.finishSnapshot();
   expect(plain(delta.apply(provenance))).toEqual(plain(snapshot));
 
-  const again = new MetadataDelta(snapshot, { ofSnapshot: true });
+  const again = new MetadataDelta(snapshot, { isSnapshot: true });
   for (const record of imageToRecords(snapshot)) again.replay(record);
   again.finishSnapshot();
   const { topics, ...maps } = again.changes;
@@ -80,7 +80,7 @@ function withTopic(): MetadataImage {
   return replayAll(emptyMetadataImage, [topic, partitionRecord(sampleUuid, 0), partitionRecord(sampleUuid, 1)]);
 }
 
-test('a change bumps the partition epoch, and the leader epoch when it names a leader', () => {
+test('a partition change bumps the partition epoch, and also the leader epoch if it sets a leader', () => {
   const change = { type: 'partitionChange', topicId: sampleUuid, partitionId: 1 } as const;
   const before = withTopic();
   const shrunk = replayAll(before, [{ ...change, isr: [1] }]);
@@ -90,7 +90,7 @@ test('a change bumps the partition epoch, and the leader epoch when it names a l
   expect(before.topics.partition(sampleUuid, 1)).toMatchObject({ leaderEpoch: 0, partitionEpoch: 0 });
 });
 
-test('what did not change is shared with the image before', () => {
+test('a new image shares its unchanged parts with the previous image', () => {
   const before = replayAll(withTopic(), [{ type: 'topic', name: 'u', topicId: 'b8tRS7h4TJ2Vt43Dp85v2A' }]);
   const after = replayAll(before, [{ type: 'partitionChange', topicId: sampleUuid, partitionId: 1, isr: [1] }]);
   expect(after.topics.get('u')).toBe(before.topics.get('u'));
@@ -100,7 +100,7 @@ test('what did not change is shared with the image before', () => {
   expect(replayAll(before, []).topics).toBe(before.topics);
 });
 
-test('a topic that is deleted takes its configs with it and may come back under its name', () => {
+test('deleting a topic deletes its configs, and its name can be reused', () => {
   const config = { type: 'config', resourceType: 2, resourceName: 't', name: 'a', value: 'b' } as const;
   const newId = 'b8tRS7h4TJ2Vt43Dp85v2A';
   const before = replayAll(withTopic(), [config]);
@@ -114,7 +114,7 @@ test('a topic that is deleted takes its configs with it and may come back under 
   expect(after.topics.getById(sampleUuid)).toBeUndefined();
 });
 
-test('replicas that move keep their directories, and new ones have none', () => {
+test('in a reassignment, remaining replicas keep their directories and new replicas are unassigned', () => {
   const directories = [sampleUuid, 'b8tRS7h4TJ2Vt43Dp85v2A', sampleUuid];
   const image = replayAll(emptyMetadataImage, [topic, partitionRecord(sampleUuid, 0, { directories })]);
   const moved = replayAll(image, [{ type: 'partitionChange', topicId: sampleUuid, partitionId: 0, replicas: [2, 4] }]);
@@ -122,10 +122,10 @@ test('replicas that move keep their directories, and new ones have none', () => 
 });
 
 test.each([
-  ['a change of an unknown partition', { type: 'partitionChange', topicId: sampleUuid, partitionId: 7 }],
+  ['a change to an unknown partition', { type: 'partitionChange', topicId: sampleUuid, partitionId: 7 }],
   ['a partition of an unknown topic', partitionRecord('b8tRS7h4TJ2Vt43Dp85v2A', 0)],
   ['the removal of an unknown topic', { type: 'removeTopic', topicId: 'b8tRS7h4TJ2Vt43Dp85v2A' }],
-  ['a change of an unknown broker', fullRecords.brokerRegistrationChange],
+  ['a change to an unknown broker', fullRecords.brokerRegistrationChange],
   ['the removal of an unknown ACL', fullRecords.removeAccessControlEntry],
 ] as [string, MetadataRecord][])('%s is rejected', (_, record) => {
   const delta = new MetadataDelta(withTopic());
@@ -133,10 +133,10 @@ test.each([
   expect(delta.apply(provenance).topics).toBe(delta.image.topics);
 });
 
-test('a change by a broker incarnation that is gone is rejected', () => {
+test('a registration change with a stale broker epoch is rejected', () => {
   const image = replayAll(emptyMetadataImage, [fullRecords.registerBroker]);
   const stale = { ...fullRecords.brokerRegistrationChange, brokerEpoch: 1 };
-  expect(() => new MetadataDelta(image).replay(stale)).toThrow(/in epoch/);
+  expect(() => new MetadataDelta(image).replay(stale)).toThrow(/is registered with epoch/);
   const current = { ...stale, brokerEpoch: fullRecords.registerBroker.brokerEpoch };
   expect(replayAll(image, [current]).cluster.broker(3)).toMatchObject({ fenced: false, rack: '' });
 });

@@ -1,6 +1,6 @@
 /**
- * The way from one image to the next: records are replayed into it, then it makes the new image, at the cost of what
- * changed. Publishers read from `changes` what that was.
+ * The changes between two metadata images. The caller replays records into the delta and then calls `apply` to build
+ * the next image, in time proportional to the changes. Publishers read `changes` to find out what changed.
  */
 import { ConfigResourceType, type ConfigTexts } from '@tidelog/config';
 import type { Uuid } from '@tidelog/core';
@@ -22,7 +22,7 @@ import { withoutExtras } from './record-values.ts';
 import { ReplayError } from './replay-error.ts';
 import { TopicsDelta } from './topics-delta.ts';
 
-/** Changed keys with their new values, undefined where gone. */
+/** The changed keys with their new values. The value of a deleted key is undefined. */
 export type Changes<K, V> = ReadonlyMap<K, V | undefined>;
 
 export interface MetadataChanges {
@@ -30,27 +30,27 @@ export interface MetadataChanges {
   readonly features: Changes<string, number>;
   readonly brokers: Changes<number, BrokerImage>;
   readonly controllers: Changes<number, ControllerImage>;
-  /** By resourceKey. */
+  /** Keyed by `resourceKey()`. Resources without configs have no value. */
   readonly configs: Changes<string, ConfigTexts>;
-  /** By quotaEntityKey. */
+  /** Keyed by `quotaEntityKey()`. */
   readonly clientQuotas: Changes<string, ClientQuotaImage>;
-  /** By scramKey. */
+  /** Keyed by `scramKey()`. */
   readonly scram: Changes<string, ScramCredentialImage>;
   readonly acls: Changes<Uuid, AclImage>;
-  /** By token id. */
+  /** Keyed by token ID. */
   readonly delegationTokens: Changes<string, DelegationTokenImage>;
 }
 
 export interface MetadataDeltaOptions {
-  /** The records are those of a snapshot: together they replace everything. Call finishSnapshot after the last one. */
-  readonly ofSnapshot?: boolean;
+  /** True if the records come from a snapshot and replace the whole image. Call `finishSnapshot` after the last one. */
+  readonly isSnapshot?: boolean;
 }
 
 export class MetadataDelta {
   /** The image that this delta starts from. */
   readonly image: MetadataImage;
   readonly changes: MetadataChanges;
-  readonly ofSnapshot: boolean;
+  readonly isSnapshot: boolean;
   readonly #topics: TopicsDelta;
   readonly #features: MapDelta<string, number>;
   readonly #brokers: MapDelta<number, BrokerImage>;
@@ -63,9 +63,9 @@ export class MetadataDelta {
   #nextProducerId: number;
 
   constructor(image: MetadataImage = emptyMetadataImage, options: MetadataDeltaOptions = {}) {
-    const mode = { ofSnapshot: options.ofSnapshot ?? false };
+    const mode = { isSnapshot: options.isSnapshot ?? false };
     this.image = image;
-    this.ofSnapshot = mode.ofSnapshot;
+    this.isSnapshot = mode.isSnapshot;
     this.#topics = new TopicsDelta(image.topics);
     this.#features = new MapDelta(image.features, mode);
     this.#brokers = new MapDelta(image.cluster.brokers, mode);
@@ -75,7 +75,7 @@ export class MetadataDelta {
     this.#scram = new MapDelta(image.scram.credentials, mode);
     this.#acls = new MapDelta(image.acls, mode);
     this.#tokens = new MapDelta(image.delegationTokens, mode);
-    this.#nextProducerId = mode.ofSnapshot ? 0 : image.nextProducerId;
+    this.#nextProducerId = mode.isSnapshot ? 0 : image.nextProducerId;
     this.changes = {
       topics: this.#topics,
       features: this.#features.changes,
@@ -90,8 +90,10 @@ export class MetadataDelta {
   }
 
   /**
-   * Throws ReplayError where the record does not fit, having changed nothing. Records of transactions, no-ops and
-   * unknown ones change nothing: what a transaction means is the loader's business.
+   * Applies one record. Transaction markers, no-op records and unknown records have no effect; MetadataLoader handles
+   * transactions.
+   *
+   * @throws {ReplayError} if the record is inconsistent with the current state. The delta is then unchanged.
    */
   replay(record: AnyMetadataRecord): void {
     switch (record.type) {
@@ -131,7 +133,7 @@ export class MetadataDelta {
     }
   }
 
-  /** After all records of a snapshot: what it did not mention is gone. */
+  /** Deletes everything that the snapshot did not contain. Call it after the snapshot's last record. */
   finishSnapshot(): void {
     this.#topics.finishSnapshot();
     for (const delta of [this.#features, this.#configs, this.#quotas, this.#scram, this.#acls, this.#tokens]) {
@@ -141,7 +143,7 @@ export class MetadataDelta {
     this.#controllers.finishSnapshot();
   }
 
-  /** The image as of the record at `offset`, written in `epoch`. */
+  /** Builds the new image. `provenance` is the offset and epoch of the last replayed record. */
   apply(provenance: MetadataProvenance): MetadataImage {
     const { cluster, configs, clientQuotas, scram } = this.image;
     const brokers = this.#brokers.applyTo(cluster.brokers);
@@ -172,20 +174,20 @@ export class MetadataDelta {
       case 'accessControlEntry':
         return this.#acls.set(record.id, withoutExtras(record));
       case 'removeAccessControlEntry':
-        if (this.#acls.get(record.id) === undefined) throw new ReplayError(`there is no ACL ${record.id} to remove`);
+        if (this.#acls.get(record.id) === undefined) throw new ReplayError(`cannot remove unknown ACL ${record.id}`);
         return this.#acls.delete(record.id);
       case 'userScramCredential':
         return this.#scram.set(scramKey(record.mechanism, record.name), withoutExtras(record));
       case 'removeUserScramCredential': {
         const key = scramKey(record.mechanism, record.name);
-        if (this.#scram.get(key) === undefined) throw new ReplayError(`there is no SCRAM credential ${key} to remove`);
+        if (this.#scram.get(key) === undefined) throw new ReplayError(`cannot remove unknown SCRAM credential ${key}`);
         return this.#scram.delete(key);
       }
       case 'delegationToken':
         return this.#tokens.set(record.tokenId, withoutExtras(record));
       case 'removeDelegationToken':
         if (this.#tokens.get(record.tokenId) === undefined) {
-          throw new ReplayError(`there is no delegation token ${record.tokenId} to remove`);
+          throw new ReplayError(`cannot remove unknown delegation token ${record.tokenId}`);
         }
         return this.#tokens.delete(record.tokenId);
       default:
@@ -215,7 +217,7 @@ function topicResource(name: string): string {
   return resourceKey(ConfigResourceType.TOPIC, name);
 }
 
-/** The image itself where its map did not change. */
+/** Returns the existing image if its map is unchanged, or a new image for the new map. */
 function replaced<I, M>(image: I, before: M, after: M, make: new (map: M) => I): I {
   return after === before ? image : new make(after);
 }

@@ -1,33 +1,36 @@
 /**
- * What partition records make of a partition. Every change bumps the partition epoch; naming a leader, even the one
- * that leads already, bumps the leader epoch too.
+ * Applies partition records. Every change bumps the partition epoch. A change that sets the leader also bumps the
+ * leader epoch, even if the leader stays the same.
  */
 import { zeroUuid, type Uuid } from '@tidelog/core';
 import type { BrokerImage } from '../image/cluster-image.ts';
 import type { PartitionImage } from '../image/topics-image.ts';
 import type { PartitionChangeRecord, PartitionRecord } from '../metadata-record.ts';
 
-/** Directory ids with a meaning of their own (KIP-858), out of the hundred that are reserved. */
+/** Special directory IDs, taken from the 100 that KIP-858 reserves. */
 export const DirectoryId = {
-  /** Not known yet: the broker is to choose one. */
+  /** The broker has not chosen a directory for the replica yet. */
   UNASSIGNED: zeroUuid,
-  /** On a directory that is offline. */
+  /** The replica is in an offline directory. */
   LOST: 'AAAAAAAAAAAAAAAAAAAAAQ',
-  /** From before directories were assigned. */
+  /** The replica was created before directory assignments were recorded. */
   MIGRATING: 'AAAAAAAAAAAAAAAAAAAAAg',
-  /** Damaged, or not made: better than none. Not Kafka's: there an error of a disk takes its directory offline. */
+  /**
+   * The replica's log is corrupt or could not be created, so it is only a last resort. This is a Tidelog extension: in
+   * Kafka, a disk error takes the whole directory offline.
+   */
   UNFIT: 'AAAAAAAAAAAAAAAAAAAAYw',
-  /** Takes nothing more, and has lost nothing: it stays eligible. Not Kafka's either. */
+  /** The replica's disk is full. It has lost no data, so it remains an eligible leader. A Tidelog extension. */
   FULL: 'AAAAAAAAAAAAAAAAAAAAYg',
 } as const;
 
-/** Whether a replica in this directory can be served by a broker that registered these. */
+/** Returns true if a broker with the `registered` directories can serve a replica in directory `id`. */
 export function isOnlineDirectory(id: Uuid, registered: readonly Uuid[]): boolean {
   if (id === DirectoryId.UNASSIGNED || id === DirectoryId.MIGRATING) return true;
   return id !== DirectoryId.LOST && registered.includes(id);
 }
 
-/** Whether the broker has the directory that its replica of the partition is in. */
+/** Returns true if the broker's replica of the partition is in one of the broker's online directories. */
 export function hasDirectory({ replicas, directories }: PartitionImage, broker: DirectoriesOfBroker): boolean {
   const directory = directories[replicas.indexOf(broker.id)] ?? DirectoryId.UNASSIGNED;
   return isOnlineDirectory(directory, broker.logDirs);
@@ -71,7 +74,7 @@ export function changedPartition(before: PartitionImage, record: PartitionChange
   };
 }
 
-/** The partition without eligible leader replicas; itself when it has none. */
+/** Returns the partition with its eligible leader replicas cleared, or the same object if it has none. */
 export function withoutElr(before: PartitionImage): PartitionImage {
   if (before.elr.length === 0 && before.lastKnownElr.length === 0) return before;
   return { ...before, elr: [], lastKnownElr: [], partitionEpoch: before.partitionEpoch + 1 };
@@ -98,13 +101,13 @@ function sameList<T>(a: readonly T[], b: readonly T[]): boolean {
   return a.length === b.length && a.every((item, index) => item === b[index]);
 }
 
-/** One directory per replica: what is missing is unassigned. */
+/** Returns exactly one directory per replica, filling missing entries with UNASSIGNED. */
 function directoriesFor(replicas: readonly number[], directories: readonly Uuid[]): readonly Uuid[] {
   if (directories.length === replicas.length) return directories;
   return replicas.map((_, index) => directories[index] ?? DirectoryId.UNASSIGNED);
 }
 
-/** Replicas that stay keep their directory, new ones have none yet. */
+/** Returns the directories for a new replica set. Existing replicas keep theirs, and new ones are UNASSIGNED. */
 function carriedDirectories(before: PartitionImage, replicas: readonly number[]): readonly Uuid[] {
   if (replicas === before.replicas) return before.directories;
   return replicas.map((id) => before.directories[before.replicas.indexOf(id)] ?? DirectoryId.UNASSIGNED);

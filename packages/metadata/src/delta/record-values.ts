@@ -1,6 +1,4 @@
-/**
- * A record without what only its bytes need: the state that it stands for.
- */
+/** The fields of a record without its `type` and encoding details. */
 import type { RecordExtras } from '../metadata-record.ts';
 
 type State<R> = Omit<R, 'type' | keyof RecordExtras>;

@@ -1,4 +1,4 @@
-/** A record that does not fit the state it is replayed on, such as a change of a partition that is not there. */
+/** A record is inconsistent with the state it is replayed on, for example a change to an unknown partition. */
 export class ReplayError extends Error {
   override readonly name = 'ReplayError';
 }

@@ -1,6 +1,4 @@
-/**
- * What changes about topics between two images. It rejects records about topics and partitions that are not there.
- */
+/** The changes to topics between two images. Records that refer to unknown topics or partitions are rejected. */
 import type { Uuid } from '@tidelog/core';
 import { DenseMap } from '../dense-map.ts';
 import { TopicsImage, type PartitionImage, type TopicImage } from '../image/topics-image.ts';
@@ -12,7 +10,7 @@ import { ReplayError } from './replay-error.ts';
 export class TopicDelta {
   readonly id: Uuid;
   readonly name: string;
-  /** The topic before; undefined when this delta creates it. */
+  /** The topic in the base image, or undefined if this delta creates it. */
   readonly base: TopicImage | undefined;
   readonly #changes = new Map<number, PartitionImage>();
 
@@ -26,24 +24,24 @@ export class TopicDelta {
     return this.base === undefined;
   }
 
-  /** New values of the partitions that are new or changed. */
+  /** The new state of each created or changed partition. */
   get partitionChanges(): ReadonlyMap<number, PartitionImage> {
     return this.#changes;
   }
 
-  /** The partition as it will be. */
+  /** Returns the partition with the pending changes applied. */
   partition(index: number): PartitionImage | undefined {
     return this.#changes.get(index) ?? this.base?.partitions.get(index);
   }
 
   set(index: number, partition: PartitionImage): void {
     const before = this.base?.partitions.get(index);
-    // The same again (a snapshot's, or a change and its opposite) is no change.
+    // A state equal to the base, for example from a snapshot, does not count as a change.
     if (before !== undefined && samePartition(before, partition)) this.#changes.delete(index);
     else this.#changes.set(index, partition);
   }
 
-  /** Indexes of all partitions as they will be. */
+  /** Returns the indexes of all partitions, including those that this delta creates. */
   indexes(): Set<number> {
     return new Set([...(this.base?.partitions.keys() ?? []), ...this.#changes.keys()]);
   }
@@ -58,24 +56,24 @@ export class TopicsDelta {
   readonly base: TopicsImage;
   readonly #changed = new Map<Uuid, TopicDelta>();
   readonly #deleted = new Map<Uuid, TopicImage>();
-  /** Ids of topics that this delta creates, by name: the only ones that `base` does not know by name. */
+  /** Maps the names of the topics that this delta creates to their IDs. All other names are resolved in `base`. */
   readonly #created = new Map<string, Uuid>();
 
   constructor(base: TopicsImage) {
     this.base = base;
   }
 
-  /** Created and changed topics by id. */
+  /** The created and changed topics, keyed by topic ID. */
   get changed(): ReadonlyMap<Uuid, TopicDelta> {
     return this.#changed;
   }
 
-  /** Topics of the base image that are gone, as they were. */
+  /** The deleted topics with their state in the base image, keyed by topic ID. */
   get deleted(): ReadonlyMap<Uuid, TopicImage> {
     return this.#deleted;
   }
 
-  /** The name of a topic as it will be, if there is one. */
+  /** Returns the name of a topic, or undefined if the topic is unknown or this delta deletes it. */
   nameOf(id: Uuid): string | undefined {
     if (this.#deleted.has(id)) return undefined;
     return this.#changed.get(id)?.name ?? this.base.getById(id)?.name;
@@ -85,9 +83,10 @@ export class TopicsDelta {
     const { name, topicId: id } = record;
     const before = this.base.getById(id);
     if (before !== undefined && before.name !== name) {
-      throw new ReplayError(`topic ${name} has the id ${id} of topic ${before.name}`);
+      throw new ReplayError(`cannot create topic ${name}: ID ${id} belongs to topic ${before.name}`);
     }
-    if (this.#deleted.has(id)) throw new ReplayError(`topic ${name} (${id}) is created again under its old id`);
+    if (this.#deleted.has(id))
+      throw new ReplayError(`cannot create topic ${name}: ID ${id} belongs to a deleted topic`);
     if (this.#changed.has(id)) return;
     this.#changed.set(id, new TopicDelta({ id, name }, before));
     if (before === undefined) this.#created.set(name, id);
@@ -96,7 +95,8 @@ export class TopicsDelta {
   replayPartition(record: PartitionRecord): void {
     const topic = this.#nameOfPartition(record);
     const index = record.partitionId;
-    if (index < 0 || index >= DenseMap.maxKey) throw new ReplayError(`topic ${topic} cannot have a partition ${index}`);
+    if (index < 0 || index >= DenseMap.maxKey)
+      throw new ReplayError(`invalid partition index ${index} for topic ${topic}`);
     this.#topic(record.topicId).set(index, partitionOf(record));
   }
 
@@ -106,15 +106,15 @@ export class TopicsDelta {
     const pending = this.#changed.get(topicId);
     const before = pending === undefined ? this.base.partition(topicId, partitionId) : pending.partition(partitionId);
     if (before === undefined) {
-      throw new ReplayError(`topic ${name} (${topicId}) has no partition ${partitionId} to change`);
+      throw new ReplayError(`cannot change unknown partition ${partitionId} of topic ${name} (${topicId})`);
     }
     this.#topic(topicId).set(partitionId, changedPartition(before, record));
   }
 
-  /** Returns the topic's name. */
+  /** Deletes a topic and returns its name. */
   replayRemoveTopic(id: Uuid): string {
     const name = this.nameOf(id);
-    if (name === undefined) throw new ReplayError(`there is no topic ${id} to remove`);
+    if (name === undefined) throw new ReplayError(`cannot remove unknown topic ${id}`);
     const before = this.base.getById(id);
     if (before !== undefined) this.#deleted.set(id, before);
     this.#changed.delete(id);
@@ -122,12 +122,12 @@ export class TopicsDelta {
     return name;
   }
 
-  /** An empty name: all topics. */
+  /** Clears the eligible leader replicas of one topic, or of all topics if the name is empty. */
   replayClearElr(topicName: string): void {
     if (topicName !== '') {
       const id = this.#created.get(topicName) ?? this.base.get(topicName)?.id;
       if (id === undefined || this.nameOf(id) === undefined) {
-        throw new ReplayError(`there is no topic ${topicName} to clear the eligible leader replicas of`);
+        throw new ReplayError(`cannot clear the eligible leader replicas of unknown topic ${topicName}`);
       }
       this.#clearElr(this.#topic(id));
       return;
@@ -141,7 +141,7 @@ export class TopicsDelta {
     }
   }
 
-  /** After a whole snapshot was replayed: topics that it did not mention are gone, and so is what did not change. */
+  /** Deletes the topics that the snapshot did not contain, and drops the deltas of unchanged topics. */
   finishSnapshot(): void {
     for (const topic of this.base) if (!this.#changed.has(topic.id)) this.#deleted.set(topic.id, topic);
     for (const [id, topic] of this.#changed) {
@@ -155,7 +155,7 @@ export class TopicsDelta {
     const byId = this.base.byId
       .with([...this.#deleted.keys()].map((id) => [id, undefined]))
       .with(topics.map((topic) => [topic.id, topic]));
-    // Deletions first: a topic may come back under its old name with a new id.
+    // Apply deletions first, because a topic may have been recreated with the same name and a new ID.
     const byName = this.base.byName
       .with([...this.#deleted.values()].map((topic) => [topic.name, undefined]))
       .with(topics.map((topic) => [topic.name, topic]));
@@ -165,15 +165,15 @@ export class TopicsDelta {
   #nameOfPartition(record: PartitionRecord | PartitionChangeRecord): string {
     const name = this.nameOf(record.topicId);
     if (name !== undefined) return name;
-    throw new ReplayError(`partition ${record.partitionId} belongs to topic ${record.topicId}, which is not there`);
+    throw new ReplayError(`partition ${record.partitionId} refers to unknown topic ${record.topicId}`);
   }
 
-  /** The delta of a topic that is known to be there. */
+  /** Returns the delta of an existing topic, creating the delta on first use. */
   #topic(id: Uuid): TopicDelta {
     const known = this.#changed.get(id);
     if (known !== undefined) return known;
     const base = this.base.getById(id);
-    if (base === undefined) throw new ReplayError(`there is no topic ${id}`);
+    if (base === undefined) throw new ReplayError(`unknown topic ${id}`);
     const topic = new TopicDelta(base, base);
     this.#changed.set(id, topic);
     return topic;

@@ -1,6 +1,4 @@
-/**
- * The registered brokers and controllers at one point of the metadata log.
- */
+/** The registered brokers and controllers in a metadata image. */
 import type { Uuid } from '@tidelog/core';
 import type { Endpoint, SupportedFeature } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
@@ -9,7 +7,7 @@ export interface BrokerImage {
   readonly id: number;
   readonly epoch: number;
   readonly incarnationId: Uuid;
-  /** By listener name. */
+  /** Keyed by listener name. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   readonly features: readonly SupportedFeature[];
   readonly rack: string | null;
@@ -41,18 +39,18 @@ export class ClusterImage {
     return this.brokers.get(id);
   }
 
-  /** The epoch of a registered broker, or -1. */
+  /** Returns the broker's epoch, or -1 if it is not registered. */
   brokerEpoch(id: number): number {
     return this.brokers.get(id)?.epoch ?? -1;
   }
 
-  /** Registered, not fenced and not shutting down: may lead and may be placed on. */
+  /** Returns true if the broker may lead or receive replicas: it is registered, unfenced and not shutting down. */
   isActive(id: number): boolean {
     const broker = this.brokers.get(id);
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   }
 
-  /** Brokers that clients may talk to: the ones that are not fenced. */
+  /** Yields the unfenced brokers, which are the ones that clients may use. */
   *aliveBrokers(): Generator<BrokerImage> {
     for (const broker of this.brokers.values()) if (!broker.fenced) yield broker;
   }

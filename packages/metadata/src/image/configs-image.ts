@@ -1,10 +1,8 @@
-/**
- * Dynamic configs of all resources at one point of the metadata log, as the texts that were set.
- */
+/** The dynamic configs of all resources in a metadata image, as unparsed strings. */
 import { ConfigResourceType, type ConfigTexts } from '@tidelog/config';
 import { PersistentMap } from '../persistent-map.ts';
 
-/** A resource's key in the image: its type and its name. */
+/** Returns the key under which the image stores a resource's configs. */
 export function resourceKey(resourceType: number, resourceName: string): string {
   return `${resourceType}:${resourceName}`;
 }
@@ -19,7 +17,7 @@ const none: ConfigTexts = new Map();
 export class ConfigsImage {
   static readonly empty = new ConfigsImage(PersistentMap.empty());
 
-  /** By resourceKey; a resource without configs is absent. */
+  /** Keyed by `resourceKey()`. Resources without configs have no value. */
   readonly byResource: PersistentMap<string, ConfigTexts>;
 
   constructor(byResource: PersistentMap<string, ConfigTexts>) {
@@ -34,12 +32,12 @@ export class ConfigsImage {
     return this.get(ConfigResourceType.TOPIC, name);
   }
 
-  /** What was set for one broker alone. */
+  /** Returns the per-broker dynamic configs. */
   broker(id: number): ConfigTexts {
     return this.get(ConfigResourceType.BROKER, String(id));
   }
 
-  /** What was set for all brokers: the resource with the empty name. */
+  /** Returns the cluster-wide dynamic broker defaults, which are stored under the empty broker name. */
   clusterDefault(): ConfigTexts {
     return this.get(ConfigResourceType.BROKER, '');
   }
@@ -52,7 +50,7 @@ export class ConfigsImage {
     return this.get(ConfigResourceType.CLIENT_METRICS, subscription);
   }
 
-  /** The names of resources of a type that have configs. */
+  /** Yields the names of the resources of one type that have dynamic configs. */
   *resourcesOf(resourceType: number): Generator<string> {
     for (const key of this.byResource.keys()) {
       const resource = resourceOfKey(key);

@@ -27,7 +27,7 @@ function context(image: ConfigsImage, staticConfig: Record<string, string> = {})
   return { configs: image, brokerId: 1, staticConfig: new Map(Object.entries(staticConfig)) };
 }
 
-test('a topic value comes from the topic, this broker, all brokers, the file, the default, in this order', () => {
+test('topic config precedence is topic, per-broker, cluster-wide default, then static config', () => {
   const key = 'log.segment.bytes';
   const layers: [number, string, string, string][] = [
     [BROKER, '', key, '3000000'],
@@ -47,7 +47,7 @@ test('a topic value comes from the topic, this broker, all brokers, the file, th
   ]);
 });
 
-test('synonyms are all values that it could have been, the one that it is first', () => {
+test('synonyms list every source of a config in order of precedence', () => {
   const image = configs([BROKER, '', 'log.segment.bytes', '3000000'], [TOPIC, 't', 'segment.bytes', '1048576']);
   const effective = effectiveTopicConfig(context(image), 't').get('segment.bytes');
   expect(effective?.synonyms).toEqual([
@@ -68,7 +68,7 @@ test.each([
   expect([effective?.value, effective?.source]).toEqual([value, source]);
 });
 
-test('a broker shows its own keys, and listener keys where they are set', () => {
+test('the effective broker config includes broker keys and explicitly set listener keys', () => {
   const image = configs(
     [BROKER, '1', 'listener.name.internal.ssl.keystore.location', '/k'],
     [BROKER, '', 'log.cleaner.threads', '2'],
@@ -81,13 +81,13 @@ test('a broker shows its own keys, and listener keys where they are set', () => 
   expect(effective.get('broker.rack')).toMatchObject({ value: null, source: 5, synonyms: [] });
 });
 
-test('a controller sees no per-broker values', () => {
+test('a controller ignores per-broker configs', () => {
   const image = configs([BROKER, '1', 'min.insync.replicas', '2']);
   expect(effectiveBrokerValue(context(image), 'min.insync.replicas')).toBe('2');
   expect(effectiveBrokerValue({ ...context(image), brokerId: -1 }, 'min.insync.replicas')).toBe('1');
 });
 
-test('a group takes its defaults from the broker', () => {
+test('group configs default to the broker configs', () => {
   const image = configs([GROUP, 'g', 'consumer.heartbeat.interval.ms', '7000']);
   const effective = effectiveGroupConfig(context(image, { 'group.consumer.session.timeout.ms': '50000' }), 'g');
   expect(effective.get('consumer.heartbeat.interval.ms')).toMatchObject({ value: '7000', source: 8 });
@@ -95,7 +95,7 @@ test('a group takes its defaults from the broker', () => {
   expect(effective.get('share.isolation.level')).toMatchObject({ value: 'read_uncommitted', source: 5 });
 });
 
-test('the log gets numbers, with Infinity for no limit', () => {
+test('the log config has parsed numbers and uses Infinity for no limit', () => {
   const image = configs([TOPIC, 't', 'compression.type', 'zstd'], [TOPIC, 't', 'cleanup.policy', 'compact,delete']);
   const config = logConfigOf(effectiveTopicConfig(context(image, { 'log.flush.before.ack': 'true' }), 't'));
   expect(config).toMatchObject({
@@ -113,12 +113,12 @@ test('the log gets numbers, with Infinity for no limit', () => {
   });
 });
 
-test('a value that this build does not allow gives way to the default', () => {
+test('an invalid stored value falls back to the default', () => {
   const image = configs([TOPIC, 't', 'segment.bytes', 'huge']);
   expect(logConfigOf(effectiveTopicConfig(context(image), 't')).segmentBytes).toBe(1_073_741_824);
 });
 
-test('the cleaner takes what is set dynamically over the file, and the default where the text is no value', () => {
+test('dynamic cleaner configs override static ones, and invalid values fall back to the default', () => {
   const image = configs([BROKER, '', 'log.cleaner.io.max.bytes.per.second', '1000.5']);
   const file = { 'log.cleaner.io.max.bytes.per.second': '5', 'log.cleaner.backoff.ms': 'soon' };
   expect(cleanerConfigOf(effectiveBrokerConfig(context(image, file)))).toEqual({
@@ -130,7 +130,7 @@ test('the cleaner takes what is set dynamically over the file, and the default w
   });
 });
 
-test('every negative log.retention.ms keeps records for ever, and not for the default of a week', () => {
+test('any negative log.retention.ms means unlimited retention', () => {
   const context = { configs: configs(), brokerId: 1, staticConfig: new Map([['log.retention.ms', '-2']]) };
   expect(logConfigOf(effectiveTopicConfig(context, 'orders')).retentionMs).toBe(-1);
 });

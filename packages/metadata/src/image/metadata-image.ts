@@ -1,6 +1,6 @@
 /**
- * The cluster's truth at one point of the metadata log. Immutable: a delta makes the next image and shares with this
- * one everything that did not change, so that keeping or comparing images is cheap.
+ * The metadata of the cluster at one offset of the metadata log. An image is immutable. The next image shares all
+ * unchanged parts with it, so keeping or comparing images is cheap.
  */
 import type { Uuid } from '@tidelog/core';
 import { PersistentMap } from '../persistent-map.ts';
@@ -10,13 +10,13 @@ import { ClientQuotasImage } from './quotas-image.ts';
 import { ScramImage, type AclImage, type DelegationTokenImage } from './security-images.ts';
 import { TopicsImage } from './topics-image.ts';
 
-/** The last record an image contains. -1 before any. */
+/** The offset and epoch of the last record in an image. Both are -1 for the empty image. */
 export interface MetadataProvenance {
   readonly offset: number;
   readonly epoch: number;
 }
 
-/** Finalized feature levels by name; absent is 0. */
+/** The finalized feature levels by feature name. A missing feature has level 0. */
 export type FeaturesImage = PersistentMap<string, number>;
 
 export interface MetadataImage extends MetadataProvenance {
@@ -25,11 +25,11 @@ export interface MetadataImage extends MetadataProvenance {
   readonly topics: TopicsImage;
   readonly configs: ConfigsImage;
   readonly clientQuotas: ClientQuotasImage;
-  /** Producer ids below this are given away. */
+  /** The first producer ID that has not been allocated. */
   readonly nextProducerId: number;
   readonly scram: ScramImage;
   readonly acls: PersistentMap<Uuid, AclImage>;
-  /** By token id. */
+  /** Keyed by token ID. */
   readonly delegationTokens: PersistentMap<string, DelegationTokenImage>;
 }
 

@@ -1,17 +1,15 @@
-/**
- * Client quotas at one point of the metadata log.
- */
+/** The client quotas in a metadata image. */
 import type { QuotaEntity } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
 
 export interface ClientQuotaImage {
   /** Sorted by entity type. */
   readonly entity: readonly QuotaEntity[];
-  /** By quota key, such as producer_byte_rate. Never empty. */
+  /** The quota values by key, such as producer_byte_rate. Never empty. */
   readonly values: ReadonlyMap<string, number>;
 }
 
-/** An entity's key in the image: the same for every order of its parts. */
+/** Returns the key under which the image stores an entity. The order of the components does not matter. */
 export function quotaEntityKey(entity: readonly QuotaEntity[]): string {
   return JSON.stringify(sortedEntity(entity).map((part) => [part.entityType, part.entityName]));
 }
@@ -28,7 +26,7 @@ export function sortedEntity(entity: readonly QuotaEntity[]): QuotaEntity[] {
 export class ClientQuotasImage {
   static readonly empty = new ClientQuotasImage(PersistentMap.empty());
 
-  /** By quotaEntityKey. */
+  /** Keyed by `quotaEntityKey()`. */
   readonly entities: PersistentMap<string, ClientQuotaImage>;
 
   constructor(entities: PersistentMap<string, ClientQuotaImage>) {

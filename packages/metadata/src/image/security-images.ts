@@ -1,6 +1,4 @@
-/**
- * ACLs, SCRAM credentials and delegation tokens at one point of the metadata log.
- */
+/** The ACLs, SCRAM credentials and delegation tokens in a metadata image. */
 import type {
   AccessControlEntryRecord,
   ContentOf,
@@ -13,7 +11,7 @@ export type AclImage = ContentOf<AccessControlEntryRecord>;
 export type ScramCredentialImage = ContentOf<UserScramCredentialRecord>;
 export type DelegationTokenImage = ContentOf<DelegationTokenRecord>;
 
-/** A credential's key in the image. */
+/** Returns the key under which the image stores a SCRAM credential. */
 export function scramKey(mechanism: number, name: string): string {
   return `${mechanism}:${name}`;
 }
@@ -21,7 +19,7 @@ export function scramKey(mechanism: number, name: string): string {
 export class ScramImage {
   static readonly empty = new ScramImage(PersistentMap.empty());
 
-  /** By scramKey. */
+  /** Keyed by `scramKey()`. */
   readonly credentials: PersistentMap<string, ScramCredentialImage>;
 
   constructor(credentials: PersistentMap<string, ScramCredentialImage>) {

@@ -1,24 +1,25 @@
-/**
- * All topics at one point of the metadata log, by name and by id.
- */
+/** The topics in a metadata image, indexed by name and by ID. */
 import type { Uuid } from '@tidelog/core';
 import type { DenseMap } from '../dense-map.ts';
 import type { LeaderRecoveryState } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
 
-/** One partition as the controller last decided it. */
+/** The state of one partition as committed by the controller. */
 export interface PartitionImage {
-  /** Broker ids; the first one is the preferred leader. */
+  /** The broker IDs of the replicas. The first is the preferred leader. */
   readonly replicas: readonly number[];
   /** The log directory of each replica, in the order of `replicas`. */
   readonly directories: readonly Uuid[];
   readonly isr: readonly number[];
-  /** Eligible leader replicas (KIP-966): left the ISR while it was below min.insync.replicas, and have all the data. */
+  /**
+   * Eligible leader replicas (KIP-966). They left the ISR while it was below min.insync.replicas, so they still have
+   * all committed data.
+   */
   readonly elr: readonly number[];
   readonly lastKnownElr: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
-  /** -1 when there is none. */
+  /** The broker ID of the leader, or -1 if the partition has no leader. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
@@ -28,7 +29,7 @@ export interface PartitionImage {
 export interface TopicImage {
   readonly name: string;
   readonly id: Uuid;
-  /** In ascending order of the partition's index. */
+  /** The partitions by index, in ascending order. */
   readonly partitions: DenseMap<PartitionImage>;
 }
 
@@ -43,7 +44,7 @@ export class TopicsImage {
     this.byId = byId;
   }
 
-  /** How many topics there are. */
+  /** The number of topics. */
   get size(): number {
     return this.byId.size;
   }

@@ -1,17 +1,16 @@
-/**
- * For tests: every record type with every field away from its default, and a generator of record sequences that a
- * controller could have written.
- */
-import { type Random, randomUuid, type Uuid } from '@tidelog/core';
-import type { MetadataRecord, MetadataRecordType } from '../metadata-record.ts';
+/** Test data: sample records of every type, and a generator of valid record sequences. */
+import { type Random, randomUuid, type Uuid, zeroUuid } from '@tidelog/core';
+import type { AnyMetadataRecord, MetadataRecord, MetadataRecordType } from '../metadata-record.ts';
 import { newPartition } from '../new-partition.ts';
-import type { RecordOf } from '../record-schema.ts';
+
+type RecordOf<T extends MetadataRecordType> = Extract<MetadataRecord, { readonly type: T }>;
 
 export const sampleUuid: Uuid = 'kQ3vPzG2TyGGnY0-7cXJAg';
 const otherUuid: Uuid = 'b8tRS7h4TJ2Vt43Dp85v2A';
 const endPoints = [{ name: 'PLAINTEXT', host: 'host-1', port: 9092, securityProtocol: 3 }];
 const features = [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }];
 
+/** One record of each type, with its fields set. */
 export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = {
   registerBroker: {
     type: 'registerBroker',
@@ -122,7 +121,7 @@ export const fullRecords: { readonly [T in MetadataRecordType]: RecordOf<T> } = 
   clearElr: { type: 'clearElr', topicName: 't' },
 };
 
-/** Records whose fields are all at their defaults: next to nothing on the wire. */
+/** Records with absent or default fields, which protobuf omits from the encoding. */
 export const bareRecords: readonly MetadataRecord[] = [
   {
     ...fullRecords.registerBroker,
@@ -140,15 +139,39 @@ export const bareRecords: readonly MetadataRecord[] = [
   { ...fullRecords.userScramCredential, salt: Buffer.alloc(0) },
 ];
 
+/** Field 127 with the varint value 42. */
+const unknownFields = Buffer.from([0xf8, 0x07, 0x2a]);
+
+/** Records with boundary values, and records with content from a newer version. */
+export const edgeCaseRecords: readonly AnyMetadataRecord[] = [
+  { type: 'removeTopic', topicId: zeroUuid },
+  partitionRecord(sampleUuid, 0, { directories: [zeroUuid, otherUuid, zeroUuid] }),
+  partitionRecord(sampleUuid, 2 ** 31 - 1, { replicas: [-1, 0, 2 ** 31 - 1], leaderEpoch: -(2 ** 31) }),
+  { type: 'partitionChange', topicId: sampleUuid, partitionId: 0, leader: 0, leaderRecoveryState: 1 },
+  { ...fullRecords.producerIds, brokerEpoch: Number.MIN_SAFE_INTEGER, nextProducerId: Number.MAX_SAFE_INTEGER },
+  { ...fullRecords.clientQuota, value: -0 },
+  { ...fullRecords.config, value: '\ufeff\u{1f30a}'.repeat(20) },
+  { ...fullRecords.topic, requiredLevel: 0 },
+  { ...fullRecords.topic, requiredLevel: 30 },
+  {
+    ...fullRecords.registerController,
+    endPoints: [{ name: 'a', host: 'b', port: 1, securityProtocol: 0, unknownFields }],
+    unknownFields,
+    unknownEnvelopeFields: Buffer.from([0x28, 0x01]),
+  },
+  { type: 'unknown', fieldNumber: 100, bytes: unknownFields, unknownEnvelopeFields: Buffer.from([0x28, 0x01]) },
+  { type: 'unknown', fieldNumber: 0, bytes: Buffer.alloc(0), requiredLevel: 1 },
+];
+
 export function partitionRecord(topicId: Uuid, partitionId: number, changes: object = {}): RecordOf<'partition'> {
   return newPartition({ topicId, partitionId, replicas: [1, 2, 3], ...changes });
 }
 
-/** Records that fit each other, in an order in which a controller could have written them. */
+/** Returns at least `length` random records that form a valid metadata log. */
 export function randomHistory(random: Random, length: number): MetadataRecord[] {
   const topics: { id: Uuid; name: string; partitions: number }[] = [];
   const out: MetadataRecord[] = [];
-  const makers: (() => MetadataRecord[])[] = [
+  const generators: (() => MetadataRecord[])[] = [
     () => {
       const topic = { id: randomUuid(random), name: `t${random.below(1e9)}`, partitions: 1 + random.below(40) };
       topics.push(topic);
@@ -184,6 +207,6 @@ export function randomHistory(random: Random, length: number): MetadataRecord[] 
     () => [{ type: 'clearElr', topicName: topics[0]?.name ?? '' }],
     () => [{ ...fullRecords.producerIds, nextProducerId: out.length * 1000 }],
   ];
-  while (out.length < length) out.push(...(makers[random.below(makers.length)]?.() ?? []));
+  while (out.length < length) out.push(...(generators[random.below(generators.length)]?.() ?? []));
   return out;
 }

@@ -1,0 +1,272 @@
+// Generated from metadata.proto by `npm run generate`. Do not edit.
+import type { Uuid } from '@tidelog/core';
+import type { MessageExtras, RecordExtras } from '../record-extras.ts';
+
+/** Registers a new incarnation of a broker. */
+export interface RegisterBrokerRecord extends RecordExtras {
+  readonly type: 'registerBroker';
+  readonly brokerId: number;
+  readonly incarnationId: Uuid;
+  readonly brokerEpoch: number;
+  readonly endPoints: readonly Endpoint[];
+  readonly features: readonly SupportedFeature[];
+  readonly rack: string | null;
+  readonly fenced: boolean;
+  readonly inControlledShutdown: boolean;
+  readonly logDirs: readonly Uuid[];
+  /** The log directories that must not receive new replicas (KIP-1066). */
+  readonly cordonedLogDirs: readonly Uuid[];
+}
+
+/** Removes a broker from the cluster. */
+export interface UnregisterBrokerRecord extends RecordExtras {
+  readonly type: 'unregisterBroker';
+  readonly brokerId: number;
+  readonly brokerEpoch: number;
+}
+
+/** Creates a topic. A PartitionRecord follows for each of its partitions. */
+export interface TopicRecord extends RecordExtras {
+  readonly type: 'topic';
+  readonly name: string;
+  readonly topicId: Uuid;
+}
+
+/** Sets the complete state of a partition. */
+export interface PartitionRecord extends RecordExtras {
+  readonly type: 'partition';
+  readonly topicId: Uuid;
+  readonly partitionId: number;
+  readonly replicas: readonly number[];
+  /** The log directory of each replica, in the order of `replicas`. Empty if all are unassigned. */
+  readonly directories: readonly Uuid[];
+  readonly isr: readonly number[];
+  readonly eligibleLeaderReplicas: readonly number[];
+  readonly lastKnownElr: readonly number[];
+  readonly addingReplicas: readonly number[];
+  readonly removingReplicas: readonly number[];
+  /** The broker ID of the leader, or -1 if the partition has no leader. */
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly partitionEpoch: number;
+  readonly leaderRecoveryState: LeaderRecoveryState;
+}
+
+/** Sets or deletes one dynamic config of a resource. */
+export interface ConfigRecord extends RecordExtras {
+  readonly type: 'config';
+  readonly resourceType: number;
+  /** For the broker resource type, an empty name means the cluster-wide default. */
+  readonly resourceName: string;
+  readonly name: string;
+  /** The new value. Absent (null) deletes the config. */
+  readonly value: string | null;
+}
+
+/** Changes the state of a partition. Absent fields keep their values. */
+export interface PartitionChangeRecord extends RecordExtras {
+  readonly type: 'partitionChange';
+  readonly topicId: Uuid;
+  readonly partitionId: number;
+  readonly isr?: readonly number[];
+  /** The new leader, or -1 for none. Setting it bumps the leader epoch even if the leader stays the same. */
+  readonly leader?: number;
+  readonly replicas?: readonly number[];
+  readonly directories?: readonly Uuid[];
+  readonly removingReplicas?: readonly number[];
+  readonly addingReplicas?: readonly number[];
+  readonly leaderRecoveryState?: LeaderRecoveryState;
+  readonly eligibleLeaderReplicas?: readonly number[];
+  readonly lastKnownElr?: readonly number[];
+}
+
+/** Deletes a topic with its partitions and configs. */
+export interface RemoveTopicRecord extends RecordExtras {
+  readonly type: 'removeTopic';
+  readonly topicId: Uuid;
+}
+
+/** Creates or renews a delegation token, or changes its expiry time. */
+export interface DelegationTokenRecord extends RecordExtras {
+  readonly type: 'delegationToken';
+  readonly owner: string;
+  readonly requester: string;
+  readonly renewers: readonly string[];
+  readonly issueTimestamp: number;
+  readonly maxTimestamp: number;
+  readonly expirationTimestamp: number;
+  readonly tokenId: string;
+}
+
+/** Creates or replaces the SCRAM credential of a user. */
+export interface UserScramCredentialRecord extends RecordExtras {
+  readonly type: 'userScramCredential';
+  readonly name: string;
+  /** 1 for SCRAM-SHA-256, 2 for SCRAM-SHA-512. */
+  readonly mechanism: number;
+  readonly salt: Buffer;
+  readonly storedKey: Buffer;
+  readonly serverKey: Buffer;
+  readonly iterations: number;
+}
+
+/** Sets the finalized level of a feature. Level 0 removes the feature. */
+export interface FeatureLevelRecord extends RecordExtras {
+  readonly type: 'featureLevel';
+  readonly name: string;
+  readonly featureLevel: number;
+}
+
+/** Sets or removes one quota of a client quota entity. */
+export interface ClientQuotaRecord extends RecordExtras {
+  readonly type: 'clientQuota';
+  readonly entity: readonly QuotaEntity[];
+  readonly key: string;
+  readonly value: number;
+  readonly remove: boolean;
+}
+
+/** Allocates a block of producer IDs to a broker. */
+export interface ProducerIdsRecord extends RecordExtras {
+  readonly type: 'producerIds';
+  readonly brokerId: number;
+  readonly brokerEpoch: number;
+  /** The first producer ID that has not been allocated. */
+  readonly nextProducerId: number;
+}
+
+/**
+ * Changes the registration of a broker. Absent fields keep their values. It also replaces Kafka's legacy
+ * FenceBrokerRecord and UnfenceBrokerRecord.
+ */
+export interface BrokerRegistrationChangeRecord extends RecordExtras {
+  readonly type: 'brokerRegistrationChange';
+  readonly brokerId: number;
+  readonly brokerEpoch: number;
+  readonly fenced?: boolean;
+  readonly inControlledShutdown?: boolean;
+  readonly logDirs?: readonly Uuid[];
+  readonly cordonedLogDirs?: readonly Uuid[];
+}
+
+/** Creates an ACL. The resource type, pattern type, operation and permission type use Kafka's numeric codes. */
+export interface AccessControlEntryRecord extends RecordExtras {
+  readonly type: 'accessControlEntry';
+  readonly id: Uuid;
+  readonly resourceType: number;
+  readonly resourceName: string;
+  readonly patternType: number;
+  readonly principal: string;
+  readonly host: string;
+  readonly operation: number;
+  readonly permissionType: number;
+}
+
+/** Deletes an ACL. */
+export interface RemoveAccessControlEntryRecord extends RecordExtras {
+  readonly type: 'removeAccessControlEntry';
+  readonly id: Uuid;
+}
+
+/** Changes nothing. It advances the log of an idle cluster, so that followers can see that the controller is alive. */
+export interface NoOpRecord extends RecordExtras {
+  readonly type: 'noOp';
+}
+
+/** Deletes the SCRAM credential of a user. */
+export interface RemoveUserScramCredentialRecord extends RecordExtras {
+  readonly type: 'removeUserScramCredential';
+  readonly name: string;
+  readonly mechanism: number;
+}
+
+/** Begins a metadata transaction (KIP-868). Its records become visible atomically when it ends. */
+export interface BeginTransactionRecord extends RecordExtras {
+  readonly type: 'beginTransaction';
+  readonly name: string | null;
+}
+
+/** Commits the open metadata transaction. */
+export interface EndTransactionRecord extends RecordExtras {
+  readonly type: 'endTransaction';
+}
+
+/** Aborts the open metadata transaction and discards its records. */
+export interface AbortTransactionRecord extends RecordExtras {
+  readonly type: 'abortTransaction';
+  readonly reason: string | null;
+}
+
+/** Deletes a delegation token. */
+export interface RemoveDelegationTokenRecord extends RecordExtras {
+  readonly type: 'removeDelegationToken';
+  readonly tokenId: string;
+}
+
+/** Registers a new incarnation of a controller. */
+export interface RegisterControllerRecord extends RecordExtras {
+  readonly type: 'registerController';
+  readonly controllerId: number;
+  readonly incarnationId: Uuid;
+  readonly endPoints: readonly Endpoint[];
+  readonly features: readonly SupportedFeature[];
+}
+
+/** Clears the eligible leader replicas of a topic's partitions (KIP-966). */
+export interface ClearElrRecord extends RecordExtras {
+  readonly type: 'clearElr';
+  /** An empty name means all topics. */
+  readonly topicName: string;
+}
+
+/** A listener of a broker or controller. */
+export interface Endpoint extends MessageExtras {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+  /** 0 for PLAINTEXT, 1 for SSL, 2 for SASL_PLAINTEXT, 3 for SASL_SSL. */
+  readonly securityProtocol: number;
+}
+
+/** The range of levels that a node supports for a feature. */
+export interface SupportedFeature extends MessageExtras {
+  readonly name: string;
+  readonly minSupportedVersion: number;
+  readonly maxSupportedVersion: number;
+}
+
+/** One component of a client quota entity, such as a user or a client ID. */
+export interface QuotaEntity extends MessageExtras {
+  readonly entityType: string;
+  /** Absent (null) means the default entity of the type. */
+  readonly entityName: string | null;
+}
+
+/** RECOVERING marks a leader that won an unclean election and has not finished recovery (KIP-704). */
+export type LeaderRecoveryState = 0 | 1;
+export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const;
+
+export type MetadataRecord =
+  | RegisterBrokerRecord
+  | UnregisterBrokerRecord
+  | TopicRecord
+  | PartitionRecord
+  | ConfigRecord
+  | PartitionChangeRecord
+  | RemoveTopicRecord
+  | DelegationTokenRecord
+  | UserScramCredentialRecord
+  | FeatureLevelRecord
+  | ClientQuotaRecord
+  | ProducerIdsRecord
+  | BrokerRegistrationChangeRecord
+  | AccessControlEntryRecord
+  | RemoveAccessControlEntryRecord
+  | NoOpRecord
+  | RemoveUserScramCredentialRecord
+  | BeginTransactionRecord
+  | EndTransactionRecord
+  | AbortTransactionRecord
+  | RemoveDelegationTokenRecord
+  | RegisterControllerRecord
+  | ClearElrRecord;
