@@ -1,11 +1,11 @@
 /**
- * Generates the metadata codec as static code, so that a node neither reads metadata.proto nor compiles code at run time.
+ * Generates the metadata codec as static code, so a node neither reads metadata.proto nor compiles code at run time.
  *
  *   record ── toWireX ──▶ protobufjs message ── encodeX ──▶ bytes
  *   record ◀─ fromWireX ─ protobufjs message ◀─ decodeX ─── bytes
  *
- * `encodeX` and `decodeX` come from the code generators of protobufjs, which its `pbjs` command also uses. `toWireX` and
- * `fromWireX` convert UUIDs, defaults and list wrappers with the functions in packages/metadata/src/wire-values.ts.
+ * `encodeX` and `decodeX` come from the code generators of protobufjs, which its `pbjs` command also uses. `toWireX`
+ * and `fromWireX` convert UUIDs, defaults and list wrappers, using packages/metadata/src/wire-values.ts.
  */
 import protobuf from 'protobufjs';
 import { absenceOf, mappingOf, wrappedField, type Schema } from './schema.ts';
@@ -41,7 +41,8 @@ function protobufjsCode(verb: 'encode' | 'decode', message: protobuf.Type): stri
     `${verb}${message.fieldsArray[Number(index)]?.resolvedType?.name}`;
   return (
     generator
-      .toString(`${verb}${message.name}`)
+      .toString()
+      .replace(/^function ?\w*/, `function ${verb}${message.name}`)
       .replaceAll(/types\[(\d+)\]\.(?:en|de)code/g, nested)
       .replace('new C\n', '{}\n')
       // The writer accepts unpaired surrogates, so strict UTF-8 validation could reject a committed record.

@@ -2,12 +2,14 @@
 import type protobuf from 'protobufjs';
 import { absenceOf, mappingOf, wrappedField, type Schema } from './schema.ts';
 
+const imports = `import type { Uuid } from '@tidelog/core';
+import type { MessageExtras, RecordExtras } from '../record-extras.ts';`;
 const commentColumns = 112;
 
 export function generateTypes(schema: Schema): string {
   const recordNames = [...schema.records.keys()].map(({ name }) => name);
   return [
-    `import type { Uuid } from '@tidelog/core';\nimport type { MessageExtras, RecordExtras } from '../record-extras.ts';`,
+    imports,
     ...schema.interfaces.map((message) => interfaceOf(message, schema.records.get(message))),
     ...schema.enums.map(enumOf),
     `export type MetadataRecord = ${recordNames.join(' | ')};`,

@@ -4,7 +4,7 @@
  *
  *   MetadataRecord { 1: required_level   10 + Kafka's record type: the record }
  *
- * A node that does not support `required_level` rejects the record, because skipping it would make its metadata diverge.
+ * A node that does not support `required_level` rejects the record, because its metadata would otherwise diverge.
  * Other unknown records and fields are preserved as bytes, so decoding and re-encoding a record loses nothing.
  */
 import minimal, { type Writer } from 'protobufjs/dist/minimal/protobuf.min.js';

@@ -53,7 +53,7 @@ export function enumCheck(name: string, values: readonly number[]): (value: numb
   };
 }
 
-// Consecutive records repeat the same few UUIDs, for example one topic ID and three directory IDs for 10,000 partitions.
+// Consecutive records repeat the same few UUIDs, such as one topic ID and three directory IDs for 10,000 partitions.
 // Two small caches convert each UUID once, and let the decoded partitions share one string.
 const uuidLength = 16;
 const uuidCacheSize = 256;

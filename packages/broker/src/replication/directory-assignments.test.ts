@@ -42,7 +42,7 @@ test('an unfit replica is reported without a pause after the report before: it m
   let requests = 0;
   const controller: ControllerChannel = {
     send: (api) => {
-      if (++requests === 1) assignments.report({ ...replica, directoryId: DirectoryId.UNFIT });
+      if (++requests === 1) assignments.report({ ...replica, directoryId: DirectoryId.DEGRADED });
       return Promise.resolve({ errorCode: 0, directories: [] } as unknown as ResponseOf<typeof api>);
     },
   };

@@ -78,7 +78,7 @@ export class DirectoryAssignments {
 
 /** Until the controller hears it the replica may join the ISR, and so end a move that deletes the sound ones. */
 export function isBadNews(directoryId: Uuid | undefined): boolean {
-  return directoryId === DirectoryId.UNFIT || directoryId === DirectoryId.FULL || directoryId === DirectoryId.LOST;
+  return directoryId === DirectoryId.DEGRADED || directoryId === DirectoryId.FULL || directoryId === DirectoryId.LOST;
 }
 
 function groupByDirectory(assignments: readonly DirectoryAssignment[]): {

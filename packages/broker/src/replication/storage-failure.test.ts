@@ -117,11 +117,11 @@ test('a replica that is taken for unfit by an old report, which came late, says 
   cluster.controller.assignReplicasToDirs({
     brokerId: 3,
     brokerEpoch: -1,
-    directories: [{ id: DirectoryId.UNFIT, topics }],
+    directories: [{ id: DirectoryId.DEGRADED, topics }],
   });
   const directory = (): string | undefined => cluster.controller.image.topics.partition(topicId, 0)?.directories[2];
-  expect(directory()).toBe(DirectoryId.UNFIT);
-  await until(() => directory() !== DirectoryId.UNFIT, 'the replica to be where it is');
+  expect(directory()).toBe(DirectoryId.DEGRADED);
+  await until(() => directory() !== DirectoryId.DEGRADED, 'the replica to be where it is');
 });
 
 test('a leader without room gives its leadership to a replica that has some', async () => {
@@ -245,7 +245,7 @@ test('a damaged replica for whose new log there was no room joins when it has ca
   await until(() => replica()?.log?.logEndOffset === 0, 'the new log');
   await pause(50);
   const directory = (): string | undefined => cluster.controller.image.topics.partition(topicId, 0)?.directories[0];
-  expect(directory()).toBe(DirectoryId.UNFIT);
+  expect(directory()).toBe(DirectoryId.DEGRADED);
   cluster.heal(1, 2);
   await until(() => isr().length === 2, 'the new replica');
   expect(replica()?.logEndOffset).toBe(3);

@@ -47,7 +47,7 @@ export class UnfitReplicas {
     if (now - (this.#toldAt.get(key) ?? -Infinity) < retellMs) return;
     this.#toldAt.set(key, now);
     const { topicId, partition } = replica;
-    const directoryId = soundLogOf(replica) === undefined ? DirectoryId.UNFIT : DirectoryId.FULL;
+    const directoryId = soundLogOf(replica) === undefined ? DirectoryId.DEGRADED : DirectoryId.FULL;
     this.#assignments.report({ topicId, partition, directoryId });
   }
 
@@ -58,7 +58,7 @@ export class UnfitReplicas {
   mustMakeWay(replica: Replica, { isr, replicas, directories }: PartitionImage): boolean {
     if (replica.log?.corruption === undefined) return false;
     const { localId } = replica;
-    const isCountedOn = isr.includes(localId) || directories[replicas.indexOf(localId)] !== DirectoryId.UNFIT;
+    const isCountedOn = isr.includes(localId) || directories[replicas.indexOf(localId)] !== DirectoryId.DEGRADED;
     if (!isCountedOn && isr.length > 0) return true;
     this.forget(replica);
     this.onUnfit(replica);

@@ -104,7 +104,7 @@ export class TestController {
     const current = this.image.topics.partition(topicId, partitionId);
     const at = current?.replicas.indexOf(told.brokerId) ?? -1;
     if (current === undefined || at < 0) return;
-    const isUnfit = told.id === DirectoryId.UNFIT || told.id === DirectoryId.FULL;
+    const isUnfit = told.id === DirectoryId.DEGRADED || told.id === DirectoryId.FULL;
     const directory = isUnfit ? told.id : DirectoryId.UNASSIGNED;
     const directories = current.replicas.map((_, i) => current.directories[i] ?? DirectoryId.UNASSIGNED);
     const others = current.isr.filter((member) => !isUnfit || member !== told.brokerId);

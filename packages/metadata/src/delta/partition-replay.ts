@@ -19,7 +19,7 @@ export const DirectoryId = {
    * The replica's log is corrupt or could not be created, so it is only a last resort. This is a Tidelog extension: in
    * Kafka, a disk error takes the whole directory offline.
    */
-  UNFIT: 'AAAAAAAAAAAAAAAAAAAAYw',
+  DEGRADED: 'AAAAAAAAAAAAAAAAAAAAYw',
   /** The replica's disk is full. It has lost no data, so it remains an eligible leader. A Tidelog extension. */
   FULL: 'AAAAAAAAAAAAAAAAAAAAYg',
 } as const;

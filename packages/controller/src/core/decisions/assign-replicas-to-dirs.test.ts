@@ -76,7 +76,7 @@ describe('AssignReplicasToDirs', () => {
 
   it('takes the leadership and the place in the ISR of a replica that cannot write, and says when it can again', () => {
     const harness = twoInSync();
-    assign(harness, 1, DirectoryId.UNFIT);
+    assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
     const [directory] = harness.state.image.cluster.broker(1)?.logDirs ?? [];
     assign(harness, 1, directory ?? '');
@@ -85,18 +85,18 @@ describe('AssignReplicasToDirs', () => {
 
   it('keeps the last in-sync replica though it cannot write: it serves what is there', () => {
     const harness = twoInSync();
-    assign(harness, 1, DirectoryId.UNFIT);
-    assign(harness, 2, DirectoryId.UNFIT);
+    assign(harness, 1, DirectoryId.DEGRADED);
+    assign(harness, 2, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
   });
 
   it('has an eligible replica take over from the last in-sync one that is unfit, once it is back', () => {
     const harness = twoInSync();
     harness.silence(1);
-    assign(harness, 2, DirectoryId.UNFIT);
+    assign(harness, 2, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
     harness.heartbeat(1);
-    assign(harness, 2, DirectoryId.UNFIT);
+    assign(harness, 2, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [1], elr: [], leader: 1 });
   });
 
@@ -116,7 +116,7 @@ describe('AssignReplicasToDirs', () => {
   it('takes the eligibility of a replica on a full disk that turns out to be damaged', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
-    assign(harness, 1, DirectoryId.UNFIT);
+    assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t').elr).toEqual([]);
   });
 
@@ -125,7 +125,7 @@ describe('AssignReplicasToDirs', () => {
     assign(harness, 1, DirectoryId.FULL);
     harness.silence(2);
     harness.bringUp([2]);
-    assign(harness, 1, DirectoryId.UNFIT);
+    assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
   });
 

@@ -79,7 +79,7 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
     ...(isOnline ? { emptied } : { leaving: brokerId, unclean: isLost }),
   });
   const hasSuccessor = others.length > 0 || partition.elr.includes(planned?.leader ?? noLeader);
-  const mayStay = directory === DirectoryId.UNFIT || directory === DirectoryId.FULL;
+  const mayStay = directory === DirectoryId.DEGRADED || directory === DirectoryId.FULL;
   // One that is known as full cannot lead, and would be waited for although it is damaged by now.
   const isKnownFull = partition.directories[partition.replicas.indexOf(brokerId)] === DirectoryId.FULL;
   if (mayStay && !hasSuccessor && !isKnownFull) return ErrorCode.NONE;

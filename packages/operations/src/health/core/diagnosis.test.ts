@@ -63,9 +63,7 @@ test('two brokers that advertise one address, and one that is down', () => {
 test('an address that answers here, and that no client elsewhere can use', () => {
   const address = { host: 'localhost', port: 9092 };
   expect(problems({ brokers: [broker(1), broker(2), broker(3, { address })] })).toEqual([
-    expect.stringContaining(
-      'Broker 3 tells clients to connect to localhost:9092, where each client finds its own machine',
-    ),
+    expect.stringContaining('Broker 3 advertises localhost:9092, a loopback address that remote clients cannot reach'),
   ]);
 });
 
