@@ -65,6 +65,9 @@ importers:
       '@tidelog/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@tidelog/harness':
+        specifier: workspace:*
+        version: link:../test/harness
       '@tidelog/kafkajs':
         specifier: workspace:*
         version: link:../packages/kafkajs
@@ -535,9 +538,9 @@ importers:
         specifier: workspace:*
         version: link:../server
     devDependencies:
-      '@tidelog/net':
+      '@tidelog/harness':
         specifier: workspace:*
-        version: link:../net
+        version: link:../../test/harness
       '@tidelog/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -556,6 +559,9 @@ importers:
       '@tidelog/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@tidelog/harness':
+        specifier: workspace:*
+        version: link:../harness
       '@tidelog/kafkajs':
         specifier: workspace:*
         version: link:../../packages/kafkajs
@@ -584,6 +590,24 @@ importers:
         specifier: workspace:*
         version: link:../../packages/cli
 
+  test/harness:
+    dependencies:
+      '@tidelog/config':
+        specifier: workspace:*
+        version: link:../../packages/config
+      '@tidelog/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@tidelog/net':
+        specifier: workspace:*
+        version: link:../../packages/net
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@tidelog/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+
   test/simulation:
     dependencies:
       '@tidelog/broker':
@@ -601,6 +625,9 @@ importers:
       '@tidelog/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@tidelog/harness':
+        specifier: workspace:*
+        version: link:../harness
       '@tidelog/log':
         specifier: workspace:*
         version: link:../../packages/log
@@ -619,9 +646,6 @@ importers:
       '@tidelog/server':
         specifier: workspace:*
         version: link:../../packages/server
-      '@tidelog/testing':
-        specifier: workspace:*
-        version: link:../../packages/testing
 
 packages:
 

@@ -2,7 +2,7 @@
  * `npm run bench`: every figure with what it must reach, as a ratio against a limit program or a peer measured in the
  * same run, in turns, where there is one; with the median and the spread of the rounds. `--help` lists the parts.
  */
-import { readFlags } from '@tidelog/testing';
+import { readFlags } from '@tidelog/harness';
 import { authorization } from './parts/acls.ts';
 import { append } from './parts/append.ts';
 import { attacked } from './parts/attacked.ts';
@@ -10,16 +10,16 @@ import { clientFigures } from './parts/clients.ts';
 import { clusterScale } from './parts/cluster-scale.ts';
 import { clusterStart } from './parts/cluster-start.ts';
 import { codec } from './parts/codec.ts';
-import { consolePage } from './parts/console.ts';
 import { coldStart } from './parts/cold-start.ts';
 import { commits } from './parts/commits.ts';
 import { compaction } from './parts/compaction.ts';
+import { consolePage } from './parts/console.ts';
 import { failover } from './parts/failover.ts';
 import { groups } from './parts/groups.ts';
 import { idleMemory } from './parts/idle-memory.ts';
 import { kafkaClients } from './parts/kafka-clients.ts';
-import { logins } from './parts/logins.ts';
 import { kafkaJs } from './parts/kafkajs.ts';
+import { logins } from './parts/logins.ts';
 import { manyPartitions } from './parts/many-partitions.ts';
 import { offsetsReload } from './parts/offsets-reload.ts';
 import { quotas } from './parts/quotas.ts';

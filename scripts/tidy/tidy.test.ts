@@ -24,7 +24,7 @@ test('imports point downwards only', () => {
       const target = specifier === 'tidelog' ? 'cli' : /^@tidelog\/([a-z]+)/.exec(specifier)?.[1];
       if (target === undefined || allowed === 'anything' || target === owner) continue;
       // A test may start a cluster and connect a client to it.
-      if (['testing', 'client'].includes(target) && (isTest(path) || path.includes('/testing/'))) continue;
+      if (['testing', 'harness', 'client'].includes(target) && (isTest(path) || path.includes('/testing/'))) continue;
       if (!allowed.includes(target)) wrong.push(`${path} imports ${specifier}`);
     }
     if (imports.some((specifier) => /^(\.\.\/)+packages\//.test(specifier)))

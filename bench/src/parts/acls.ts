@@ -1,8 +1,8 @@
 /** What authorization costs: produce with 10,000 access control lists, against a broker without an authorizer. */
 import { must } from '@tidelog/core';
+import { connectTo, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType, CreateAcls } from '@tidelog/protocol';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
@@ -38,8 +38,8 @@ export const authorization: Part = {
     const paces = { none: [] as number[], lists: [] as number[] };
     // Two processes of one program differ by some percent: each round has its own, and warms them up.
     for (let round = 0; round < rounds; round++) {
-      await using none = await BrokerProcess.prepare(tidelog, deletingAtOnce);
-      await using lists = await BrokerProcess.prepare(tidelog, settings);
+      await using none = await prepareBroker(tidelog, deletingAtOnce);
+      await using lists = await prepareBroker(tidelog, settings);
       const contenders = await Promise.all([start(none, []), start(lists, acls)]);
       const measure = () => roundOfTurns(contenders, { load, shape, turns: 120, fetches: false });
       await measure();
@@ -55,7 +55,7 @@ export const authorization: Part = {
   },
 };
 
-async function start(broker: BrokerProcess, entries: typeof acls): Promise<Contender> {
+async function start(broker: NodeProcess, entries: typeof acls): Promise<Contender> {
   broker.spawn();
   const connection = connectTo(broker.port);
   await firstAcknowledgedRecord(connection, 'warm');

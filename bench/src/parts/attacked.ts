@@ -3,10 +3,10 @@
  * against the same with a harmless request of the same size, in turns.
  */
 import { connect, type Socket } from 'node:net';
+import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
 import { attacks, harmless, idempotentProducers, type Attack } from '../support/attacks.ts';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf, type Figure } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
@@ -29,7 +29,7 @@ export const attacked: Part = {
   name: 'attacked',
   about: 'an honest producer beside small requests that ask for much',
   async run({ rounds, note }) {
-    await using broker = await BrokerProcess.prepare(tidelog, settings);
+    await using broker = await prepareBroker(tidelog, settings);
     using producer = new Forked('load.ts');
     broker.spawn();
     const connection = connectTo(broker.port);

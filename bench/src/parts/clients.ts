@@ -4,13 +4,13 @@
  * that makes strings of the same answers: it checks nothing and finds no record.
  */
 import { Kafka } from '@tidelog/client';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
+import type { ConsumeOrder } from '../programs/client-consume.ts';
+import type { LatencyResult } from '../programs/client-latency.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
+import type { ClientName, ClientSpeed } from '../support/client-work.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part, PartContext } from '../support/part.ts';
-import type { ConsumeOrder } from '../programs/client-consume.ts';
-import type { LatencyResult } from '../programs/client-latency.ts';
-import type { ClientName, ClientSpeed } from '../support/client-work.ts';
 
 const clients: readonly ClientName[] = ['tidelog', 'platformatic', 'kafkajs'];
 const partitions = 6;
@@ -26,7 +26,7 @@ export const clientFigures: Part = {
   about:
     'our client beside kafkajs and @platformatic/kafka: keyed sends with acks=all, many and few at a time; reading',
   async run(context) {
-    await using broker = await BrokerProcess.prepare(tidelog);
+    await using broker = await prepareBroker(tidelog);
     broker.spawn();
     const { port } = broker;
     await using kafka = new Kafka(`127.0.0.1:${port}`);

@@ -3,12 +3,12 @@
  * loops were held for meanwhile, whether a controller was lost over it, what they cost at rest, and how long the
  * cluster is without leaders when the active controller, a broker that leads a third of them, is killed.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateTopics, ErrorCode, errorName, ListOffsets, Metadata } from '@tidelog/protocol';
 import { tidelog } from '../support/broker-process.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { brokersSeen, LiveCluster, type LiveNode } from '../support/live-cluster.ts';
 import type { Part } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { cpuSeconds, openFiles, residentBytes, waitedMs } from '../support/process-facts.ts';
 
 const partitions = 10_000;
@@ -56,13 +56,13 @@ async function measure(topicCount: number): Promise<Sample> {
   const waitedBefore = cluster.running.map(({ id }) => waitedMs(cluster.pid(id)));
   const createSeconds = await create(cluster, names);
   const waited = cluster.running.map(({ id }, i) => waitedMs(cluster.pid(id)) - (waitedBefore[i] ?? 0));
-  await pause(2000);
+  await sleep(2000);
   const createHoldMs = await longestHold(cluster);
   const after = await cluster.quorum();
   const idle = await idleFacts(cluster);
   await longestHold(cluster);
   const failover = await killController(cluster, names);
-  await pause(1000);
+  await sleep(1000);
   return {
     createSeconds,
     elections: after.leaderEpoch - before.leaderEpoch,
@@ -144,7 +144,7 @@ async function untilServed(cluster: LiveCluster, names: readonly string[], deadl
       if (led === undefined || [...led.keys()].some((id) => !cluster.running.some((one) => one.id === id))) continue;
       if (await servesAll(node, led.get(node.id) ?? new Map<string, number[]>())) remaining.delete(node);
     }
-    if (remaining.size > 0) await pause(50);
+    if (remaining.size > 0) await sleep(50);
   }
 }
 
@@ -169,7 +169,7 @@ async function killController(
   for (const { connection } of cluster.running) {
     while ((await brokersSeen(connection)).includes(leaderId)) {
       if (performance.now() - started > 60_000) throw new Error(`node ${leaderId} was never fenced`);
-      await pause(5);
+      await sleep(5);
     }
   }
   const failoverMs = performance.now() - started;
@@ -178,10 +178,10 @@ async function killController(
 }
 
 async function idleFacts(cluster: LiveCluster) {
-  await pause(5000);
+  await sleep(5000);
   const pids = cluster.running.map(({ id }) => cluster.pid(id));
   const before = pids.map(cpuSeconds);
-  await pause(idleSeconds * 1000);
+  await sleep(idleSeconds * 1000);
   const used = pids.map((pid, i) => cpuSeconds(pid) - (before[i] ?? 0));
   return {
     idleCpuPercent: (Math.max(...used) / idleSeconds) * 100,

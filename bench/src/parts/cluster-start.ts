@@ -3,8 +3,7 @@
  * in the process of a test, from the call of `createCluster` to three brokers that serve.
  */
 import type { CreateClusterResult } from '../programs/create-cluster.ts';
-import type { Product } from '../support/broker-process.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
+import { prepareCluster, type Product } from '../support/broker-process.ts';
 import { atMost, figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
@@ -52,9 +51,9 @@ export const clusterStart: Part = {
 };
 
 async function processesFromNothing(product: Product): Promise<number> {
-  await using cluster = await ClusterProcesses.prepare(product);
+  await using cluster = await prepareCluster(product);
   const from = performance.now();
-  for (const { id } of cluster.nodes) cluster.start(id);
+  for (const node of cluster.nodes) node.spawn();
   await using kafka = clientOf(cluster);
   await kafka.admin.createTopics({ first: { assignment: [[1, 2, 3]] } });
   const producer = new SteadyProducer(kafka, 'first');

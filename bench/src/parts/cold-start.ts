@@ -1,6 +1,8 @@
 /** From the spawn of a process on formatted storage to the first acknowledged record, topic creation included. */
-import { BrokerProcess, tidelog, type Product } from '../support/broker-process.ts';
-import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { cpSync, existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { connectTo, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
+import { prepareBroker, tidelog, type Product } from '../support/broker-process.ts';
 import { figureOf, type Figure } from '../support/figure.ts';
 import { findKafka } from '../support/kafka-jars.ts';
 import type { Part } from '../support/part.ts';
@@ -11,7 +13,7 @@ export const coldStart: Part = {
   async run({ rounds, skip }) {
     const kafka = findKafka();
     if ('missing' in kafka) skip(`Apache Kafka's cold start: ${kafka.missing}`);
-    await using ours = await BrokerProcess.prepare(tidelog);
+    await using ours = await prepareBroker(tidelog);
     const own: number[] = [];
     // The first start fills V8's compile cache, as the first start after an installation does.
     await startOnce(ours);
@@ -20,7 +22,7 @@ export const coldStart: Part = {
       return [figure(own, undefined)];
     }
     const peer: Product = { name: 'kafka', jars: kafka };
-    await using theirs = await BrokerProcess.prepare(peer);
+    await using theirs = await prepareBroker(peer);
     const other: number[] = [];
     for (let i = 0; i < rounds; i++) {
       other.push(await startOnce(theirs));
@@ -44,8 +46,16 @@ function figure(values: readonly number[], kafka: readonly number[] | undefined)
   });
 }
 
-async function startOnce(broker: BrokerProcess): Promise<number> {
-  broker.reset();
+/** Restores the freshly formatted log directory, which the first call saves. */
+function resetStorage({ directory, dataDirectory }: NodeProcess): void {
+  const formatted = join(directory, 'formatted');
+  if (!existsSync(formatted)) cpSync(dataDirectory, formatted, { recursive: true });
+  rmSync(dataDirectory, { recursive: true });
+  cpSync(formatted, dataDirectory, { recursive: true });
+}
+
+async function startOnce(broker: NodeProcess): Promise<number> {
+  resetStorage(broker);
   const connection = connectTo(broker.port);
   const startedAt = performance.now();
   broker.spawn();
@@ -54,6 +64,6 @@ async function startOnce(broker: BrokerProcess): Promise<number> {
     return performance.now() - startedAt;
   } finally {
     connection.close();
-    await broker.stop('SIGTERM');
+    await broker.signal('SIGTERM');
   }
 }

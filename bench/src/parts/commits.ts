@@ -1,6 +1,7 @@
 /** How long a producer waits for the commit of a small transaction, beside Apache Kafka in the same run. */
+import type { NodeProcess } from '@tidelog/harness';
 import type { TransactResult } from '../programs/transact.ts';
-import { BrokerProcess } from '../support/broker-process.ts';
+import { prepareBroker } from '../support/broker-process.ts';
 import { figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
@@ -20,9 +21,9 @@ export const commits: Part = {
   async run(context) {
     await using brokers = new AsyncDisposableStack();
     using program = new Forked('transact.ts');
-    const running: BrokerProcess[] = [];
+    const running: NodeProcess[] = [];
     for (const product of products(context, 'commits')) {
-      running.push(await started(brokers.use(await BrokerProcess.prepare(product))));
+      running.push(await started(brokers.use(await prepareBroker(product))));
     }
     for (const broker of running) await program.ask(orderOf(broker, { isTransactional: true, ...warmUp }));
     const rounds = new Turns<readonly number[]>();
@@ -35,7 +36,7 @@ export const commits: Part = {
           commitMs[i]?.push(...result.commitMs);
         }
       }
-      for (const [i, broker] of running.entries()) rounds.add(broker.name, commitMs[i] ?? []);
+      for (const [i, broker] of running.entries()) rounds.add(broker.runtime.name, commitMs[i] ?? []);
       context.note(`round ${round + 1} of ${context.rounds}`);
     }
     return [0.5, 0.99].map((quantile) => {

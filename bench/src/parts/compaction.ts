@@ -4,7 +4,9 @@
  * every 10 ms, against the same when it has nothing to do. The topic becomes a compacted one when it is full.
  */
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks } from '@tidelog/core';
+import { connectTo, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import {
   buildBatch,
@@ -16,12 +18,10 @@ import {
   Produce,
   type Codec,
 } from '@tidelog/protocol';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { atLeast, atMost, figureOf, type Figure } from '../support/figure.ts';
 import { inLanes } from '../support/lanes.ts';
 import type { Part, PartContext } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { cpuSeconds } from '../support/process-facts.ts';
 import { scrape } from '../support/scrape.ts';
 
@@ -60,7 +60,7 @@ export const compaction: Part = {
   name: 'compaction',
   about: 'a broker compacts a log: bytes a second, and how late its event loop is meanwhile',
   async run(context) {
-    await using broker = await BrokerProcess.prepare(tidelog, { 'log.cleaner.backoff.ms': 200 });
+    await using broker = await prepareBroker(tidelog, { 'log.cleaner.backoff.ms': 200 });
     broker.spawn();
     const connection = connectTo(broker.port);
     try {
@@ -75,7 +75,7 @@ export const compaction: Part = {
 };
 
 interface Subject {
-  readonly broker: BrokerProcess;
+  readonly broker: NodeProcess;
   readonly connection: Connection;
 }
 
@@ -120,7 +120,7 @@ async function measure({ broker, connection }: Subject, topic: string, shape: Sh
   const read = (name: string): Promise<number> => scrape(broker.httpPort, name);
   // Each look at the delay begins a new series.
   await read(loopDelay);
-  await pause(3000);
+  await sleep(3000);
   const idleDelayMs = (await read(loopDelay)) * 1000;
   const before = { bytes: (await read(bytesRead)) + (await read(bytesWritten)), cleanings: await read(cleanings) };
   await read(loopDelay);
@@ -144,7 +144,7 @@ async function createUncompacted(connection: Connection, name: string): Promise<
   const request = { topics, timeoutMs: 60_000, validateOnly: false };
   const response = await connection.send(CreateTopics, request, { version: 5 });
   mustSucceed(`creating ${name}`, response.topics[0]?.errorCode);
-  await pause(500);
+  await sleep(500);
 }
 
 async function fill(connection: Connection, topic: string, shape: Shape): Promise<void> {
@@ -181,11 +181,14 @@ async function compact(connection: Connection, resourceName: string): Promise<vo
 }
 
 /** Seconds that it took by the broker's account. Its log is looked at, because looking at metrics costs its loop. */
-async function untilCompacted(broker: BrokerProcess, topic: string): Promise<number> {
+async function untilCompacted(broker: NodeProcess, topic: string): Promise<number> {
   const deadline = performance.now() + 300_000;
   while (performance.now() < deadline) {
-    await pause(100);
-    const line = broker.output.split('\n').find((text) => text.includes('log compacted') && text.includes(`${topic}-`));
+    await sleep(100);
+    const line = broker
+      .output()
+      .split('\n')
+      .find((text) => text.includes('log compacted') && text.includes(`${topic}-`));
     const tookMs = /"tookMs":(\d+)/.exec(line ?? '')?.[1];
     if (tookMs !== undefined) return Number(tookMs) / 1000;
   }

@@ -1,6 +1,6 @@
 /** The console in a real Chromium, for a cluster with 10,000 topics and 1,000 groups. */
 import { resolve } from 'node:path';
-import { findChromium } from '@tidelog/testing';
+import { findChromium } from '@tidelog/harness';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { buildConsole } from '../../../scripts/console.ts';
 import type { ConsoleNode } from '../programs/console-node.ts';

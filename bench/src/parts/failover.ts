@@ -3,12 +3,12 @@
  * partition's leader, a SIGKILL of the active controller. Beside Apache Kafka, with fewer repetitions, because each
  * takes it ten seconds or more. The figure is the 99th percentile, which of up to a hundred is the longest.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, KafkaError } from '@tidelog/client';
-import type { Product } from '../support/broker-process.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
+import type { ProcessCluster } from '@tidelog/harness';
+import { prepareCluster, type Product } from '../support/broker-process.ts';
 import { atMost, figureOf, type Figure } from '../support/figure.ts';
 import type { Part, PartContext } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { waitedMs } from '../support/process-facts.ts';
 import { products, Turns } from '../support/products.ts';
 import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
@@ -37,8 +37,8 @@ export const failover: Part = {
   async run(context) {
     const turns = new Turns<Sample>();
     for (const product of products(context, 'failover')) {
-      await using cluster = await ClusterProcesses.prepare(product);
-      for (const { id } of cluster.nodes) cluster.start(id);
+      await using cluster = await prepareCluster(product);
+      for (const node of cluster.nodes) node.spawn();
       await using losses = new Losses(cluster, context, (sample) => turns.add(product.name, sample));
       await losses.ofLeader('SIGTERM');
       await losses.ofLeader('SIGKILL');
@@ -64,12 +64,12 @@ function figureOfGap(turns: Turns<Sample>, gap: Gap, mostMs: number): Figure {
 }
 
 class Losses implements AsyncDisposable {
-  readonly #cluster: ClusterProcesses;
+  readonly #cluster: ProcessCluster;
   readonly #kafka: Kafka;
   readonly #context: PartContext;
   readonly #add: (sample: Sample) => void;
 
-  constructor(cluster: ClusterProcesses, context: PartContext, add: (sample: Sample) => void) {
+  constructor(cluster: ProcessCluster, context: PartContext, add: (sample: Sample) => void) {
     this.#cluster = cluster;
     this.#kafka = clientOf(cluster);
     this.#context = context;
@@ -89,16 +89,16 @@ class Losses implements AsyncDisposable {
     for (let i = 0; i < this.#times; i++) {
       const { leader } = await this.#whole([topic]);
       await producer.more(50);
-      const others = this.#cluster.nodes.filter(({ id }) => id !== leader).map(({ id }) => this.#cluster.pid(id));
+      const others = this.#cluster.nodes.filter(({ nodeId }) => nodeId !== leader).map(({ pid }) => pid);
       const waitedBefore = others.map(waitedMs);
       const from = performance.now();
-      await this.#cluster.end(leader, signal);
+      await this.#cluster.node(leader).signal(signal);
       await producer.more(100);
       const waited = others.map((pid, i) => waitedMs(pid) - (waitedBefore[i] ?? 0));
       // Of a JVM the main thread says nothing.
       const detail = `; the others waited ${Math.round(Math.max(...waited))} ms for a processor meanwhile`;
-      this.#report(gap, producer.longestGapSince(from), this.#cluster.name === 'tidelog' ? detail : '');
-      this.#cluster.start(leader);
+      this.#report(gap, producer.longestGapSince(from), this.#cluster.node(1).runtime.name === 'tidelog' ? detail : '');
+      this.#cluster.node(leader).spawn();
     }
     await this.#whole([topic]);
     await producer.stop();
@@ -117,7 +117,7 @@ class Losses implements AsyncDisposable {
       await this.#createTopic(`across-${i}`, [...others, controller]);
       await this.#whole([`across-${i}`]);
       await this.#loseController(controller, topics);
-      this.#cluster.start(controller);
+      this.#cluster.node(controller).spawn();
       await this.#whole([`across-${i}`]);
     }
   }
@@ -128,7 +128,7 @@ class Losses implements AsyncDisposable {
     const producers = topics.map((topic, at) => new SteadyProducer(clients[at] ?? this.#kafka, topic));
     for (const producer of producers) await producer.more(50);
     const from = performance.now();
-    const ended = this.#cluster.end(controller, 'SIGKILL');
+    const ended = this.#cluster.node(controller).signal('SIGKILL');
     await this.#controller(controller);
     this.#report(gaps[2].name, performance.now() - from);
     await ended;
@@ -148,10 +148,10 @@ class Losses implements AsyncDisposable {
       const [first] = places;
       const whole = places.every(({ leaderId, inSyncReplicas }) => leaderId >= 0 && inSyncReplicas.length === 3);
       if (whole && first !== undefined) {
-        await pause(300);
+        await sleep(300);
         return { leader: first.leaderId };
       }
-      await pause(20);
+      await sleep(20);
     }
   }
 
@@ -168,16 +168,16 @@ class Losses implements AsyncDisposable {
     for (;;) {
       const quorum = await this.#kafka.admin.describeMetadataQuorum({ timeoutMs: 300 }).catch(() => undefined);
       if (quorum !== undefined && quorum.leaderId >= 0 && quorum.leaderId !== except) return quorum.leaderId;
-      await pause(10);
+      await sleep(10);
     }
   }
 
   get #times(): number {
-    return this.#context.rounds * timesPerRound[this.#cluster.name];
+    return this.#context.rounds * timesPerRound[this.#cluster.node(1).runtime.name];
   }
 
   #report(gap: Gap, ms: number, detail = ''): void {
-    this.#context.note(`${this.#cluster.name}, ${gap}: ${Math.round(ms)} ms${detail}`);
+    this.#context.note(`${this.#cluster.node(1).runtime.name}, ${gap}: ${Math.round(ms)} ms${detail}`);
     this.#add({ gap, ms });
   }
 }

@@ -3,8 +3,8 @@
  * nothing but the wire: how soon many members come to rest, what a leaving one disturbs, what commits and heartbeats
  * cost, and how a broker that coordinates ten thousand groups is replaced.
  */
-import { BrokerProcess } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
+import { prepareBroker } from '../support/broker-process.ts';
 import type { Figure } from '../support/figure.ts';
 import { untilCoordinated } from '../support/group-requests.ts';
 import type { Part } from '../support/part.ts';
@@ -20,9 +20,9 @@ export const groups: Part = {
   about: '100 members join, one leaves; offset commits and heartbeats; failover of a coordinator of 10,000 groups',
   async run(context) {
     await using brokers = new AsyncDisposableStack();
-    const running: BrokerProcess[] = [];
+    const running: NodeProcess[] = [];
     for (const product of products(context, 'consumer groups')) {
-      const broker = brokers.use(await BrokerProcess.prepare(product, { 'group.initial.rebalance.delay.ms': 0 }));
+      const broker = brokers.use(await prepareBroker(product, { 'group.initial.rebalance.delay.ms': 0 }));
       broker.spawn();
       const connection = connectTo(broker.port);
       await firstAcknowledgedRecord(connection, 'warm');

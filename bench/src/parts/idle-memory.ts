@@ -1,6 +1,6 @@
 /** Resident memory of a broker with 100 partitions that has nothing to do, a while after it started. */
-import { BrokerProcess, tidelog, type Product } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
+import { prepareBroker, tidelog, type Product } from '../support/broker-process.ts';
 import { figureOf } from '../support/figure.ts';
 import { findKafka } from '../support/kafka-jars.ts';
 import type { Part } from '../support/part.ts';
@@ -30,7 +30,7 @@ export const idleMemory: Part = {
 };
 
 async function idleMebibytes(product: Product): Promise<number> {
-  await using broker = await BrokerProcess.prepare(product);
+  await using broker = await prepareBroker(product);
   broker.spawn();
   const connection = connectTo(broker.port);
   try {

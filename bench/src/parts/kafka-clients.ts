@@ -3,8 +3,8 @@
  * second as the tool counts them, and processor time per record of the broker. Skipped, with the reason, where there is
  * no JDK or no jars.
  */
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { findKafka, type KafkaJars } from '../support/kafka-jars.ts';
 import type { Part, PartContext } from '../support/part.ts';
@@ -34,8 +34,8 @@ export const kafkaClients: Part = {
       context.skip(`Apache Kafka's perf tools: ${jars.missing}`);
       return [];
     }
-    await using ours = await BrokerProcess.prepare(tidelog);
-    await using theirs = await BrokerProcess.prepare({ name: 'kafka', jars });
+    await using ours = await prepareBroker(tidelog);
+    await using theirs = await prepareBroker({ name: 'kafka', jars });
     for (const broker of [ours, theirs]) await startBroker(broker);
     const figures: Figure[] = [];
     for (const workload of workloads) figures.push(...(await measure([ours, theirs], { workload, jars, context })));
@@ -43,7 +43,7 @@ export const kafkaClients: Part = {
   },
 };
 
-async function startBroker(broker: BrokerProcess): Promise<void> {
+async function startBroker(broker: NodeProcess): Promise<void> {
   broker.spawn();
   const connection = connectTo(broker.port);
   await firstAcknowledgedRecord(connection, 'warm');
@@ -56,7 +56,7 @@ interface Setting {
   readonly context: PartContext;
 }
 
-async function measure(brokers: readonly BrokerProcess[], setting: Setting): Promise<Figure[]> {
+async function measure(brokers: readonly NodeProcess[], setting: Setting): Promise<Figure[]> {
   const produced: Sample[][] = [[], []];
   const consumed: Sample[][] = [[], []];
   let canConsume = true;
@@ -71,7 +71,7 @@ async function measure(brokers: readonly BrokerProcess[], setting: Setting): Pro
       const read = await consume(broker, topic, setting);
       if (read === undefined) {
         canConsume = false;
-        context.skip(`ConsumerPerformance: ${broker.name} does not serve its consumer group`);
+        context.skip(`ConsumerPerformance: ${broker.runtime.name} does not serve its consumer group`);
       } else if (round >= 0) consumed[i]?.push(read);
     }
   }
@@ -104,20 +104,20 @@ function figuresOf(name: string, [ours = [], theirs = []]: readonly Sample[][]):
   ];
 }
 
-async function makeTopic(broker: BrokerProcess, name: string): Promise<void> {
+async function makeTopic(broker: NodeProcess, name: string): Promise<void> {
   const connection = connectTo(broker.port);
   await createTopics(connection, [{ name, partitions: 1 }]);
   connection.close();
   await new Promise((done) => void setTimeout(done, 300));
 }
 
-async function produce(broker: BrokerProcess, topic: string, { workload, jars }: Setting): Promise<Sample> {
+async function produce(broker: NodeProcess, topic: string, { workload, jars }: Setting): Promise<Sample> {
   const before = cpuSeconds(broker.pid);
   const perSecond = await producePerf({ bootstrap: bootstrapOf(broker), topic, jars }, workload, ['acks=1']);
   return { perSecond, cpuMicrosPerRecord: ((cpuSeconds(broker.pid) - before) * 1e6) / workload.records };
 }
 
-async function consume(broker: BrokerProcess, topic: string, { workload, jars }: Setting): Promise<Sample | undefined> {
+async function consume(broker: NodeProcess, topic: string, { workload, jars }: Setting): Promise<Sample | undefined> {
   const { records } = workload;
   const before = cpuSeconds(broker.pid);
   const perSecond = await consumePerf({ bootstrap: bootstrapOf(broker), topic, jars }, records);
@@ -125,4 +125,4 @@ async function consume(broker: BrokerProcess, topic: string, { workload, jars }:
   return perSecond === undefined ? undefined : { perSecond, cpuMicrosPerRecord };
 }
 
-const bootstrapOf = ({ port }: BrokerProcess): string => `127.0.0.1:${port}`;
+const bootstrapOf = ({ port }: NodeProcess): string => `127.0.0.1:${port}`;

@@ -1,7 +1,7 @@
 /** The same program on kafkajs and on our package with its interface, against the same broker and in turns. */
+import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { KafkaJsOrder, KafkaJsResult, PackageName } from '../programs/kafkajs-program.ts';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
@@ -21,7 +21,7 @@ export const kafkaJs: Part = {
   name: 'kafkajs',
   about: 'programs for kafkajs on our package, beside kafkajs itself: records of 100 B',
   async run({ rounds, note }) {
-    await using broker = await BrokerProcess.prepare(tidelog);
+    await using broker = await prepareBroker(tidelog);
     broker.spawn();
     const connection = connectTo(broker.port);
     await firstAcknowledgedRecord(connection, 'warm');

@@ -1,14 +1,14 @@
 /** How long others wait for their answers while a thousand clients a second log in by SCRAM. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createNodeWorld } from '@tidelog/core';
+import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
 import { Metadata } from '@tidelog/protocol';
 import { scramLogin } from '@tidelog/security/sasl';
 import type { LoginOrder, LoginResult } from '../programs/logins.ts';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { atMost, figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
-import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
 
 const credentials = { username: 'admin', password: 'secret' };
 const login = 'org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="secret";';
@@ -26,7 +26,7 @@ export const logins: Part = {
   name: 'logins',
   about: 'the answers to others while 1,000 clients a second log in',
   async run({ rounds }) {
-    await using broker = await BrokerProcess.prepare(tidelog, settings);
+    await using broker = await prepareBroker(tidelog, settings);
     using clients = new Forked('logins.ts');
     broker.spawn();
     const sasl = scramLogin('SCRAM-SHA-256', credentials, createNodeWorld().random);
@@ -42,7 +42,7 @@ export const logins: Part = {
       for (let askedAt = performance.now(); askedAt < until; askedAt = performance.now()) {
         await connection.send(Metadata, { topics: [{ name: 'warm' }] });
         own.push(performance.now() - askedAt);
-        await pause(everyMs);
+        await sleep(everyMs);
       }
       const { count, failed } = await told;
       if (failed > 0) throw new Error(`${failed} logins were rejected`);

@@ -1,9 +1,9 @@
 /** 10,000 partitions on one broker, each with a record in it: how it starts, what it holds in memory and open. */
 import { Chunks } from '@tidelog/core';
+import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { buildBatch, ErrorCode, errorName, Produce } from '@tidelog/protocol';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf } from '../support/figure.ts';
 import type { Part } from '../support/part.ts';
 import { openFiles, residentBytes } from '../support/process-facts.ts';
@@ -14,7 +14,7 @@ export const manyPartitions: Part = {
   name: 'many-partitions',
   about: '10,000 partitions on one broker: start, memory, open files',
   async run() {
-    await using broker = await BrokerProcess.prepare(tidelog);
+    await using broker = await prepareBroker(tidelog);
     await started(broker, async (connection) => {
       for (const topic of topics) {
         await createTopics(connection, [topic]);
@@ -28,11 +28,11 @@ export const manyPartitions: Part = {
       files.push(openFiles(broker.pid));
     };
     look();
-    await broker.stop('SIGTERM');
+    await broker.signal('SIGTERM');
     const afterCleanStop = await started(broker, () => Promise.resolve(look()));
-    await broker.stop('SIGKILL');
+    await broker.signal('SIGKILL');
     const afterKill = await started(broker, () => Promise.resolve(look()));
-    await broker.stop('SIGTERM');
+    await broker.signal('SIGTERM');
     const part = 'many-partitions';
     const inTime = [{ kind: 'atMost', value: 20_000, of: 'figure' }] as const;
     return [
@@ -57,7 +57,7 @@ export const manyPartitions: Part = {
 };
 
 /** Milliseconds from spawn to a record acknowledged; then does something with the running broker. */
-async function started(broker: BrokerProcess, use: (connection: Connection) => Promise<void>): Promise<number> {
+async function started(broker: NodeProcess, use: (connection: Connection) => Promise<void>): Promise<number> {
   const connection = connectTo(broker.port);
   const startedAt = performance.now();
   broker.spawn();

@@ -3,9 +3,9 @@
  * loaded by its coordinator: from the spawn of a broker that was stopped in good order until it answers for the first
  * group and the last. Starting the process is part of it.
  */
+import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
-import { BrokerProcess, type Product } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, type Product } from '../support/broker-process.ts';
 import { atMost, figureOf } from '../support/figure.ts';
 import { commitOffsets, fetchOffsets, untilCoordinated } from '../support/group-requests.ts';
 import { inLanes } from '../support/lanes.ts';
@@ -42,7 +42,7 @@ export const offsetsReload: Part = {
 };
 
 async function measure(product: Product, rounds: number): Promise<number[]> {
-  await using broker = await BrokerProcess.prepare(product, { 'offsets.topic.num.partitions': 1 });
+  await using broker = await prepareBroker(product, { 'offsets.topic.num.partitions': 1 });
   broker.spawn();
   const connection = connectTo(broker.port);
   await firstAcknowledgedRecord(connection, 'warm');
@@ -52,7 +52,7 @@ async function measure(product: Product, rounds: number): Promise<number[]> {
   connection.close();
   const took: number[] = [];
   for (let round = 0; round < rounds; round++) {
-    await broker.stop();
+    await broker.signal('SIGTERM');
     took.push(await spawnToServedMs(broker, isServed));
   }
   return took;

@@ -3,14 +3,14 @@
  * they want as much as they can get, against its pace alone. That goes in short turns, in both orders and each after
  * the same rest: writing costs more after much was written, whoever else is there.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import { AlterClientQuotas, ErrorCode, errorName } from '@tidelog/protocol';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { deletingAtOnce } from '../support/short-turns.ts';
 
 const bytesPerSecond = 1_000_000;
@@ -35,7 +35,7 @@ export const quotas: Part = {
   name: 'quotas',
   about: 'clients with a quota of 1 MB/s, and another one beside them',
   async run({ rounds, note }) {
-    await using broker = await BrokerProcess.prepare(tidelog, settings);
+    await using broker = await prepareBroker(tidelog, settings);
     using throttled = new Forked('load.ts');
     using other = new Forked('load.ts');
     broker.spawn();
@@ -105,7 +105,7 @@ class Clients {
       const kind = pair % 4 < 2 ? 'produce' : 'fetch';
       for (const turn of turns) {
         const company = turn === 'beside' ? this.throttledRate(kind, turnSeconds) : undefined;
-        const [took] = await Promise.all([this.otherSeconds(1), company, pause(turnSeconds * 1000)]);
+        const [took] = await Promise.all([this.otherSeconds(1), company, sleep(turnSeconds * 1000)]);
         seconds[turn] += took;
       }
       turns.reverse();

@@ -1,9 +1,9 @@
 /** What it costs a broker with 10,000 partitions and 1,000 groups to be looked at. */
-import { Forked } from '../support/forked.ts';
-import { atMost, figureOf, type Figure } from '../support/figure.ts';
-import type { Part } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ScrapedNode, ScrapedNodeUsage } from '../programs/scraped-node.ts';
+import { atMost, figureOf, type Figure } from '../support/figure.ts';
+import { Forked } from '../support/forked.ts';
+import type { Part } from '../support/part.ts';
 
 const scrapesPerRound = 5;
 const everybodysNames = 'kafka,kafka-exporter,kminion,kafka-lag-exporter';
@@ -35,7 +35,7 @@ async function measure(names: string, rounds: number): Promise<Figure[]> {
     cpu.push((await node.ask<ScrapedNodeUsage>({ watches: true })).cpuMs / scrapesPerRound);
     for (let i = 0; i < scrapesPerRound; i++) await scrape();
     turns.push((await node.ask<ScrapedNodeUsage>({ watches: false })).longestTurnMs);
-    await pause(2000);
+    await sleep(2000);
   }
   const part = 'scrapes';
   const which = names === everybodysNames ? "everybody's names" : "Kafka's names";
@@ -54,6 +54,6 @@ async function waitFor(scrape: () => Promise<number>): Promise<void> {
       () => false,
     );
     if (isThere) done++;
-    else await pause(50);
+    else await sleep(50);
   }
 }

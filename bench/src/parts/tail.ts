@@ -1,7 +1,7 @@
 /** A consumer at the end of a log is served from memory: a steady run of producing and consuming reads no file. */
+import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
@@ -14,7 +14,7 @@ export const tail: Part = {
   name: 'tail',
   about: 'a consumer at the end of the log reads no file',
   async run({ rounds }) {
-    await using broker = await BrokerProcess.prepare(tidelog);
+    await using broker = await prepareBroker(tidelog);
     using producer = new Forked('load.ts');
     using consumer = new Forked('load.ts');
     broker.spawn();

@@ -4,12 +4,12 @@
  * with fewer cores than processes the time that passes tells of the others.
  */
 import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka } from '@tidelog/client';
-import { tidelog } from '../support/broker-process.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
+import type { ProcessCluster } from '@tidelog/harness';
+import { prepareCluster } from '../support/broker-process.ts';
 import { atMost, figureOf } from '../support/figure.ts';
 import type { Part } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { clientOf } from '../support/steady-producer.ts';
 
 const topic = 'busy';
@@ -36,11 +36,11 @@ export const takeover: Part = {
 
 /** Of each of the two that live on. */
 async function longestTurns({ killsController }: { readonly killsController: boolean }): Promise<number[]> {
-  await using cluster = await ClusterProcesses.prepare(tidelog);
-  const ids = cluster.nodes.map(({ id }) => id);
-  for (const id of ids) cluster.start(id, probe);
+  await using cluster = await prepareCluster({ name: 'tidelog', nodeFlags: probe });
+  const ids = cluster.nodes.map(({ nodeId }) => nodeId);
+  for (const node of cluster.nodes) node.spawn();
   await using kafka = clientOf(cluster);
-  while ((await kafka.admin.describeCluster()).brokers.length < ids.length) await pause(20);
+  while ((await kafka.admin.describeCluster()).brokers.length < ids.length) await sleep(20);
   const { leaderId: controller } = await kafka.admin.describeMetadataQuorum();
   const leader = killsController ? controller : (controller % ids.length) + 1;
   const others = ids.filter((id) => id !== leader);
@@ -48,7 +48,7 @@ async function longestTurns({ killsController }: { readonly killsController: boo
   await kafka.admin.createTopics({ [topic]: { assignment } });
   await produce(kafka, async () => {
     for (const id of others) await longestTurnMs(cluster, id);
-    await cluster.end(leader, 'SIGKILL');
+    await cluster.node(leader).signal('SIGKILL');
   });
   return await Promise.all(others.map((id) => longestTurnMs(cluster, id)));
 }
@@ -67,10 +67,15 @@ async function produce(kafka: Kafka, midway: () => Promise<void>): Promise<void>
 }
 
 /** Since it was asked last. */
-async function longestTurnMs(cluster: ClusterProcesses, id: number): Promise<number> {
-  const told = (): RegExpExecArray[] => [...cluster.output(id).matchAll(/^\{"longestTurnMs":([\d.]+)\}$/gm)];
+async function longestTurnMs(cluster: ProcessCluster, id: number): Promise<number> {
+  const told = (): RegExpExecArray[] => [
+    ...cluster
+      .node(id)
+      .output()
+      .matchAll(/^\{"longestTurnMs":([\d.]+)\}$/gm),
+  ];
   const before = told().length;
-  process.kill(cluster.pid(id), 'SIGUSR2');
-  while (told().length === before) await pause(5);
+  process.kill(cluster.node(id).pid, 'SIGUSR2');
+  while (told().length === before) await sleep(5);
   return Number(told().at(-1)?.[1]);
 }

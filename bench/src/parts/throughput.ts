@@ -5,19 +5,19 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DeleteTopics } from '@tidelog/protocol';
 import type { LimitOrder } from '../programs/limit-server.ts';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part, PartContext } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { cpuSeconds } from '../support/process-facts.ts';
 import { fetchRequest, produceRequest, type Shape } from '../support/requests.ts';
 import type { Sample } from '../support/short-turns.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset } from '../support/wire-client.ts';
 import { writeBack } from '../support/write-back.ts';
 
 export const shapes: readonly (Shape & {
@@ -32,7 +32,7 @@ export const shapes: readonly (Shape & {
 ];
 
 interface Bench {
-  readonly broker: BrokerProcess;
+  readonly broker: NodeProcess;
   readonly connection: Connection;
   readonly load: Forked;
   readonly limit: Forked;
@@ -54,7 +54,7 @@ export const fetchThroughput: Part = {
 
 async function withBench(measure: (bench: Bench) => Promise<Figure[]>): Promise<Figure[]> {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-bench-limit-'));
-  await using broker = await BrokerProcess.prepare(tidelog, { 'log.segment.delete.delay.ms': 1000 });
+  await using broker = await prepareBroker(tidelog, { 'log.segment.delete.delay.ms': 1000 });
   using limit = new Forked('limit-server.ts', [join(directory, 'limit')]);
   using load = new Forked('load.ts');
   const { port: limitPort } = await limit.next<{ port: number }>();
@@ -131,13 +131,15 @@ async function onBroker(bench: Bench, shape: BenchShape, kind: LoadOrder['kind']
   await createTopics(bench.connection, [{ name: topic, partitions: 1 }]);
   await firstAcknowledgedRecord(bench.connection, 'warm');
   // It may take a moment until the topic has a leader.
-  while ((await logEndOffset(bench.connection, topic)) !== 0) await pause(2);
+  while ((await logEndOffset(bench.connection, topic)) !== 0) await sleep(2);
   const order = { port: bench.broker.port, topic };
   const produced = await sample(bench, { shape, pid: bench.broker.pid, order: { ...order, kind: 'produce' } });
   const end = await logEndOffset(bench.connection, topic);
   const expected = shape.requests * produceRequest(topic, shape).records;
   if (end !== expected)
-    throw new Error(`${bench.broker.name}: ${topic} ends at ${end}, not at ${expected}: requests were rejected`);
+    throw new Error(
+      `${bench.broker.runtime.name}: ${topic} ends at ${end}, not at ${expected}: requests were rejected`,
+    );
   const result =
     kind === 'produce' ? produced : await sample(bench, { shape, pid: bench.broker.pid, order: { ...order, kind } });
   await bench.connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });

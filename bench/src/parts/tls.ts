@@ -7,8 +7,8 @@
  * 256 KiB, a larger young generation.
  */
 import { must, testCa, testNode } from '@tidelog/core';
-import { BrokerProcess, tidelog, type Product } from '../support/broker-process.ts';
-import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
+import { prepareBroker, tidelog, type Product } from '../support/broker-process.ts';
 import { figureOf, type Figure, type Goal } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
@@ -46,7 +46,7 @@ export const tls: Part = {
     await using brokers = new AsyncDisposableStack();
     using load = new Forked('load.ts');
     const open = async (product: Product, usesTls: boolean): Promise<Contender> => {
-      const broker = brokers.use(await BrokerProcess.prepare(product, usesTls ? settings : deletingAtOnce));
+      const broker = brokers.use(await prepareBroker(product, usesTls ? settings : deletingAtOnce));
       broker.spawn();
       const connection = connectTo(broker.port, usesTls ? { tls: () => ({ ca: testCa }) } : {});
       brokers.defer(() => connection.close());
@@ -64,7 +64,7 @@ export const tls: Part = {
       }
       for (const kind of ['produce', 'fetch'] as const) {
         const samples = contenders.map(({ broker, usesTls }, i) => {
-          return [usesTls ? broker.name : 'plaintext', rounds.map((round) => must(round[kind][i]))] as const;
+          return [usesTls ? broker.runtime.name : 'plaintext', rounds.map((round) => must(round[kind][i]))] as const;
         });
         figures.push(...compared(`${kind} ${shape.name}`, new Map(samples)));
       }

@@ -2,15 +2,15 @@
  * A hundred thousand transactional ids in one coordinator: how much its memory grows, and how long after the spawn of a
  * broker that was stopped in good order it answers for the first and the last of them.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
+import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DescribeTransactions, ErrorCode, errorName, InitProducerId } from '@tidelog/protocol';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { atMost, figureOf } from '../support/figure.ts';
 import { inLanes } from '../support/lanes.ts';
 import type { Part } from '../support/part.ts';
-import { pause } from '../support/pause.ts';
 import { residentBytes } from '../support/process-facts.ts';
 import { spawnToServedMs } from '../support/spawn-to-served.ts';
 
@@ -21,7 +21,7 @@ export const transactionalIds: Part = {
   name: 'transactional-ids',
   about: 'a coordinator with a hundred thousand transactional ids',
   async run({ rounds, note }) {
-    await using broker = await BrokerProcess.prepare(tidelog);
+    await using broker = await prepareBroker(tidelog);
     broker.spawn();
     const connection = connectTo(broker.port);
     await firstAcknowledgedRecord(connection, 'warm');
@@ -29,12 +29,12 @@ export const transactionalIds: Part = {
     const before = residentBytes(broker.pid);
     await inLanes({ count, lanes: 200 }, (i) => initialize(connection, idOf(i)));
     connection.close();
-    await pause(5000);
+    await sleep(5000);
     const grown = (residentBytes(broker.pid) - before) / (1 << 20);
     note(`${Math.round(grown)} MiB more`);
     const took: number[] = [];
     for (let round = 0; round < rounds; round++) {
-      await broker.stop();
+      await broker.signal('SIGTERM');
       took.push(await spawnToServedMs(broker, isServed));
       note(`served after ${Math.round(took.at(-1) ?? 0)} ms`);
     }

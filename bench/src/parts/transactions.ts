@@ -5,9 +5,9 @@
  * commit, 0.06 for adding the partitions, the rest spread flat over both processes. Without one, a thousand records of
  * 100 B take 1.5 ms.
  */
+import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { TransactOrder, TransactResult } from '../programs/transact.ts';
-import { BrokerProcess, tidelog } from '../support/broker-process.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
+import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { figureOf, type Figure } from '../support/figure.ts';
 import { Forked } from '../support/forked.ts';
 import type { Part, PartContext } from '../support/part.ts';
@@ -35,7 +35,7 @@ export const transactions: Part = {
 };
 
 async function throughput(context: PartContext): Promise<Figure[]> {
-  await using broker = await started(await BrokerProcess.prepare(tidelog));
+  await using broker = await started(await prepareBroker(tidelog));
   using program = new Forked('transact.ts');
   for (const isTransactional of [false, true]) await program.ask(orderOf(broker, { isTransactional, ...warmUp }));
   const figures: Figure[] = [];
@@ -63,7 +63,7 @@ async function compare({ rounds, note }: PartContext, turn: Turn, measure: () =>
   ];
 }
 
-async function inTurns(program: Forked, broker: BrokerProcess, turn: Turn): Promise<Round> {
+async function inTurns(program: Forked, broker: NodeProcess, turn: Turn): Promise<Round> {
   const without = { isTransactional: false, seconds: 0, cpu: 0 };
   const within = { isTransactional: true, seconds: 0, cpu: 0 };
   const recordsPerTurn = turn.groups * turn.recordsPerGroup;
@@ -91,12 +91,12 @@ interface Run {
   readonly cpuMicrosPerRecord: number;
 }
 
-export function orderOf({ port }: BrokerProcess, order: Omit<TransactOrder, 'port' | 'topic'>): TransactOrder {
+export function orderOf({ port }: NodeProcess, order: Omit<TransactOrder, 'port' | 'topic'>): TransactOrder {
   return { port, topic, ...order };
 }
 
 /** Serves, and has the topic. */
-export async function started(broker: BrokerProcess): Promise<BrokerProcess> {
+export async function started(broker: NodeProcess): Promise<NodeProcess> {
   broker.spawn();
   const connection = connectTo(broker.port);
   await firstAcknowledgedRecord(connection, 'warm');

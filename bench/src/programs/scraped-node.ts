@@ -5,13 +5,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { collectProperties } from '@tidelog/config';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { collectProperties, combinedNodeSettings, toProperties } from '@tidelog/config';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
+import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import { ErrorCode, errorName, FindCoordinator, OffsetCommit } from '@tidelog/protocol';
 import { MetricsRegistry, TidelogNode } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
-import { pause } from '../support/pause.ts';
-import { connectTo, createTopics, firstAcknowledgedRecord } from '../support/wire-client.ts';
 
 export interface ScrapedNode {
   readonly httpPort: number;
@@ -32,18 +32,9 @@ const directory = mkdtempSync(join(tmpdir(), 'tidelog-bench-scrape-'));
 process.on('disconnect', () => process.exit());
 process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
 const [port = 0, controllerPort = 0, httpPort = 0] = await freePorts(3);
-const overrides = [
-  'process.roles=broker,controller',
-  'node.id=1',
-  'controller.listener.names=CONTROLLER',
-  `controller.quorum.voters=1@127.0.0.1:${controllerPort}`,
-  'offsets.topic.replication.factor=1',
-  `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
-  `log.dirs=${directory}`,
-  `http.listeners=http://127.0.0.1:${httpPort}`,
-  'admin.listeners=',
-  ...process.argv.slice(2),
-];
+const address = { nodeId: 1, host: '127.0.0.1', port, controllerPort, httpPort };
+const settings = { ...combinedNodeSettings(address, [address], directory), 'offsets.topic.replication.factor': 1 };
+const overrides = [...[...toProperties(settings)].map((entry) => entry.join('=')), ...process.argv.slice(2)];
 await TidelogNode.start({
   world: createNodeWorld(),
   texts: collectProperties({ overrides }),
@@ -103,7 +94,7 @@ async function fill(): Promise<void> {
       const error = answer.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (error === ErrorCode.NONE) break;
       if (performance.now() > 120_000) throw new Error(`offsets cannot be committed: ${errorName(error)}`);
-      await pause(100);
+      await sleep(100);
     }
   }
   connection.close();

@@ -1,10 +1,10 @@
 /** How long a record takes from its producer to a consumer that waits for it, with acks=all; one after the other. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks } from '@tidelog/core';
+import { connectTo, logEndOffset } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { buildBatch, ErrorCode, errorName, Fetch, Metadata, Produce } from '@tidelog/protocol';
-import { connectTo, logEndOffset } from './wire-client.ts';
 import { createReplicated, type LiveCluster } from './live-cluster.ts';
-import { pause } from './pause.ts';
 
 /** The first ones are not counted: connections and code warm up. */
 const warmup = 500;
@@ -16,7 +16,7 @@ export async function endToEndLatencies(cluster: LiveCluster, topic: string, rec
   const [producer, consumer] = [connectTo(port), connectTo(port)];
   try {
     // It may hear later than the first node that it leads.
-    while ((await logEndOffset(producer, topic)) !== 0) await pause(20);
+    while ((await logEndOffset(producer, topic)) !== 0) await sleep(20);
     const latencies: number[] = [];
     for (let offset = 0; offset < warmup + records; offset++) {
       const received = receive(consumer, topic, offset);
@@ -37,7 +37,7 @@ async function leaderOf(cluster: LiveCluster, topic: string): Promise<number> {
     const leader = answer.topics[0]?.partitions[0]?.leaderId;
     const node = cluster.running.find(({ id }) => id === leader);
     if (node !== undefined) return node.port;
-    await pause(20);
+    await sleep(20);
   }
 }
 

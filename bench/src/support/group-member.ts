@@ -1,4 +1,5 @@
 /** What the two kinds of group members have in common, for those who watch a group come to rest. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@tidelog/net';
 
 export interface MemberOptions {

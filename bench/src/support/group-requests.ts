@@ -1,7 +1,7 @@
 /** What a consumer asks of its group's coordinator apart from membership: where it is, and the committed offsets. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@tidelog/net';
 import { ErrorCode, errorName, FindCoordinator, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
-import { pause } from './pause.ts';
 
 /** The coordinators that are known at the moment: node ids by group. */
 export async function findCoordinators(
@@ -21,7 +21,7 @@ export async function untilCoordinated(connection: Connection, group: string): P
     const served = await fetchOffsets(connection, [{ group, topic: 'none', partitions: [0] }]).catch(() => new Map());
     if (served.has(group)) return;
     await findCoordinators(connection, [group]).catch(() => undefined);
-    await pause(20);
+    await sleep(20);
   }
   throw new Error(`the group ${group} has no coordinator`);
 }

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKafka as findClassPath } from '@tidelog/testing';
+import { findKafka as findClassPath } from '@tidelog/harness';
 
 export interface KafkaJars {
   readonly classPath: string;

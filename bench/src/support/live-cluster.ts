@@ -1,13 +1,15 @@
 /** Three running nodes with a connection to each: who is there, who is the active controller, who was killed. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connectTo, createTopics, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
-import { CreateTopics, DescribeQuorum, ErrorCode, errorName, Metadata } from '@tidelog/protocol';
-import type { Product } from './broker-process.ts';
-import { connectTo } from './wire-client.ts';
-import { ClusterProcesses, type NodeProcess } from './cluster-processes.ts';
-import { pause } from './pause.ts';
+import { DescribeQuorum, Metadata } from '@tidelog/protocol';
+import { prepareCluster, type Product } from './broker-process.ts';
 import { cpuSeconds } from './process-facts.ts';
 
-export interface LiveNode extends NodeProcess {
+export interface LiveNode {
+  readonly id: number;
+  readonly port: number;
+  readonly httpPort: number;
   readonly connection: Connection;
 }
 
@@ -17,19 +19,20 @@ export interface QuorumView {
 }
 
 export class LiveCluster implements AsyncDisposable {
-  readonly #processes: ClusterProcesses;
+  readonly #processes: ProcessCluster;
   readonly #running = new Map<number, LiveNode>();
 
-  private constructor(processes: ClusterProcesses) {
+  private constructor(processes: ProcessCluster) {
     this.#processes = processes;
   }
 
   /** Resolves when each of the three knows of all. */
   static async start(product: Product, settings: Readonly<Record<string, string | number>> = {}) {
-    const cluster = new LiveCluster(await ClusterProcesses.prepare(product, settings));
+    const cluster = new LiveCluster(await prepareCluster(product, settings));
     for (const node of cluster.#processes.nodes) {
-      cluster.#processes.start(node.id);
-      cluster.#running.set(node.id, { ...node, connection: connectTo(node.port) });
+      const { nodeId: id, port, httpPort } = node;
+      node.spawn();
+      cluster.#running.set(id, { id, port, httpPort, connection: connectTo(port) });
     }
     try {
       await cluster.#untilTogether();
@@ -41,7 +44,7 @@ export class LiveCluster implements AsyncDisposable {
   }
 
   get name(): Product['name'] {
-    return this.#processes.name;
+    return this.#processes.node(1).runtime.name;
   }
 
   get running(): readonly LiveNode[] {
@@ -64,7 +67,7 @@ export class LiveCluster implements AsyncDisposable {
   }
 
   pid(id: number): number {
-    return this.#processes.pid(id);
+    return this.#processes.node(id).pid;
   }
 
   async quorum(): Promise<QuorumView> {
@@ -78,7 +81,7 @@ export class LiveCluster implements AsyncDisposable {
   async kill(id: number): Promise<void> {
     this.#running.get(id)?.connection.close();
     this.#running.delete(id);
-    await this.#processes.end(id, 'SIGKILL');
+    await this.#processes.node(id).signal('SIGKILL');
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -91,7 +94,7 @@ export class LiveCluster implements AsyncDisposable {
     for (const { connection } of this.running) {
       while ((await brokersSeen(connection)).length < this.running.length) {
         if (performance.now() > deadline) throw new Error(`three ${this.name} brokers did not find each other`);
-        await pause(20);
+        await sleep(20);
       }
     }
   }
@@ -106,9 +109,5 @@ export async function brokersSeen(connection: Connection): Promise<readonly numb
 
 /** A topic with three replicas. */
 export async function createReplicated(connection: Connection, name: string, numPartitions: number): Promise<void> {
-  const topics = [{ name, numPartitions, replicationFactor: 3, assignments: [], configs: [] }];
-  const request = { topics, timeoutMs: 60_000, validateOnly: false };
-  const response = await connection.send(CreateTopics, request, { version: 5, timeoutMs: 60_000 });
-  const errorCode = response.topics[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-  if (errorCode !== ErrorCode.NONE) throw new Error(`topic ${name}: ${errorName(errorCode)}`);
+  await createTopics(connection, [{ name, partitions: numPartitions, replicationFactor: 3 }]);
 }

@@ -3,19 +3,18 @@
  * second to the next, and in a virtual one a page that is touched for the first time costs several times as much: with
  * turns of seconds the same two brokers compared as anything from 0.4 to 0.9.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createTopics, logEndOffset, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DeleteTopics } from '@tidelog/protocol';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
-import type { BrokerProcess } from './broker-process.ts';
 import type { Forked } from './forked.ts';
-import { pause } from './pause.ts';
 import { cpuSeconds } from './process-facts.ts';
 import { produceRequest, type Shape } from './requests.ts';
-import { createTopics, logEndOffset } from './wire-client.ts';
 import { writeBack } from './write-back.ts';
 
 export interface Contender {
-  readonly broker: BrokerProcess;
+  readonly broker: NodeProcess;
   readonly connection: Connection;
   /** The broker's listener speaks TLS. */
   readonly usesTls: boolean;
@@ -49,17 +48,18 @@ export async function roundOfTurns(contenders: readonly Contender[], round: Roun
   const topic = `bench-${String(topics++).padStart(4, '0')}`;
   for (const { connection } of contenders) {
     await createTopics(connection, [{ name: topic, partitions: 1 }]);
-    while ((await logEndOffset(connection, topic)) !== 0) await pause(2);
+    while ((await logEndOffset(connection, topic)) !== 0) await sleep(2);
   }
   const produce = await inTurns(contenders, round, { topic, kind: 'produce' });
   const fetch = round.fetches ? await inTurns(contenders, round, { topic, kind: 'fetch' }) : [];
   const expected = round.shape.requests * produceRequest(topic, round.shape).records;
   for (const { broker, connection } of contenders) {
     const end = await logEndOffset(connection, topic);
-    if (end !== expected) throw new Error(`${broker.name} rejected requests: ${topic} ends at ${end}, not ${expected}`);
+    if (end !== expected)
+      throw new Error(`${broker.runtime.name} rejected requests: ${topic} ends at ${end}, not ${expected}`);
     await connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });
   }
-  await pause(500);
+  await sleep(500);
   return { produce, fetch };
 }
 

@@ -1,11 +1,10 @@
 /** How long a broker that was stopped in good order takes, from its spawn until its coordinator has loaded the log. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connectTo, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
-import type { BrokerProcess } from './broker-process.ts';
-import { pause } from './pause.ts';
-import { connectTo } from './wire-client.ts';
 
 export async function spawnToServedMs(
-  broker: BrokerProcess,
+  broker: NodeProcess,
   isServed: (connection: Connection) => Promise<boolean>,
 ): Promise<number> {
   const connection = connectTo(broker.port);
@@ -14,7 +13,7 @@ export async function spawnToServedMs(
   try {
     while (!(await isServed(connection))) {
       if (performance.now() - from > 120_000) throw new Error('the coordinator was not loaded within two minutes');
-      await pause(5);
+      await sleep(5);
     }
     return performance.now() - from;
   } finally {

@@ -1,10 +1,10 @@
 /** A client of a whole cluster that loses nodes, and a producer that shows for how long it stands still then. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
-import type { ClusterProcesses } from './cluster-processes.ts';
-import { pause } from './pause.ts';
+import type { ProcessCluster } from '@tidelog/harness';
 
 /** Asks again every few milliseconds: what is measured is the cluster, and not how long a client waits. */
-export function clientOf({ nodes }: ClusterProcesses): Kafka {
+export function clientOf({ nodes }: ProcessCluster): Kafka {
   const brokers = nodes.map(({ port }) => `127.0.0.1:${port}`);
   return new Kafka({ brokers, clientId: 'bench', requestTimeoutMs: 5000, retryBackoffMs: 5, retryBackoffMaxMs: 10 });
 }
@@ -35,7 +35,7 @@ export class SteadyProducer {
   /** Waits for so many more acknowledgements. */
   async more(count: number): Promise<void> {
     const until = this.acknowledgedAt.length + count;
-    while (this.acknowledgedAt.length < until) await pause(5);
+    while (this.acknowledgedAt.length < until) await sleep(5);
   }
 
   async stop(): Promise<void> {
@@ -49,7 +49,7 @@ export class SteadyProducer {
     while (!this.#stopped) {
       await producer.send(topic, { value });
       this.acknowledgedAt.push(performance.now());
-      await pause(2);
+      await sleep(2);
     }
   }
 }

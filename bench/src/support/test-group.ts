@@ -1,12 +1,12 @@
 /** Many members of one group in this process, each with a connection of its own, and when they come to rest. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connectTo } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { Metadata } from '@tidelog/protocol';
 import type { Assignor } from './classic-assignors.ts';
 import { ClassicMember } from './classic-member.ts';
-import { connectTo } from './wire-client.ts';
 import { ConsumerMember } from './consumer-member.ts';
 import type { GroupMember, MemberOptions } from './group-member.ts';
-import { pause } from './pause.ts';
 
 export type GroupKind = Assignor | 'consumer';
 
@@ -51,7 +51,7 @@ export class TestGroup implements Disposable {
   /** All join, one every so many milliseconds; resolves with the milliseconds from the last join until all rest. */
   async join(everyMs: number): Promise<number> {
     for (const [i, member] of this.members.entries()) {
-      if (everyMs > 0 && i > 0) await pause(everyMs);
+      if (everyMs > 0 && i > 0) await sleep(everyMs);
       this.#present.push(member);
       member.run().catch((error: unknown) => {
         this.#failed ??= error instanceof Error ? error : new Error(String(error));

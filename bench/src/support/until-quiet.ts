@@ -1,4 +1,4 @@
-import { pause } from './pause.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { writeBack } from './write-back.ts';
 
 const lookMs = 500;
@@ -14,7 +14,7 @@ export async function untilQuiet(cpuSeconds: () => number): Promise<void> {
   writeBack();
   for (let look = 0; look < looksMax; look++) {
     const before = cpuSeconds();
-    await pause(lookMs);
+    await sleep(lookMs);
     if (cpuSeconds() - before <= (idleShare * lookMs) / 1000) return;
   }
 }

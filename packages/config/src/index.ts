@@ -37,6 +37,14 @@ export {
 } from './node/endpoints.ts';
 export { allowEveryoneKey, authorizerKeys, superUsersKey } from './node/extra-keys.ts';
 export { withImageSecrets } from './node/image-secrets.ts';
+export {
+  combinedNodeSettings,
+  formatProperties,
+  replicationSettings,
+  toProperties,
+  type NodeAddress,
+  type NodeSettings,
+} from './node/local-cluster.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
 export { rejectUnprotected } from './node/protection.ts';
 export { isSecretKey } from './secret-keys.ts';

@@ -1,9 +1,9 @@
 /** Tests that a four-broker cluster restores the replication factor after one broker is lost permanently. */
 import { must } from '@tidelog/core';
-import { Metadata, type ResponseOf } from '@tidelog/protocol';
+import { WireClient } from '@tidelog/harness';
+import type { Metadata, ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { createCluster } from './index.ts';
-import { WireClient } from './testing/wire-client.ts';
 
 const sorted = (ids: readonly number[]): number[] => ids.toSorted((a, b) => a - b);
 
@@ -15,8 +15,7 @@ test('the replicas of a permanently lost broker are recreated on another broker'
   await client.createTopic('t');
   for (let i = 0; i < 20; i++) await client.produce('t', `v${i}`);
   const partition = async (): Promise<Partition> => {
-    const request = { topics: [{ name: 't' }], allowAutoTopicCreation: false };
-    const { topics } = await client.send(must(survivor), Metadata, request);
+    const { topics } = await client.metadata(must(survivor), 't');
     return must(topics[0]?.partitions[0]);
   };
   let survivor = cluster.brokers[0]?.id;

@@ -1,17 +1,16 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { WireClient } from '@tidelog/harness';
 import { ErrorCode, Metadata } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { createCluster, type TestCluster } from './index.ts';
-import { WireClient } from './testing/wire-client.ts';
-
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 
 async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
   const deadline = Date.now() + 60_000;
   while (!(await holds())) {
     if (Date.now() > deadline) throw new Error(`timed out after 60 seconds waiting for ${what}`);
-    await pause(10);
+    await sleep(10);
   }
 }
 
@@ -127,14 +126,14 @@ test('a starting broker does not serve Metadata requests until it has loaded the
   // Without a quorum, the node cannot determine which metadata records are committed.
   const alone = cluster.restart(one);
   const codes = new Set<number | undefined>();
-  for (const until = Date.now() + 700; Date.now() < until; await pause(20)) {
-    const request = client.send(one, Metadata, { topics: [{ name: 't' }] }).catch(() => undefined);
-    const response = await Promise.race([request, pause(50)]);
+  for (const until = Date.now() + 700; Date.now() < until; await sleep(20)) {
+    const request = client.metadata(one, 't').catch(() => undefined);
+    const response = await Promise.race([request, sleep(50)]);
     if (response !== undefined) codes.add(response.topics[0]?.errorCode);
   }
   expect([...codes]).toEqual([]);
   await Promise.all([alone, cluster.restart(other)]);
-  const response = await client.send(one, Metadata, { topics: [{ name: 't' }] });
+  const response = await client.metadata(one, 't');
   expect(response.topics[0]?.errorCode).toBe(ErrorCode.NONE);
 });
 

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { combinedNodeSettings, replicationSettings, toProperties } from '@tidelog/config';
 import { NodeRandom, randomUuid } from '@tidelog/core';
 import { freePorts } from './free-ports.ts';
 import { Links } from './links.ts';
@@ -78,19 +79,17 @@ export async function createCluster(options: ClusterOptions = {}): Promise<TestC
   const brokers = Array.from({ length: count }, (_, i) => ({ id: i + 1, host, port: ports[i] ?? 0 }));
   const controllerPort = (id: number): number => ports[count + id - 1] ?? 0;
   const links = new Links(new Map(brokers.flatMap(({ id, port }) => [[port, id] as const, [controllerPort(id), id]])));
-  const voters = brokers.map(({ id }) => `${id}@${host}:${controllerPort(id)}`).join(',');
+  const addresses = brokers.map(({ id, port }) => ({ nodeId: id, host, port, controllerPort: controllerPort(id) }));
   const clusterId = randomUuid(new NodeRandom());
-  const nodes = brokers.map(({ id, port }) => {
-    const texts = {
-      ...defaultSettings(count),
-      'node.id': id,
-      listeners: `PLAINTEXT://${host}:${port},CONTROLLER://${host}:${controllerPort(id)}`,
-      'controller.quorum.voters': voters,
-      'log.dirs': join(directory, `node-${id}`),
+  const nodes = addresses.map((address) => {
+    const { nodeId } = address;
+    const texts = toProperties({
+      ...combinedNodeSettings(address, addresses, join(directory, `node-${nodeId}`)),
+      ...replicationSettings(count),
+      'group.initial.rebalance.delay.ms': 0,
       ...settings,
-    };
-    const properties = new Map(Object.entries(texts).map(([key, value]) => [key, String(value)]));
-    return new TestNode({ nodeId: id, texts: properties, clusterId, links, onLog });
+    });
+    return new TestNode({ nodeId, texts, clusterId, links, onLog });
   });
   const cluster = new TestCluster({ brokers, clusterId, directory, nodes, links });
   try {
@@ -100,24 +99,6 @@ export async function createCluster(options: ClusterOptions = {}): Promise<TestC
     throw error;
   }
   return cluster;
-}
-
-/** As `npm start` sets them, and without the waiting that only helps when people start things by hand. */
-function defaultSettings(brokers: number): Record<string, string | number> {
-  const replication = Math.min(3, brokers);
-  const minInSync = Math.max(1, replication - 1);
-  return {
-    'process.roles': 'broker,controller',
-    'controller.listener.names': 'CONTROLLER',
-    'http.listeners': '',
-    'admin.listeners': '',
-    'default.replication.factor': replication,
-    'min.insync.replicas': minInSync,
-    'offsets.topic.replication.factor': replication,
-    'transaction.state.log.replication.factor': replication,
-    'transaction.state.log.min.isr': minInSync,
-    'group.initial.rebalance.delay.ms': 0,
-  };
 }
 
 /** @internal */

@@ -4,11 +4,11 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findKcat } from '@tidelog/testing';
+import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
 if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
@@ -30,9 +30,9 @@ const settings = {
 };
 
 describe.skipIf(!hasKafka || typeof kcat !== 'string')('access control lists', () => {
-  let cluster: TidelogCluster;
+  let cluster: ProcessCluster;
 
-  beforeAll(async () => (cluster = await TidelogCluster.start({ brokers: 2, settings })));
+  beforeAll(async () => (cluster = await startCluster({ brokers: 2, settings })));
   afterAll(async () => await cluster?.[Symbol.asyncDispose]());
 
   const asAlice = (...args: string[]): Promise<string> => {

@@ -1,6 +1,6 @@
 /** The alert rules, judged by Prometheus' own tool: what they mean is in deploy/alerts.test.yml. */
 import { join } from 'node:path';
-import { findPrometheus } from '@tidelog/testing';
+import { findPrometheus } from '@tidelog/harness';
 import { expect, test } from 'vitest';
 import { runProgram } from './support/shell.ts';
 

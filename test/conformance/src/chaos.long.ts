@@ -2,10 +2,10 @@
  * A short chaos run in each of the two ways links are cut: with an outside client and real processes nothing
  * acknowledged is lost, repeated, reordered or different on another replica. Longer ones: `npm run chaos`.
  */
+import { findKcat } from '@tidelog/harness';
 import { describe, expect, test } from 'vitest';
 import { runChaos } from './chaos/chaos-run.ts';
 import { figuresOf } from './chaos/figures.ts';
-import { findKcat } from '@tidelog/testing';
 
 const kcat = findKcat();
 if (typeof kcat !== 'string') {

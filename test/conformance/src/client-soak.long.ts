@@ -2,13 +2,14 @@
  * Our client for as long as one likes (TIDELOG_SOAK_MINUTES) while a broker is killed or stopped every minute: nothing
  * is lost, written twice or stuck, and the client does not grow.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Kafka, type Consumer, type Message } from '@tidelog/client';
 import { SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { patiently } from './support/patience.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const minutes = Number(process.env['TIDELOG_SOAK_MINUTES'] ?? 3);
 const partitions = 6;
@@ -16,8 +17,6 @@ const turnMs = 20;
 const recordsPerTurn = 2 * partitions;
 /** What the garbage collector and the caches of Node may differ by. */
 const growthMaxMebibytes = 24;
-
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 
 function heldMebibytes(): number {
   setFlagsFromString('--expose-gc');
@@ -72,7 +71,7 @@ class Writer {
         () => (this.longestMs = Math.max(this.longestMs, performance.now() - from)),
         (error) => this.failures.push(error),
       );
-      await pause(turnMs);
+      await sleep(turnMs);
     }
     await producer.flush();
   }
@@ -83,7 +82,7 @@ test(
   { timeout: (minutes + 20) * 60_000 },
   async () => {
     const random = new SeededRandom(8);
-    await using cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+    await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
     await using kafka = new Kafka(cluster.bootstrap);
     await kafka.admin.createTopics({ soak: { partitions } });
     const writer = new Writer(kafka);
@@ -96,10 +95,10 @@ test(
       const node = cluster.node(1 + random.below(3));
       const signal = minute % 2 === 0 ? 'SIGKILL' : 'SIGTERM';
       await node.signal(signal);
-      await pause(random.below(10_000));
+      await sleep(random.below(10_000));
       node.spawn();
       await node.ready();
-      await pause(60_000 - random.below(10_000));
+      await sleep(60_000 - random.below(10_000));
       const held = heldMebibytes();
       if (minute === 0) heldAtFirst = held;
       const { sent, longestMs } = writer;

@@ -7,13 +7,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
+import type { NodeSettings } from '@tidelog/config';
 import { testCa, testNode } from '@tidelog/core';
-import { findKcat, freePorts } from '@tidelog/testing';
+import { findKcat, tidelogCommand, type NodeProcess } from '@tidelog/harness';
+import { freePorts } from '@tidelog/testing';
 import { afterAll, expect, test } from 'vitest';
 import { patiently } from './support/patience.ts';
 import { runProgram } from './support/shell.ts';
+import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
-import { TidelogCluster, type Settings, type TidelogProcess } from './support/tidelog-process.ts';
 
 const kcat = findKcat();
 const partitions = 6;
@@ -46,10 +48,10 @@ test.each(['static', 'dynamic'])(
   'a cluster with a %s quorum is closed while it works, and nothing is lost',
   { timeout: testMs },
   async (quorum) => {
-    await using cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+    await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
     const { nodes } = cluster;
     const ports = await freePorts(nodes.length * 2);
-    const portsOf = ({ nodeId }: TidelogProcess): number[] => ports.slice((nodeId - 1) * 2);
+    const portsOf = ({ nodeId }: NodeProcess): number[] => ports.slice((nodeId - 1) * 2);
     const secure = nodes.map((node) => `127.0.0.1:${portsOf(node)[0]}`).join(',');
     const as = (username: string): Kafka => {
       const sasl = { mechanism: 'SCRAM-SHA-512', username, password: `${username}-secret` } as const;
@@ -66,7 +68,7 @@ test.each(['static', 'dynamic'])(
       await expect.poll(() => load.count, patiently).toBeGreaterThan(count + 2000);
       await expect.poll(() => seen.size, patiently).toBeGreaterThan(count);
     };
-    const restartEach = async (changes: (node: TidelogProcess) => Settings): Promise<void> => {
+    const restartEach = async (changes: (node: NodeProcess) => NodeSettings): Promise<void> => {
       for (const node of nodes) {
         expect(await node.signal('SIGTERM')).toBe(0);
         node.configure(changes(node));
@@ -79,14 +81,14 @@ test.each(['static', 'dynamic'])(
     if (quorum === 'dynamic') await upgradeQuorum(cluster.bootstrap);
     const openVoters = String(nodes[0]?.settings['controller.quorum.voters']);
     const secureVoters = nodes.map((node) => `${node.nodeId}@127.0.0.1:${portsOf(node)[1]}`).join(',');
-    const quorumAt = (voters: string): Settings => {
+    const quorumAt = (voters: string): NodeSettings => {
       if (quorum === 'static') return { 'controller.quorum.voters': voters };
       const servers = voters.replaceAll(/\d+@/g, '');
       return { 'controller.quorum.voters': undefined, 'controller.quorum.bootstrap.servers': servers };
     };
 
     // Second listeners, which nobody has to use yet.
-    const listenersOf = (node: TidelogProcess): string => {
+    const listenersOf = (node: NodeProcess): string => {
       const [client, controller] = portsOf(node);
       return `SECURE://127.0.0.1:${client},SECURE_CONTROLLER://127.0.0.1:${controller}`;
     };
@@ -157,9 +159,8 @@ test.each(['static', 'dynamic'])(
 
 /** Voters are in the metadata from then on, and not in the settings. */
 async function upgradeQuorum(bootstrap: string): Promise<void> {
-  const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
   const upgrade = ['features', 'upgrade', '--feature', 'kraft.version=1', '--bootstrap-server', bootstrap];
-  await runProgram({ program: process.execPath, args: ['--conditions=source', main, ...upgrade] });
+  await runProgram(tidelogCommand(...upgrade));
 }
 
 /** A member of the group, until its client is closed. */

@@ -1,15 +1,15 @@
 /** What Apache Kafka's own tools say of a cluster of three while its brokers come and go. */
-import { join } from 'node:path';
+import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { patiently } from './support/patience.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 
 beforeAll(async () => {
-  cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+  cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
 });
 
 afterAll(async () => {
@@ -17,10 +17,8 @@ afterAll(async () => {
 });
 
 async function createTopic(name: string, partitions: number): Promise<void> {
-  const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
   const what = ['--topic', name, '--partitions', String(partitions), '--replication-factor', '3'];
-  const args = ['--conditions=source', main, 'topics', 'create', '--bootstrap-server', cluster.bootstrap, ...what];
-  await runProgram({ program: process.execPath, args });
+  await runProgram(tidelogCommand('topics', 'create', '--bootstrap-server', cluster.bootstrap, ...what));
 }
 
 describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {

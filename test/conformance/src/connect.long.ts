@@ -5,12 +5,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
-import { findKafkaConnect, freePorts } from '@tidelog/testing';
+import { findKafkaConnect, type ProcessCluster } from '@tidelog/harness';
+import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
 import { Restarted } from './support/restarted.ts';
+import { startCluster } from './support/start-cluster.ts';
 import { numbersIn } from './support/steady-writer.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
 
 const partitions = 4;
 const testMs = 3_600_000;
@@ -18,7 +19,7 @@ const patiently = { timeout: testMs / 4, interval: 1000 };
 
 test('a source of Kafka Connect writes each record once, whatever is killed', { timeout: testMs }, async () => {
   using program = new JavaProgram('Numbers', findKafkaConnect());
-  await using cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+  await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ numbers: { partitions } });
   const [port = 0, otherPort = 0] = await freePorts(2);
@@ -53,7 +54,7 @@ async function goesOn(kafka: Kafka): Promise<void> {
   await expect.poll(least, patiently).toBeGreaterThan(50);
 }
 
-function startWorker(program: JavaProgram, { bootstrap }: TidelogCluster, port: number): Restarted {
+function startWorker(program: JavaProgram, { bootstrap }: ProcessCluster, port: number): Restarted {
   const settings = {
     'bootstrap.servers': bootstrap,
     listeners: `http://127.0.0.1:${port}`,

@@ -3,12 +3,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { join } from 'node:path';
+import { tidelogCommand } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { patiently } from './support/patience.ts';
 
-const main = resolve(import.meta.dirname, '../../../packages/cli/src/main.ts');
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-dev-'));
 const data = join(directory, 'data');
 let port: number;
@@ -29,8 +29,8 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 function dev(...args: readonly string[]): Dev {
   // Without HTTP, whose port others on this machine may want at the same moment.
   const silent = ['--override', 'http.listeners=', '--override', 'admin.listeners='];
-  const command = ['--conditions=source', main, 'dev', '--data', data, ...silent, ...args];
-  const child = spawn(process.execPath, command, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const command = tidelogCommand('dev', '--data', data, ...silent, ...args);
+  const child = spawn(command.program, command.args, { stdio: ['ignore', 'pipe', 'pipe'] });
   let text = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
   return { child, output: () => text, ended: new Promise((done) => void child.once('close', done)) };

@@ -2,18 +2,18 @@
  * `tidelog dump-log` over files that Apache Kafka wrote: every codec, an idempotent producer and transactions, several
  * segments. It finds as many records as were produced and nothing wrong; a damaged byte it finds.
  */
-import { readdirSync, readFileSync, writeFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { tidelogCommand, type NodeProcess } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { KafkaProcess } from './support/kafka-process.ts';
+import { startKafka } from './support/kafka-cluster.ts';
 import { writeLines } from './support/records.ts';
 import { runProgram } from './support/shell.ts';
 
 const count = 30_000;
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
-const main = resolve(import.meta.dirname, '../../../packages/cli/src/main.ts');
 
 interface Summary {
   readonly file: string;
@@ -24,7 +24,7 @@ interface Summary {
 }
 
 describe.skipIf(!hasKafka)('dump-log reads what Apache Kafka wrote', () => {
-  let kafka: KafkaProcess;
+  let kafka: NodeProcess;
   let input: string;
   let directory: string;
 
@@ -32,10 +32,10 @@ describe.skipIf(!hasKafka)('dump-log reads what Apache Kafka wrote', () => {
     directory = mkdtempSync(join(tmpdir(), 'tidelog-dump-'));
     input = join(directory, 'input');
     writeLines(input, count);
-    kafka = await KafkaProcess.start({ 'log.segment.bytes': '1048576', 'log.index.interval.bytes': '1024' });
+    kafka = (await startKafka(1, { 'log.segment.bytes': 1_048_576, 'log.index.interval.bytes': 1024 })).node(1);
     for (const codec of codecs) await consoleProduce(codec);
     await perfTransactions();
-    await kafka.stop();
+    await kafka.signal('SIGTERM');
   });
 
   afterAll(async () => {
@@ -58,8 +58,7 @@ describe.skipIf(!hasKafka)('dump-log reads what Apache Kafka wrote', () => {
   };
 
   const dump = async (...args: string[]): Promise<Record<string, unknown>[]> => {
-    const all = ['--conditions=source', main, 'dump-log', '--json', ...args];
-    const text = await runProgram({ program: process.execPath, args: all, mayFail: true });
+    const text = await runProgram({ ...tidelogCommand('dump-log', '--json', ...args), mayFail: true });
     return text
       .split('\n')
       .filter(Boolean)

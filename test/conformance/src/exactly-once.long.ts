@@ -7,14 +7,15 @@
  *     npx vitest run --config vitest.conformance.config.ts exactly-once
  */
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { SeededRandom } from '@tidelog/core';
-import { findLibrdkafka } from '@tidelog/testing';
+import { findLibrdkafka, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
 import { Restarted } from './support/restarted.ts';
+import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn } from './support/steady-writer.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
 
 const records = Number(process.env['TIDELOG_CONFORMANCE_RECORDS'] ?? 50_000);
 const kills = Number(process.env['TIDELOG_CONFORMANCE_KILLS'] ?? 14);
@@ -33,12 +34,11 @@ const settings = {
 
 const program = (name: string): string => join(import.meta.dirname, 'programs', name);
 const nodeProgram = (name: string): string[] => [process.execPath, '--conditions=source', program(name)];
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 let kafka: Kafka;
 beforeAll(async () => {
-  cluster = await TidelogCluster.start({ brokers: 3, settings });
+  cluster = await startCluster({ brokers: 3, settings });
   kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ from: { partitions } });
   await using producer = kafka.producer({ lingerMs: 5 });
@@ -93,7 +93,7 @@ async function copyUnderKills(to: string, command: readonly string[]): Promise<v
     await expect.poll(copied, { timeout: testMs, interval: 2000 }).toBe(records);
     // Nothing is copied a second time by the process that comes next.
     copier.kill();
-    await pause(10_000);
+    await sleep(10_000);
     expect(await numbersIn(kafka, to, partitions)).toEqual(numbersBy(partitions, records));
   } catch (error) {
     console.log(copier.printed);

@@ -6,27 +6,27 @@ import { createReadStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { findKcat, tidelogCommand, type NodeProcess, type ProcessCluster } from '@tidelog/harness';
 import { Metadata } from '@tidelog/protocol';
-import { findKcat } from '@tidelog/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RawClient } from './support/raw-client.ts';
 import { writeLines } from './support/records.ts';
 import { scaled } from './support/scale.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster, type TidelogProcess } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
 if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
 
 const count = scaled(50_000, 1_000_000);
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 let directory: string;
 
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'tidelog-failover-'));
-  cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+  cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
 });
 
 afterAll(async () => {
@@ -35,14 +35,12 @@ afterAll(async () => {
 });
 
 async function createTopic(name: string, partitions: number): Promise<void> {
-  const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
   const what = ['--topic', name, '--partitions', String(partitions), '--replication-factor', '3'];
-  const args = ['--conditions=source', main, 'topics', 'create', '--bootstrap-server', cluster.bootstrap, ...what];
-  await runProgram({ program: process.execPath, args });
+  await runProgram(tidelogCommand('topics', 'create', '--bootstrap-server', cluster.bootstrap, ...what));
 }
 
 /** Whether the node is in sync with each partition, as it sees that itself. */
-async function inSyncWith({ nodeId, port }: TidelogProcess): Promise<boolean[]> {
+async function inSyncWith({ nodeId, port }: NodeProcess): Promise<boolean[]> {
   const client = new RawClient(port);
   await client.opened();
   const answer = await client.ask(Metadata, 12, { topics: [{ name: 'failover' }], allowAutoTopicCreation: false });
@@ -87,12 +85,12 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
     let kills = 0;
     for (let turn = 0; turn < 3 || !ended.signal.aborted; turn++) {
       const node = cluster.node((turn % 3) + 1);
-      await pause(500);
+      await sleep(500);
       if (turn >= 3 && ended.signal.aborted) break;
       kills += ended.signal.aborted ? 0 : 1;
       await node.signal('SIGKILL');
       killed[turn]?.resolve();
-      await pause(500);
+      await sleep(500);
       node.spawn();
       await node.ready();
       // Who restarts brokers one after the other goes on now: nobody else may be missing.

@@ -1,18 +1,16 @@
 /** `tidelog features` against one broker: what is in force, what it becomes, and what is rejected. */
-import { resolve } from 'node:path';
+import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
-const main = resolve(import.meta.dirname, '../../../packages/cli/src/main.ts');
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 
-beforeAll(async () => (cluster = await TidelogCluster.start({ brokers: 1 })));
+beforeAll(async () => (cluster = await startCluster({ brokers: 1 })));
 afterAll(async () => await cluster?.[Symbol.asyncDispose]());
 
 async function features(...args: string[]): Promise<string> {
-  const command = ['--conditions=source', main, 'features', ...args, '--bootstrap-server', cluster.bootstrap];
-  return await runProgram({ program: process.execPath, args: command });
+  return await runProgram(tidelogCommand('features', ...args, '--bootstrap-server', cluster.bootstrap));
 }
 
 async function levels(): Promise<Record<string, number>> {

@@ -1,27 +1,26 @@
 /** `tidelog groups` against three brokers: a classic group, one of the consumer protocol, others without members. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
-import kafkajs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
+import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { patiently } from './support/patience.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
+import kafkajs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
 
 const { Kafka, logLevel } = kafkajs;
-const main = resolve(import.meta.dirname, '../../../packages/cli/src/main.ts');
 const script = resolve(import.meta.dirname, 'support/group-member.ts');
 const topic = 'orders';
 const partitions = 3;
 const perPartition = 20;
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 let kafka: KafkaClient;
 let admin: Admin;
 const members: ChildProcess[] = [];
 
 const groups = async (...args: string[]): Promise<string> => {
-  const command = ['--conditions=source', main, 'groups', ...args, '--bootstrap-server', cluster.bootstrap];
-  return await runProgram({ program: process.execPath, args: command });
+  return await runProgram(tidelogCommand('groups', ...args, '--bootstrap-server', cluster.bootstrap));
 };
 
 const json = async (...args: string[]): Promise<Record<string, unknown>[]> => {
@@ -50,7 +49,7 @@ const startMember = (client: string, group: string): void => {
 };
 
 beforeAll(async () => {
-  cluster = await TidelogCluster.start({ brokers: 3 });
+  cluster = await startCluster({ brokers: 3 });
   const retry = { retries: 60, initialRetryTime: 100, maxRetryTime: 1000 };
   kafka = new Kafka({ brokers: cluster.bootstrap.split(','), logLevel: logLevel.NOTHING, retry });
   admin = kafka.admin();

@@ -4,9 +4,9 @@
  * when members and coordinators are killed is in groups.long.ts.
  */
 import kafkajs, { type Admin, type Producer } from 'kafkajs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
-import { sleep } from './support/raw-client.ts';
 
 const { Kafka, logLevel } = kafkajs;
 const bootstrap = inject('bootstrap');

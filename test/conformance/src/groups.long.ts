@@ -4,25 +4,26 @@
  * Kafka's own tool sees their lag.
  */
 import { coordinatorPartition } from '@tidelog/core';
-import kafkajs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
+import type { ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
 import { hasKafka, java } from './support/java.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
+import kafkajs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
 
 const { Kafka, logLevel } = kafkajs;
 const perPhase = 3000;
 const partitions = 12;
 
 describe('consumer groups', () => {
-  let cluster: TidelogCluster;
+  let cluster: ProcessCluster;
   let kafka: KafkaClient;
   let admin: Admin;
   const running: MemberProcess[] = [];
 
   beforeAll(async () => {
-    cluster = await TidelogCluster.start({
+    cluster = await startCluster({
       brokers: 3,
       settings: {
         'group.consumer.min.session.timeout.ms': 6000,

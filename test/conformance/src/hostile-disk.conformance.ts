@@ -6,7 +6,9 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, must, zeroUuid } from '@tidelog/core';
+import type { NodeProcess } from '@tidelog/harness';
 import {
   batchesOf,
   buildBatch,
@@ -22,8 +24,8 @@ import {
 import { expect, test } from 'vitest';
 import { Neighbor } from './support/neighbor.ts';
 import { patienceMs, patiently } from './support/patience.ts';
-import { RawClient, sleep } from './support/raw-client.ts';
-import { TidelogCluster, type TidelogProcess } from './support/tidelog-process.ts';
+import { RawClient } from './support/raw-client.ts';
+import { startCluster } from './support/start-cluster.ts';
 import { suspiciousLines } from './support/watch.ts';
 
 class Topic {
@@ -88,7 +90,7 @@ class Topic {
 }
 
 test('256 file descriptors: connections beyond them wait or fail, topics beyond them work, all recovers', async () => {
-  await using cluster = await TidelogCluster.start({ brokers: 1 });
+  await using cluster = await startCluster({ brokers: 1 });
   const node = cluster.node(1);
   await node.signal('SIGTERM');
   node.spawn({ maxFiles: 256 });
@@ -132,7 +134,7 @@ test.skipIf(!canMount)('a full disk: KAFKA_STORAGE_ERROR, nothing lost, and on a
   const data = join(directory, 'node-1', 'data');
   mkdirSync(data, { recursive: true });
   spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=40m', 'tmpfs', data]);
-  const cluster = await TidelogCluster.start({ brokers: 1, directory });
+  const cluster = await startCluster({ brokers: 1, directory });
   const node = cluster.node(1);
   try {
     const ballast = join(directory, 'node-1', 'data', 'ballast.tmp');
@@ -167,7 +169,7 @@ test.skipIf(!canMount)('a full disk: that of one broker holds up no partition th
   spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=40m', 'tmpfs', data]);
   // Nobody leaves the ISR for being slow.
   const settings = { 'min.insync.replicas': 2, 'replica.lag.time.max.ms': 3_600_000 };
-  const cluster = await TidelogCluster.start({ brokers: 3, directory, settings });
+  const cluster = await startCluster({ brokers: 3, directory, settings });
   try {
     const clients = cluster.nodes.map(({ port }) => new RawClient(port));
     await Topic.create(must(clients[0]), 'shared', 3, 3);
@@ -196,7 +198,7 @@ test.skipIf(!canMount)('a full disk: that of one broker holds up no partition th
 });
 
 test('a bit that flips below the recovery point takes its partition offline, and says where', async () => {
-  await using cluster = await TidelogCluster.start({ brokers: 1 });
+  await using cluster = await startCluster({ brokers: 1 });
   const node = cluster.node(1);
   const client = new RawClient(node.port);
   const [spoilt, sound] = [await Topic.create(client, 'spoilt'), await Topic.create(client, 'sound')];
@@ -228,7 +230,7 @@ test('a bit that flips below the recovery point takes its partition offline, and
   await expect.poll(() => healed.read(), patiently).toEqual(spoilt.acknowledged);
 });
 
-async function restart(node: TidelogProcess): Promise<void> {
+async function restart(node: NodeProcess): Promise<void> {
   node.spawn();
   await node.ready();
 }

@@ -3,6 +3,7 @@
  * batches that lie in every header field under a right checksum, compression bombs, names that are paths or terminal
  * commands in every field of every API, and numbers of partitions that nobody can have.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, crc32c, must, SeededRandom } from '@tidelog/core';
 import {
   apis,
@@ -22,7 +23,7 @@ import {
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Besieged } from './support/besieged.ts';
 import { patienceMs } from './support/patience.ts';
-import { requestFrame, sleep, type RawClient } from './support/raw-client.ts';
+import { requestFrame, type RawClient } from './support/raw-client.ts';
 import { scaled } from './support/scale.ts';
 
 let besieged: Besieged;

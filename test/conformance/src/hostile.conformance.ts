@@ -2,12 +2,13 @@
  * Bad clients against one real broker process, with a well-behaved one beside them: bytes that are no requests,
  * requests that end early, stay for ever or lie about their length, and clients that do not read.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, SeededRandom } from '@tidelog/core';
-import { ApiVersions, apis, buildBatch, Fetch, loadFuzzTools, Metadata, Produce } from '@tidelog/protocol';
+import { apis, ApiVersions, buildBatch, Fetch, loadFuzzTools, Metadata, Produce } from '@tidelog/protocol';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Besieged } from './support/besieged.ts';
 import { patiently } from './support/patience.ts';
-import { framed, requestFrame, sleep, type RawClient } from './support/raw-client.ts';
+import { framed, requestFrame, type RawClient } from './support/raw-client.ts';
 
 let besieged: Besieged;
 /**

@@ -5,13 +5,13 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKcat } from '@tidelog/testing';
+import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { digestOf, writeLines } from './support/records.ts';
 import { scaled } from './support/scale.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
 if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
@@ -24,7 +24,7 @@ const byJava = scaled(['lz4'], codecs);
 const complaint = /mismatch|corrupt|invalid|exception|not found/i;
 
 describe.skipIf(!hasKafka || typeof kcat !== 'string')("Apache Kafka's tools", () => {
-  let cluster: TidelogCluster;
+  let cluster: ProcessCluster;
   let directory: string;
   let input: string;
   let digest: string;
@@ -33,7 +33,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')("Apache Kafka's tools", (
     directory = mkdtempSync(join(tmpdir(), 'tidelog-java-'));
     input = join(directory, 'input');
     digest = writeLines(input, count);
-    cluster = await TidelogCluster.start({ brokers: 1 });
+    cluster = await startCluster({ brokers: 1 });
   });
 
   afterAll(async () => {

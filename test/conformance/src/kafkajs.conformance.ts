@@ -7,14 +7,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compress, decompress } from '@tidelog/protocol';
-import * as ours from '@tidelog/kafkajs';
-import theirs, { type Admin, type CompressionTypes, type Kafka as KafkaClient, type Producer } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { lineBatches, OrderedDigest } from './support/ordered-lines.ts';
 import { patiently } from './support/patience.ts';
 import { writeLines } from './support/records.ts';
 import { scaled } from './support/scale.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
+import * as ours from '@tidelog/kafkajs';
+import theirs, { type Admin, type CompressionTypes, type Kafka as KafkaClient, type Producer } from 'kafkajs';
 
 const { CompressionCodecs, CompressionTypes: Compression, ConfigResourceTypes, logLevel } = theirs;
 
@@ -166,7 +166,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
   });
 
   test.each(scaled([], [1_000_000]))('a group consumes all of %i, and again after a kill -9', async (count) => {
-    await using cluster = await TidelogCluster.start({ brokers: 1 });
+    await using cluster = await startCluster({ brokers: 1 });
     const alone = clientOf(cluster.bootstrap);
     const topic = `${client}-million`;
     const { path, digest } = input(topic, count);
@@ -182,7 +182,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
   test.each(scaled([], [200_000]))(
     'a kill -9 in the middle of an idempotent producer of %i repeats nothing and loses nothing',
     async (count) => {
-      await using cluster = await TidelogCluster.start({ brokers: 1 });
+      await using cluster = await startCluster({ brokers: 1 });
       const alone = clientOf(cluster.bootstrap);
       const topic = `${client}-killed`;
       const { path, digest } = input(topic, count);

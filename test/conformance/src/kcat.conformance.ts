@@ -2,12 +2,12 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKcat } from '@tidelog/testing';
+import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { digestOf, writeLines } from './support/records.ts';
 import { scaled } from './support/scale.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
 if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kcat.missing);
@@ -44,7 +44,7 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
   test.each(scaled([], codecs))(
     'a kill -9 in the middle of producing with %s loses nothing acknowledged, repeats nothing and keeps the order',
     async (codec) => {
-      await using cluster = await TidelogCluster.start({ brokers: 1 });
+      await using cluster = await startCluster({ brokers: 1 });
       const node = cluster.node(1);
       const topic = `killed-${codec}`;
       const said = join(directory, `${topic}.err`);
@@ -81,7 +81,7 @@ function lastAcknowledged(path: string): number {
 }
 
 /** Waits until the topic has some records, but not long enough to have them all. */
-async function partWritten(cluster: TidelogCluster, topic: string): Promise<void> {
+async function partWritten(cluster: ProcessCluster, topic: string): Promise<void> {
   for (;;) {
     const args = ['-b', cluster.bootstrap, '-Q', '-t', `${topic}:0:-1`];
     const answer = await runProgram({ program: 'kcat', args }).catch(() => '');

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, sticky, string, topic, type Message } from '@tidelog/client';
-import { findKcat } from '@tidelog/testing';
+import { findKcat } from '@tidelog/harness';
 import { afterAll, describe, expect, inject, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
 import { hasKafka, java } from './support/java.ts';

@@ -4,16 +4,16 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
-import { findPrometheus } from '@tidelog/testing';
+import { findPrometheus, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { exporterNames } from './support/exporter-names.ts';
 import { Prometheus } from './support/prometheus.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const prometheus = findPrometheus();
 const dashboards = join(import.meta.dirname, '../../../deploy/grafana/dashboards');
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 
 interface Panel {
   readonly title: string;
@@ -26,7 +26,7 @@ interface PublicQuery {
   readonly query: string;
 }
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 let watcher: Prometheus;
 let kafka: Kafka;
 let traffic: Promise<void> | undefined;
@@ -41,7 +41,7 @@ async function makeTraffic(): Promise<void> {
     if (i === 5) await read('slow');
     if (i === 6) void kafka.consumer({ group: 'steady', topics: ['orders'] }).run(() => Promise.resolve());
     if (i % 10 === 9) await read('quick');
-    await pause(50);
+    await sleep(50);
   }
 }
 
@@ -52,11 +52,11 @@ async function read(group: string): Promise<void> {
 beforeAll(async () => {
   const names = 'kafka,kafka-exporter,kminion,kafka-lag-exporter';
   const settings = { 'broker.rack': 'here', 'min.insync.replicas': 2, 'prometheus.names': names, 'num.partitions': 3 };
-  cluster = await TidelogCluster.start({ brokers: 3, settings });
+  cluster = await startCluster({ brokers: 3, settings });
   kafka = new Kafka(cluster.bootstrap);
   traffic = makeTraffic();
   watcher = await Prometheus.start(cluster);
-  await pause(45_000);
+  await sleep(45_000);
 });
 
 afterAll(async () => {
@@ -132,7 +132,7 @@ describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
     const seen = new Set<string>();
     for (let i = 0; i < 40; i++) {
       for (const alert of await watcher.firing()) seen.add(alert);
-      await pause(500);
+      await sleep(500);
     }
     expect([...seen]).toEqual(['TidelogBrokerDown']);
   }, 60_000);

@@ -2,16 +2,17 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { patiently } from './support/patience.ts';
-import { TidelogCluster, type TidelogProcess } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
-let cluster: TidelogCluster;
-let node: TidelogProcess;
+let cluster: ProcessCluster;
+let node: NodeProcess;
 
 beforeAll(async () => {
-  cluster = await TidelogCluster.start({ brokers: 1 });
+  cluster = await startCluster({ brokers: 1 });
   node = cluster.node(1);
   await node.signal('SIGTERM');
 });

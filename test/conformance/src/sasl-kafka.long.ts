@@ -2,7 +2,7 @@
 import { Kafka, type SaslOptions } from '@tidelog/client';
 import { describe, expect, test } from 'vitest';
 import { hasKafka } from './support/java.ts';
-import { KafkaProcess } from './support/kafka-process.ts';
+import { startKafka } from './support/kafka-cluster.ts';
 import { patienceMs } from './support/patience.ts';
 
 const login = 'username="admin" password="secret" user_admin="secret"';
@@ -28,7 +28,7 @@ function unsignedToken(): string {
 
 describe.skipIf(!hasKafka)('Apache Kafka', () => {
   test('lets our client in by every mechanism, and keeps it', async () => {
-    await using broker = await KafkaProcess.start(settings);
+    await using broker = await startKafka(1, settings);
     const open = (sasl: SaslOptions): Kafka => new Kafka({ brokers: broker.bootstrap, sasl });
     await using admin = open({ mechanism: 'PLAIN', username: 'admin', password: 'secret' });
     await admin.admin.createTopics({ logins: { partitions: 1 } });

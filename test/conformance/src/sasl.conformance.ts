@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka, type SaslOptions } from '@tidelog/client';
-import { findKcat } from '@tidelog/testing';
+import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 import { signedToken, tokenAudience, tokenIssuer, tokenKeys } from './support/token-issuer.ts';
 
 const kcat = findKcat();
@@ -42,7 +42,7 @@ function escaped(text: string): string {
 }
 
 describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
-  let cluster: TidelogCluster;
+  let cluster: ProcessCluster;
   let directory: string;
 
   beforeAll(async () => {
@@ -50,7 +50,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
     const jwks = join(directory, 'jwks.json');
     writeFileSync(jwks, tokenKeys);
     const keysAt = { 'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(jwks).href };
-    cluster = await TidelogCluster.start({ brokers: 1, settings: { ...settings, ...keysAt } });
+    cluster = await startCluster({ brokers: 1, settings: { ...settings, ...keysAt } });
   });
 
   afterAll(async () => {

@@ -3,16 +3,16 @@
  * `storage format`, SASL_SSL between all nodes and for clients, an authorizer. kcat, kafkajs, Java's client and our own
  * log in by each mechanism, and Kafka's tools for users, ACLs, quotas and delegation tokens work.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, type SaslOptions } from '@tidelog/client';
-import { findKcat, findLibrdkafka, freePorts } from '@tidelog/testing';
+import type { NodeSettings } from '@tidelog/config';
+import { findKcat, findLibrdkafka, ProcessCluster } from '@tidelog/harness';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { runProgram } from './support/shell.ts';
-import { clusterId, TidelogProcess, type Settings } from './support/tidelog-process.ts';
 import {
   openTokenEndpoint,
   signedToken,
@@ -32,27 +32,25 @@ const validator = `${security}.oauthbearer.OAuthBearerValidatorCallbackHandler`;
 const login = (user: string): string => `username="${user}" password="${user}-secret"`;
 /** On lines of their own, as the documentation has them. */
 const plainUsers = ['admin', 'alice'].map((user) => `\\\n    user_${user}="${user}-secret"`).join(' ');
-const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
 const storePassword = 'test1234';
 
 describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafka documents it', () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-secured-'));
   const file = (name: string): string => join(directory, name);
   let endpoint: TokenEndpoint;
-  let nodes: readonly TidelogProcess[] = [];
+  let cluster: ProcessCluster;
   let bootstrap = '';
 
   beforeAll(async () => {
     endpoint = await openTokenEndpoint();
     await makeStores(directory);
-    nodes = await makeNodes(directory, endpoint);
-    bootstrap = nodes.map((node) => node.bootstrap).join(',');
-    for (const node of nodes) node.spawn();
-    await Promise.all(nodes.map((node) => node.ready()));
+    cluster = await prepareSecuredCluster(directory, endpoint);
+    bootstrap = cluster.bootstrap;
+    await cluster.startAll();
   });
 
   afterAll(async () => {
-    await Promise.all(nodes.map((node) => node.signal('SIGKILL')));
+    await cluster?.[Symbol.asyncDispose]();
     await endpoint?.[Symbol.asyncDispose]();
     rmSync(directory, { recursive: true, force: true });
   });
@@ -151,9 +149,18 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
 
   test("the log says so when a client does not trust the nodes' certificate", async () => {
     const foreign = ['-X', 'security.protocol=SASL_SSL', '-X', 'sasl.mechanisms=PLAIN', '-X', 'sasl.username=alice'];
-    const ask = ['-b', nodes[0]?.bootstrap ?? '', '-L', '-m', '5', ...foreign, '-X', 'sasl.password=alice-secret'];
+    const ask = [
+      '-b',
+      cluster.nodes[0]?.bootstrap ?? '',
+      '-L',
+      '-m',
+      '5',
+      ...foreign,
+      '-X',
+      'sasl.password=alice-secret',
+    ];
     await expect(runProgram({ program: 'kcat', args: ask })).rejects.toThrow(/certificate verify failed/i);
-    expect(nodes[0]?.output()).toContain("it does not trust this node's certificate");
+    expect(cluster.nodes[0]?.output()).toContain("it does not trust this node's certificate");
   });
 
   async function writeByKcat(mechanism: Mechanism): Promise<void> {
@@ -250,7 +257,7 @@ async function makeStores(directory: string): Promise<void> {
 }
 
 /** The same on all nodes. */
-const protection = (directory: string, keysUrl: string): Settings => ({
+const protection = (directory: string, keysUrl: string): NodeSettings => ({
   'ssl.keystore.location': join(directory, 'server.keystore.jks'),
   'ssl.keystore.password': storePassword,
   'ssl.key.password': storePassword,
@@ -273,32 +280,17 @@ const protection = (directory: string, keysUrl: string): Settings => ({
   'super.users': 'User:admin',
 });
 
-/** Formatted, and not started. */
-async function makeNodes(directory: string, { keysUrl }: TokenEndpoint): Promise<TidelogProcess[]> {
-  const ports = await freePorts(9);
-  const ids = [1, 2, 3];
-  const portsOf = (id: number): number[] => ports.slice((id - 1) * 3);
-  return await Promise.all(
-    ids.map(async (nodeId) => {
-      const [port = 0, controllerPort = 0, httpPort = 0] = portsOf(nodeId);
-      const node = new TidelogProcess({ nodeId, port, httpPort, directory: join(directory, `node-${nodeId}`) });
-      mkdirSync(node.directory);
-      node.configure({
-        'process.roles': 'broker,controller',
-        'node.id': nodeId,
-        'controller.quorum.voters': ids.map((id) => `${id}@127.0.0.1:${portsOf(id)[1]}`).join(','),
-        listeners: `SASL_SSL://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
-        'controller.listener.names': 'CONTROLLER',
-        'listener.security.protocol.map': 'CONTROLLER:SASL_SSL,SASL_SSL:SASL_SSL',
-        'security.inter.broker.protocol': 'SASL_SSL',
-        'log.dirs': node.dataDirectory,
-        'http.listeners': `http://127.0.0.1:${httpPort}`,
-        ...protection(directory, keysUrl),
-      });
-      const format = ['storage', 'format', '-t', clusterId, '-c', join(node.directory, 'server.properties')];
-      const admin = ['--add-scram', 'SCRAM-SHA-512=[name="admin",password="admin-secret"]'];
-      await runProgram({ program: process.execPath, args: ['--conditions=source', main, ...format, ...admin] });
-      return node;
-    }),
-  );
+/** Returns three formatted nodes, not yet started, that accept only SASL_SSL connections. */
+async function prepareSecuredCluster(directory: string, { keysUrl }: TokenEndpoint): Promise<ProcessCluster> {
+  const cluster = await ProcessCluster.prepare({ brokers: 3, settings: protection(directory, keysUrl) });
+  for (const node of cluster.nodes) {
+    node.configure({
+      listeners: `SASL_SSL://${node.bootstrap},CONTROLLER://${node.host}:${node.controllerPort}`,
+      'listener.security.protocol.map': 'CONTROLLER:SASL_SSL,SASL_SSL:SASL_SSL',
+      'security.inter.broker.protocol': 'SASL_SSL',
+      'admin.listeners': undefined,
+    });
+  }
+  await cluster.format('--add-scram', 'SCRAM-SHA-512=[name="admin",password="admin-secret"]');
+  return cluster;
 }

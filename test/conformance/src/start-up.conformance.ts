@@ -4,15 +4,16 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { patiently } from './support/patience.ts';
-import { TidelogCluster, type TidelogProcess } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
-let cluster: TidelogCluster;
-let node: TidelogProcess;
+let cluster: ProcessCluster;
+let node: NodeProcess;
 
 beforeAll(async () => {
-  cluster = await TidelogCluster.start({ brokers: 3 });
+  cluster = await startCluster({ brokers: 3 });
   await Promise.all(cluster.nodes.map((one) => one.signal('SIGTERM')));
   node = cluster.node(1);
   node.spawn();

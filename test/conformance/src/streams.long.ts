@@ -3,24 +3,23 @@
  * every instance is killed, and once all brokers at the same time: no word counts twice or not at all.
  */
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
 import { Restarted } from './support/restarted.ts';
+import { startCluster } from './support/start-cluster.ts';
 import { SteadyWriter } from './support/steady-writer.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
 
 const words = 50;
 const testMs = 3_600_000;
-
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 
 /** The words of a line: some come often, some seldom. */
 const wordsOf = (line: number): string[] => [`w${line % words}`, `w${(line * 7) % 13}`, `w${line % 3}`];
 
 test('a word count of Kafka Streams is right, whatever is killed meanwhile', { timeout: testMs }, async () => {
   using program = new JavaProgram('WordCount');
-  await using cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+  await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ lines: { partitions: 4 }, counts: { partitions: 4 } });
   const start = (name: string): Restarted =>
@@ -48,7 +47,7 @@ test('a word count of Kafka Streams is right, whatever is killed meanwhile', { t
     }
     await expect.poll(() => countedIn(kafka), { timeout: testMs, interval: 2000 }).toBeGreaterThanOrEqual(lines * 3);
     // A word that counts twice might come later.
-    await pause(10_000);
+    await sleep(10_000);
     expect(await countsIn(kafka)).toEqual(wanted);
   } catch (error) {
     console.log([one, other].map(({ printed }) => printed).join('\n---\n'));

@@ -4,16 +4,17 @@
  */
 import { Kafka, routeTo } from '@tidelog/client';
 import { Chunks } from '@tidelog/core';
+import type { ProcessCluster } from '@tidelog/harness';
 import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { patiently } from './support/patience.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
 const minuteMs = 60_000;
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 let kafka: Kafka;
 
 /** The rows of the table that it prints, by the names of their columns. */
@@ -50,7 +51,7 @@ async function hang(topic: string): Promise<void> {
 describe.skipIf(!hasKafka)('kafka-transactions', () => {
   beforeAll(async () => {
     const settings = { 'transaction.partition.verification.enable': 'false' };
-    cluster = await TidelogCluster.start({ brokers: 3, settings });
+    cluster = await startCluster({ brokers: 3, settings });
     kafka = new Kafka(cluster.bootstrap);
     const shape = { partitions: 1, replicationFactor: 3 };
     await kafka.admin.createTopics({ well: shape, stuck: shape });

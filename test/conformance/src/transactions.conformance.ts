@@ -3,20 +3,20 @@
  * partitions and gets a new epoch for each transaction, kafkajs, which does it all by itself as older clients do, and
  * Kafka's own tool, which ends what a producer has left open.
  */
-import { join } from 'node:path';
 import { Kafka as Tidelog } from '@tidelog/client';
-import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
+import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { runProgram } from './support/shell.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
+import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 let kafka: KafkaClient;
 let reader: Tidelog;
 
 beforeAll(async () => {
-  cluster = await TidelogCluster.start({ brokers: 3 });
+  cluster = await startCluster({ brokers: 3 });
   const { Kafka, logLevel } = kafkajs;
   const retry = { retries: 60, initialRetryTime: 50, maxRetryTime: 1000 };
   kafka = new Kafka({ brokers: cluster.bootstrap.split(','), logLevel: logLevel.NOTHING, retry });
@@ -42,11 +42,8 @@ async function valuesIn(topic: string, isolation: 'read_committed' | 'read_uncom
   return values.sort();
 }
 
-const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts');
-
 function tidelog(...args: string[]): Promise<string> {
-  const all = ['--conditions=source', main, ...args, '--bootstrap-server', cluster.bootstrap];
-  return runProgram({ program: process.execPath, args: all });
+  return runProgram(tidelogCommand(...args, '--bootstrap-server', cluster.bootstrap));
 }
 
 test.skipIf(!hasKafka)('what Java commits in many small transactions is there once', async () => {

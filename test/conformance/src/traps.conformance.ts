@@ -1,5 +1,6 @@
 /** What is easily got wrong by who knows the protocol from its description alone, on the wire of one broker. */
 import { Chunks } from '@tidelog/core';
+import type { ProcessCluster } from '@tidelog/harness';
 import {
   ApiVersions,
   batchesOf,
@@ -15,13 +16,13 @@ import {
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { patienceMs } from './support/patience.ts';
 import { decodeResponse, framed, RawClient, requestFrame } from './support/raw-client.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
+import { startCluster } from './support/start-cluster.ts';
 
-let cluster: TidelogCluster;
+let cluster: ProcessCluster;
 let client: RawClient;
 
 beforeAll(async () => {
-  cluster = await TidelogCluster.start({ brokers: 1 });
+  cluster = await startCluster({ brokers: 1 });
   client = new RawClient(cluster.node(1).port);
   const topic = { numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] };
   const topics = ['traps', 'other'].map((name) => ({ name, ...topic }));

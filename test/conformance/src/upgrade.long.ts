@@ -2,35 +2,40 @@
  * A cluster that runs the last commit without transactions is upgraded to this one, a broker at a time and under load:
  * nothing that was acknowledged is lost, groups go on where they were, and transactions work afterwards.
  *
- * TIDELOG_UPGRADE_FROM names another commit to begin with.
+ * TIDELOG_UPGRADE_FROM selects another commit, or the directory of an installed checkout.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Kafka } from '@tidelog/client';
+import { repositoryRoot, tidelogSource } from '@tidelog/harness';
 import { expect, test } from 'vitest';
+import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn, SteadyWriter } from './support/steady-writer.ts';
-import { TidelogCluster } from './support/tidelog-process.ts';
 
 const from = process.env['TIDELOG_UPGRADE_FROM'] ?? '6ff44ad';
-const root = resolve(import.meta.dirname, '../../..');
 const partitions = 6;
 const testMs = 3_600_000;
 
-/** The source of a commit, installed; `using` removes it. */
+/** A temporary git worktree of a commit, with its dependencies installed. */
 class Checkout implements Disposable {
   readonly path: string = join(mkdtempSync(join(tmpdir(), 'tidelog-upgrade-')), 'tidelog');
 
   constructor(commit: string) {
-    execFileSync('git', ['-C', root, 'worktree', 'add', '--quiet', '--detach', this.path, commit]);
+    execFileSync('git', ['-C', repositoryRoot, 'worktree', 'add', '--quiet', '--detach', this.path, commit]);
     execFileSync(process.execPath, ['scripts/run.mjs', 'tidelog', '--version'], { cwd: this.path });
   }
 
   [Symbol.dispose](): void {
-    execFileSync('git', ['-C', root, 'worktree', 'remove', '--force', this.path]);
+    execFileSync('git', ['-C', repositoryRoot, 'worktree', 'remove', '--force', this.path]);
     rmSync(join(this.path, '..'), { recursive: true, force: true });
   }
+}
+
+/** Versions that predate the console reject `admin.listeners`. Later ones need it to disable the default port. */
+function supportsAdminListeners(checkout: string): boolean {
+  return spawnSync('git', ['-C', checkout, 'grep', '-qF', 'admin.listeners', '--', 'packages']).status === 0;
 }
 
 /** Goes on reading as a member of a group: so many records, or all there are. */
@@ -46,10 +51,10 @@ async function readOn(kafka: Kafka, wanted = Infinity): Promise<string[]> {
 }
 
 test(`brokers of ${from} are upgraded under load, and nothing is lost`, { timeout: testMs }, async () => {
-  using old = new Checkout(from);
-  // An old commit may not know the console, and rejects its key.
-  const settings = { 'min.insync.replicas': 2, 'admin.listeners': undefined };
-  await using cluster = await TidelogCluster.start({ brokers: 3, settings, checkout: old.path });
+  using checkout = existsSync(join(from, 'package.json')) ? undefined : new Checkout(from);
+  const old = checkout?.path ?? resolve(from);
+  const settings = { 'min.insync.replicas': 2, 'admin.listeners': supportsAdminListeners(old) ? '' : undefined };
+  await using cluster = await startCluster({ brokers: 3, settings, runtime: tidelogSource(old) });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions } });
   const load = new SteadyWriter({ kafka, topic: 'orders', partitions });
@@ -58,7 +63,7 @@ test(`brokers of ${from} are upgraded under load, and nothing is lost`, { timeou
 
   for (const node of cluster.nodes) {
     expect(await node.signal('SIGTERM')).toBe(0);
-    node.checkout = root;
+    node.runtime = tidelogSource();
     node.configure({ 'admin.listeners': '' });
     node.spawn();
     await node.ready();

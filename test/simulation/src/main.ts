@@ -2,7 +2,7 @@
  * `npm run simulate`: runs seeds, each twice, and compares the trace hashes. The first failure prints the seed, what
  * was violated and the command that replays it, and ends with exit code 1. `--help` has examples.
  */
-import { readFlags } from '@tidelog/testing';
+import { readFlags } from '@tidelog/harness';
 import type { ClusterSettings } from './cluster/settings.ts';
 import type { LogLine } from './cluster/sim-cluster.ts';
 import type { Fault } from './faults/fault.ts';

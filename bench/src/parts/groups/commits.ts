@@ -2,8 +2,7 @@
  * Offset commits a second: two hundred groups, each with a connection of its own and one commit of one partition under
  * way, as consumers are. What was committed last is read back.
  */
-import { connectTo } from '../../support/wire-client.ts';
-import type { BrokerProcess } from '../../support/broker-process.ts';
+import { connectTo, type NodeProcess } from '@tidelog/harness';
 import { figureOf, type Figure } from '../../support/figure.ts';
 import { commitOffsets, fetchOffsets, untilCoordinated } from '../../support/group-requests.ts';
 import { inLanes } from '../../support/lanes.ts';
@@ -20,14 +19,14 @@ interface Sample {
   readonly cpuMicros: number;
 }
 
-export async function groupCommits(brokers: readonly BrokerProcess[], context: PartContext): Promise<Figure[]> {
+export async function groupCommits(brokers: readonly NodeProcess[], context: PartContext): Promise<Figure[]> {
   const turns = new Turns<Sample>();
   // The first round warms both up.
   for (let round = -1; round < context.rounds; round++) {
     for (const broker of brokers) {
       const sample = await measure(broker);
-      context.note(`${broker.name}: ${Math.round(sample.perSecond)} commits/s`);
-      if (round >= 0) turns.add(broker.name, sample);
+      context.note(`${broker.runtime.name}: ${Math.round(sample.perSecond)} commits/s`);
+      if (round >= 0) turns.add(broker.runtime.name, sample);
     }
   }
   const name = 'offset commits, 200 groups';
@@ -43,7 +42,7 @@ export async function groupCommits(brokers: readonly BrokerProcess[], context: P
   ];
 }
 
-async function measure(broker: BrokerProcess): Promise<Sample> {
+async function measure(broker: NodeProcess): Promise<Sample> {
   const connections = Array.from({ length: groupCount }, () => connectTo(broker.port));
   const [first] = connections;
   if (first === undefined) throw new Error('no connection');

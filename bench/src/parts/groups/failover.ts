@@ -3,6 +3,7 @@
  * its memory grows by them, and how soon after a SIGKILL the others answer for all of them. Once the coordinator's
  * broker is the active controller too, and once it is not.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { coordinatorPartition } from '@tidelog/core';
 import { NetworkError } from '@tidelog/net';
 import { ErrorCode, errorName, JoinGroup, Metadata, SyncGroup } from '@tidelog/protocol';
@@ -12,7 +13,6 @@ import { commitOffsets, fetchOffsets, findCoordinators } from '../../support/gro
 import { inLanes } from '../../support/lanes.ts';
 import { createReplicated, LiveCluster, type LiveNode } from '../../support/live-cluster.ts';
 import type { PartContext } from '../../support/part.ts';
-import { pause } from '../../support/pause.ts';
 import { residentBytes } from '../../support/process-facts.ts';
 import { products, Turns } from '../../support/products.ts';
 import { scrape } from '../../support/scrape.ts';
@@ -78,10 +78,10 @@ async function measure(product: Product, controllerToo: boolean): Promise<Sample
   const candidate = cluster.running.find(({ id }) => (id === controller) === controllerToo);
   if (candidate === undefined) throw new Error('no such broker');
   const names = groupsOf(candidate.id, leaders);
-  await pause(settleMs);
+  await sleep(settleMs);
   const before = await memory(cluster, candidate);
   await makeGroups(candidate, names);
-  await pause(settleMs);
+  await sleep(settleMs);
   const after = await memory(cluster, candidate);
   return {
     residentMebibytes: after.resident - before.resident,
@@ -100,7 +100,7 @@ async function coordinators({ connection }: LiveNode): Promise<ReadonlyMap<numbe
     if (led.length === offsetsTopicPartitions) {
       return new Map(led.map(({ partitionIndex, leaderId }) => [partitionIndex, leaderId]));
     }
-    await pause(50);
+    await sleep(50);
   }
 }
 
@@ -168,7 +168,7 @@ async function killAndWait(cluster: LiveCluster, gone: LiveNode, names: readonly
     if (performance.now() - from > 120_000) throw new Error(`${offsets.size} groups were not served in two minutes`);
     await serveSome(cluster, offsets).catch(onlyNetworkErrors);
     if (offsets.size < names.length) firstMs = Math.min(firstMs, performance.now() - from);
-    if (offsets.size > 0) await pause(10);
+    if (offsets.size > 0) await sleep(10);
   }
   const servedMs = performance.now() - from;
   await killed;

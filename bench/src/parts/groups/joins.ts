@@ -2,7 +2,7 @@
  * A hundred members join a group of their own over 300 partitions, all at once and one every ten milliseconds: the time
  * from the last join until each partition has its owner. Then one leaves, and only what it had may move.
  */
-import type { BrokerProcess } from '../../support/broker-process.ts';
+import type { NodeProcess } from '@tidelog/harness';
 import { atMost, figureOf, type Figure } from '../../support/figure.ts';
 import type { PartContext } from '../../support/part.ts';
 import { Turns } from '../../support/products.ts';
@@ -31,15 +31,15 @@ interface Sample {
 
 let groups = 0;
 
-export async function groupJoins(brokers: readonly BrokerProcess[], context: PartContext): Promise<Figure[]> {
+export async function groupJoins(brokers: readonly NodeProcess[], context: PartContext): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const protocol of protocols) {
     const turns = new Turns<Sample>();
     for (let round = 0; round < context.rounds; round++) {
       for (const broker of brokers) {
         const sample = await measure(broker.port, protocol.kind);
-        context.note(`${broker.name}, ${protocol.name}: ${JSON.stringify(sample)}`);
-        turns.add(broker.name, sample);
+        context.note(`${broker.runtime.name}, ${protocol.name}: ${JSON.stringify(sample)}`);
+        turns.add(broker.runtime.name, sample);
       }
     }
     figures.push(...figuresOf(protocol, turns));

@@ -6,9 +6,10 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createWriteStream, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { combinedNodeSettings, formatProperties, replicationSettings } from '@tidelog/config';
 import { lineOfJson, logText } from '@tidelog/server';
-import { brokerDirectory } from './data-directory.ts';
 import type { BrokerPorts } from './core/port-plan.ts';
+import { brokerDirectory } from './data-directory.ts';
 
 export interface BrokerStart {
   readonly nodeId: number;
@@ -81,26 +82,16 @@ function environment(): NodeJS.ProcessEnv {
 function settingsOf({ nodeId, ports }: BrokerStart, directory: string): string {
   const own = ports[nodeId - 1];
   if (own === undefined) throw new Error(`broker ${nodeId} has no ports`);
-  const replication = Math.min(3, ports.length);
-  const minInSync = Math.max(1, replication - 1);
-  const lines = {
-    'process.roles': 'broker,controller',
-    'node.id': nodeId,
-    'controller.quorum.voters': ports.map(({ controller }, i) => `${i + 1}@localhost:${controller}`).join(','),
-    listeners: `PLAINTEXT://127.0.0.1:${own.kafka},CONTROLLER://127.0.0.1:${own.controller}`,
+  const address = { nodeId, host: '127.0.0.1', port: own.kafka, controllerPort: own.controller };
+  const voters = ports.map(({ kafka, controller }, i) => {
+    return { nodeId: i + 1, host: 'localhost', port: kafka, controllerPort: controller };
+  });
+  return formatProperties({
+    // A backslash starts an escape sequence in a .properties file.
+    ...combinedNodeSettings(address, voters, directory.replaceAll('\\', '/')),
     'advertised.listeners': `PLAINTEXT://localhost:${own.kafka}`,
-    'controller.listener.names': 'CONTROLLER',
-    // In a .properties file a backslash begins an escape.
-    'log.dirs': directory.replaceAll('\\', '/'),
     'http.listeners': `http://localhost:${own.http}`,
     'admin.listeners': `http://localhost:${own.admin}`,
-    'default.replication.factor': replication,
-    'min.insync.replicas': minInSync,
-    'offsets.topic.replication.factor': replication,
-    'transaction.state.log.replication.factor': replication,
-    'transaction.state.log.min.isr': minInSync,
-  };
-  return Object.entries(lines)
-    .map(([key, value]) => `${key}=${value}\n`)
-    .join('');
+    ...replicationSettings(ports.length),
+  });
 }

@@ -5,7 +5,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { collectProperties } from '@tidelog/config';
+import {
+  collectProperties,
+  combinedNodeSettings,
+  formatProperties,
+  type NodeAddress,
+  type NodeSettings,
+} from '@tidelog/config';
 import { createNodeWorld, must, silentLogger } from '@tidelog/core';
 import { MetricsRegistry, readIdentity, TidelogNode, type NodeOptions } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
@@ -19,26 +25,21 @@ export class FormattedNodes implements AsyncDisposable {
   readonly directory: string = mkdtempSync(join(tmpdir(), 'tidelog-quorum-'));
   readonly #running = new Map<number, TidelogNode>();
   readonly #ports: readonly number[];
-  readonly #settings = new Map<number, Readonly<Record<string, string>>>();
+  readonly #settings = new Map<number, NodeSettings>();
 
   private constructor(ports: readonly number[]) {
     this.#ports = ports;
   }
 
   /** Ports and configurations for the nodes 1 to `count`; nothing is formatted, nothing runs. */
-  static async create(count: number, settings: Readonly<Record<string, string>> = {}): Promise<FormattedNodes> {
+  static async create(count: number, settings: NodeSettings = {}): Promise<FormattedNodes> {
     const nodes = new FormattedNodes(await freePorts(count * 2));
     const ids = Array.from({ length: count }, (_, i) => i + 1);
     for (const id of ids) {
       nodes.configure(id, {
-        'node.id': String(id),
-        'process.roles': 'broker,controller',
-        'controller.listener.names': 'CONTROLLER',
-        listeners: `PLAINTEXT://${nodes.brokerAddress(id)},CONTROLLER://${nodes.controllerAddress(id)}`,
+        ...combinedNodeSettings(nodes.#address(id), [], nodes.logDir(id)),
+        'controller.quorum.voters': undefined,
         'controller.quorum.bootstrap.servers': ids.map((other) => nodes.controllerAddress(other)).join(','),
-        'http.listeners': '',
-        'admin.listeners': '',
-        'log.dirs': nodes.logDir(id),
         ...settings,
       });
     }
@@ -46,19 +47,18 @@ export class FormattedNodes implements AsyncDisposable {
   }
 
   /** Adds settings, or replaces some. */
-  configure(id: number, settings: Readonly<Record<string, string>>): void {
+  configure(id: number, settings: NodeSettings): void {
     const texts = { ...this.#settings.get(id), ...settings };
     this.#settings.set(id, texts);
-    const lines = Object.entries(texts).map((pair) => pair.join('='));
-    writeFileSync(this.#config(id), lines.join('\n'));
+    writeFileSync(this.#config(id), formatProperties(texts));
   }
 
   brokerAddress(id: number): string {
-    return `${host}:${this.#ports[2 * id - 2]}`;
+    return `${host}:${this.#address(id).port}`;
   }
 
   controllerAddress(id: number): string {
-    return `${host}:${this.#ports[2 * id - 1]}`;
+    return `${host}:${this.#address(id).controllerPort}`;
   }
 
   logDir(id: number): string {
@@ -88,6 +88,11 @@ export class FormattedNodes implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#running.values()].map((node) => node.stop()));
     rmSync(this.directory, { recursive: true, force: true });
+  }
+
+  #address(nodeId: number): NodeAddress {
+    const [port = 0, controllerPort = 0] = this.#ports.slice(2 * nodeId - 2);
+    return { nodeId, host, port, controllerPort };
   }
 
   #config(id: number): string {

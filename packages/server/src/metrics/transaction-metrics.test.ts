@@ -1,4 +1,5 @@
 import { Kafka } from '@tidelog/client';
+import { combinedNodeSettings, replicationSettings, toProperties } from '@tidelog/config';
 import { createNodeWorld, MemoryDisk, silentLogger } from '@tidelog/core';
 import { freePorts } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
@@ -9,22 +10,12 @@ vi.setConfig({ testTimeout: 60_000 });
 
 test('an open transaction is counted, and whoever waits for it finds out whose it is', async () => {
   const [port = 0, controllerPort = 0] = await freePorts(2);
-  const texts = {
-    'process.roles': 'broker,controller',
-    'node.id': '1',
-    listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
-    'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
-    'offsets.topic.replication.factor': '1',
-    'transaction.state.log.replication.factor': '1',
-    'log.dirs': '/data',
-    'http.listeners': '',
-    'admin.listeners': '',
-  };
+  const address = { nodeId: 1, host: '127.0.0.1', port, controllerPort };
+  const texts = toProperties({ ...combinedNodeSettings(address, [address], '/data'), ...replicationSettings(1) });
   const metrics = new MetricsRegistry();
   const node = await TidelogNode.start({
     world: { ...createNodeWorld(), disk: new MemoryDisk() },
-    texts: new Map(Object.entries(texts)),
+    texts,
     logger: { ...silentLogger, open: () => Promise.resolve() },
     metrics,
     format: true,

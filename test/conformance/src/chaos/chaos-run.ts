@@ -2,12 +2,13 @@
  * One run: three broker processes under load, one fault after the other in an order that the seed gives, then repair,
  * a final read, a clean stop and the check of everything that was seen.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '@tidelog/core';
+import { ProcessCluster, tidelogCommand } from '@tidelog/harness';
 import { runProgram } from '../support/shell.ts';
-import { ChaosCluster } from './chaos-cluster.ts';
 import { faults } from './faults.ts';
 import { check, type Finding, type Observed } from './history.ts';
 import { nodeIds, type Links } from './links.ts';
@@ -45,39 +46,54 @@ const topic = 'chaos';
 const recoverWithinMs = 60_000;
 /** On a machine so slow that the time is over before. */
 const faultsMin = 3;
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 
 export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
   const { log = () => undefined } = options;
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-chaos-'));
   const namespaces = options.proxies === true ? undefined : NamespaceLinks.create();
   await using links = namespaces ?? (await ProxyLinks.create());
-  await using cluster = new ChaosCluster(links, directory);
-  let failed = false;
+  const cluster = await prepareCluster(links, directory);
   try {
-    return await run(cluster, { ...options, log, directory });
+    const result = await run(cluster, { ...options, links, log, directory });
+    await cluster[Symbol.asyncDispose]();
+    return result;
   } catch (error) {
-    failed = true;
     log(`the logs are kept in ${directory}`);
     log(await describeTopic(cluster.bootstrap));
-    for (const id of nodeIds) log(`-- node ${id} --\n${cluster.output(id).slice(-1500)}`);
+    for (const node of cluster.nodes) log(`-- node ${node.nodeId} --\n${node.output().slice(-1500)}`);
     throw error;
   } finally {
-    await cluster[Symbol.asyncDispose]();
-    if (!failed) rmSync(directory, { recursive: true, force: true });
+    await Promise.all(cluster.nodes.map((node) => node.signal('SIGKILL')));
   }
 }
 
+async function prepareCluster(links: Links, directory: string): Promise<ProcessCluster> {
+  const settings = {
+    'default.replication.factor': 3,
+    'min.insync.replicas': 2,
+    'offsets.topic.replication.factor': 3,
+    // Small segments, so that faults also hit segment rolls.
+    'log.segment.bytes': 4 * 1024 * 1024,
+  };
+  const brokers = nodeIds.map((id) => links.addressOf(id));
+  const cluster = await ProcessCluster.prepare({ brokers, settings, directory });
+  for (const node of cluster.nodes) {
+    node.configure(links.settingsOf(node.nodeId));
+    node.runtime = { ...node.runtime, server: [...links.launcherOf(node.nodeId), ...node.runtime.server] };
+  }
+  return cluster;
+}
+
 interface RunOptions extends ChaosOptions {
+  readonly links: Links;
   readonly log: (line: string) => void;
   readonly directory: string;
 }
 
-async function run(cluster: ChaosCluster, options: RunOptions): Promise<ChaosResult> {
-  const { seed, minutes, log, directory, ratePerSecond = 1000, partitions = 4 } = options;
+async function run(cluster: ProcessCluster, options: RunOptions): Promise<ChaosResult> {
+  const { seed, minutes, links, log, directory, ratePerSecond = 1000, partitions = 4 } = options;
   const { bootstrap } = cluster;
-  for (const id of nodeIds) cluster.start(id);
-  await Promise.all(nodeIds.map((id) => cluster.ready(id)));
+  await cluster.startAll();
   await createTopic(bootstrap, partitions);
   const producer = new Producer({ bootstrap, topic, ratePerSecond, partitions });
   const rejected = new RejectedProducer({ bootstrap, topic });
@@ -92,13 +108,13 @@ async function run(cluster: ChaosCluster, options: RunOptions): Promise<ChaosRes
     while (Date.now() < until || recoveryMs.length < faultsMin) {
       const name = names[random.below(names.length)] ?? 'kill';
       producer.outage.begin(performance.now());
-      await faults[name]?.({ cluster, random: random.fork(), log });
+      await faults[name]?.({ cluster, links, random: random.fork(), log });
       counts.set(name, (counts.get(name) ?? 0) + 1);
       await progress(producer);
       const longestMs = Math.round(producer.outage.longestMs);
       recoveryMs.push(longestMs);
       log(`  ${producer.acknowledged} acknowledged, a partition without one for up to ${longestMs} ms`);
-      await pause(300 + random.below(1500));
+      await sleep(300 + random.below(1500));
     }
     rejected.kill();
     const produced = await producer.finish();
@@ -107,9 +123,8 @@ async function run(cluster: ChaosCluster, options: RunOptions): Promise<ChaosRes
     const replicas = await stopAndRead(cluster);
     const findings = check({ ...produced, during, final, replicas });
     const { sent, acknowledged } = produced;
-    const { kind } = cluster.links;
     return {
-      links: kind,
+      links: links.kind,
       faults: counts,
       sent,
       acknowledged: acknowledged.length,
@@ -133,15 +148,13 @@ async function progress(producer: Producer): Promise<void> {
       const said = producer.said.join('\n');
       throw new Error(`a partition acknowledged nothing for ${recoverWithinMs} ms after the repair; kcat:\n${said}`);
     }
-    await pause(10);
+    await sleep(10);
   }
 }
 
 async function createTopic(bootstrap: string, partitions: number): Promise<void> {
-  const main = join(import.meta.dirname, '../../../../packages/cli/src/main.ts');
   const what = ['--topic', topic, '--partitions', String(partitions), '--replication-factor', '3'];
-  const args = ['--conditions=source', main, 'topics', 'create', '--bootstrap-server', bootstrap, ...what];
-  await runProgram({ program: process.execPath, args });
+  await runProgram(tidelogCommand('topics', 'create', '--bootstrap-server', bootstrap, ...what));
 }
 
 async function describeTopic(bootstrap: string): Promise<string> {
@@ -150,12 +163,12 @@ async function describeTopic(bootstrap: string): Promise<string> {
 }
 
 /** The replicas' own files, once they have caught up and stopped in good order. */
-async function stopAndRead(cluster: ChaosCluster): Promise<Map<number, Observed[]>> {
-  await Promise.all(nodeIds.map((id) => cluster.ready(id)));
+async function stopAndRead(cluster: ProcessCluster): Promise<Map<number, Observed[]>> {
+  await Promise.all(nodeIds.map((id) => cluster.node(id).ready()));
   // Followers fetch within milliseconds of each other; the last ones may still be on their way.
-  await pause(1000);
+  await sleep(1000);
   const replicas = new Map<number, Observed[]>();
-  for (const id of nodeIds) await cluster.signal(id, 'SIGTERM');
-  for (const id of nodeIds) replicas.set(id, readReplica(cluster.dataDirectory(id), topic));
+  for (const id of nodeIds) await cluster.node(id).signal('SIGTERM');
+  for (const id of nodeIds) replicas.set(id, readReplica(cluster.node(id).dataDirectory, topic));
   return replicas;
 }

@@ -6,7 +6,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, createReadStream, globSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { findLibrdkafka } from '@tidelog/testing';
+import { findLibrdkafka } from '@tidelog/harness';
 import { rejectedPrefix, type Acknowledged, type Observed } from './history.ts';
 import { Outage } from './outage.ts';
 

@@ -2,8 +2,7 @@
  * `npm run chaos`: three real broker processes under load from kcat while they are killed, stopped, restarted and cut
  * off from each other. Prints one line per figure; ends with 1 when anything was lost, repeated or inconsistent.
  */
-import { readFlags } from '@tidelog/testing';
-import { findKcat } from '@tidelog/testing';
+import { findKcat, readFlags } from '@tidelog/harness';
 import { runChaos } from './chaos-run.ts';
 import { figuresOf } from './figures.ts';
 

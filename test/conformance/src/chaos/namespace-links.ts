@@ -4,6 +4,7 @@
  * iproute2.
  */
 import { spawnSync } from 'node:child_process';
+import type { NodeAddress, NodeSettings } from '@tidelog/config';
 import { nodeIds, type Links } from './links.ts';
 
 const brokerPort = 9092;
@@ -36,37 +37,27 @@ export class NamespaceLinks implements Links {
     }
   }
 
-  settingsOf(nodeId: number): Readonly<Record<string, string>> {
-    const address = this.#addressOf(nodeId);
-    return {
-      listeners: `PLAINTEXT://${address}:${brokerPort},CONTROLLER://${address}:${controllerPort}`,
-      'controller.quorum.voters': nodeIds.map((id) => `${id}@${this.#addressOf(id)}:${controllerPort}`).join(','),
-      'http.listeners': `http://${address}:${httpPort}`,
-      'admin.listeners': '',
-    };
+  settingsOf(): NodeSettings {
+    return {};
   }
 
   launcherOf(nodeId: number): readonly string[] {
     return ['ip', 'netns', 'exec', this.#namespaceOf(nodeId)];
   }
 
-  bootstrapOf(nodeId: number): string {
-    return `${this.#addressOf(nodeId)}:${brokerPort}`;
-  }
-
-  httpOf(nodeId: number): string {
-    return `http://${this.#addressOf(nodeId)}:${httpPort}`;
+  addressOf(nodeId: number): Required<NodeAddress> {
+    return { nodeId, host: this.#ipOf(nodeId), port: brokerPort, controllerPort, httpPort };
   }
 
   cut(from: number, to: number): void {
     this.#cuts.add(`${from} ${to}`);
-    this.#inside(from, ['route', 'replace', 'blackhole', `${this.#addressOf(to)}/32`]);
+    this.#inside(from, ['route', 'replace', 'blackhole', `${this.#ipOf(to)}/32`]);
   }
 
   heal(): void {
     for (const cut of this.#cuts) {
       const [from = 0, to = 0] = cut.split(' ').map(Number);
-      this.#inside(from, ['route', 'del', 'blackhole', `${this.#addressOf(to)}/32`]);
+      this.#inside(from, ['route', 'del', 'blackhole', `${this.#ipOf(to)}/32`]);
       this.#restore(from, to);
     }
     this.#cuts.clear();
@@ -82,11 +73,11 @@ export class NamespaceLinks implements Links {
       const namespace = this.#namespaceOf(id);
       ip(['netns', 'add', namespace]);
       this.#inside(id, ['link', 'set', 'lo', 'up']);
-      this.#inside(id, ['addr', 'add', `${this.#addressOf(id)}/32`, 'dev', 'lo']);
+      this.#inside(id, ['addr', 'add', `${this.#ipOf(id)}/32`, 'dev', 'lo']);
       ip(['link', 'add', namespace, 'type', 'veth', 'peer', 'name', toNode(clientNode), 'netns', namespace]);
-      ip(['addr', 'add', `${this.#addressOf(clientNode)}/32`, 'dev', namespace]);
+      ip(['addr', 'add', `${this.#ipOf(clientNode)}/32`, 'dev', namespace]);
       ip(['link', 'set', namespace, 'up']);
-      ip(['route', 'add', `${this.#addressOf(id)}/32`, 'dev', namespace, 'src', this.#addressOf(clientNode)]);
+      ip(['route', 'add', `${this.#ipOf(id)}/32`, 'dev', namespace, 'src', this.#ipOf(clientNode)]);
       this.#inside(id, ['link', 'set', toNode(clientNode), 'up']);
       this.#restore(id, clientNode);
     }
@@ -113,7 +104,7 @@ export class NamespaceLinks implements Links {
   }
 
   #restore(from: number, to: number): void {
-    const route = [`${this.#addressOf(to)}/32`, 'dev', toNode(to), 'src', this.#addressOf(from)];
+    const route = [`${this.#ipOf(to)}/32`, 'dev', toNode(to), 'src', this.#ipOf(from)];
     this.#inside(from, ['route', 'replace', ...route]);
   }
 
@@ -125,7 +116,7 @@ export class NamespaceLinks implements Links {
     return `${this.#name}-${nodeId}`;
   }
 
-  #addressOf(nodeId: number): string {
+  #ipOf(nodeId: number): string {
     return `${this.#subnet}.${nodeId}`;
   }
 }

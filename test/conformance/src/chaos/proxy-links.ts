@@ -4,6 +4,7 @@
  * direction stay in the proxy's sockets until the link is healed.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { NodeAddress, NodeSettings } from '@tidelog/config';
 import { freePorts } from '@tidelog/testing';
 import { nodeIds, type Links } from './links.ts';
 
@@ -42,7 +43,7 @@ export class ProxyLinks implements Links {
     return links;
   }
 
-  settingsOf(nodeId: number): Readonly<Record<string, string>> {
+  settingsOf(nodeId: number): NodeSettings {
     const at = (purpose: Purpose): string => `127.0.0.1:${this.#port(purpose, nodeId)}`;
     const voter = (id: number): string => `${id}@127.0.0.1:${this.#port('controllerProxy', id)}`;
     const internal = `INTERNAL://${at('brokerProxy')},CONTROLLER://${at('controllerProxy')}`;
@@ -52,8 +53,6 @@ export class ProxyLinks implements Links {
       'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
       'inter.broker.listener.name': 'INTERNAL',
       'controller.quorum.voters': nodeIds.map(voter).join(','),
-      'http.listeners': `http://${at('http')}`,
-      'admin.listeners': '',
     };
   }
 
@@ -61,12 +60,9 @@ export class ProxyLinks implements Links {
     return [];
   }
 
-  bootstrapOf(nodeId: number): string {
-    return `127.0.0.1:${this.#port('client', nodeId)}`;
-  }
-
-  httpOf(nodeId: number): string {
-    return `http://127.0.0.1:${this.#port('http', nodeId)}`;
+  addressOf(nodeId: number): Required<NodeAddress> {
+    const [port, controllerPort] = [this.#port('client', nodeId), this.#port('controller', nodeId)];
+    return { nodeId, host: '127.0.0.1', port, controllerPort, httpPort: this.#port('http', nodeId) };
   }
 
   cut(from: number, to: number): void {

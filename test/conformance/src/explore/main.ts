@@ -8,7 +8,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { readFlags } from '@tidelog/testing';
+import { readFlags } from '@tidelog/harness';
 
 const help = `npm run explore                           half an hour of fresh seeds
 npm run explore -- --minutes 120          so long

@@ -4,9 +4,10 @@
  * log line with a stack, a neighbor that sees anything but right answers, memory that grows without bound, a turn of
  * the broker's loop that holds everybody up.
  */
+import type { NodeProcess } from '@tidelog/harness';
 import { fuzzDecoders } from '@tidelog/protocol';
 import { Neighbor } from '../support/neighbor.ts';
-import { TidelogCluster, type TidelogProcess } from '../support/tidelog-process.ts';
+import { startCluster } from '../support/start-cluster.ts';
 import { heldMebibytes, longestTurnMs, residentMebibytes, strangeFiles, suspiciousLines } from '../support/watch.ts';
 import { SocketWalks } from './socket-walks.ts';
 
@@ -68,9 +69,9 @@ async function overDecoders({ seed, durationMs }: FuzzRun, failures: string[]): 
 }
 
 async function overSocket(run: FuzzRun, failures: string[]): Promise<{ text: string; failedWalk: number | undefined }> {
-  await using cluster = await TidelogCluster.start({ brokers: 1, probe: true });
+  await using cluster = await startCluster({ brokers: 1, probe: true });
   const node = cluster.node(1);
-  const pid = node.pid ?? 0;
+  const pid = node.pid;
   const neighbor = new Neighbor(node.port);
   const walks = await SocketWalks.over(node.port, run.seed);
   await neighbor.served();
@@ -117,8 +118,8 @@ interface Memory {
   readonly resident: number;
 }
 
-async function memoryOf(node: TidelogProcess): Promise<Memory> {
-  const resident = residentMebibytes(node.pid ?? 0);
+async function memoryOf(node: NodeProcess): Promise<Memory> {
+  const resident = residentMebibytes(node.pid);
   return { held: await heldMebibytes(node), resident };
 }
 

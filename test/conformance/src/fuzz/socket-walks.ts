@@ -4,6 +4,7 @@
  * anywhere, sent a few bytes at a time, pipelined, left unread, hung up on. A walk is made from the seed and its number
  * alone, so that one can be replayed.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, must, SeededRandom } from '@tidelog/core';
 import {
   apis,
@@ -18,7 +19,7 @@ import {
   type Api,
   type FuzzTools,
 } from '@tidelog/protocol';
-import { RawClient, requestFrame, sleep } from '../support/raw-client.ts';
+import { RawClient, requestFrame } from '../support/raw-client.ts';
 
 /** They work as they should when an administrator sends them, and the broker is gone or frozen then. */
 const leftOut = new Set(['UnregisterBroker', 'RemoveRaftVoter', 'AddRaftVoter', 'UpdateFeatures', 'AlterClientQuotas']);

@@ -3,11 +3,12 @@
  * process lives, the neighbor saw nothing but right answers, the log tells of no bug and fools no terminal, and
  * nothing was written outside of the data directory; with --all also that memory and the turns of the loop are bounded.
  */
+import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
 import { expect } from 'vitest';
 import { Neighbor } from './neighbor.ts';
 import { RawClient } from './raw-client.ts';
 import { isAll } from './scale.ts';
-import { TidelogCluster, type TidelogProcess } from './tidelog-process.ts';
+import { startCluster } from './start-cluster.ts';
 import { forgetPeak, longestTurnMs, peakMebibytes, strangeFiles, suspiciousLines } from './watch.ts';
 
 /** Of processor time. */
@@ -21,22 +22,22 @@ export interface Judgement {
 }
 
 export class Besieged {
-  readonly cluster: TidelogCluster;
-  readonly node: TidelogProcess;
+  readonly cluster: ProcessCluster;
+  readonly node: NodeProcess;
   readonly neighbor: Neighbor;
   readonly #pid: number;
   #restingMebibytes = 0;
   #servedAt = 0;
 
-  private constructor(cluster: TidelogCluster) {
+  private constructor(cluster: ProcessCluster) {
     this.cluster = cluster;
     this.node = cluster.node(1);
     this.neighbor = new Neighbor(this.node.port);
-    this.#pid = this.node.pid ?? 0;
+    this.#pid = this.node.pid;
   }
 
   static async start(settings: Readonly<Record<string, string | number>> = {}): Promise<Besieged> {
-    const besieged = new Besieged(await TidelogCluster.start({ brokers: 1, settings, probe: true }));
+    const besieged = new Besieged(await startCluster({ brokers: 1, settings, probe: true }));
     await besieged.neighbor.served();
     besieged.#servedAt = Date.now();
     forgetPeak(besieged.#pid);

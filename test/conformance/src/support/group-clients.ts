@@ -1,7 +1,7 @@
 /** Members of consumer groups as processes of their own: librdkafka, kafkajs, @platformatic/kafka and Java. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
-import { findKcat } from '@tidelog/testing';
+import { findKcat } from '@tidelog/harness';
 import { hasKafka, java } from './java.ts';
 
 const kcat = findKcat();

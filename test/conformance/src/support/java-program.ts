@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findKafkaStreams } from '@tidelog/testing';
+import { findKafkaStreams } from '@tidelog/harness';
 
 export class JavaProgram implements Disposable {
   /** Removed at the end: the classes are there, and the program may write there. */

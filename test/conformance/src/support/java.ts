@@ -1,5 +1,5 @@
 /** Apache Kafka's Java programs, with flags for a short life: most of what such a program costs is its start. */
-import { findKafka } from '@tidelog/testing';
+import { findKafka } from '@tidelog/harness';
 
 const found = findKafka();
 if (typeof found !== 'string' && process.env['CI'] === 'true') throw new Error(found.missing);

@@ -4,7 +4,8 @@
  * line when it has been served for the first time, and one of JSON at the end: how many rounds, how long they took, and
  * what went wrong.
  */
-import { createNodeWorld, Chunks, silentLogger } from '@tidelog/core';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
 import {
   batchesOf,
@@ -32,7 +33,6 @@ const perRound = 5;
 const failures: string[] = [];
 const times: number[] = [];
 const work = { stopping: false };
-const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));
 let topicId = '';
 let next = 0;
 /** A leader that has many partitions to make at once rejects at first, and every client tries again. */
@@ -56,7 +56,7 @@ async function produce(): Promise<void> {
   });
   const [answer] = responses[0]?.partitionResponses ?? [];
   if (answer?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && performance.now() < startsUntil) {
-    await pause(20);
+    await sleep(20);
     return await produce();
   }
   startsUntil = 0;
@@ -106,7 +106,7 @@ async function main(): Promise<void> {
   while (!work.stopping && failures.length === 0) {
     await round().catch((error: unknown) => failures.push(`round ${times.length}: ${String(error)}`));
     if (times.length === 1) process.stdout.write('served\n');
-    await pause(5);
+    await sleep(5);
   }
   times.sort((a, b) => a - b);
   const at = (part: number): number => Math.round(times[Math.floor(times.length * part)] ?? 0);

@@ -1,7 +1,7 @@
 /** Starts the well-behaved client of neighbor-main.ts, and has it say how it fared. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import { sleep } from './raw-client.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface NeighborReport {
   readonly rounds: number;

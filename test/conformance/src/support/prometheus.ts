@@ -3,8 +3,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { ProcessCluster } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
-import type { TidelogCluster } from './tidelog-process.ts';
 
 export interface Sample {
   readonly metric: Readonly<Record<string, string>>;
@@ -28,7 +28,7 @@ export class Prometheus implements AsyncDisposable {
     this.#child = spawn('prometheus', [...args, `--web.listen-address=127.0.0.1:${port}`], { stdio: 'ignore' });
   }
 
-  static async start(cluster: TidelogCluster): Promise<Prometheus> {
+  static async start(cluster: ProcessCluster): Promise<Prometheus> {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-prometheus-'));
     const rules = readFileSync(join(import.meta.dirname, '../../../../deploy/alerts.yml'), 'utf8');
     // What is told after ten minutes says how busy the machine is, and that is not asked here.

@@ -121,5 +121,3 @@ export function decodeResponse<A extends Api>(api: A, version: number, frame: Bu
   const { end } = ResponseHeader.decodePrefix(chunks, api.responseHeaderVersion(version), 0);
   return api.response.decode(chunks, version, end) as ResponseOf<A>;
 }
-
-export const sleep = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));

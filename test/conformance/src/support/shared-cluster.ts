@@ -2,9 +2,9 @@
  * What stands before the first scenario: the programs that they drive, installed once, and three brokers for every
  * scenario that leaves them as they are. One that kills, stops or reconfigures brokers starts its own.
  */
-import { findKafka, findKcat } from '@tidelog/testing';
+import { findKafka, findKcat } from '@tidelog/harness';
 import type { TestProject } from 'vitest/node';
-import { TidelogCluster } from './tidelog-process.ts';
+import { startCluster } from './start-cluster.ts';
 import { suspiciousLines } from './watch.ts';
 
 declare module 'vitest' {
@@ -16,7 +16,7 @@ declare module 'vitest' {
 
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   for (const one of [findKcat(), findKafka()]) if (typeof one !== 'string') console.log(one.missing);
-  const cluster = await TidelogCluster.start({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
+  const cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   project.provide('bootstrap', cluster.bootstrap);
   return async () => {
     const lines = cluster.nodes.flatMap((node) => suspiciousLines(node.output()));

@@ -1,8 +1,7 @@
 /** What the system says of a process, and what its log must never hold. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { must } from '@tidelog/core';
-import { sleep } from './raw-client.ts';
-import type { TidelogProcess } from './tidelog-process.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeProcess } from '@tidelog/harness';
 
 const mebibyte = 1024 * 1024;
 
@@ -36,10 +35,10 @@ export function suspiciousLines(output: string): string[] {
 }
 
 /** What a broker with a probe holds when all else is collected. */
-export async function heldMebibytes(node: TidelogProcess): Promise<number> {
+export async function heldMebibytes(node: NodeProcess): Promise<number> {
   const told = (): RegExpExecArray[] => [...node.output().matchAll(/^\{"level":30,"time":\d+,"heldBytes":(\d+)\}$/gm)];
   const before = told().length;
-  process.kill(must(node.pid), 'SIGUSR2');
+  process.kill(node.pid, 'SIGUSR2');
   while (told().length === before) {
     if (!node.isRunning) throw new Error('the broker ended');
     await sleep(20);
@@ -63,7 +62,7 @@ const ownFiles = [
 const logDirectory = /^[a-zA-Z0-9._-]{1,249}-\d+(\.[a-zA-Z0-9_-]+-(delete|future))?$/;
 
 /** Entries of the data directory and the one above that nobody but a path in a topic's name can have made. */
-export function strangeFiles(node: TidelogProcess): string[] {
+export function strangeFiles(node: NodeProcess): string[] {
   const data = readdirSync(node.dataDirectory, { withFileTypes: true });
   const strange = data.filter(({ name }) => !ownFiles.some((own) => own.test(name)) && !logDirectory.test(name));
   const expected = new Set(['data', 'output.log', 'server.properties']);

@@ -1,1 +1,0 @@
-export const pause = (ms: number): Promise<void> => new Promise((done) => void setTimeout(done, ms));

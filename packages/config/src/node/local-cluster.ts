@@ -1,0 +1,53 @@
+/** Generates node configurations for local clusters: `tidelog dev`, the test kit and the test harness. */
+
+/** The keys and values of a `server.properties` file. A key whose value is undefined is omitted. */
+export type NodeSettings = Readonly<Record<string, string | number | boolean | undefined>>;
+
+export interface NodeAddress {
+  readonly nodeId: number;
+  readonly host: string;
+  /** Port of the PLAINTEXT listener. */
+  readonly port: number;
+  /** Port of the CONTROLLER listener. */
+  readonly controllerPort: number;
+  /** Port for metrics and health checks, or undefined to disable the HTTP listener. */
+  readonly httpPort?: number;
+}
+
+/** Returns the settings of a combined broker and controller in a static quorum, with the admin listener disabled. */
+export function combinedNodeSettings(node: NodeAddress, voters: readonly NodeAddress[], logDir: string): NodeSettings {
+  const { nodeId, host, port, controllerPort, httpPort } = node;
+  return {
+    'process.roles': 'broker,controller',
+    'node.id': nodeId,
+    'controller.quorum.voters': voters.map((one) => `${one.nodeId}@${one.host}:${one.controllerPort}`).join(','),
+    listeners: `PLAINTEXT://${host}:${port},CONTROLLER://${host}:${controllerPort}`,
+    'controller.listener.names': 'CONTROLLER',
+    'log.dirs': logDir,
+    'http.listeners': httpPort === undefined ? '' : `http://${host}:${httpPort}`,
+    'admin.listeners': '',
+  };
+}
+
+/** Returns replication factors of up to 3 for all topics, with a minimum ISR that tolerates one failure if possible. */
+export function replicationSettings(brokers: number): NodeSettings {
+  const replicas = Math.min(3, brokers);
+  const minInSync = Math.max(1, replicas - 1);
+  return {
+    'default.replication.factor': replicas,
+    'min.insync.replicas': minInSync,
+    'offsets.topic.replication.factor': replicas,
+    'transaction.state.log.replication.factor': replicas,
+    'transaction.state.log.min.isr': minInSync,
+  };
+}
+
+/** Converts the values to strings and drops those that are undefined. */
+export function toProperties(settings: NodeSettings): Map<string, string> {
+  return new Map(Object.entries(settings).flatMap(([key, value]) => (value === undefined ? [] : [[key, `${value}`]])));
+}
+
+/** Returns the content of a `.properties` file. Values are not escaped. */
+export function formatProperties(settings: NodeSettings): string {
+  return [...toProperties(settings)].map(([key, value]) => `${key}=${value}\n`).join('');
+}

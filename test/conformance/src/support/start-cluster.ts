@@ -1,0 +1,24 @@
+import { resolve } from 'node:path';
+import { ProcessCluster, repositoryRoot, tidelogSource, type ProcessClusterOptions } from '@tidelog/harness';
+
+interface StartOptions extends ProcessClusterOptions {
+  readonly brokers: number;
+  /** Loads broker-probe.ts into each broker, which reports event loop stalls and retained memory. */
+  readonly probe?: boolean;
+}
+
+/** Starts Tidelog processes from source, with the default settings of the conformance tests. */
+export function startCluster({ probe = false, settings, ...options }: StartOptions): Promise<ProcessCluster> {
+  const replicas = Math.min(3, options.brokers);
+  const nodeFlags = probe ? ['--import', resolve(import.meta.dirname, 'broker-probe.ts')] : [];
+  return ProcessCluster.start({
+    runtime: tidelogSource(repositoryRoot, nodeFlags),
+    ...options,
+    settings: {
+      'offsets.topic.replication.factor': replicas,
+      'default.replication.factor': replicas,
+      'group.initial.rebalance.delay.ms': 0,
+      ...settings,
+    },
+  });
+}

@@ -1,0 +1,15 @@
+/** Infrastructure shared by tests and benchmarks. Product code must not import this package. */
+export { readFlags } from './flags.ts';
+export { clusterId, NodeProcess } from './node-process.ts';
+export { ProcessCluster, type ProcessClusterOptions } from './process-cluster.ts';
+export { apacheKafka, repositoryRoot, tidelogBundle, tidelogCommand, tidelogSource, type Runtime } from './runtimes.ts';
+export {
+  findChromium,
+  findKafka,
+  findKafkaConnect,
+  findKafkaStreams,
+  findKcat,
+  findLibrdkafka,
+  findPrometheus,
+} from './third-party-tools.ts';
+export { connectTo, createTopics, firstAcknowledgedRecord, logEndOffset, WireClient } from './wire-client.ts';
