@@ -1,6 +1,6 @@
 /**
- * How a node's connections are secured, both those that come and those that go. The name of a listener decides, at
- * either end: whoever connects to another node does what the listener demands by which that one is reached.
+ * TLS and SASL for a node's inbound and outbound connections. The listener name selects the settings in both
+ * directions: an outbound connection uses the security protocol of the listener that it connects to.
  */
 import { ConfigError, SettingsError, type ConfigTexts } from '@tidelog/config';
 import type { MetadataImage, MetadataLoader } from '@tidelog/metadata';
@@ -23,7 +23,7 @@ export class NodeSecurity {
     this.#sasl = sasl;
   }
 
-  /** Reads what the listeners need. Rejects with a SettingsError when something cannot be used. */
+  /** Loads the certificates and credentials of all listeners. Rejects with a SettingsError if any are invalid. */
   static async open(options: NodeTlsOptions): Promise<NodeSecurity> {
     const { config, world } = options;
     const { reader, sasl: settings } = config;
@@ -35,7 +35,7 @@ export class NodeSecurity {
     }
   }
 
-  /** From now on users, delegation tokens and certificates are also those that the metadata has. */
+  /** Subscribes to metadata updates, which supply SCRAM users, delegation tokens and dynamic TLS settings. */
   follow(loader: MetadataLoader, nodeId: number): void {
     const onMetadata = (image: MetadataImage): void => {
       this.#sasl.onMetadata(image);
@@ -44,22 +44,22 @@ export class NodeSecurity {
     loader.addPublisher({ name: 'security', onMetadata });
   }
 
-  /** As it stands in a node's registration. */
+  /** Returns the ID of the listener's security protocol, as used in broker and controller registrations. */
   protocolNumber(listenerName: string): number {
     return protocolNumber(this.#protocols.get(listenerName));
   }
 
-  /** For one of this node's own listeners. */
+  /** Returns the TLS and SASL options for one of this node's listeners. */
   inbound(listenerName: string, firstImage?: FirstImage): Pick<KafkaListenerOptions, 'tls' | 'sasl'> {
     return { tls: this.#tls.inbound(listenerName), sasl: this.#sasl.inbound(listenerName, firstImage) };
   }
 
-  /** For connections to other nodes by their listener of this name. */
+  /** Returns the TLS and SASL options for connections to the named listener on other nodes. */
   outbound(listenerName: string): ConnectionSecurity {
     return { tls: this.#tls.outbound(listenerName), sasl: this.#sasl.outbound(listenerName) };
   }
 
-  /** Rejects with a ConfigError where these could not be the dynamic settings of this broker. */
+  /** Validates proposed dynamic broker settings. Rejects with a ConfigError if their TLS settings are unusable. */
   checkSettings(texts: ConfigTexts): Promise<void> {
     return this.#tls.check(texts);
   }

@@ -1,8 +1,8 @@
-/** What each listener demands of a connection: `listener.security.protocol.map`, by the listener's name. */
+/** Parses `listener.security.protocol.map`, which assigns a security protocol to each listener name. */
 import { ConfigError, splitList, type ConfigReader, type Endpoint } from '@tidelog/config';
 import { isLoopback } from '@tidelog/core';
 
-/** Kafka's names in the order of their numbers, which registrations carry. */
+/** Kafka's security protocols. The index is the protocol ID used in broker and controller registrations. */
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
 export type SecurityProtocol = (typeof protocols)[number];
@@ -17,7 +17,7 @@ export function usesTls(protocol: SecurityProtocol | undefined): boolean {
   return protocol === 'SSL' || protocol === 'SASL_SSL';
 }
 
-/** Of this node's listeners, and of those by which it reaches others. */
+/** Returns the security protocols of this node's listeners and of the controller listeners that it connects to. */
 export function securityProtocolsOf(
   reader: ConfigReader,
   listeners: readonly Endpoint[],
@@ -29,7 +29,10 @@ export function securityProtocolsOf(
     const [name = '', text = ''] = entry.split(':');
     const protocol = protocols.find((protocol) => protocol === text.toUpperCase());
     if (protocol === undefined) {
-      throw new ConfigError(key, `${key}: "${entry}" is not NAME:PROTOCOL with one of ${protocols.join(', ')}`);
+      throw new ConfigError(
+        key,
+        `${key}: invalid entry "${entry}": expected NAME:PROTOCOL, where PROTOCOL is one of ${protocols.join(', ')}`,
+      );
     }
     map.set(name.toUpperCase(), protocol);
   }
@@ -38,8 +41,9 @@ export function securityProtocolsOf(
   const wouldBeAGap = (name: string): boolean =>
     isSecured && listeners.some(({ listenerName, host }) => listenerName === name && !isLoopback(host));
   for (const name of names) {
-    // As in Kafka, a controller listener that the map does not name is plaintext while the map is left at its default,
-    // but not beside listeners that are secured: whoever reaches a controller can change everything.
+    // As in Kafka, an unmapped controller listener defaults to PLAINTEXT if the map is not set. The exception is a
+    // non-loopback controller listener on a node with secured listeners, because access to a controller gives full
+    // control of the cluster.
     const isPlaintext = !reader.isSet(key) && controllerNames.includes(name) && !wouldBeAGap(name);
     if (!map.has(name) && isPlaintext) map.set(name, 'PLAINTEXT');
     if (!map.has(name)) throw new ConfigError(key, `${key} has no protocol for the listener ${name}`);

@@ -14,7 +14,7 @@ const settings = {
   'admin.token': 'hush-admin',
 };
 
-test('passwords in the settings are shown by no API, no page of the console and no line of the log', async () => {
+test('configured passwords never appear in API responses, the console or the log', async () => {
   const lines: LogLine[] = [];
   const [port] = await freePorts(1);
   const url = `http://127.0.0.1:${port}`;

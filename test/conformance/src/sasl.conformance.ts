@@ -106,7 +106,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
   test('a wrong password is told as what it is, by our client too', async () => {
     const wrong: SaslOptions = { mechanism: 'SCRAM-SHA-512', username, password: 'wrong' };
     await expect(produceByOurs(wrong)).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED', retriable: false });
-    expect(cluster.node(1).output()).toContain('login rejected: the password is wrong');
+    expect(cluster.node(1).output()).toContain('login rejected: invalid password');
     expect(cluster.node(1).output()).not.toMatch(/secret/);
   });
 

@@ -1,7 +1,9 @@
 /**
- * Which tokens of OAUTHBEARER are good: signed by a key of the issuer's (a JWKS at a URL or in a file), for this
- * cluster and in time. Everything that cannot be checked is rejected. Only signatures that need the issuer's private key
- * count, so that neither `alg=none` nor a public key taken for a shared secret opens anything.
+ * Validates OAUTHBEARER tokens (JWTs): the signature against the issuer's JWKS, loaded from a URL or a file, and the
+ * audience, issuer and expiry claims. A token that cannot be validated is rejected.
+ *
+ * Only asymmetric signature algorithms are accepted. This rules out `alg=none` and attacks that pass off a public key
+ * as an HMAC secret.
  */
 import { fileURLToPath } from 'node:url';
 import { ConfigError, type ConfigReader } from '@tidelog/config';
@@ -22,7 +24,7 @@ const algorithms = [
   'EdDSA',
   'Ed25519',
 ];
-/** A file is not read again for every token with a key that nobody knows. */
+/** Minimum interval between reloads of a JWKS file that are triggered by tokens with an unknown signing key. */
 const readAgainMs = 1000;
 
 const keys = {
@@ -36,7 +38,7 @@ const keys = {
   user: 'sasl.oauthbearer.sub.claim.name',
 } as const;
 
-/** Throws a ConfigError when a listener could not check its tokens. */
+/** Throws a ConfigError if the listener lacks a setting that it needs to validate OAUTHBEARER tokens. */
 export function checkTokenSettings(reader: ConfigReader, listener: string): void {
   const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
   const jwks = of(keys.jwks);
@@ -44,17 +46,18 @@ export function checkTokenSettings(reader: ConfigReader, listener: string): void
   if (url === undefined) {
     throw new ConfigError(
       jwks,
-      `${jwks} must be set: tokens whose signature nobody checks would open ${listener} to all`,
+      `${jwks} must be set: listener ${listener} uses OAUTHBEARER and cannot verify token signatures without it`,
     );
   }
   if (!URL.canParse(url) || !/^(https?|file):$/.test(new URL(url).protocol)) {
-    throw new ConfigError(jwks, `${jwks} is neither http(s)://... nor file:///...`);
+    throw new ConfigError(jwks, `${jwks} must be an http://, https:// or file:/// URL`);
   }
   const needs = (key: string, isSet: boolean, orElse: string): void => {
     if (isSet || reader.boolean(of(orElse))) return;
     throw new ConfigError(
       of(key),
-      `${of(key)} must be set, or tokens for others would be taken (${orElse}=true: do so)`,
+      `${of(key)} must be set so that tokens meant for other services are rejected. To skip this check, set ` +
+        `${orElse}=true`,
     );
   };
   needs(keys.audience, reader.list(of(keys.audience)).length > 0, keys.anyAudience);
@@ -82,7 +85,8 @@ export function tokenCheck(reader: ConfigReader, listener: string, world: World)
       const currentDate = new Date(world.clock.wall());
       const { payload } = await jwtVerify(token, await getKey, { ...options, currentDate });
       const user = payload[userClaim];
-      if (typeof user !== 'string' || user === '') return { rejected: `the token's ${userClaim} is not a name` };
+      if (typeof user !== 'string' || user === '')
+        return { rejected: `the token's ${userClaim} claim is not a non-empty string` };
       return { user, expiresAt: (payload.exp ?? 0) * 1000 };
     } catch (error) {
       return { rejected: reasonOf(error) };
@@ -127,9 +131,9 @@ function codeOf(error: unknown): string {
 
 const reasons: Readonly<Record<string, string>> = {
   ERR_JWT_EXPIRED: 'the token has expired',
-  ERR_JWS_SIGNATURE_VERIFICATION_FAILED: "the token's signature is wrong",
-  ERR_JWKS_NO_MATCHING_KEY: "the token is signed by a key that is not among the issuer's",
-  ERR_JOSE_ALG_NOT_ALLOWED: 'the token is not signed in a way that can be trusted (its alg)',
+  ERR_JWS_SIGNATURE_VERIFICATION_FAILED: "the token's signature is invalid",
+  ERR_JWKS_NO_MATCHING_KEY: "the token's signing key is not in the issuer's JWKS",
+  ERR_JOSE_ALG_NOT_ALLOWED: "the token's signature algorithm (alg) is not allowed",
 };
 
 function reasonOf(error: unknown): string {
@@ -137,5 +141,7 @@ function reasonOf(error: unknown): string {
   if (known !== undefined) return known;
   const { claim } = error as { readonly claim?: string };
   const text = error instanceof Error ? error.message : String(error);
-  return claim === undefined ? `the token cannot be checked: ${text}` : `the token's ${claim} is not the expected one`;
+  return claim === undefined
+    ? `cannot validate the token: ${text}`
+    : `the token's ${claim} claim is missing or invalid`;
 }

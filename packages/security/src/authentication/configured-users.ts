@@ -1,7 +1,9 @@
 /**
- * The users that settings name, where Kafka has them (JAAS, by listener and mechanism) and in `sasl.users.file`, with
- * `name=password` a line: a simple way that serves PLAIN and SCRAM alike. Among them is the one as whom this node logs
- * in at others.
+ * SASL users that are defined in the static configuration, including the user that this node authenticates as when it
+ * connects to other nodes.
+ *
+ * They come from JAAS settings per listener and mechanism, as in Kafka, or from `sasl.users.file`. That file has one
+ * `name=password` entry per line and serves both PLAIN and SCRAM.
  */
 import { ConfigError, type ConfigReader } from '@tidelog/config';
 import type { Disk } from '@tidelog/core';
@@ -21,7 +23,7 @@ const modules: Readonly<Record<SaslMechanism, string>> = {
   'SCRAM-SHA-512': 'ScramLoginModule',
   OAUTHBEARER: 'OAuthBearerLoginModule',
 };
-/** Before the name of a user in PLAIN's options. */
+/** Prefix of the PlainLoginModule options that define users, as in `user_alice="secret"`. */
 const userPrefix = 'user_';
 const jaasConfig = 'sasl.jaas.config';
 
@@ -30,36 +32,37 @@ export class ConfiguredUsers {
   readonly #users: ReadonlyMap<string, string>;
   readonly #entries: ReadonlyMap<string, readonly JaasLogin[]>;
 
-  /** Throws a ConfigError when a file cannot be read. */
+  /** Throws a ConfigError if `sasl.users.file` or `sasl.jaas.file` cannot be read or parsed. */
   constructor(reader: ConfigReader, disk: Pick<Disk, 'readFile'>) {
     this.#reader = reader;
     const read = <T>(key: string, parseText: (text: string) => T): T | undefined => {
       const path = reader.optionalString(key);
       if (path === undefined) return undefined;
-      return explained(key, `${path} cannot be read`, () => parseText(disk.readFile(path).toString()));
+      return explained(key, `cannot read ${path}`, () => parseText(disk.readFile(path).toString()));
     };
     this.#users = new Map(Object.entries(read('sasl.users.file', parse) ?? {}) as [string, string][]);
     this.#entries = read('sasl.jaas.file', parseJaasFile) ?? new Map();
   }
 
-  /** What JAAS has for a mechanism at a listener; undefined when nothing is set. */
+  /** Returns the JAAS login module entry for a listener and mechanism, or undefined if none is configured. */
   jaasOf(listener: string, mechanism: SaslMechanism): JaasLogin | undefined {
     const module = modules[mechanism];
     const own = jaasKey(listener, mechanism);
     const entry = this.#entries.get(`${listener.toLowerCase()}.KafkaServer`) ?? this.#entries.get('KafkaServer');
     const ofFile = entry?.find((login) => login.module === module);
     if (ofFile !== undefined && !this.#reader.isSet(own)) return ofFile;
-    // Kafka takes only the longer name; who has one listener, or one mechanism, means this all the same.
+    // Kafka accepts only the key prefixed with listener and mechanism. The shorter keys are accepted here too, because
+    // they are unambiguous on a node with one listener or one mechanism.
     const key = this.#reader.saslKeyFor({ listener, mechanism }, jaasConfig);
     const text = this.#reader.texts.get(key);
     if (text === undefined) return undefined;
-    const login = explained(key, 'it cannot be read as JAAS', () => parseJaasLogin(text));
+    const login = explained(key, 'invalid JAAS configuration', () => parseJaasLogin(text));
     if (login.module === module) return login;
     if (key !== own) return undefined;
-    throw new ConfigError(key, `${key} has ${login.module}, but ${mechanism} is done by ${module}`);
+    throw new ConfigError(key, `${key} specifies ${login.module}, but mechanism ${mechanism} requires ${module}`);
   }
 
-  /** Everybody whose password is known for a mechanism at a listener. */
+  /** Returns the configured passwords for a listener and mechanism, by user name. */
   passwords(listener: string, mechanism: SaslMechanism): ReadonlyMap<string, string> {
     const login = this.jaasOf(listener, mechanism);
     const passwords = new Map(this.#users);
@@ -69,7 +72,10 @@ export class ConfiguredUsers {
     return passwords;
   }
 
-  /** By what this node gets tokens for others that have that listener. Throws a ConfigError when nothing says so. */
+  /**
+   * Returns the OAuth client credentials with which this node obtains tokens for connections to the given listener on
+   * other nodes. Throws a ConfigError if they are not configured.
+   */
   ownTokens(listener: string): ClientCredentials {
     const reader = this.#reader;
     const options = this.jaasOf(listener, 'OAUTHBEARER')?.options;
@@ -85,12 +91,16 @@ export class ConfiguredUsers {
     const key = 'sasl.oauthbearer.token.endpoint.url';
     throw new ConfigError(
       key,
-      `${key} must be set, with sasl.oauthbearer.client.credentials.client.id and ...client.secret: this node needs ` +
-        `tokens to log in at others by ${listener}`,
+      `${key} must be set, along with sasl.oauthbearer.client.credentials.client.id and ` +
+        'sasl.oauthbearer.client.credentials.client.secret: this node needs a token to authenticate to other ' +
+        `nodes on listener ${listener}`,
     );
   }
 
-  /** As whom this node logs in where others have that listener. Throws a ConfigError when nothing says so. */
+  /**
+   * Returns the user name and password with which this node authenticates to the given listener on other nodes. Throws
+   * a ConfigError if they are not configured.
+   */
   ownLogin(listener: string, mechanism: SaslMechanism): Credentials {
     const options = this.jaasOf(listener, mechanism)?.options;
     const username = options?.get('username') ?? this.#reader.optionalString('sasl.node.user');
@@ -99,8 +109,8 @@ export class ConfiguredUsers {
     const key = jaasKey(listener, mechanism);
     throw new ConfigError(
       key,
-      `${key} must have a username and a password, by which this node logs in at others. Or name a user of ` +
-        'sasl.users.file in sasl.node.user',
+      `${key} must have a username and a password so that this node can authenticate to other nodes. ` +
+        'Alternatively, set sasl.node.user to a user from sasl.users.file',
     );
   }
 }

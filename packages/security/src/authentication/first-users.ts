@@ -1,6 +1,7 @@
 /**
- * Users that a cluster begins with (kafka-storage format --add-scram): who can log in before anybody could make a user.
- * Formatting leaves them beside the metadata log, and the first controller that leads makes them records of it.
+ * Bootstrap SCRAM users (`kafka-storage format --add-scram`), which can authenticate before any user has been created
+ * through the admin API. Formatting stores them in a file next to the metadata log, and the first active controller
+ * appends them to that log.
  */
 import type { Disk } from '@tidelog/core';
 import type { UserScramCredentialRecord } from '@tidelog/metadata';
@@ -12,7 +13,10 @@ const keys = ['salt', 'storedKey', 'serverKey'] as const;
 
 type FirstUser = Omit<UserScramCredentialRecord, 'type'>;
 
-/** `SCRAM-SHA-256=[name=alice,password=secret]`, as Kafka has it. Throws without telling the password. */
+/**
+ * Parses an `--add-scram` argument in Kafka's format, `SCRAM-SHA-256=[name=alice,password=secret]`. Error messages
+ * never include the password.
+ */
 export async function parseFirstUser(text: string, newSalt: () => Buffer): Promise<FirstUser> {
   const [, mechanism, options = ''] = /^(SCRAM-SHA-(?:256|512))=\[(.*)\]$/s.exec(text.trim()) ?? [];
   const parts = options.split(/,(?=(?:name|password|salt|iterations|saltedpassword)=)/);
@@ -20,11 +24,15 @@ export async function parseFirstUser(text: string, newSalt: () => Buffer): Promi
   const name = values.get('name');
   const password = values.get('password');
   if (mechanism === undefined || !name || !password) {
-    throw new Error('--add-scram takes SCRAM-SHA-512=[name=alice,password=...], or SCRAM-SHA-256');
+    throw new Error(
+      'invalid --add-scram value: expected SCRAM-SHA-256=[name=alice,password=...] or ' +
+        'SCRAM-SHA-512=[name=alice,password=...]',
+    );
   }
   const { min, max } = storedIterations;
   const iterations = Number(values.get('iterations') ?? min);
-  if (!(iterations >= min && iterations <= max)) throw new Error(`--add-scram: iterations are ${min} to ${max}`);
+  if (!(iterations >= min && iterations <= max))
+    throw new Error(`invalid --add-scram value: iterations must be between ${min} and ${max}`);
   const given = values.get('salt');
   const salt = given === undefined ? newSalt() : Buffer.from(given, 'base64');
   const credential = await scramCredential(mechanism as ScramMechanism, password, { salt, iterations });
@@ -44,7 +52,7 @@ export function removeFirstUsers(disk: Disk, metadataLogDir: string): void {
   disk.remove(`${metadataLogDir}/${file}`);
 }
 
-/** None where nobody was named. */
+/** Reads the bootstrap users as metadata records. Returns an empty array if the node was formatted without any. */
 export function readFirstUsers(disk: Disk, metadataLogDir: string): UserScramCredentialRecord[] {
   const path = `${metadataLogDir}/${file}`;
   if (disk.stat(path) === undefined) return [];

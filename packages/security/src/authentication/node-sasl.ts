@@ -1,8 +1,10 @@
 /**
- * SASL for a node: the mechanisms by which clients log in at its listeners, and those by which it logs in at others.
+ * SASL setup of a node: the server mechanisms of its listeners, and the client mechanisms for its connections to other
+ * nodes.
  *
- * The users of SCRAM are in the metadata. Those that settings name can log in before anybody has read that: the nodes
- * themselves are among them, and a quorum forms by what all of its members know.
+ * SCRAM credentials are normally stored in the metadata log. Users from the static configuration can authenticate
+ * before the metadata is loaded. The nodes rely on this, because they must authenticate to each other to form the
+ * quorum.
  */
 import type { ConfigReader } from '@tidelog/config';
 import type { World } from '@tidelog/core';
@@ -32,11 +34,14 @@ export interface NodeSaslOptions {
 export class NodeSasl {
   readonly #options: NodeSaslOptions;
   readonly #users: ConfiguredUsers;
-  /** Of users that settings name, by listener and mechanism. */
+  /** SCRAM credentials of the statically configured users, keyed by `<listener> <mechanism>` and then by user name. */
   readonly #salted = new Map<string, ReadonlyMap<string, ScramCredential>>();
-  /** The metadata as far as it is known, with more users and with delegation tokens. */
+  /** The latest metadata image, which supplies the dynamically created SCRAM users and the delegation tokens. */
   #image: MetadataImage = emptyMetadataImage;
-  /** Strangers are shown salts that are made of it: by one from a password they could try guesses at home. */
+  /**
+   * Random secret from which the fake salts of unknown users are derived. A secret derived from a password would allow
+   * offline guessing of that password.
+   */
   #secret: Buffer = Buffer.alloc(0);
 
   private constructor(options: NodeSaslOptions) {
@@ -44,7 +49,7 @@ export class NodeSasl {
     this.#users = new ConfiguredUsers(options.reader, options.world.disk);
   }
 
-  /** Rejects with a ConfigError when credentials are missing or cannot be read. */
+  /** Loads the configured users. Rejects with a ConfigError if credentials are missing or unreadable. */
   static async open(options: NodeSaslOptions): Promise<NodeSasl> {
     const sasl = new NodeSasl(options);
     await sasl.#prepare();
@@ -56,8 +61,8 @@ export class NodeSasl {
   }
 
   /**
-   * What a listener of this node asks for; undefined when it asks for no login. With a first image nobody is told that
-   * there is no such user before that is there.
+   * Returns the SASL options for one of this node's listeners, or undefined if it does not use SASL. If `firstImage` is
+   * given, SCRAM exchanges wait for the first metadata image so that a valid user is not rejected as unknown.
    */
   inbound(listener: string, firstImage?: FirstImage): SaslOptions | undefined {
     const { reader, settings } = this.#options;
@@ -72,7 +77,7 @@ export class NodeSasl {
     };
   }
 
-  /** How this node logs in where others have that listener. */
+  /** Returns the client mechanism for connections to this listener on other nodes, or undefined without SASL. */
   outbound(listener: string): ClientMechanism | undefined {
     const mechanism = this.#options.settings.used.get(listener);
     if (mechanism === undefined) return undefined;
@@ -102,7 +107,7 @@ export class NodeSasl {
     return firstImage === undefined ? known : afterFirstImage(known, firstImage);
   }
 
-  /** Logins by delegation token; undefined where those are not used. */
+  /** Returns the delegation token lookup for SCRAM, or undefined if delegation tokens are disabled. */
   #tokens(mechanism: ScramMechanism): ScramTokens | undefined {
     const { reader, world } = this.#options;
     const secret = tokenSecretOf(reader);
@@ -115,10 +120,10 @@ export class NodeSasl {
     };
   }
 
-  /** Salts the passwords of the settings, which takes some milliseconds each. */
+  /** Derives SCRAM credentials from the configured passwords, which takes a few milliseconds per password. */
   async #prepare(): Promise<void> {
     const { settings, world } = this.#options;
-    // What this node lacks for its own logins is told at the start.
+    // Fail at startup if this node lacks the credentials to authenticate to other nodes.
     for (const listener of settings.used.keys()) this.outbound(listener);
     this.#secret = world.random.bytes(32);
     for (const [listener, offered] of settings.offered) {

@@ -1,6 +1,6 @@
 /**
- * What the settings say about SASL: by which mechanisms clients log in at each listener of this node, and by which one
- * this node logs in at others. Reads no file: the credentials follow in node-sasl.ts.
+ * Parses and validates the SASL settings: the mechanisms enabled on each listener, and the mechanism that this node
+ * uses to authenticate to other nodes. Credentials and files are loaded later, in node-sasl.ts.
  */
 import { ConfigError, type ConfigReader } from '@tidelog/config';
 import { TokenSecret } from '../sasl/delegation-tokens.ts';
@@ -12,15 +12,15 @@ const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as
 export type SaslMechanism = (typeof mechanisms)[number];
 
 export interface SaslSettings {
-  /** By the name of a listener of this node. */
+  /** The mechanisms enabled on each of this node's SASL listeners, by listener name. */
   readonly offered: ReadonlyMap<string, readonly SaslMechanism[]>;
-  /** By the name of a listener by which others are reached. */
+  /** The mechanism that this node uses to connect to other nodes, by listener name. */
   readonly used: ReadonlyMap<string, SaslMechanism>;
 }
 
 export interface NodeListeners {
   readonly protocols: SecurityProtocols;
-  /** Of this node. */
+  /** The names of this node's listeners. */
   readonly own: readonly string[];
   readonly interBroker: string | undefined;
   readonly controller: string | undefined;
@@ -48,11 +48,14 @@ export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): 
     if (all.includes('OAUTHBEARER')) checkTokenSettings(reader, name);
     const ours = used.get(name);
     if (ours !== undefined && !all.includes(ours)) {
-      throw new ConfigError(key, `${key} lacks ${ours}, by which the nodes themselves log in at ${name}`);
+      throw new ConfigError(
+        key,
+        `${key} must include ${ours}, which nodes use to authenticate to each other on listener ${name}`,
+      );
     }
     offered.set(name, all);
   }
-  // Principals are named at every listener, also at one without a login.
+  // The principal builder applies to every listener, including those without SASL.
   for (const name of own) rejectForeignCode(reader, reader.keyFor(name, 'principal.builder.class'));
   return { offered, used };
 }
@@ -61,31 +64,35 @@ function mechanismOf(text: string, key: string): SaslMechanism {
   const known = mechanisms.find((mechanism) => mechanism === text.trim().toUpperCase());
   if (known !== undefined) return known;
   const choose = `Set ${key} to one of ${mechanisms.join(', ')}`;
-  if (text.trim().toUpperCase() !== 'GSSAPI') throw new ConfigError(key, `${key}: there is no ${text}. ${choose}`);
+  if (text.trim().toUpperCase() !== 'GSSAPI')
+    throw new ConfigError(key, `${key}: unknown SASL mechanism ${text}. ${choose}`);
   throw new ConfigError(
     key,
-    `${key} is GSSAPI, which it also means when it is not set: Kerberos is not offered, as it needs libraries of the ` +
-      `system's or of Java's. ${choose}`,
+    `${key} is GSSAPI (the default), but Kerberos is not supported because it requires native or Java ` +
+      `libraries. ${choose}`,
   );
 }
 
-/** The keys that name classes with a say in a login. */
+/** Returns the configuration keys that name Java plug-in classes involved in authentication with this mechanism. */
 function plugInsOf(mechanism: SaslMechanism): readonly string[] {
   const common = ['sasl.server.callback.handler.class', 'principal.builder.class'];
   return mechanism === 'OAUTHBEARER' ? [...common, 'sasl.oauthbearer.jwt.validator.class'] : common;
 }
 
-/** Kafka's own classes, which do what is done here anyway. */
+/** Matches Kafka's built-in security classes. They are accepted because Tidelog implements the same behavior. */
 const known = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|authenticator)\./;
 
-/** A class that decides who may log in cannot run here, and without it others could. */
+/**
+ * Rejects a custom Java authentication class. Tidelog cannot run it, and ignoring it could admit clients that the class
+ * would reject.
+ */
 function rejectForeignCode(reader: ConfigReader, key: string): void {
   const value = reader.texts.get(key)?.trim() ?? '';
   if (value === '' || known.test(value)) return;
-  throw new ConfigError(key, `${key}: code in Java that decides who may log in cannot run here: leave it out`);
+  throw new ConfigError(key, `${key}: custom Java authentication classes are not supported. Remove this setting`);
 }
 
-/** Undefined where delegation tokens are not used. */
+/** Returns the delegation token secret, or undefined if `delegation.token.secret.key` is not set. */
 export function tokenSecretOf(reader: ConfigReader): TokenSecret | undefined {
   const key = reader.optionalString('delegation.token.secret.key');
   return key === undefined ? undefined : new TokenSecret(key);

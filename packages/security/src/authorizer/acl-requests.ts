@@ -1,6 +1,6 @@
 /**
- * What brokers and controllers answer alike to requests about access control lists: all of it where there is no
- * authorizer (tools that copy ACLs know SECURITY_DISABLED), and the descriptions.
+ * ACL request handling shared by brokers and controllers: DescribeAcls, and the checks that precede every ACL request.
+ * Without an authorizer the response is SECURITY_DISABLED, which tools that copy ACLs expect.
  */
 import type { AclImage } from '@tidelog/metadata';
 import { ErrorCode, lazyList, type DescribeAcls, type ResponseInputOf } from '@tidelog/protocol';
@@ -12,7 +12,7 @@ export interface AclRejection {
   readonly errorMessage: string;
 }
 
-/** Why a request about ACLs is not served at all; undefined when it is. */
+/** Returns the error for an ACL request if authorization is disabled or the principal is denied, else undefined. */
 export function rejectAclRequest(
   authorizer: Authorizer,
   context: AuthorizationContext,
@@ -23,7 +23,7 @@ export function rejectAclRequest(
     return { errorCode: ErrorCode.SECURITY_DISABLED, errorMessage };
   }
   if (authorizer.authorize(context, operation, clusterResource)) return undefined;
-  const errorMessage = `${context.principal} is not allowed ${operation} on the cluster.`;
+  const errorMessage = `${context.principal} is not authorized to perform ${operation} on the cluster.`;
   return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage };
 }
 
@@ -60,5 +60,5 @@ export function answerDescribeAcls(
 
 export const unknownFilter: AclRejection = {
   errorCode: ErrorCode.INVALID_REQUEST,
-  errorMessage: 'The filter has a resource type, pattern type, operation or permission type that is not known here.',
+  errorMessage: 'The ACL filter has an unknown resource type, pattern type, operation or permission type.',
 };

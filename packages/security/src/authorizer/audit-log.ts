@@ -1,7 +1,8 @@
 /**
- * What was rejected (info) and allowed (debug), for whoever has to answer for it or to find out why a client is rejected.
- * A client that tries again and again is one line a second, which says how often; so many different lines a second are
- * written at most, and the next one says how many were left out.
+ * The authorizer's audit log. Denied operations are logged at info level and allowed ones at debug level.
+ *
+ * Output is rate limited: identical events are logged once per second, and the number of lines per second is capped.
+ * The next line that is written reports how many events were suppressed.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 
@@ -10,10 +11,10 @@ export interface AuditedAnswer {
   readonly host: string;
   readonly listener: string;
   readonly operation: string;
-  /** `TOPIC:orders` */
+  /** The resource type and name, for example `TOPIC:orders`. */
   readonly resource: string;
   readonly isAllowed: boolean;
-  /** What decided. */
+  /** The ACL or setting that determined the result. */
   readonly rule: string;
 }
 
@@ -32,7 +33,7 @@ export class AuditLog {
     this.#logger = logger;
   }
 
-  /** Whether anybody reads what was allowed. */
+  /** True if allowed operations are logged too, which requires the debug level. */
   get hearsAllowed(): boolean {
     return this.#logger.level === 'debug';
   }

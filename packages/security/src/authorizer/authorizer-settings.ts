@@ -1,4 +1,4 @@
-/** Who decides who may do what, as `server.properties` has it. An authorizer that is not known is rejected. */
+/** Reads the authorizer settings from the node configuration. Only Kafka's StandardAuthorizer is supported. */
 import { allowEveryoneKey, authorizerKeys, ConfigError, superUsersKey, type ConfigReader } from '@tidelog/config';
 import { superUsersOf } from './standard-authorizer.ts';
 
@@ -9,14 +9,14 @@ export interface AuthorizerSettings {
   readonly allowEveryoneIfNoAclFound: boolean;
 }
 
-/** Undefined where everybody may do everything. */
+/** Returns the authorizer settings, or undefined if `authorizer.class.name` is not set and all access is allowed. */
 export function authorizerSettingsOf(reader: ConfigReader): AuthorizerSettings | undefined {
   const key = 'authorizer.class.name';
   const name = reader.optionalString(key);
   if (name === undefined) return undefined;
   if (name !== standardAuthorizer) {
-    const why = 'plug-ins in Java cannot run here, and without it everybody may do everything';
-    throw new ConfigError(key, `${key}: ${name} is not known (${why}). Use ${standardAuthorizer}`);
+    const why = 'Java plug-ins cannot be loaded, and ignoring the setting would disable authorization';
+    throw new ConfigError(key, `${key}: ${name} is not supported (${why}). Use ${standardAuthorizer}`);
   }
   return {
     superUsers: superUsersOf(reader.texts.get(superUsersKey) ?? ''),
@@ -26,7 +26,10 @@ export function authorizerSettingsOf(reader: ConfigReader): AuthorizerSettings |
 
 const anonymous = 'User:ANONYMOUS';
 
-/** What is probably not meant. `nodeListeners` are those by which nodes reach each other. */
+/**
+ * Returns warnings about likely mistakes in the authorizer settings. `nodeListeners` names the plaintext listeners that
+ * carry traffic between nodes.
+ */
 export function authorizerWarnings(
   settings: AuthorizerSettings | undefined,
   { reader, nodeListeners }: { readonly reader: ConfigReader; readonly nodeListeners: readonly string[] },
@@ -35,16 +38,17 @@ export function authorizerWarnings(
     const unused = authorizerKeys.filter((key) => reader.texts.has(key));
     return unused.length === 0
       ? []
-      : [`set, but without effect while authorizer.class.name is not: ${unused.join(', ')}`];
+      : [`these settings have no effect because authorizer.class.name is not set: ${unused.join(', ')}`];
   }
   const { superUsers, allowEveryoneIfNoAclFound } = settings;
   if (superUsers.includes(anonymous)) {
-    return [`${superUsersKey} has ${anonymous}: whoever comes over a PLAINTEXT listener may do everything`];
+    return [`${superUsersKey} includes ${anonymous}: every client of a PLAINTEXT listener has full access`];
   }
   if (nodeListeners.length === 0 || allowEveryoneIfNoAclFound) return [];
   const listeners = nodeListeners.join(' and ');
   return [
-    `other nodes come as ${anonymous} over the PLAINTEXT listener ${listeners}, and are rejected unless an ACL allows ` +
-      `it CLUSTER_ACTION: let them authenticate, or add ${anonymous} to ${superUsersKey}`,
+    `other nodes connect as ${anonymous} on the PLAINTEXT listener ${listeners} and are denied unless an ACL ` +
+      `grants that principal CLUSTER_ACTION. Enable authentication on the listener, or add ${anonymous} to ` +
+      `${superUsersKey}`,
   ];
 }

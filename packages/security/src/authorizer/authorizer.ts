@@ -1,6 +1,7 @@
 /**
- * The seam where permission is asked for, by brokers and controllers alike. A handler names what is about to be done to
- * what; an authorizer answers. Without one configured everything is allowed, as in Kafka. Names are Kafka's.
+ * The authorization interface used by brokers and controllers. A request handler passes the operation and the resource,
+ * and the authorizer allows or denies it. As in Kafka, everything is allowed if no authorizer is configured. Operations
+ * and resource types have Kafka's names.
  */
 import { authorizedBits, type AclOperation } from '@tidelog/protocol';
 
@@ -13,39 +14,39 @@ export interface Resource {
   readonly name: string;
 }
 
-/** What an authorizer may know of a request; net's RequestContext has all of it. */
+/** The request properties that an authorizer needs. `RequestContext` in @tidelog/net satisfies this interface. */
 export interface AuthorizationContext {
-  /** Kafka's form: `User:alice`. */
+  /** The authenticated principal, for example `User:alice`. */
   readonly principal: string;
   readonly remoteAddress: string;
   readonly listenerName: string;
 }
 
 /**
- * Why somebody asks: for `access` to what the request names, or to `filter` what is shown of many. Only a rejected
- * access is an attempt that an operator wants to hear of.
+ * The reason for an authorization check: `access` to a resource that the request names, or to `filter` a list of
+ * resources down to the visible ones. Only `access` checks are written to the audit log.
  */
 export type Purpose = 'access' | 'filter';
 
 export interface Authorizer {
-  /** True when everything is allowed to everyone: lets a hot path skip the questions. */
+  /** True if authorization is disabled, so that hot paths can skip their checks. */
   readonly allowsAll: boolean;
-  /** The purpose is `access` where none is given. */
+  /** Returns whether the principal may perform the operation on the resource. `purpose` defaults to `access`. */
   authorize(context: AuthorizationContext, operation: Operation, resource: Resource, purpose?: Purpose): boolean;
-  /** Whether there is any resource of the type, existing or not, on which the operation is allowed. */
+  /** Returns whether the operation is allowed on at least one resource of this type, whether or not it exists. */
   authorizeAny(context: AuthorizationContext, operation: Operation, type: ResourceType): boolean;
 }
 
 export const clusterResource = { type: 'CLUSTER', name: 'kafka-cluster' } as const;
 
-/** What a node without `authorizer.class.name` uses. */
+/** The authorizer of a node that does not set `authorizer.class.name`. */
 export const allowAll: Authorizer = { allowsAll: true, authorize: () => true, authorizeAny: () => true };
 
 interface DescribedResource extends Resource {
   readonly type: 'TOPIC' | 'GROUP' | 'CLUSTER';
 }
 
-/** What the `authorizedOperations` of a description say: the operations that its reader may do, one bit for each. */
+/** Returns the `authorizedOperations` bit field of a describe response: one bit per operation that is allowed. */
 export function authorizedOperations(
   authorizer: Authorizer,
   context: AuthorizationContext,
@@ -53,6 +54,6 @@ export function authorizedOperations(
 ): number {
   const may = (operation: Operation): boolean =>
     authorizer.allowsAll || authorizer.authorize(context, operation, resource, 'filter');
-  // A cluster that may not be described tells nothing; topics and groups are not described at all then.
+  // Without DESCRIBE on the cluster, report no operations. For topics and groups the caller has already checked it.
   return resource.type === 'CLUSTER' && !may('DESCRIBE') ? 0 : authorizedBits(resource.type, may);
 }

@@ -1,8 +1,8 @@
-/** Who somebody is, in Kafka's form: `User:alice`. */
+/** Helpers for Kafka principals, which have the form `<type>:<name>`, for example `User:alice`. */
 export const anonymous = 'User:ANONYMOUS';
 export const userType = 'User';
 
-/** Delegation tokens are for those who have logged in, and not with one. */
+/** Returns whether a client may send delegation token requests: it must have authenticated, and not with a token. */
 export function mayHandleTokens({ principal, isByToken }: { principal: string; isByToken: boolean }): boolean {
   return principal !== anonymous && !isByToken;
 }

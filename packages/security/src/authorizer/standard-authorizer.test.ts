@@ -44,15 +44,15 @@ function start(level: 'info' | 'debug' = 'info') {
   return { authorizer, lines, load, may, after: (ms: number) => void (now += ms) };
 }
 
-test('before the ACLs are loaded only super users pass', () => {
+test('only super users are allowed before the ACLs are loaded', () => {
   const { may, load, lines } = start();
   expect([may('admin'), may('CN=broker-1,O=acme'), may('alice')]).toEqual([true, true, false]);
-  expect(lines[0]?.fields['rule']).toBe('the ACLs are not loaded yet: until then only super.users pass');
+  expect(lines[0]?.fields['rule']).toBe('ACLs are not loaded yet; only super.users are allowed');
   load();
   expect([may('admin'), may('alice'), may('bob')]).toEqual([true, true, false]);
 });
 
-test('a rejection is one line that names who, what and why, and says how often', () => {
+test('a denial is logged once per second with its principal, resource, rule and suppressed count', () => {
   const { may, load, lines, after } = start();
   load();
   for (let i = 0; i < 100; i++) may('bob');
@@ -68,21 +68,21 @@ test('a rejection is one line that names who, what and why, and says how often',
         operation: 'READ',
         resource: 'TOPIC:orders-eu',
         isAllowed: false,
-        rule: 'no ACL allows it',
+        rule: 'no matching ALLOW ACL',
       },
     },
     { level: 'info', fields: expect.objectContaining({ suppressed: 99 }) },
   ]);
 });
 
-test('many different rejections are few lines', () => {
+test('the audit log writes at most 50 lines per second', () => {
   const { may, load, lines } = start();
   load();
   for (let i = 0; i < 10_000; i++) may('bob', `topic-${i}`);
   expect(lines).toHaveLength(50);
 });
 
-test('what is allowed is said where debug lines are written', () => {
+test('allowed operations are logged at debug level', () => {
   const { may, load, lines } = start('debug');
   load();
   may('alice');
@@ -94,6 +94,8 @@ test('what is allowed is said where debug lines are written', () => {
   ]);
 });
 
-test('a super user that is no principal is rejected, with what to write', () => {
-  expect(() => superUsersOf('admin')).toThrow('"admin" is no principal: write User:admin');
+test('a super.users entry without a principal type is rejected with the correct form', () => {
+  expect(() => superUsersOf('admin')).toThrow(
+    'invalid principal "admin": expected <type>:<name>, for example User:admin',
+  );
 });

@@ -1,7 +1,7 @@
 /**
- * The authorizer that Kafka calls StandardAuthorizer: `super.users` may do everything, all others what the access
- * control entries in the metadata log allow them. Until those are known only super users pass: it is by them that the
- * nodes of a cluster reach each other before there is any metadata.
+ * The equivalent of Kafka's StandardAuthorizer. Principals in `super.users` are always allowed; all others are checked
+ * against the ACLs in the metadata log. Until the ACLs are loaded only super users are allowed, which lets the nodes of
+ * a cluster connect to each other before any metadata exists.
  */
 import { ConfigError } from '@tidelog/config';
 import type { Logger, World } from '@tidelog/core';
@@ -15,7 +15,7 @@ import { canonicalHost } from './core/canonical-host.ts';
 export interface StandardAuthorizerOptions {
   readonly world: Pick<World, 'clock'>;
   readonly logger: Logger;
-  /** super.users, each as `User:alice`. */
+  /** The principals in `super.users`, for example `User:alice`. */
   readonly superUsers: readonly string[];
   /** allow.everyone.if.no.acl.found */
   readonly allowEveryoneIfNoAclFound: boolean;
@@ -73,14 +73,14 @@ export class StandardAuthorizer implements Authorizer, MetadataPublisher {
   }
 }
 
-const notLoaded = 'the ACLs are not loaded yet: until then only super.users pass';
+const notLoaded = 'ACLs are not loaded yet; only super.users are allowed';
 
 function ruleOf({ isAllowed, acl }: { readonly isAllowed: boolean; readonly acl: AclImage | undefined }): string {
   if (acl !== undefined) return describeAcl(acl);
-  return isAllowed ? 'allow.everyone.if.no.acl.found, and no ACL is about this resource' : 'no ACL allows it';
+  return isAllowed ? 'the resource has no ACLs and allow.everyone.if.no.acl.found is true' : 'no matching ALLOW ACL';
 }
 
-/** `ALLOW User:alice READ from * on PREFIXED orders` */
+/** Formats an ACL for the audit log, for example `ALLOW User:alice READ from * on PREFIXED orders`. */
 function describeAcl({ permissionType, principal, operation, host, patternType, resourceName }: AclImage): string {
   const permission = aclWord(AclPermissionType, permissionType) ?? permissionType;
   const what = aclWord(AclOperationCode, operation) ?? operation;
@@ -88,7 +88,7 @@ function describeAcl({ permissionType, principal, operation, host, patternType, 
   return `${permission} ${principal} ${what} from ${host} on ${pattern} ${resourceName}`;
 }
 
-/** What `super.users` names, separated by semicolons because a certificate's name has commas. */
+/** Parses `super.users`. Entries are separated by semicolons because distinguished names contain commas. */
 export function superUsersOf(text: string): string[] {
   const users = text
     .split(';')
@@ -96,5 +96,8 @@ export function superUsersOf(text: string): string[] {
     .filter((user) => user !== '');
   const wrong = users.find((user) => !/^[^:]+:./.test(user));
   if (wrong === undefined) return users;
-  throw new ConfigError('super.users', `super.users: "${wrong}" is no principal: write User:${wrong}`);
+  throw new ConfigError(
+    'super.users',
+    `super.users: invalid principal "${wrong}": expected <type>:<name>, for example User:${wrong}`,
+  );
 }

@@ -19,7 +19,7 @@ class Bench {
     this.quotas = new ClientQuotas({ clock, metrics, windows, controllerWindows: windows });
   }
 
-  /** `set('user=alice,client-id=*', 'producer_byte_rate', 100)`; without a value the quota goes. */
+  /** Sets a quota, as in `set('user=alice,client-id=*', 'producer_byte_rate', 100)`. Omit the value to remove it. */
   set(entity: string, key: string, value?: number): void {
     const parts = entity.split(',').map((part): QuotaEntity => {
       const [entityType = '', name = ''] = part.split('=');
@@ -39,7 +39,7 @@ class Bench {
 
 const alice = { principal: 'User:alice', clientId: 'app' };
 
-test('a client that had more than its quota has to be silent until it is within it; others do not', () => {
+test('a client that exceeds its quota is throttled, and other clients are not', () => {
   const bench = new Bench();
   const { quotas } = bench;
   expect(quotas.charge('producer_byte_rate', alice, 1e9)).toBe(0);
@@ -57,7 +57,7 @@ test('a client that had more than its quota has to be silent until it is within 
   expect(quotas.isSet('producer_byte_rate')).toBe(false);
 });
 
-test('the time of requests counts in percent, and nobody has to be silent for longer than a window', () => {
+test('request_percentage throttles by request time, for at most one quota window', () => {
   const bench = new Bench();
   bench.set('client-id=*', 'request_percentage', 10);
   expect(bench.quotas.isTimed).toBe(true);
@@ -66,7 +66,7 @@ test('the time of requests counts in percent, and nobody has to be silent for lo
   expect(bench.quotas.requestWaitMs(alice, 5000)).toBe(1000);
 });
 
-test('connections are counted by address, however it is written', () => {
+test('the connection rate quota applies per IP address, in any IPv6 spelling', () => {
   const bench = new Bench();
   const waitMs = (address: string): Millis => bench.quotas.connectionWaitMs(address, 3000);
   expect(waitMs('::1')).toBe(0);
@@ -75,11 +75,11 @@ test('connections are counted by address, however it is written', () => {
   expect(waitMs('::1')).toBe(1000);
   expect(waitMs('10.0.0.1')).toBe(0);
   expect([2000, 3000, 4000].map(() => waitMs('::1'))).toEqual([2000, 3000, 4000]);
-  // That would have been too long: none of these counts.
+  // These delays exceed the maximum, so the connections are rejected and not charged to the quota.
   expect([waitMs('::1'), waitMs('::1')]).toEqual([4000, 4000]);
 });
 
-test('metrics say what clients with a quota take, and for how long they are held back', () => {
+test('metrics report the byte rate and throttle time of clients that have a quota', () => {
   const bench = new Bench();
   bench.set('user=*', 'consumer_byte_rate', 100);
   bench.quotas.charge('consumer_byte_rate', alice, 20);
@@ -93,7 +93,7 @@ test('metrics say what clients with a quota take, and for how long they are held
   expect(bench.gauge('byte_rate')).toEqual([]);
 });
 
-test('a client that always gives another name is measured without taking memory without a bound', () => {
+test('memory stays bounded when a client uses a new client ID for every request', () => {
   const bench = new Bench();
   bench.set('client-id=*', 'producer_byte_rate', 100);
   for (let n = 0; n < 10_001; n++) {

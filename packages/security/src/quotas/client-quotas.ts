@@ -1,7 +1,9 @@
 /**
- * The quotas of clients on this node: what the metadata allows users, client ids and addresses, and what they take of
- * it (KIP-13, 55, 124, 599, 612). A handler says what a client had, and hears for how long the client has to be silent.
- * No connection is closed by this; while no quota of a kind is set, asking costs next to nothing.
+ * Enforces user, client ID and IP quotas on this node (KIP-13, KIP-55, KIP-124, KIP-599, KIP-612). The quotas come from
+ * the metadata log.
+ *
+ * A request handler records a client's usage and receives the throttle time. This class never closes a connection.
+ * Calls for a quota type that is not configured cost almost nothing.
  */
 import { WindowedRate, type Clock, type Labels, type Metrics, type Millis, type Windows } from '@tidelog/core';
 import { entityOfKey, type MetadataDelta, type MetadataImage, type MetadataPublisher } from '@tidelog/metadata';
@@ -9,7 +11,7 @@ import { canonicalHost } from '../authorizer/core/canonical-host.ts';
 import type { QuotaClient } from './core/quota-bounds.ts';
 import { QuotaMeters, type Measured } from './core/quota-meters.ts';
 
-/** Bytes, percent of this process's time, and partitions, all of them a second. */
+/** The quota types. They limit bytes per second, the percentage of process time, and partition mutations per second. */
 export type QuotaKey = 'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage' | 'controller_mutation_rate';
 
 export interface ClientQuotasOptions {
@@ -21,14 +23,14 @@ export interface ClientQuotasOptions {
   readonly controllerWindows: Windows;
 }
 
-/** What quotas have to know of a request; net's RequestContext has all of it. */
+/** The request properties that select a quota. `RequestContext` in @tidelog/net satisfies this interface. */
 export interface QuotaRequest {
-  /** Kafka's form: `User:alice`. */
+  /** The authenticated principal, for example `User:alice`. */
   readonly principal: string;
   readonly clientId: string | null;
 }
 
-/** Kafka's name for each kind in its metrics. */
+/** The name of each quota type in Kafka's metrics. */
 const resources: Readonly<Record<QuotaKey, string>> = {
   producer_byte_rate: 'Produce',
   consumer_byte_rate: 'Fetch',
@@ -36,14 +38,14 @@ const resources: Readonly<Record<QuotaKey, string>> = {
   controller_mutation_rate: 'ControllerMutation',
 };
 const connectionRate = 'connection_creation_rate';
-/** Of so many that are measured a scrape has series. */
+/** The maximum number of clients per quota type that a metrics scrape reports. */
 const shownMax = 1000;
 
 export class ClientQuotas implements MetadataPublisher {
   readonly name = 'client quotas';
   readonly #clock: Clock;
   readonly #meters: Readonly<Record<QuotaKey, QuotaMeters>>;
-  /** By address, which stands where a user stands. */
+  /** Connection rate quotas. The IP address is stored in the `user` field. */
   readonly #connections: QuotaMeters;
   readonly #exemptTime: WindowedRate;
 
@@ -52,7 +54,7 @@ export class ClientQuotas implements MetadataPublisher {
     const { windowMs } = windows;
     const timeMs = windows.windows * windowMs;
     const mutationsMs = controllerWindows.windows * controllerWindows.windowMs;
-    // Whoever takes all that he can get has his rate in any ten seconds, also after a pause.
+    // A small burst keeps a saturating client close to its quota over any ten seconds, even after an idle period.
     const bytes = { windows, savedMs: windowMs / 2, headStartMs: 0 };
     this.#meters = {
       producer_byte_rate: new QuotaMeters(bytes),
@@ -89,34 +91,34 @@ export class ClientQuotas implements MetadataPublisher {
     return !this.#meters[kind].isOff;
   }
 
-  /** What the client may have a second; Infinity where no quota is for it. */
+  /** Returns the client's quota per second, or Infinity if no quota applies to it. */
   boundOf(kind: QuotaKey, request: QuotaRequest): number {
     return this.isSet(kind) ? this.#meters[kind].boundOf(clientOf(request)) : Infinity;
   }
 
-  /** Takes note of what a client had; gives how long it has to be silent for it. */
+  /** Records usage by a client and returns its throttle time. */
   charge(kind: QuotaKey, request: QuotaRequest, amount: number): Millis {
     return this.isSet(kind) ? this.#meters[kind].charge(clientOf(request), amount, this.#clock.monotonic()) : 0;
   }
 
-  /** How long the client has to wait before it may have anything. */
+  /** Returns the client's remaining throttle time without recording any usage. */
   owedMs(kind: QuotaKey, request: QuotaRequest): Millis {
     return this.isSet(kind) ? this.#meters[kind].owedMs(clientOf(request), this.#clock.monotonic()) : 0;
   }
 
-  /** There is a quota for the time that requests take. */
+  /** True if any `request_percentage` quota is configured. */
   get isTimed(): boolean {
     return this.isSet('request_percentage');
   }
 
-  /** A request took so much time of the loop: how long its client has to be silent. */
+  /** Records the event loop time that a request used and returns the client's throttle time. */
   requestWaitMs(request: QuotaRequest, busyMs: Millis): Millis {
     return this.charge('request_percentage', request, percentOf(busyMs));
   }
 
   /**
-   * A connection from that address was accepted: how long it has to wait before it is served. Those that would wait for
-   * longer than that do not count: they are rejected.
+   * Records a new connection from this address and returns how long to delay it. If the address is already throttled
+   * for longer than `maxWaitMs`, the connection is not charged, because the caller rejects it.
    */
   connectionWaitMs(remoteAddress: string, patienceMs: Millis): Millis {
     if (this.#connections.isOff) return 0;
@@ -126,7 +128,7 @@ export class ClientQuotas implements MetadataPublisher {
     return owedMs > patienceMs ? owedMs : this.#connections.charge(client, 1, now);
   }
 
-  /** Time that went into what nodes ask of each other, which has no quota. */
+  /** Records time spent on requests between nodes, which are exempt from quotas. */
   noteExempt(busyMs: Millis): void {
     this.#exemptTime.record(percentOf(busyMs), this.#clock.monotonic());
   }
@@ -147,24 +149,30 @@ export class ClientQuotas implements MetadataPublisher {
       });
     const rate = ({ rate: one }: Measured, now: Millis): number => one.perSecond(now);
     const bytes = ['producer_byte_rate', 'consumer_byte_rate'] as const;
-    ofMeasured({ name: 'byte_rate', help: 'Bytes a second of clients with a quota.', kinds: bytes }, rate);
-    const timed = { name: 'request_time', help: 'Percent of the time of this process that clients with a quota take.' };
+    ofMeasured(
+      { name: 'byte_rate', help: 'Byte rate of each client that has a quota, in bytes per second.', kinds: bytes },
+      rate,
+    );
+    const timed = { name: 'request_time', help: 'Percentage of process time used by each client that has a quota.' };
     ofMeasured({ ...timed, kinds: ['request_percentage'] }, rate);
     const waited = {
       name: 'throttle_time',
-      help: 'How long clients above their quota are held back, in ms on average.',
+      help: 'Average throttle time of each client that has a quota, in milliseconds.',
     };
     ofMeasured({ ...waited, kinds: Object.keys(resources) as QuotaKey[] }, ({ waits }, now) => {
       return waits === undefined ? 0 : waits.ms.total(now) / Math.max(1, waits.count.total(now));
     });
     metrics.gaugeOf(
-      { name: 'kafka_server_quota_exempt_request_time', help: 'Percent that nodes take, which have no quota.' },
+      {
+        name: 'kafka_server_quota_exempt_request_time',
+        help: 'Percentage of process time used by quota-exempt requests.',
+      },
       () => this.#exemptTime.perSecond(this.#clock.monotonic()),
     );
   }
 }
 
-/** Of a second, as the quota `request_percentage` has it. */
+/** Converts milliseconds to a percentage of one second, the unit of `request_percentage`. */
 function percentOf(busyMs: Millis): number {
   return busyMs / 10;
 }

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { clientCredentials } from './client-credentials.ts';
 
-test('a token is asked for once as long as it is good, and again after a rejection', async () => {
+test('caches a token while it is valid and does not cache a failed token request', async () => {
   const asked: string[] = [];
   const server = createServer((request, response) => {
     const isKnown = request.headers.authorization === `Basic ${Buffer.from('me:hush').toString('base64')}`;
@@ -22,7 +22,7 @@ test('a token is asked for once as long as it is good, and again after a rejecti
   expect(await token()).toBe('token 1');
   expect(asked).toEqual(['grant_type=client_credentials&scope=kafka']);
   const wrong = clientCredentials({ url, clientId: 'me', clientSecret: 'wrong' });
-  await expect(wrong()).rejects.toThrow(/gives me no token: invalid_client(?!.*wrong)/);
+  await expect(wrong()).rejects.toThrow(/failed for client me: invalid_client(?!.*wrong)/);
   await expect(wrong()).rejects.toThrow('invalid_client');
   expect(asked).toHaveLength(3);
 });

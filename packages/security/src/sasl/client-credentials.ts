@@ -1,11 +1,11 @@
 /**
- * Tokens for a program that has an id and a secret at an identity provider (RFC 6749, client credentials), as Kafka's
- * clients get them from `sasl.oauthbearer.token.endpoint.url`.
+ * Obtains access tokens from an identity provider with the OAuth client credentials grant (RFC 6749), as Kafka's
+ * clients do for `sasl.oauthbearer.token.endpoint.url`.
  */
 import { createNodeWorld, type Millis } from '@tidelog/core';
 
 export interface ClientCredentials {
-  /** Where tokens are given: `https://issuer.example/oauth2/token`. */
+  /** The token endpoint, for example `https://issuer.example/oauth2/token`. */
   readonly url: string;
   readonly clientId: string;
   readonly clientSecret: string;
@@ -13,11 +13,12 @@ export interface ClientCredentials {
 }
 
 const timeoutMs: Millis = 10_000;
-/** Of its lifetime, after which a token is not used for another login. */
+/** The fraction of a token's lifetime after which a new token is requested. */
 const usedPart = 0.8;
 
 /**
- * For `sasl.token`: remembers a token for as long as it is good.
+ * Returns a token provider for the `sasl.token` option. It caches each token for 80% of the token's lifetime. Its
+ * promise rejects if the token endpoint returns an error or does not respond within 10 seconds.
  *
  * @example sasl: { mechanism: 'OAUTHBEARER', token: clientCredentials({ url, clientId, clientSecret }) }
  */
@@ -51,6 +52,6 @@ async function ask({ url, clientId, clientSecret, scope }: ClientCredentials): P
   const answer = (await response.json().catch(() => ({}))) as Record<string, unknown>;
   const { access_token: token, expires_in: seconds, error } = answer;
   if (response.ok && typeof token === 'string') return { token, lifetimeMs: Number(seconds ?? 0) * 1000 };
-  const reason = typeof error === 'string' ? error : `status ${response.status}`;
-  throw new Error(`${url} gives ${clientId} no token: ${reason}`);
+  const reason = typeof error === 'string' ? error : `HTTP status ${response.status}`;
+  throw new Error(`token request to ${url} failed for client ${clientId}: ${reason}`);
 }

@@ -1,7 +1,7 @@
 /**
- * How this side logs in. A login is a generator: it yields what the server is to get and is given what the server
- * answers. It ends when it is content with the last answer, and throws when it is not. A mechanism that is not here
- * can be written the same way.
+ * Client-side SASL mechanisms. Each exchange is a generator that yields the messages for the server and receives the
+ * server's responses. It returns if authentication succeeds and throws if a response is invalid. Custom mechanisms can
+ * be written the same way.
  */
 import type { Random } from '@tidelog/core';
 import { NetworkError, type ClientMechanism, type ServerAddress } from '@tidelog/net';
@@ -17,7 +17,7 @@ export interface Credentials {
 }
 
 export interface ScramCredentials extends Credentials {
-  /** They are the id and the HMAC (in base64) of a delegation token. */
+  /** True if `username` is a delegation token ID and `password` is the token's base64-encoded HMAC. */
   readonly isToken?: boolean | undefined;
 }
 
@@ -36,7 +36,7 @@ export function scramLogin(
   random: Pick<Random, 'bytes'>,
 ): ClientMechanism {
   const hash = scramHashes[name];
-  // Salting takes milliseconds, and a server keeps the salt of a user: the last one is likely to be asked for again.
+  // Cache the last salted password: deriving it takes milliseconds, and a user's salt rarely changes.
   let salted: { readonly by: string; readonly key: Promise<Buffer> } | undefined;
   return {
     name,
@@ -53,19 +53,23 @@ export function scramLogin(
 
 export interface Token {
   readonly value: string;
-  /** More that the server is told (KIP-342). */
+  /** SASL extensions to send to the server along with the token (KIP-342). */
   readonly extensions?: Readonly<Record<string, string>> | undefined;
 }
 
-/** `token` is asked at every login, and should remember a token for as long as it is valid. */
+/** Creates the OAUTHBEARER client mechanism. `token` is called for every authentication, so it should cache. */
 export function bearerLogin(token: (server: ServerAddress) => Promise<Token>): ClientMechanism {
   return {
     name: 'OAUTHBEARER',
     async *login(server) {
       const { value, extensions } = await token(server).catch((error: unknown) => {
-        // Whoever gives tokens may be back soon: that is no reason to give up.
+        // The identity provider may recover, so report a retriable connection error.
         const text = error instanceof Error ? error.message : String(error);
-        throw new NetworkError('connect', `no token for ${server.host}:${server.port} could be had: ${text}`, error);
+        throw new NetworkError(
+          'connect',
+          `cannot obtain an OAUTHBEARER token for ${server.host}:${server.port}: ${text}`,
+          error,
+        );
       });
       const rejection = yield bearerMessage(value, extensions);
       if (rejection.length > 0) yield bearerRegret;

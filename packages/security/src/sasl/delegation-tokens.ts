@@ -1,12 +1,13 @@
 /**
- * What a cluster's secret makes of delegation tokens (KIP-48). The metadata has a token's id and its owner; who knows
- * the HMAC of the id logs in by SCRAM with it, as a password in base64. So no password has to be kept anywhere.
+ * Derives delegation token HMACs and SCRAM credentials from the cluster's secret key (KIP-48). A client authenticates
+ * over SCRAM with the base64-encoded HMAC of the token ID as its password. The metadata log holds the token ID and
+ * owner, but no password.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { storedIterations, type ScramCredential, type ScramMechanism } from './core/scram-messages.ts';
 import { scramCredential } from './scram-hashes.ts';
 
-/** As it is in the metadata: what is made of one is remembered for as long as that object is there. */
+/** A token object from the metadata image. Derived values are cached for the lifetime of that object. */
 export interface TokenId {
   readonly tokenId: string;
 }
@@ -18,7 +19,7 @@ export class TokenSecret {
   readonly #hmacs = new WeakMap<TokenId, Buffer>();
   readonly #credentials = new WeakMap<TokenId, Map<ScramMechanism, Promise<ScramCredential>>>();
 
-  /** delegation.token.secret.key: the same on all nodes. */
+  /** `key` is `delegation.token.secret.key`, which must be the same on all nodes. */
   constructor(key: string) {
     this.#key = key;
   }
@@ -31,14 +32,14 @@ export class TokenSecret {
     return hmac;
   }
 
-  /** The one of these tokens that somebody has who shows that HMAC. */
+  /** Returns the token that has this HMAC, or undefined if there is none. */
   find<Token extends TokenId>(tokens: Iterable<Token>, hmac: Buffer): Token | undefined {
     if (hmac.length !== hmacBytes) return undefined;
     for (const token of tokens) if (timingSafeEqual(this.hmacOf(token), hmac)) return token;
     return undefined;
   }
 
-  /** What checks a login with the token; takes milliseconds the first time, off the loop. */
+  /** Returns the token's SCRAM credential. The first call derives it off the event loop, which takes milliseconds. */
   credentialOf(token: TokenId, mechanism: ScramMechanism): Promise<ScramCredential> {
     const known = this.#credentials.get(token) ?? new Map<ScramMechanism, Promise<ScramCredential>>();
     this.#credentials.set(token, known);

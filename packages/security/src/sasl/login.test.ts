@@ -1,4 +1,6 @@
-/** Logins over real sockets: our clients that do as they should, and raw ones that do not. */
+/**
+ * Tests SASL authentication over real sockets, with conforming clients and with raw clients that break the protocol.
+ */
 import { Chunks, silentLogger } from '@tidelog/core';
 import {
   authenticated,
@@ -28,7 +30,7 @@ const scramUsers = {
   secret: Buffer.from('s'),
 };
 
-const secret = new TokenSecret('of the cluster');
+const secret = new TokenSecret('cluster secret');
 const tokenOfDora = { tokenId: 'token' };
 const tokens: ScramTokens = async (id) => {
   if (id !== tokenOfDora.tokenId) return undefined;
@@ -41,7 +43,7 @@ const sasl: SaslOptions = {
     plainMechanism((user) => users.get(user)),
     scramMechanism('SCRAM-SHA-512', { users: scramUsers, tokens, random: world.random }),
     bearerMechanism(async (token) => {
-      if (token !== 'good') return { rejected: 'the token is not good' };
+      if (token !== 'good') return { rejected: 'invalid token' };
       return { user: 'carol', expiresAt: world.clock.wall() + 60_000 };
     }),
   ],
@@ -61,7 +63,7 @@ async function start(options: Partial<SaslOptions> = {}, more: Parameters<typeof
   return running;
 }
 
-/** A listener whose time can be moved on. */
+/** Starts a listener with a clock that the test can advance. */
 async function startWithClock(options: Partial<SaslOptions>) {
   let aheadMs = 0;
   const monotonic = (): number => world.clock.monotonic() + aheadMs;
@@ -91,10 +93,10 @@ async function errorOf(promise: Promise<unknown>): Promise<NetworkError> {
     (reason: unknown) => reason,
   );
   if (error instanceof NetworkError) return error;
-  throw new Error(`no NetworkError but ${String(error)}`);
+  throw new Error(`expected a NetworkError, got ${String(error)}`);
 }
 
-/** Sends one request and gives its response; undefined when the connection closed instead. */
+/** Sends one request and returns its response, or undefined if the connection closes first. */
 async function ask<A extends Api>(
   client: RawClient,
   api: A,
@@ -103,7 +105,7 @@ async function ask<A extends Api>(
 ): Promise<ResponseOf<A> | undefined> {
   const count = client.frames.length;
   client.send(requestFrame(api, version, request));
-  await until(() => client.frames.length > count || client.closed || client.ended, `an answer to ${api.name}`);
+  await until(() => client.frames.length > count || client.closed || client.ended, `a response to ${api.name}`);
   const frame = client.frames[count];
   const headerBytes = api.responseHeaderVersion(version) === 0 ? 4 : 5;
   return frame && (api.response.decode(Chunks.of(frame), version, headerBytes) as ResponseOf<A>);
@@ -117,7 +119,7 @@ async function logIn(client: RawClient, user = 'alice'): Promise<ResponseOf<type
   return token(client, plainMessage(user, users.get(user) ?? ''));
 }
 
-test('who has a delegation token acts as its owner, until the token expires', async () => {
+test('a client with a valid delegation token authenticates as the token owner', async () => {
   const running = await start();
   const byToken = (id: string, password: string): Promise<unknown> => {
     const credentials = { username: id, password, isToken: true };
@@ -133,10 +135,10 @@ test('who has a delegation token acts as its owner, until the token expires', as
   ]) {
     expect(await errorOf(byToken(id, shown))).toMatchObject({ code: 'login' });
   }
-  expect(running.log.complaints[0]).toContain('there is no such delegation token');
+  expect(running.log.complaints[0]).toContain('unknown or expired delegation token');
 });
 
-test('a client logs in by each mechanism, and its requests carry its name', async () => {
+test('each mechanism authenticates a client and sets the principal of its requests', async () => {
   const running = await start();
   const mechanisms: [ClientMechanism, string][] = [
     [plainLogin(alice), 'User:alice'],
@@ -150,7 +152,7 @@ test('a client logs in by each mechanism, and its requests carry its name', asyn
   expect(running.log.complaints).toEqual([]);
 });
 
-test('a login that fails is told once, with what to do, and nothing is served', async () => {
+test('failed authentication returns an actionable error and serves no requests', async () => {
   const running = await start();
   const wrong = { username: 'alice', password: 'Secret' };
   const stranger = { username: 'mallory', password: 'secret' };
@@ -166,10 +168,10 @@ test('a login that fails is told once, with what to do, and nothing is served', 
     expect(error.message).toContain('check the user and the password or token');
   }
   expect(running.bench.started).toEqual([]);
-  expect(running.log.complaints[0]).toBe('login rejected: the password is wrong');
+  expect(running.log.complaints[0]).toBe('login rejected: invalid password');
 });
 
-test('a login that fails is answered late, and the connection ends', async () => {
+test('the response to failed authentication is delayed, then the connection closes', async () => {
   const running = await start({ failedDelayMs: 150 });
   const client = running.connect();
   await handshake(client, 'PLAIN');
@@ -179,7 +181,7 @@ test('a login that fails is answered late, and the connection ends', async () =>
   await until(() => client.ended);
 });
 
-test('a mechanism that is not offered is rejected with those that are', async () => {
+test('an unsupported mechanism is rejected with the list of enabled mechanisms', async () => {
   const error = await errorOf(
     connection(await start(), { ...plainLogin(alice), name: 'GSSAPI' }).send(Heartbeat, beat),
   );
@@ -187,7 +189,7 @@ test('a mechanism that is not offered is rejected with those that are', async ()
   expect(error.message).toContain('PLAIN, SCRAM-SHA-512, OAUTHBEARER');
 });
 
-test('SASL where none is asked for is rejected, and the other way round', async () => {
+test('a connection fails if only one side is configured for SASL', async () => {
   const plaintext = await startListener();
   toClose.push({ close: () => plaintext.listener.stop({ graceMs: 0 }) });
   const error = await errorOf(connection(plaintext, plainLogin(alice)).send(Heartbeat, beat));
@@ -198,7 +200,7 @@ test('SASL where none is asked for is rejected, and the other way round', async 
   expect(running.log.complaints[0]).toContain('the client has not logged in: its security.protocol has no SASL');
 });
 
-test('before the login only its own requests and ApiVersions are served, one at a time', async () => {
+test('only SASL and ApiVersions requests are served before authentication, one at a time', async () => {
   const running = await start();
   const client = running.connect();
   client.apiVersions(3, 1);
@@ -216,13 +218,13 @@ test('before the login only its own requests and ApiVersions are served, one at 
   expect(running.log.complaints.at(-1)).toContain('the client has not logged in');
 });
 
-test('an old client sends the messages of its mechanism bare, and is answered so (handshake v0)', async () => {
+test('after SaslHandshake v0, SASL tokens are exchanged without Kafka request headers', async () => {
   const running = await start();
   const client = running.connect();
   expect(await ask(client, SaslHandshake, 0, { mechanism: 'PLAIN' })).toMatchObject({ errorCode: 0 });
   const { bytes } = client;
   client.send(framed(plainMessage('alice', 'secret')));
-  await until(() => client.bytes === bytes + 4, 'the length of an empty answer');
+  await until(() => client.bytes === bytes + 4, 'the length prefix of an empty response');
   client.heartbeat('now');
   await until(() => client.frames.length === 3);
   expect(running.bench.contexts[0]?.principal).toBe('User:alice');
@@ -233,7 +235,7 @@ test('an old client sends the messages of its mechanism bare, and is answered so
   expect(wrong.frames).toHaveLength(1);
 });
 
-test('a message without a handshake ends the connection', async () => {
+test('SaslAuthenticate without a preceding SaslHandshake closes the connection', async () => {
   const running = await start();
   const early = running.connect();
   expect(await token(early, plainMessage('alice', 'secret'))).toMatchObject({
@@ -243,7 +245,7 @@ test('a message without a handshake ends the connection', async () => {
   expect(running.log.complaints[0]).toContain('SaslHandshake comes first');
 });
 
-test('a second handshake within a login ends the connection', async () => {
+test('a second SaslHandshake during authentication closes the connection', async () => {
   const running = await start();
   const twice = running.connect();
   await handshake(twice, 'PLAIN');
@@ -252,7 +254,7 @@ test('a second handshake within a login ends the connection', async () => {
   expect(running.log.complaints[0]).toContain('the client begins another login before the first one has ended');
 });
 
-test('a request before the login may be no longer than sasl.server.max.receive.size', async () => {
+test('sasl.server.max.receive.size limits requests only before authentication', async () => {
   const running = await start();
   const client = running.connect();
   client.send(requestFrame(SaslAuthenticate, 2, { authBytes: Buffer.alloc(65_536) }));
@@ -265,7 +267,7 @@ test('a request before the login may be no longer than sasl.server.max.receive.s
   await until(() => loggedIn.frames.length === 4);
 });
 
-test('who logs in again goes on as the same user, or not at all (KIP-368)', async () => {
+test('re-authentication extends the session but cannot change the principal (KIP-368)', async () => {
   const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
   const client = running.connect();
   expect(await logIn(client)).toMatchObject({ errorCode: 0, sessionLifetimeMs: 60_000 });
@@ -281,7 +283,7 @@ test('who logs in again goes on as the same user, or not at all (KIP-368)', asyn
   ]);
 });
 
-test('a session that has ended serves nothing but a new login', async () => {
+test('a request on an expired session closes the connection', async () => {
   const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
   const client = running.connect();
   await logIn(client);
@@ -291,7 +293,7 @@ test('a session that has ended serves nothing but a new login', async () => {
   expect(running.log.complaints[0]).toContain('the session has ended, and the client has not logged in again');
 });
 
-test('our client logs in again before its session ends', async () => {
+test('the client re-authenticates before its session expires', async () => {
   const running = await start({ maxReauthMs: () => 1200 });
   let logins = 0;
   const counted: ClientMechanism = {
@@ -303,12 +305,12 @@ test('our client logs in again before its session ends', async () => {
   };
   const link = connection(running, counted);
   await link.send(Heartbeat, beat);
-  await until(() => logins === 2, 'the second login');
+  await until(() => logins === 2, 'the re-authentication');
   await link.send(Heartbeat, beat);
   expect(running.listener.connectionCount).toBe(1);
 });
 
-test('connections that do not log in are bounded in number and time, the oldest going first', async () => {
+test('unauthenticated connections are limited in number and time; the oldest closes first', async () => {
   const limits = { pendingLoginsMaxPerIp: 2, loginTimeoutMs: 300 };
   const running = await start({}, { budgets: new NetworkBudgets(world, limits) });
   const honest = running.connect();
@@ -323,7 +325,7 @@ test('connections that do not log in are bounded in number and time, the oldest 
   await until(() => honest.frames.length === 3);
 });
 
-test('what strangers have begun to send is bounded in all, apart from what users send (CVE-2022-34917)', async () => {
+test('partial requests of unauthenticated clients have a separate memory limit (CVE-2022-34917)', async () => {
   const budgets = new NetworkBudgets(world, { strangersFramesMaxBytes: 200_000 });
   const running = await start({}, { budgets });
   const honest = running.connect();
@@ -333,13 +335,13 @@ test('what strangers have begun to send is bounded in all, apart from what users
   await until(() => budgets.partialFrames.bytes > 50_000);
   const strangers = Array.from({ length: 20 }, () => running.connect());
   for (const stranger of strangers) stranger.send(half);
-  await until(() => strangers.filter(({ closed }) => closed).length === 17, 'the first ones dropped');
+  await until(() => strangers.filter(({ closed }) => closed).length === 17, 'the oldest connections to close');
   expect(budgets.strangersFrames.bytes).toBeLessThanOrEqual(200_000);
   expect(honest.closed).toBe(false);
   expect(running.log.complaints[0]).toContain('unfinished requests hold over 200000 bytes');
 });
 
-test('who began with a password and logs in again by a delegation token counts as its holder', async () => {
+test('re-authenticating with a delegation token marks the connection as token-authenticated', async () => {
   const respond = (message: Buffer) => ({ ...authenticated('alice'), isByToken: message.toString() === 'token' });
   const { later, running } = await startWithClock({ mechanisms: [{ name: 'EITHER', begin: () => ({ respond }) }] });
   const client = running.connect();

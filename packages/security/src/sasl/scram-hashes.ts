@@ -1,4 +1,4 @@
-/** The two hashes of SCRAM, and the salting of passwords, which takes milliseconds and is done off the loop. */
+/** The hash functions of SCRAM-SHA-256 and SCRAM-SHA-512, and password salting (PBKDF2) off the event loop. */
 import { createHash, createHmac, pbkdf2, timingSafeEqual } from 'node:crypto';
 import { credentialOf, type ScramCredential, type ScramHash, type ScramMechanism } from './core/scram-messages.ts';
 
@@ -32,7 +32,7 @@ export function saltedPassword(hash: ScramHash, password: string, { salt, iterat
   });
 }
 
-/** What a server keeps of the password. */
+/** Derives the credential that a server stores for a password. */
 export async function scramCredential(
   mechanism: ScramMechanism,
   password: string,

@@ -10,7 +10,7 @@ const salting = { salt: Buffer.from('salt'), iterations: 4096 };
 const known = await scramCredential(name, 'pencil', salting);
 const key = await saltedPassword(scramHashes[name], 'pencil', salting);
 
-/** How a login ends between whose two messages the credential has become `later`. */
+/** Runs an exchange in which the credential changes to `later` between the two client messages. Returns the outcome. */
 async function logIn(extension: string, later: ScramCredential | undefined): Promise<string> {
   let credential: ScramCredential | undefined = known;
   const exchange = scramMechanism(name, {
@@ -25,13 +25,13 @@ async function logIn(extension: string, later: ScramCredential | undefined): Pro
   return (await exchange.respond(Buffer.from(clientFinal(scramHashes[name], key, { first, answer }).message))).kind;
 }
 
-test('a login that is held open does not outlive its user or password', async () => {
+test('SCRAM fails if the user is deleted or the password changes during the exchange', async () => {
   expect(await logIn('', { ...known })).toBe('authenticated');
   expect(await logIn('', undefined)).toBe('failed');
   expect(await logIn('', await scramCredential(name, 'pen', salting))).toBe('failed');
 });
 
-test('a login that is held open does not outlive its delegation token', async () => {
+test('SCRAM fails if the delegation token is removed during the exchange', async () => {
   expect(await logIn(',tokenauth=true', known)).toBe('authenticated');
   expect(await logIn(',tokenauth=true', undefined)).toBe('failed');
 });

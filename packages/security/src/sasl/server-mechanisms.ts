@@ -1,4 +1,4 @@
-/** The mechanisms by which clients can log in at a listener. Each login has an exchange of its own. */
+/** Server-side SASL mechanisms: PLAIN, SCRAM and OAUTHBEARER. Each authentication attempt has its own exchange. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Random } from '@tidelog/core';
 import {
@@ -23,19 +23,19 @@ export function plainMechanism(passwordOf: (user: string) => string | undefined)
 
 export interface ScramOptions {
   readonly users: ScramUsers;
-  /** Undefined where nobody logs in by delegation token. */
+  /** The delegation token lookup, or undefined if delegation tokens are disabled. */
   readonly tokens: ScramTokens | undefined;
   readonly random: Random;
 }
 
-/** A delegation token that is valid now; undefined for all others. */
+/** Looks up a delegation token. Resolves to undefined if the token is unknown or has expired. */
 export type ScramTokens = (tokenId: string) => Promise<ScramToken | undefined>;
 
 export interface ScramToken {
   readonly credential: ScramCredential;
-  /** Kafka's form: `User:alice`. */
+  /** The principal that owns the token, for example `User:alice`. */
   readonly owner: string;
-  /** In milliseconds since 1970. */
+  /** The expiry time in milliseconds since the Unix epoch. */
   readonly expiresAt: number;
 }
 
@@ -43,7 +43,7 @@ export function scramMechanism(name: ScramMechanism, options: ScramOptions): Ser
   return { name, begin: () => new ScramExchange(scramHashes[name], options) };
 }
 
-/** By password or by delegation token: the first message says which. */
+/** One SCRAM exchange. The client-first message selects password or delegation token authentication. */
 class ScramExchange implements ServerExchange {
   readonly #hash: ScramHash;
   readonly #options: ScramOptions;
@@ -69,7 +69,7 @@ class ScramExchange implements ServerExchange {
   async #beginByToken(message: Buffer, tokenId: string): Promise<ServerStep> {
     const { tokens, users } = this.#options;
     if (tokens === undefined) {
-      return failed('the client has a delegation token, and delegation.token.secret.key is not set here', tokenId);
+      return failed('the client sent a delegation token, but delegation.token.secret.key is not set', tokenId);
     }
     this.#token = await tokens(tokenId);
     return this.#begin(message, { secret: users.secret, credentialOf: () => this.#token?.credential });
@@ -80,18 +80,18 @@ class ScramExchange implements ServerExchange {
     return this.#server.respond(message);
   }
 
-  /** Who has shown a token acts as its owner, unless it was revoked since the first message. */
+  /** Authenticates the client as the token's owner, unless the token was revoked after the first message. */
   async #judge(step: ServerStep, tokenId: string): Promise<ServerStep> {
     const token = await this.#options.tokens?.(tokenId);
-    if (token === undefined) return failed('there is no such delegation token, or its time is over', tokenId);
+    if (token === undefined) return failed('unknown or expired delegation token', tokenId);
     const { owner, expiresAt } = token;
     return step.kind === 'authenticated' ? { ...step, principal: owner, expiresAt, isByToken: true } : step;
   }
 }
 
-/** What a token says, once it has been checked; or why it is rejected. */
+/** The result of validating an OAUTHBEARER token: its user and expiry time, or the reason for rejecting it. */
 export type TokenVerdict =
-  | { readonly user: string; /** In milliseconds since 1970. */ readonly expiresAt: number }
+  | { readonly user: string; /** Unix time in milliseconds. */ readonly expiresAt: number }
   | { readonly rejected: string };
 
 export type CheckToken = (token: string) => Promise<TokenVerdict>;
@@ -111,10 +111,10 @@ class BearerExchange implements ServerExchange {
   respond(bytes: Buffer): ServerStep | Promise<ServerStep> {
     if (this.#rejection !== undefined) {
       const isRegret = bytes.equals(bearerRegret);
-      return failed(isRegret ? this.#rejection : `${this.#rejection} (and the client did not take that for an answer)`);
+      return failed(isRegret ? this.#rejection : `${this.#rejection} (the client did not acknowledge the error)`);
     }
     const message = readBearerMessage(bytes);
-    return message === undefined ? failed('the OAUTHBEARER message is malformed') : this.#judge(message);
+    return message === undefined ? failed('malformed OAUTHBEARER message') : this.#judge(message);
   }
 
   async #judge({ token, authorizationId }: { token: string; authorizationId: string }): Promise<ServerStep> {
@@ -125,6 +125,6 @@ class BearerExchange implements ServerExchange {
     }
     const { user, expiresAt } = verdict;
     if (authorizationId === '' || authorizationId === user) return authenticated(user, { expiresAt });
-    return failed('the token is for another user than the one that the client wants to act as', user);
+    return failed('the authorization ID differs from the user in the token', user);
   }
 }

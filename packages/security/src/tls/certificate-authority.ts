@@ -1,10 +1,10 @@
-/** An authority of one's own and the certificates that it signs, for trying TLS and for tests. Node makes the keys. */
+/** Creates a private certificate authority (CA) and issues certificates from it, for tests and for trying out TLS. */
 import { generateKeyPair, randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import type { pki } from 'node-forge';
 
-/** Both as PEM. */
+/** A certificate and its private key, both in PEM format. */
 export interface Identity {
   readonly cert: string;
   readonly key: string;
@@ -14,7 +14,7 @@ export interface CertificateOptions {
   readonly commonName: string;
   readonly organization: string;
   readonly days: number;
-  /** Names and addresses under which a server with it is reached. */
+  /** The host names and IP addresses of a server certificate (subject alternative names). */
   readonly hosts?: readonly string[];
 }
 
@@ -61,9 +61,9 @@ async function sign(
   ];
   const issuer = authority && pki.certificateFromPem(authority.cert);
   certificate.publicKey = pki.publicKeyFromPem(publicKey);
-  // Positive, as it has to be.
+  // The leading 01 keeps the serial number positive, as X.509 requires.
   certificate.serialNumber = `01${randomBytes(15).toString('hex')}`;
-  // Clocks differ.
+  // Backdate the certificate by one day to tolerate clock skew.
   certificate.validity.notBefore = new Date(Date.now() - dayMs);
   certificate.validity.notAfter = new Date(Date.now() + days * dayMs);
   certificate.setSubject(subject);

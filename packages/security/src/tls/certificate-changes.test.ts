@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 
 const key = 'listener.name.plaintext.ssl.keystore';
 
-test('a running broker takes another certificate, and rejects one that it cannot use', async () => {
+test('a running broker accepts a new certificate and rejects an unusable one', async () => {
   const settings = {
     'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
     'ssl.keystore.type': 'PEM',
@@ -21,9 +21,9 @@ test('a running broker takes another certificate, and rejects one that it cannot
   await using kafka = new Kafka({ brokers: cluster.bootstrap, tls: { ca: [testCa] } });
   const set = ({ cert }: typeof testNode): Promise<unknown> =>
     kafka.admin.alterConfig({ broker: 1 }, { [`${key}.key`]: testRenewedNode.key, [`${key}.certificate.chain`]: cert });
-  await expect(set(testNode)).rejects.toThrow('does not belong to the private key');
+  await expect(set(testNode)).rejects.toThrow('does not match the private key');
   await set(testRenewedNode);
-  // The legacy request replaces all that is set: the renewed certificate would go with the first key again.
+  // AlterConfigs replaces all dynamic settings, which would pair the renewed certificate with the original key.
   const configs = [{ name: `${key}.certificate.chain`, value: testRenewedNode.cert }];
   const resources = [{ resourceType: 4, resourceName: '1', configs }];
   const { responses } = await kafka.cluster.request(routeTo.anyBroker, AlterConfigs, {
@@ -36,7 +36,7 @@ test('a running broker takes another certificate, and rejects one that it cannot
   expect(JSON.stringify(await kafka.admin.describeConfig({ broker: 1 }))).not.toContain('PRIVATE KEY');
 });
 
-/** Of the certificate that is shown to a new connection. */
+/** Returns the serial number of the certificate that the server presents to a new connection. */
 function serialOf(address: string): Promise<string | undefined> {
   const [host = '', port] = address.split(':');
   return new Promise((resolve, reject) => {

@@ -1,7 +1,7 @@
 /**
- * IncrementalAlterConfigs or AlterConfigs that sets other certificates for a listener of this broker: they are tried
- * here before the controller hears of them, as in Kafka. What cannot be used is rejected, with the reason, and not
- * written down.
+ * Validates dynamic TLS settings in IncrementalAlterConfigs and AlterConfigs requests. As in Kafka, the broker loads
+ * the new certificates before it forwards the request to the controller. Unusable settings are rejected with
+ * INVALID_CONFIG and are not stored.
  */
 import { ConfigError, ConfigResourceType, type ConfigTexts } from '@tidelog/config';
 import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
@@ -17,9 +17,9 @@ import { clusterResource, type Authorizer } from '../authorizer/authorizer.ts';
 export interface CertificateChecks {
   readonly nodeId: number;
   readonly authorizer: Authorizer;
-  /** What is set for this broker now. */
+  /** Returns the current dynamic settings of this broker. */
   readonly current: () => ConfigTexts;
-  /** Rejects with a ConfigError where these could not take its place. */
+  /** Validates proposed dynamic settings. Rejects with a ConfigError if they are unusable. */
   readonly check: (texts: ConfigTexts) => Promise<void>;
 }
 
@@ -31,7 +31,7 @@ const certificateKey = /^listener\.name\.[^.]+\.ssl\./;
 const set = 0;
 
 export function withCertificateChecks(handlers: readonly BoundHandler[], checks: CertificateChecks): BoundHandler[] {
-  // AlterConfigs replaces all that is set.
+  // AlterConfigs replaces all dynamic settings, so validation starts from an empty set.
   const anew: CertificateChecks = { ...checks, current: () => new Map() };
   return handlers.map((one) => {
     if (one.api.key === AlterConfigs.key) return bind(handler(AlterConfigs, [0, 2], checked(one, anew)), undefined);
@@ -44,7 +44,8 @@ function checked(others: BoundHandler, checks: CertificateChecks) {
   return async (_: undefined, request: Request, context: RequestContext): Promise<Response> => {
     const asked: readonly Resource[] = request.resources;
     const isMeant = (resource: Resource): boolean => isOwnCertificate(resource, checks.nodeId);
-    // Who may not change it learns nothing of this machine's files, but from the controller that it may not.
+    // Skip validation for an unauthorized principal, so that errors reveal nothing about local files. The controller
+    // denies the request.
     const mayChange = asked.some(isMeant) && checks.authorizer.authorize(context, 'ALTER_CONFIGS', clusterResource);
     const objections = new Map<Resource, string>();
     for (const resource of mayChange ? asked.filter(isMeant) : []) {

@@ -13,7 +13,7 @@ const texts = new Map([
   ['ssl.keystore.certificate.chain', testNode.cert],
 ]);
 
-/** Begins to watch a year ahead. What comes back lets the next look be at a time, and gives its warnings. */
+/** Starts the watcher a year before expiry. The result runs the next check at a given time and returns its warnings. */
 async function watched(): Promise<(wall: Millis) => Promise<string[]>> {
   let now = expiresAt - 365 * dayMs;
   let nextLook = Promise.withResolvers<() => void>();
@@ -46,15 +46,16 @@ async function watched(): Promise<(wall: Millis) => Promise<string[]>> {
   };
 }
 
-test('a certificate is warned of when it has less than 30 days left, and not before', async () => {
+test('the expiry warning starts when a certificate has less than 30 days left', async () => {
   const warningsAt = await watched();
   expect(await warningsAt(expiresAt - 30 * dayMs)).toEqual([]);
   expect(await warningsAt(expiresAt - 30 * dayMs + 1)).toEqual([
-    'the certificate of SSL expires in 29 days: replace its file, which is read while running',
+    'the certificate of listener SSL expires in 29 days. Replace the key store file; it is reloaded without a ' +
+      'restart',
   ]);
 });
 
-test('the warning comes once a day', async () => {
+test('the expiry warning is logged once a day', async () => {
   const warningsAt = await watched();
   const midnight = (Math.floor(expiresAt / dayMs) - 10) * dayMs;
   expect(await warningsAt(midnight)).toHaveLength(1);
@@ -62,7 +63,7 @@ test('the warning comes once a day', async () => {
   expect(await warningsAt(midnight + 24 * hourMs)).toHaveLength(1);
 });
 
-test('of a certificate that has expired the warning says so', async () => {
+test('the warning reports an expired certificate as expired', async () => {
   const warningsAt = await watched();
-  expect(await warningsAt(expiresAt + 1)).toEqual([expect.stringContaining('has expired, and clients reject it')]);
+  expect(await warningsAt(expiresAt + 1)).toEqual([expect.stringContaining('has expired and clients will reject it')]);
 });

@@ -1,4 +1,4 @@
-/** Looks for certificates that were replaced, and tells in time of those that should be. */
+/** Periodically reloads changed certificates and warns about certificates that are about to expire. */
 import type { Logger, Metrics, Millis, Timer, World } from '@tidelog/core';
 import type { ListenerCertificates } from './listener-certificates.ts';
 
@@ -13,12 +13,12 @@ export interface CertificateWatchOptions {
 }
 
 export interface CertificateWatch {
-  /** Not only when it is time again. */
+  /** Checks for changed certificates now, without waiting for the next interval. */
   look(): void;
   stop(): void;
 }
 
-/** `all`: by listener name. */
+/** Starts watching the certificates in `all`, which is keyed by listener name. */
 export function watchCertificates(
   all: ReadonlyMap<string, ListenerCertificates>,
   { world, logger, metrics }: CertificateWatchOptions,
@@ -26,7 +26,7 @@ export function watchCertificates(
   if (all.size === 0) return { look: () => undefined, stop: () => undefined };
   const expiry = {
     name: 'tidelog_certificate_expiry_timestamp_seconds',
-    help: "When the node's certificate expires, in seconds since 1970.",
+    help: "Expiry time of the listener's certificate, in seconds since the Unix epoch.",
     labels: ['listener'],
   };
   metrics.gaugeOf(expiry, () =>
@@ -43,15 +43,18 @@ export function watchCertificates(
     const today = Math.floor(now / dayMs);
     if (days >= warnBeforeDays || toldOn.get(listener) === today) return;
     toldOn.set(listener, today);
-    const when = days < 0 ? 'has expired, and clients reject it' : `expires in ${days} days`;
-    logger.warn({ listener }, `the certificate of ${listener} ${when}: replace its file, which is read while running`);
+    const when = days < 0 ? 'has expired and clients will reject it' : `expires in ${days} days`;
+    logger.warn(
+      { listener },
+      `the certificate of listener ${listener} ${when}. Replace the key store file; it is reloaded without a restart`,
+    );
   };
   const refresh = async (listener: string, certificates: ListenerCertificates): Promise<void> => {
     try {
       if (await certificates.refresh())
-        logger.info({ listener }, 'certificates were replaced: new connections use them');
+        logger.info({ listener }, 'reloaded TLS certificates; new connections will use them');
     } catch (error) {
-      logger.error({ listener, err: error }, 'certificates were replaced and cannot be used: the old ones stay');
+      logger.error({ listener, err: error }, 'failed to reload TLS certificates; keeping the previous ones');
     }
     check(listener, certificates);
   };

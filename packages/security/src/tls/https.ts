@@ -1,6 +1,6 @@
 /**
- * HTTP listeners with TLS: `https://host:port` in http.listeners and admin.listeners. The `ssl.*` keys are for them
- * too, and those that begin with `listener.name.http.` and `listener.name.admin.` come first.
+ * Starts the HTTP listeners of `http.listeners` and `admin.listeners`, with TLS for `https://` URLs. They use the
+ * `ssl.*` settings, which the prefixes `listener.name.http.` and `listener.name.admin.` override.
  */
 import type { Server, ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
@@ -11,21 +11,21 @@ import type { FastifyInstance } from 'fastify';
 export interface HttpListener {
   readonly host: string;
   readonly port: number;
-  /** For https. */
+  /** The TLS settings of an HTTPS listener, or undefined for plain HTTP. */
   readonly tls?: ListenerTls | undefined;
 }
 
-/** Each takes a descriptor, which logs and Kafka's clients need; a scrape, a probe or an open console takes a few. */
+/** Keeps file descriptors free for logs and Kafka clients. A scraper, probe or console needs only a few connections. */
 const mostConnections = 500;
-/** Until a request has come as a whole; its answer may go on for as long as somebody reads. */
+/** The time limit for receiving a complete request. It does not limit how long a response can stream. */
 const requestTimeoutMs = 30_000;
 
-/** For `fastify(...)`. */
+/** Returns the TLS options to pass to `fastify(...)`. */
 export function httpsOptions({ tls }: HttpListener): { readonly https?: ServerOptions } {
   return tls === undefined ? {} : { https: tls.options() };
 }
 
-/** Gives the port. Certificates that are replaced meanwhile count from the next connection on. */
+/** Starts listening and returns the bound port. Reloaded certificates apply to new connections. */
 export async function listen(app: FastifyInstance, { host, port, tls }: HttpListener): Promise<number> {
   if (tls !== undefined) renewCertificates(app.server as unknown as Server, tls);
   limitConnections(app.server);
@@ -45,11 +45,13 @@ function renewCertificates(server: Server, { options }: ListenerTls): void {
 }
 
 /**
- * A connection too many takes the place of the one that has been idle longest, or where none is idle of the one whose
- * last answer is oldest. Rejecting it would let silent connections lock out the liveness probe.
+ * Limits the number of open connections. At the limit, a new connection evicts the longest idle one or, if none is
+ * idle, the one with the oldest last response. Rejecting new connections instead would let idle ones lock out the
+ * liveness probe.
  */
 function limitConnections(server: FastifyInstance['server']): void {
-  // Longest idle first. By their addresses, since with TLS a request has another socket than its connection.
+  // Ordered longest idle first. Keyed by address because, with TLS, a request and its connection have different socket
+  // objects.
   const open = new Map<string, { readonly socket: Socket; requests: number }>();
   const keyOf = (socket: Socket): string => `${socket.localAddress} ${socket.remoteAddress} ${socket.remotePort}`;
   server.on('connection', (socket: Socket) => {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { readStores } from './key-stores.ts';
 import { sslTexts } from './ssl-texts.ts';
 
-/** Made by keytool of OpenJDK 17 from the certificates of the tests, with the password "changeit". */
+/** Generated from the test certificates with keytool of OpenJDK 17. The password is "changeit". */
 const keyStore = `
 MIIEnQIBAzCCBEcGCSqGSIb3DQEHAaCCBDgEggQ0MIIEMDCCAWcGCSqGSIb3DQEHAaCCAVgEggFUMIIBUDCCAUwGCyqGSIb3DQEMCgECoIH+MI
 H7MGYGCSqGSIb3DQEFDTBZMDgGCSqGSIb3DQEFDDArBBTUfxuyrWAO6XFgy8MKsZsDdXmW2QICJxACASAwDAYIKoZIhvcNAgkFADAdBglghkgB
@@ -34,7 +34,7 @@ csfVBjt+eH7Aj7v25ZXzJhTadhCevwOlbMIV8G1KaEO/oF32E1QikTMxwUTjQPgf+ai2zTVUYax1/Kmv
 ZwD+7rNk9y1DJ3yR3uTIAUVLCQ8WgC+JWY1UeX6H3p+m+XosDUlgqAjO7fc0KFynOj/TbFv1fVkPyOGikq2efTraEzBNMDEwDQYJYIZIAWUDBA
 IBBQAEILBPV0+tPF5/UK3+Y8ACVtHA9pOQzIIWlphEJCa2a8laBBSbqs6jTuBQ6SLY8NmAU1FI50JIMgICJxA=
 `;
-/** The node's key, with the password "locked". */
+/** The test node's private key, encrypted with the password "locked". */
 const lockedKey = `-----BEGIN ENCRYPTED PRIVATE KEY-----
 MIHsMFcGCSqGSIb3DQEFDTBKMCkGCSqGSIb3DQEFDDAcBAifL4cNntYiRwICCAAw
 DAYIKoZIhvcNAgkFADAdBglghkgBZQMEASoEEHq5nxEsVY57LdntevSrnsgEgZDo
@@ -60,7 +60,7 @@ function stores(settings: Readonly<Record<string, string>>) {
   });
 }
 
-test("stores that Java's keytool wrote are read, also one with nothing but trusted certificates", async () => {
+test('reads a PKCS#12 key store and trust store written by keytool', async () => {
   const { key, cert, ca } = await stores({
     'ssl.keystore.location': 'node.p12',
     'ssl.keystore.password': 'changeit',
@@ -72,7 +72,7 @@ test("stores that Java's keytool wrote are read, also one with nothing but trust
   expect(ca).toEqual([testCa]);
 });
 
-test('PEM is read from a file or the settings, with a key that has a password, and with its lines lost', async () => {
+test('reads PEM from a file or inline, with an encrypted key or missing line breaks', async () => {
   const expected = { key: testNode.key, cert: testNode.cert };
   const pem = { 'ssl.keystore.type': 'PEM', 'ssl.key.password': 'locked' };
   expect(await stores({ ...pem, 'ssl.keystore.location': 'node.pem' })).toEqual(expected);
@@ -83,16 +83,16 @@ test('PEM is read from a file or the settings, with a key that has a password, a
 });
 
 test.each([
-  [{ 'ssl.keystore.location': 'node.jks' }, 'only Java reads (JKS). Convert it'],
-  [{ 'ssl.keystore.location': 'node.p12', 'ssl.keystore.password': 'wrong' }, 'ssl.keystore.password?'],
-  [{ 'ssl.keystore.location': 'node.pem' }, 'node.pem is PEM: set ssl.keystore.type=PEM'],
-  [{ 'ssl.keystore.location': 'node.pem', 'ssl.keystore.type': 'PEM' }, 'ssl.key.password?'],
+  [{ 'ssl.keystore.location': 'node.jks' }, 'JKS format, which is not supported. Convert it'],
+  [{ 'ssl.keystore.location': 'node.p12', 'ssl.keystore.password': 'wrong' }, 'check ssl.keystore.password'],
+  [{ 'ssl.keystore.location': 'node.pem' }, 'node.pem is a PEM file: set ssl.keystore.type=PEM'],
+  [{ 'ssl.keystore.location': 'node.pem', 'ssl.keystore.type': 'PEM' }, 'check ssl.key.password'],
   [{ 'ssl.keystore.location': 'nowhere.p12' }, 'nowhere.p12 cannot be read: ENOENT'],
   [
     { 'ssl.truststore.location': 'node.p12', 'ssl.truststore.type': 'PEM' },
-    'is not PEM, which ssl.truststore.type says',
+    'is not a PEM file, but ssl.truststore.type is PEM',
   ],
-  [{ 'ssl.truststore.certificates': 'nothing' }, 'there is no certificate in it'],
-])('%o is rejected with a reason', async (settings, reason) => {
+  [{ 'ssl.truststore.certificates': 'nothing' }, 'no certificate found'],
+])('rejects %o and reports the reason', async (settings, reason) => {
   await expect(stores(settings)).rejects.toThrow(reason);
 });

@@ -1,6 +1,6 @@
 /**
- * Who this side is and whom it trusts, from what the `ssl.keystore.*` and `ssl.truststore.*` keys name: PEM in a file
- * or in the settings, or PKCS#12. Java's own format (JKS) is rejected with the way to convert it.
+ * Loads the key store and the trust store from the `ssl.keystore.*` and `ssl.truststore.*` settings. PEM (in a file or
+ * inline) and PKCS#12 are supported. A JKS file is rejected with the command that converts it.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { ConfigError } from '@tidelog/config';
@@ -8,11 +8,11 @@ import { pemBlocks } from './pem.ts';
 import { readPkcs12, type KeyStoreContent } from './pkcs12.ts';
 import type { SslTexts } from './ssl-texts.ts';
 
-/** Node's names. */
+/** The private key, certificate chain and trusted certificates in PEM format, named as in Node's TLS options. */
 export interface Stores {
   readonly key?: string;
   readonly cert?: string;
-  /** Left out: the authorities that everybody trusts. */
+  /** The trusted CA certificates. If omitted, Node's default CAs are trusted. */
   readonly ca?: string[];
 }
 
@@ -32,7 +32,7 @@ export async function readStores(ssl: SslTexts, readFile: ReadFile): Promise<Sto
   };
 }
 
-/** The files that are read, to be watched. */
+/** Returns the paths of the configured key store and trust store files. */
 export function storeFiles(ssl: SslTexts): string[] {
   return [files.keystore, files.truststore].map(({ location }) => ssl.of(location)).filter((path) => path !== '');
 }
@@ -44,20 +44,20 @@ async function readKeyStore(ssl: SslTexts, readFile: ReadFile): Promise<KeyStore
   const text = inline === '' ? undefined : `${inline}\n${ssl.of('ssl.keystore.certificate.chain')}`;
   const content = text === undefined ? await readFileOf(files.keystore, ssl, readFile) : contentOfPem(text);
   if (content === undefined) return undefined;
-  if (content.key === undefined) return reject('there is no private key in it');
-  if (content.certificates.length === 0) return reject('there is no certificate with the private key');
-  // Decrypted here: whether the password fits is told at the start, and the key is read only once.
+  if (content.key === undefined) return reject('no private key found');
+  if (content.certificates.length === 0) return reject('no certificate found for the private key');
+  // Decrypt the key once here, so that a wrong password is reported at startup.
   const passphrase = ssl.of('ssl.key.password') || ssl.of('ssl.keystore.password');
   try {
     const secret = createPrivateKey({ key: content.key, ...(passphrase !== '' && { passphrase }) });
     const [certificate = ''] = content.certificates;
     if (!new X509Certificate(certificate).checkPrivateKey(secret)) {
-      return reject('the first certificate does not belong to the private key');
+      return reject('the first certificate does not match the private key');
     }
     return { ...content, key: secret.export({ type: 'pkcs8', format: 'pem' }) };
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    return reject(`the private key cannot be read (ssl.key.password?): ${textOf(error)}`);
+    return reject(`cannot read the private key (check ssl.key.password): ${textOf(error)}`);
   }
 }
 
@@ -66,7 +66,7 @@ async function readTrustStore(ssl: SslTexts, readFile: ReadFile): Promise<KeySto
   const content = inline === '' ? await readFileOf(files.truststore, ssl, readFile) : contentOfPem(inline);
   if (content?.certificates.length !== 0) return content;
   const key = inline === '' ? 'ssl.truststore.location' : 'ssl.truststore.certificates';
-  return rejected(ssl, key, 'there is no certificate in it');
+  return rejected(ssl, key, 'no certificate found');
 }
 
 const javaKeyStore = 0xfe_ed_fe_ed;
@@ -87,20 +87,21 @@ async function readFileOf(
   }
   if (bytes.length > 4 && bytes.readUInt32BE(0) === javaKeyStore) {
     return reject(
-      'is in a format that only Java reads (JKS). Convert it, and name the new file: keytool -importkeystore ' +
-        `-srckeystore ${path} -destkeystore ${path.replace(/\.jks$/, '')}.p12 -deststoretype PKCS12`,
+      'is in JKS format, which is not supported. Convert it to PKCS#12 and use the new file: keytool ' +
+        `-importkeystore -srckeystore ${path} -destkeystore ${path.replace(/\.jks$/, '')}.p12 -deststoretype ` +
+        'PKCS12',
     );
   }
   const blocks = contentOfPem(bytes.toString('latin1'));
   const isPem = blocks.key !== undefined || blocks.certificates.length > 0;
   if (isPem !== (ssl.of(keys.type).toUpperCase() === 'PEM')) {
-    return reject(isPem ? `is PEM: set ${keys.type}=PEM` : `is not PEM, which ${keys.type} says`);
+    return reject(isPem ? `is a PEM file: set ${keys.type}=PEM` : `is not a PEM file, but ${keys.type} is PEM`);
   }
   if (isPem) return blocks;
   try {
     return await readPkcs12(bytes, ssl.of(keys.password));
   } catch (error) {
-    return reject(`cannot be read as PKCS#12 (${keys.password}?): ${textOf(error)}`);
+    return reject(`cannot be read as PKCS#12 (check ${keys.password}): ${textOf(error)}`);
   }
 }
 

@@ -27,7 +27,7 @@ async function certificates(settings: Readonly<Record<string, string>> = {}) {
   };
 }
 
-test('a file that was replaced is read again, and nothing else is', async () => {
+test('refresh reloads the certificates only if a file has changed', async () => {
   const { write, read } = await certificates();
   const before = read.inbound?.options();
   expect(await read.refresh()).toBe(false);
@@ -38,7 +38,7 @@ test('a file that was replaced is read again, and nothing else is', async () => 
   expect(read.inbound?.options().key).not.toBe(before?.key);
 });
 
-test('another file that is set for the listener counts at once, one that is missing does not', async () => {
+test('refresh switches to a new key store location unless the file is missing', async () => {
   const { write, texts, read } = await certificates();
   write('/tls/renewed.pem', testRenewedNode.key, testRenewedNode.cert, testCa);
   texts.set('listener.name.ssl.ssl.keystore.location', '/tls/renewed.pem');
@@ -50,17 +50,17 @@ test('another file that is set for the listener counts at once, one that is miss
   expect(read.certificate?.serialNumber).toBe(serialNumber);
 });
 
-test('a replacement that cannot be used, or is for another node, changes nothing', async () => {
+test('refresh keeps the old certificate if the new one is invalid or has another subject', async () => {
   const { write, read } = await certificates();
   const before = read.inbound?.options();
   write('/tls/node.pem', testRenewedNode.key, testNode.cert);
-  await expect(read.refresh()).rejects.toThrow('the first certificate does not belong to the private key');
+  await expect(read.refresh()).rejects.toThrow('the first certificate does not match the private key');
   write('/tls/node.pem', testClient.key, testClient.cert);
   await expect(read.refresh()).rejects.toThrow('ssl.allow.dn.changes=true');
   expect(read.inbound?.options()).toBe(before);
 });
 
-test('a user is called as the certificate says, by the rules of the listener', async () => {
+test('the principal is derived from the certificate with the mapping rules of the listener', async () => {
   const certificate = new X509Certificate(testClient.cert);
   const { read } = await certificates();
   expect(read.inbound?.principalOf(certificate)).toBe(String.raw`User:CN=alice,OU=Billing,O=Acme\, Inc.,C=DE`);
@@ -71,7 +71,7 @@ test('a user is called as the certificate says, by the rules of the listener', a
   expect((await certificates(rules)).read.inbound?.principalOf(certificate)).toBe('User:ALICE');
 });
 
-test('a certificate without alternative names may be followed by one that has some', async () => {
+test('a certificate without subject alternative names can be replaced by one that has them', async () => {
   const { texts, read } = await certificates({
     'ssl.allow.dn.changes': 'true',
     'ssl.keystore.key': testClient.key,
@@ -82,7 +82,7 @@ test('a certificate without alternative names may be followed by one that has so
   expect(await read.refresh()).toBe(true);
 });
 
-test('a certificate that takes longer to read does not replace the one that was set after it', async () => {
+test('a slow refresh does not overwrite the certificate of a later refresh', async () => {
   const { write, texts, read } = await certificates();
   write('/tls/node.pem', testNode.key, testNode.cert, testCa);
   const older = read.refresh();

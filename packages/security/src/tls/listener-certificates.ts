@@ -1,6 +1,6 @@
 /**
- * What TLS needs for the connections of one listener's name: those that come by it, and those to others by theirs.
- * Files that have changed are read again; connections that are open stay, new ones get the new certificates.
+ * The TLS certificates of one listener name, used both for inbound connections and for connections to that listener on
+ * other nodes. Changed files are reloaded. Existing connections stay open, and new ones use the new certificates.
  */
 import { createHash, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, TlsOptions } from 'node:tls';
@@ -14,24 +14,24 @@ import { sslTexts, type SslTexts } from './ssl-texts.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';
 
 export interface CertificatesOptions {
-  /** As they are now: those for one listener can be changed while a broker runs. */
+  /** Returns the current settings, which can change at runtime through dynamic broker configuration. */
   readonly texts: () => Properties;
   readonly listenerName: string;
-  /** This node has a listener of the name. */
+  /** True if this node accepts connections on the listener, rather than only connecting to it. */
   readonly isListening: boolean;
   readonly disk: Pick<Disk, 'readFile'>;
 }
 
-/** While the broker runs, and for one listener only. */
+/** The `ssl.*` settings that can be updated dynamically for a listener. */
 const changeable = [...configDefinitions.broker.values()]
   .filter(({ name, update }) => name.startsWith('ssl.') && update === 'per-broker')
   .map(({ name }) => name);
 
 interface Current {
-  /** Undefined where this node shows none. */
+  /** This node's certificate, or undefined if no key store is configured. */
   readonly certificate: X509Certificate | undefined;
   readonly server: TlsOptions;
-  /** With a context that all connections share: making one takes a while. */
+  /** Client options with a secure context that all connections share, because creating one is slow. */
   readonly client: ConnectionOptions;
 }
 
@@ -39,7 +39,7 @@ export class ListenerCertificates {
   readonly #options: CertificatesOptions;
   readonly inbound: ListenerTls | undefined;
   #current: Current;
-  /** Of the settings and files that were looked at last, usable or not. */
+  /** A hash of the settings and files at the last load attempt, whether or not it succeeded. */
   #digest: string;
 
   private constructor(options: CertificatesOptions, ssl: SslTexts, current: Current) {
@@ -57,7 +57,7 @@ export class ListenerCertificates {
     };
   }
 
-  /** Rejects with a ConfigError. */
+  /** Loads the certificates. Rejects with a ConfigError if they are missing or invalid. */
   static async read(options: CertificatesOptions): Promise<ListenerCertificates> {
     const ssl = sslTexts(options.texts(), options.listenerName);
     return new ListenerCertificates(options, ssl, await readCurrent(options, ssl));
@@ -72,8 +72,8 @@ export class ListenerCertificates {
   }
 
   /**
-   * Takes what settings and files have now; false when nothing has changed. Rejects with a ConfigError, and goes on as
-   * before.
+   * Reloads the certificates if the settings or files have changed, and returns whether it did. If the new ones are
+   * invalid, it rejects with a ConfigError and keeps the previous ones.
    */
   async refresh(): Promise<boolean> {
     const ssl = sslTexts(this.#options.texts(), this.#options.listenerName);
@@ -81,13 +81,13 @@ export class ListenerCertificates {
     if (digest === this.#digest) return false;
     this.#digest = digest;
     const next = await this.#successor(ssl);
-    // A later call has found something newer, and may be done already.
+    // A later call saw newer settings and may already have applied them.
     if (digest !== this.#digest) return false;
     this.#current = next;
     return true;
   }
 
-  /** Rejects with a ConfigError where such settings could not take the place of the present ones. */
+  /** Validates proposed settings without applying them. Rejects with a ConfigError if they are unusable. */
   async check(texts: Properties): Promise<void> {
     await this.#successor(sslTexts(texts, this.#options.listenerName));
   }
@@ -99,7 +99,10 @@ export class ListenerCertificates {
   }
 }
 
-/** Files are small, and times are no help where they are links that are moved, as in Kubernetes. */
+/**
+ * Hashes the settings and the file contents. The files are small, and modification times are unreliable when symbolic
+ * links are swapped, as in Kubernetes.
+ */
 function digestOf({ disk }: CertificatesOptions, ssl: SslTexts): string {
   const hash = createHash('sha256');
   for (const key of changeable) hash.update(`${key}=${ssl.of(key)}\n`);
@@ -117,7 +120,7 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslT
   const stores = await readStores(ssl, (path) => disk.readFile(path));
   if (isListening && stores.cert === undefined) {
     const key = ssl.nameOf('ssl.keystore.location');
-    throw new ConfigError(key, `${key} must be set: a listener with TLS needs a private key and its certificate`);
+    throw new ConfigError(key, `${key} must be set: a TLS listener requires a private key and its certificate`);
   }
   const client = clientTlsOptions(ssl, stores);
   return {
@@ -127,16 +130,20 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslT
   };
 }
 
-/** A certificate that was mixed up with another one would lock out everybody who looks at the name. */
+/**
+ * Rejects a new certificate with a different subject or missing alternative names. Installing the wrong certificate
+ * would lock out every peer that verifies those names.
+ */
 function checkSameName(ssl: SslTexts, before: X509Certificate, after: X509Certificate): void {
   const reject = (key: string, what: string): never => {
-    throw new ConfigError(key, `the new certificate ${what} than the old one: set ${key}=true if that is meant`);
+    throw new ConfigError(key, `the new certificate ${what} of the current one. If this is intended, set ${key}=true`);
   };
   const isAllowed = (key: string): boolean => ssl.of(key).toLowerCase() === 'true';
   if (before.subject !== after.subject && !isAllowed('ssl.allow.dn.changes')) {
-    reject('ssl.allow.dn.changes', 'has another name');
+    reject('ssl.allow.dn.changes', 'does not have the distinguished name');
   }
   const names = (certificate: X509Certificate): string[] => certificate.subjectAltName?.split(', ') ?? [];
   const isMissing = names(before).some((name) => !names(after).includes(name));
-  if (isMissing && !isAllowed('ssl.allow.san.changes')) reject('ssl.allow.san.changes', 'has fewer alternative names');
+  if (isMissing && !isAllowed('ssl.allow.san.changes'))
+    reject('ssl.allow.san.changes', 'lacks subject alternative names');
 }

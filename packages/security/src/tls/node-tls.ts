@@ -1,4 +1,4 @@
-/** TLS of a node: the certificates for each listener's name that is reached by it, here or at other nodes. */
+/** TLS setup of a node: the certificates of every TLS listener that the node serves or connects to. */
 import { withImageSecrets, type ConfigTexts, type Properties } from '@tidelog/config';
 import type { ConnectionSecurity, ListenerTls } from '@tidelog/net';
 import type { SecurityConfig } from '../security-config.ts';
@@ -14,7 +14,7 @@ export class NodeTls {
   readonly #certificates = new Map<string, ListenerCertificates>();
   readonly #options: NodeTlsOptions;
   readonly #static: Properties;
-  /** What was set for this broker while it ran. */
+  /** The dynamic configuration of this broker. */
   #dynamic: ConfigTexts = new Map();
   #watch: CertificateWatch | undefined;
 
@@ -24,7 +24,7 @@ export class NodeTls {
     this.#static = withImageSecrets(config.reader.texts, (path) => world.disk.readFile(path));
   }
 
-  /** Rejects with a ConfigError when something cannot be used. */
+  /** Loads the certificates and starts watching them. Rejects with a ConfigError if any are missing or invalid. */
   static async open(options: NodeTlsOptions): Promise<NodeTls> {
     const tls = new NodeTls(options);
     const { securityProtocols, brokerListeners, controllerListeners, ...config } = options.config;
@@ -46,14 +46,14 @@ export class NodeTls {
     return certificates && (() => certificates.outbound);
   }
 
-  /** The dynamic settings of this broker are these now. */
+  /** Applies this broker's updated dynamic configuration and reloads any certificates that changed. */
   onSettings(texts: ConfigTexts): void {
     if (texts === this.#dynamic) return;
     this.#dynamic = texts;
     this.#watch?.look();
   }
 
-  /** Rejects with a ConfigError where these could not be the dynamic settings of this broker. */
+  /** Validates proposed dynamic broker settings. Rejects with a ConfigError if their TLS settings are unusable. */
   async check(texts: ConfigTexts): Promise<void> {
     for (const [name, certificates] of this.#certificates) {
       const isMeant = [...texts.keys()].some((key) => key.startsWith(`listener.name.${name.toLowerCase()}.ssl.`));

@@ -1,7 +1,7 @@
-/** PEM as people hand it over: with line breaks lost on the way through a variable, and with text around it. */
+/** A lenient PEM parser. It accepts surrounding text and line breaks that were lost in an environment variable. */
 
 export interface PemBlock {
-  /** Such as `CERTIFICATE` or `ENCRYPTED PRIVATE KEY`. */
+  /** The block type, for example `CERTIFICATE` or `ENCRYPTED PRIVATE KEY`. */
   readonly label: string;
   readonly text: string;
 }
@@ -9,7 +9,7 @@ export interface PemBlock {
 export function pemBlocks(text: string): PemBlock[] {
   const blocks = text.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs);
   return Array.from(blocks, ([whole, label = '', body = '']) => {
-    // Headers, which only the oldest form of an encrypted key has, stand on lines of their own.
+    // Legacy encrypted keys have header lines, whose line breaks must be preserved.
     return { label, text: body.includes(':') ? whole : pemOf(label, body.replaceAll(/\\n|\s/g, '')) };
   });
 }

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { readPkcs12 } from './pkcs12.ts';
 
-/** Made by openssl: a certificate that signs itself by RSA-PSS with the longest salt. The password is "changeit". */
+/** A self-signed RSA-PSS certificate with maximum salt length, generated with openssl. The password is "changeit". */
 const store = `
 MIIEhwIBAzCCBD0GCSqGSIb3DQEHAaCCBC4EggQqMIIEJjCCBCIGCSqGSIb3DQEHBqCCBBMwggQPAgEAMIIECAYJKoZIhvcNAQcBMFcGCSqGSI
 b3DQEFDTBKMCkGCSqGSIb3DQEFDDAcBAjDkTFUdKSkOQICCAAwDAYIKoZIhvcNAgkFADAdBglghkgBZQMEASoEEK8TJ/zAOtL90veKGzvLWSuA
@@ -21,7 +21,7 @@ ljrfM5eGLWoJPHirTi7rHIBGS/ybxbHzBBMDEwDQYJYIZIAWUDBAIBBQAEIAj4SNUJ+AFeaBffMFIFPb
 clr4FgICCAA=
 `;
 
-test('a certificate that is signed by RSA-PSS comes out of its store with a signature that holds', async () => {
+test('an RSA-PSS certificate read from a PKCS#12 store still has a valid signature', async () => {
   const { certificates } = await readPkcs12(Buffer.from(store, 'base64'), 'changeit');
   const certificate = new X509Certificate(certificates[0] ?? '');
   expect(certificate.verify(certificate.publicKey)).toBe(true);

@@ -1,19 +1,19 @@
 /**
- * Key stores of PKCS#12, which is what Java's keytool writes. Node itself reads only those that have a key, and whose
- * ciphers OpenSSL still allows; those with nothing but trusted certificates, and the older ones, need a library.
+ * Reads PKCS#12 stores, the format that Java's keytool writes. It uses node-forge because Node cannot read stores
+ * without a private key (trust stores) or with legacy ciphers that OpenSSL has disabled.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { asn1 } from 'node-forge';
 import { pemOf } from './pem.ts';
 
-/** All as PEM. */
+/** The private key and certificates of a store, in PEM format. */
 export interface KeyStoreContent {
   readonly key: string | undefined;
-  /** That of the key first, then in the order of the store. */
+  /** The certificate of the private key comes first, followed by the others in store order. */
   readonly certificates: readonly string[];
 }
 
-/** Throws when the password is wrong, or when this is no such store. */
+/** Parses a PKCS#12 store. Throws if the password is wrong or the data is not PKCS#12. */
 export async function readPkcs12(bytes: Buffer, password: string): Promise<KeyStoreContent> {
   const { default: forge } = await import('node-forge');
   const pem = (label: string, tree: asn1.Asn1): string => {
@@ -23,7 +23,7 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<KeySt
   const bags = store.safeContents.flatMap(({ safeBags }) => safeBags);
   const keys: string[] = [];
   const certificates: string[] = [];
-  // What is not RSA is left as it stands.
+  // node-forge decodes only RSA keys and certificates. Others are passed through as raw ASN.1.
   for (const { type, key, cert, asn1 } of bags) {
     if (cert) certificates.push(pem('CERTIFICATE', withSignedAlgorithm(forge.pki.certificateToAsn1(cert))));
     else if (type === forge.pki.oids['certBag']) certificates.push(pem('CERTIFICATE', asn1));
@@ -34,17 +34,17 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<KeySt
   if (key === undefined) return { key, certificates };
   const secret = createPrivateKey(key);
   const own = certificates.find((certificate) => new X509Certificate(certificate).checkPrivateKey(secret));
-  if (own === undefined) throw new Error('it has a key, but not the certificate of that key');
+  if (own === undefined) throw new Error('the store contains a private key but no matching certificate');
   return { key, certificates: [own, ...certificates.filter((certificate) => certificate !== own)] };
 }
 
 /**
- * A certificate names the algorithm of its signature twice, in what is signed and behind it, and both have to be the
- * same bytes. The library writes the second one anew, and the parameters of RSA-PSS not always as they were.
+ * Copies the signature algorithm from the signed part of a certificate to the outer field, since the two must be
+ * identical. node-forge re-encodes the outer one and does not always preserve RSA-PSS parameters.
  */
 function withSignedAlgorithm(certificate: asn1.Asn1): asn1.Asn1 {
   const [signed, , signature] = certificate.value as [asn1.Asn1, asn1.Asn1, asn1.Asn1];
-  // Only the version and the serial number stand before it, and neither is a sequence.
+  // The algorithm is the first sequence: only the version and the serial number precede it.
   const algorithm = (signed.value as asn1.Asn1[]).find(({ type }) => type === certificate.type);
   return algorithm === undefined ? certificate : { ...certificate, value: [signed, algorithm, signature] };
 }

@@ -1,13 +1,13 @@
 /**
- * Where the settings of TLS stand: for one listener `listener.name.<listener>.ssl.x` comes before `ssl.x`, as in Kafka.
- * The properties of a client have the same keys and defaults.
+ * Looks up TLS settings. As in Kafka, `listener.name.<listener>.ssl.x` overrides `ssl.x` for that listener. Client
+ * properties use the same keys and defaults.
  */
 import { brokerDefinition, type Properties } from '@tidelog/config';
 
 export interface SslTexts {
-  /** "" where neither is set and there is no default. */
+  /** Returns the value of a setting, or an empty string if it is not set and has no default. */
   of(key: string): string;
-  /** What to call the key when its value is wrong: the one that is set. */
+  /** Returns the key to name in an error message: the listener-prefixed key if it is set, otherwise `key`. */
   nameOf(key: string): string;
 }
 

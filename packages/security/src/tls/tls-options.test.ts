@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { sslTexts } from './ssl-texts.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';
 
-/** The cipher and the version that a client with all of them ends up with. */
+/** Returns the TLS version and cipher that a default client negotiates with a server that has these settings. */
 async function agreed(settings: Readonly<Record<string, string>>): Promise<string> {
   const server = createServer(serverTlsOptions(sslTexts(new Map(Object.entries(settings))), testNode));
   await new Promise<void>((done) => void server.listen(0, '127.0.0.1', done));
@@ -30,18 +30,21 @@ test.each([
 });
 
 test.each([
-  [{ 'ssl.enabled.protocols': 'TLSv1.1,TLSv1.2' }, 'ssl.enabled.protocols has TLSv1.1, which is not safe'],
+  [
+    { 'ssl.enabled.protocols': 'TLSv1.1,TLSv1.2' },
+    'ssl.enabled.protocols includes TLSv1.1, but only TLSv1.2 and TLSv1.3 are supported',
+  ],
   [
     { 'ssl.enabled.protocols': 'TLSv1.2', 'ssl.cipher.suites': 'TLS_AES_128_GCM_SHA256' },
-    'has no version with a cipher of ssl.cipher.suites',
+    'enables no TLS version that works with the ciphers in ssl.cipher.suites',
   ],
-  [{ 'ssl.cipher.suites': 'TLS_NOTHING' }, 'ssl.cipher.suites has TLS_NOTHING, which OpenSSL does not know'],
-])('%o is rejected', (settings, reason) => {
+  [{ 'ssl.cipher.suites': 'TLS_NOTHING' }, 'ssl.cipher.suites includes TLS_NOTHING, which OpenSSL does not support'],
+])('rejects the settings %o', (settings, reason) => {
   const ssl = sslTexts(new Map(Object.entries(settings)));
   expect(() => clientTlsOptions(ssl, {})).toThrow(reason);
 });
 
-test('host names are checked unless that is switched off', () => {
+test('host name verification is enabled unless ssl.endpoint.identification.algorithm is empty', () => {
   const options = (algorithm: string) =>
     clientTlsOptions(sslTexts(new Map([['ssl.endpoint.identification.algorithm', algorithm]])), {});
   expect(options('https').checkServerIdentity).toBeUndefined();

@@ -1,4 +1,4 @@
-/** The `ssl.*` keys as options of Node's, for either end of a connection. */
+/** Converts the `ssl.*` settings to Node's TLS options for servers and clients. */
 import type { ConnectionOptions, SecureVersion, TlsOptions } from 'node:tls';
 import { ConfigError } from '@tidelog/config';
 import { nodeTls } from '@tidelog/core';
@@ -6,7 +6,7 @@ import { openSslName } from './core/cipher-names.ts';
 import type { Stores } from './key-stores.ts';
 import type { SslTexts } from './ssl-texts.ts';
 
-/** Half a handshake is given up after so long. */
+/** The server closes a connection whose TLS handshake takes longer than this. */
 const handshakeTimeoutMs = 10_000;
 
 export function serverTlsOptions(ssl: SslTexts, stores: Stores): TlsOptions {
@@ -27,7 +27,7 @@ export function clientTlsOptions(ssl: SslTexts, stores: Stores): ConnectionOptio
 
 const versions: readonly SecureVersion[] = ['TLSv1.2', 'TLSv1.3'];
 
-/** Node's own choice, but AES with 128 bits comes first: it costs a quarter less than with 256, and is no weakness. */
+/** Placed ahead of Node's default ciphers: AES-128 is secure and uses about 25% less CPU than AES-256. */
 const preferred = 'TLS_AES_128_GCM_SHA256';
 function defaultCiphers(): string[] {
   return [
@@ -41,18 +41,24 @@ function defaultCiphers(): string[] {
 function algorithms(ssl: SslTexts): Pick<TlsOptions, 'minVersion' | 'maxVersion' | 'ciphers'> {
   const enabled = listOf(ssl, 'ssl.enabled.protocols');
   const strange = enabled.filter((version) => !versions.some((safe) => safe === version));
-  if (strange.length > 0) reject(ssl, 'ssl.enabled.protocols', `has ${strange.join(', ')}, which is not safe`);
+  if (strange.length > 0)
+    reject(ssl, 'ssl.enabled.protocols', `includes ${strange.join(', ')}, but only TLSv1.2 and TLSv1.3 are supported`);
   const suites = listOf(ssl, 'ssl.cipher.suites').map(openSslName);
   const known = nodeTls().getCiphers();
   const unknown = suites.filter((suite) => !known.includes(suite.toLowerCase()));
-  if (unknown.length > 0) reject(ssl, 'ssl.cipher.suites', `has ${unknown.join(', ')}, which OpenSSL does not know`);
+  if (unknown.length > 0)
+    reject(ssl, 'ssl.cipher.suites', `includes ${unknown.join(', ')}, which OpenSSL does not support`);
   const ciphers = suites.length > 0 ? suites : defaultCiphers();
-  // A version whose ciphers are all left out would come with its default ones.
+  // Disable a TLS version that has none of the configured ciphers; otherwise it would use its default ciphers.
   const allowed = versions.filter((version) => enabled.includes(version) && ciphers.some(isOf(version)));
   const [minVersion] = allowed;
   const maxVersion = allowed.at(-1);
   if (minVersion === undefined || maxVersion === undefined) {
-    return reject(ssl, 'ssl.enabled.protocols', 'has no version with a cipher of ssl.cipher.suites');
+    return reject(
+      ssl,
+      'ssl.enabled.protocols',
+      'enables no TLS version that works with the ciphers in ssl.cipher.suites',
+    );
   }
   return { minVersion, maxVersion, ciphers: ciphers.join(':') };
 }

@@ -68,20 +68,20 @@ test('a token of the issuer, for this cluster and in time, is good until it expi
 test('a token that is expired, for others, of others or nameless is rejected', async () => {
   const rejection = async (wanted: Claims): Promise<unknown> => await check(await signed(wanted));
   expect(await rejection({ inSeconds: -60 })).toEqual({ rejected: 'the token has expired' });
-  expect(await rejection({ audience: 'mail' })).toEqual({ rejected: "the token's aud is not the expected one" });
-  expect(await rejection({ issuer: 'https://x' })).toEqual({ rejected: "the token's iss is not the expected one" });
+  expect(await rejection({ audience: 'mail' })).toEqual({ rejected: "the token's aud claim is missing or invalid" });
+  expect(await rejection({ issuer: 'https://x' })).toEqual({ rejected: "the token's iss claim is missing or invalid" });
   expect(await rejection({ subject: '' })).toEqual({ rejected: "the token's sub is not a name" });
 });
 
 test('alg=none, a key taken for a shared secret, and the signature of another key are rejected', async () => {
-  const untrusted = { rejected: 'the token is not signed in a way that can be trusted (its alg)' };
+  const untrusted = { rejected: "the token's signature algorithm (alg) is not allowed" };
   expect(await check(claims(new UnsecuredJWT({}), {}).encode())).toHaveProperty('rejected');
   const publicKey = Buffer.from(own.publicKey.export({ type: 'spki', format: 'pem' }));
   const confused = claims(new SignJWT({}), {}).setProtectedHeader({ alg: 'HS256', kid: 'own' });
   expect(await check(await confused.sign(publicKey))).toEqual(untrusted);
-  expect(await check(await signed({}, foreign.privateKey))).toEqual({ rejected: "the token's signature is wrong" });
+  expect(await check(await signed({}, foreign.privateKey))).toEqual({ rejected: "the token's signature is invalid" });
   const stranger = await signed({}, foreign.privateKey, 'other');
-  expect(await check(stranger)).toEqual({ rejected: "the token is signed by a key that is not among the issuer's" });
+  expect(await check(stranger)).toEqual({ rejected: "the token's signing key is not in the issuer's JWKS" });
   for (const junk of ['', 'a.b.c', 'good']) expect(await check(junk)).toHaveProperty('rejected');
 });
 
@@ -105,15 +105,15 @@ test('a listener whose tokens could not be checked does not open', () => {
       return (error as Error).message;
     }
   };
-  expect(objection({ 'sasl.oauthbearer.jwks.endpoint.url': '' })).toContain('whose signature nobody checks');
-  expect(objection({ 'sasl.oauthbearer.expected.audience': '' })).toContain('tokens for others would be taken');
-  expect(objection({ 'sasl.oauthbearer.expected.issuer': '' })).toContain('tokens for others would be taken');
+  expect(objection({ 'sasl.oauthbearer.jwks.endpoint.url': '' })).toContain('cannot verify token signatures');
+  expect(objection({ 'sasl.oauthbearer.expected.audience': '' })).toContain('tokens meant for other services');
+  expect(objection({ 'sasl.oauthbearer.expected.issuer': '' })).toContain('tokens meant for other services');
   const any = { 'sasl.oauthbearer.expected.issuer': '', 'sasl.oauthbearer.allow.unverified.issuer': 'true' };
   expect(objection(any)).toHaveProperty('sasl');
 });
 
 test("the audience of a listener's mechanism replaces that of the node", async () => {
   const narrower = { 'listener.name.client.oauthbearer.sasl.oauthbearer.expected.audience': 'shop' };
-  expect(await check(await signed(), narrower)).toEqual({ rejected: "the token's aud is not the expected one" });
+  expect(await check(await signed(), narrower)).toEqual({ rejected: "the token's aud claim is missing or invalid" });
   expect(await check(await signed({ audience: 'shop' }), narrower)).toMatchObject({ user: 'alice' });
 });

@@ -106,18 +106,18 @@ test("Kafka's authorizer is read with its own keys, as a copied server.propertie
     allowEveryoneIfNoAclFound: false,
   });
   expect(config.warnings).toEqual([
-    'super.users has User:ANONYMOUS: whoever comes over a PLAINTEXT listener may do everything',
+    'super.users includes User:ANONYMOUS: every client of a PLAINTEXT listener has full access',
   ]);
 });
 
 test('nodes that would reject each other are warned of at the start', () => {
   const { warnings } = nodeConfigOf(texts({ ...combined, ...standard, 'super.users': 'User:admin' }));
-  expect(warnings).toEqual([expect.stringContaining('other nodes come as User:ANONYMOUS over the PLAINTEXT listener')]);
+  expect(warnings).toEqual([expect.stringContaining('other nodes connect as User:ANONYMOUS on the PLAINTEXT listener')]);
 });
 
 test('super users without an authorizer are a warning', () => {
   expect(nodeConfigOf(texts({ ...combined, 'super.users': 'User:admin' })).warnings).toEqual([
-    'set, but without effect while authorizer.class.name is not: super.users',
+    'these settings have no effect because authorizer.class.name is not set: super.users',
   ]);
 });
 

@@ -68,7 +68,7 @@ test("nodes log in at each other by the JAAS lines of Kafka's documentation", as
   for (const listener of ['BROKER', 'CONTROLLER']) {
     expect(await meet(sasl.outbound(listener), sasl.inbound(listener)?.mechanisms)).toBe('content');
   }
-  expect(await meet(sasl.outbound('CONTROLLER'), sasl.inbound('CLIENT')?.mechanisms)).toContain('no such user');
+  expect(await meet(sasl.outbound('CONTROLLER'), sasl.inbound('CLIENT')?.mechanisms)).toContain('unknown user');
   expect(sasl.outbound('CLIENT')).toBeUndefined();
 });
 
@@ -89,7 +89,7 @@ test('a file of users is enough for PLAIN and SCRAM, a JAAS file of old settings
 
 test('what cannot be enforced is rejected with what to do', async () => {
   const jaas = 'listener.name.broker.plain.sasl.jaas.config';
-  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not offered');
+  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not supported');
   expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('lacks PLAIN');
   expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'PLAIN,DIGEST-MD5' })).toContain('no DIGEST-MD5');
   expect(await objection({ ...secured, [jaas]: 'org.example.OwnModule required;' })).toContain('PlainLoginModule');
@@ -97,13 +97,13 @@ test('what cannot be enforced is rejected with what to do', async () => {
     /must have a username and a password(?!.*hush)/,
   );
   expect(await objection({ ...secured, [jaas]: 'PlainLoginModule password="hush"' })).toMatch(
-    /cannot be read as JAAS(?!.*hush)/,
+    /invalid JAAS configuration(?!.*hush)/,
   );
   expect(await objection({ ...secured, 'sasl.users.file': '/nowhere/users' })).toContain(
     '/nowhere/users cannot be read',
   );
   const handler = 'listener.name.broker.plain.sasl.server.callback.handler.class';
-  expect(await objection({ ...secured, [handler]: 'org.example.Own' })).toContain('cannot run here');
+  expect(await objection({ ...secured, [handler]: 'org.example.Own' })).toContain('are not supported');
 });
 
 test("a mechanism's connections.max.reauth.ms comes before the listener's, and that before the node's", async () => {
@@ -142,7 +142,7 @@ test.each([
   ['listener.name.ssl.principal.builder.class', { listeners: 'SSL://localhost:9092' }],
   ['listener.name.ssl.ssl.engine.factory.class', { listeners: 'SSL://localhost:9092' }],
 ])('a foreign class in %s is rejected', async (key, settings) => {
-  expect(await objection({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*cannot run here`));
+  expect(await objection({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*are not supported`));
 });
 
 test("Kafka's own classes may be named", async () => {

@@ -27,7 +27,7 @@ function found(patternType: keyof typeof AclPatternType, name: string | null, re
     .map(([type, resourceName]) => `${type} ${resourceName}`);
 }
 
-test('the pattern type of a filter says how its name is meant', () => {
+test('the pattern type of a filter determines how its resource name is matched', () => {
   expect(found('LITERAL', 'orders')).toEqual(['LITERAL orders']);
   expect(found('PREFIXED', 'orders')).toEqual(['PREFIXED orders']);
   expect(found('ANY', 'orders')).toEqual(['LITERAL orders', 'PREFIXED orders']);
@@ -36,7 +36,7 @@ test('the pattern type of a filter says how its name is meant', () => {
   expect(found('MATCH', null)).toHaveLength(patterns.length);
 });
 
-test('everything else has to be the same, or any', () => {
+test('principal, host, resource type and permission type must match exactly unless they are wildcards', () => {
   expect(found('LITERAL', 'orders', { principalFilter: 'User:alice', operation: 3 })).toHaveLength(1);
   expect(found('LITERAL', 'orders', { principalFilter: 'User:bob' })).toEqual([]);
   expect(found('LITERAL', 'orders', { hostFilter: '10.0.0.1' })).toEqual([]);
@@ -44,7 +44,7 @@ test('everything else has to be the same, or any', () => {
   expect(found('LITERAL', 'orders', { permissionType: 2 })).toEqual([]);
 });
 
-test('a filter with an unknown code finds nothing, and can be told from one that does not match', () => {
+test('a filter with an unknown code yields no matcher, unlike a valid filter that matches nothing', () => {
   expect(
     aclMatcher({ ...any, resourceTypeFilter: 99, resourceNameFilter: null, patternTypeFilter: 1 }),
   ).toBeUndefined();

@@ -1,7 +1,8 @@
 /**
- * Which access control entries a filter is about, as DescribeAcls and DeleteAcls have it. A name that is null means
- * any. The pattern type says how a name is meant: LITERAL and PREFIXED find patterns that are written so, ANY both,
- * and MATCH all that apply to a resource of that name.
+ * ACL filter matching for DescribeAcls and DeleteAcls. A null resource name, principal or host matches any value.
+ *
+ * The pattern type determines how the resource name is matched. LITERAL and PREFIXED select ACLs with exactly that
+ * pattern type and name, ANY selects both, and MATCH selects every ACL that applies to a resource with that name.
  */
 import type { AclImage } from '@tidelog/metadata';
 import {
@@ -17,7 +18,7 @@ import { wildcard } from './acl-patterns.ts';
 
 export type AclFilter = RequestOf<typeof DescribeAcls>;
 
-/** Says whether an entry matches; undefined where the filter has a code that nobody knows. */
+/** Returns a predicate that tests ACLs against the filter, or undefined if the filter has an unknown code. */
 export function aclMatcher(filter: AclFilter): ((acl: AclImage) => boolean) | undefined {
   const { resourceTypeFilter: type, principalFilter: principal, hostFilter: host, operation, permissionType } = filter;
   const isKnown =

@@ -1,14 +1,14 @@
 /**
- * Access control entries by the names that they are about: those for one literal name, for all names (`*`), and for
- * all names with a prefix. What applies to a name is found by looking names up, however many entries there are.
+ * Indexes ACLs by resource pattern: literal name, wildcard (`*`) or prefix. Finding the ACLs for a resource takes a few
+ * map lookups, regardless of the number of ACLs.
  *
  *   literal    orders ─▶ entries      * ─▶ entries
- *   prefixed   ord ─▶ entries         looked up once for each length that a prefix has
+ *   prefixed   ord ─▶ entries         one lookup per distinct prefix length
  */
 import type { AclImage } from '@tidelog/metadata';
 import { AclPatternType } from '@tidelog/protocol';
 
-/** The literal name that stands for all. */
+/** The literal resource name that matches every resource. */
 export const wildcard = '*';
 
 type Entries = Set<AclImage>;
@@ -16,7 +16,7 @@ type Entries = Set<AclImage>;
 export class AclPatterns {
   readonly #literal = new Map<string, Entries>();
   readonly #prefixed = new Map<string, Entries>();
-  /** How many prefixes there are of each length. */
+  /** The number of prefixes in the index, by prefix length. */
   readonly #lengths = new Map<number, number>();
 
   get isEmpty(): boolean {
@@ -44,7 +44,7 @@ export class AclPatterns {
     else this.#lengths.delete(name.length);
   }
 
-  /** Calls back with the entries of each pattern that the name matches, until one call says true. */
+  /** Calls `callback` with the ACLs of each pattern that matches `name`, and stops once it returns true. */
   someFor(name: string, callback: (entries: ReadonlySet<AclImage>) => boolean): boolean {
     const exact = this.#literal.get(name);
     if (exact !== undefined && callback(exact)) return true;
@@ -57,7 +57,6 @@ export class AclPatterns {
     return false;
   }
 
-  /** All entries. */
   *entries(): Generator<AclImage, void, undefined> {
     for (const entries of this.#literal.values()) yield* entries;
     for (const entries of this.#prefixed.values()) yield* entries;

@@ -9,7 +9,7 @@ import type { Requester } from './known-decisions.ts';
 
 let lastId = 0;
 
-/** `ALLOW User:alice READ from * on PREFIXED orders` */
+/** Parses an ACL written as `ALLOW User:alice READ from * on PREFIXED orders`. */
 function acl(text: string, type: ResourceType = 'TOPIC'): AclImage {
   const [permission = '', principal = '', operation = '', , host = '', , pattern = '', resourceName = ''] =
     text.split(' ');
@@ -34,50 +34,74 @@ function rulesOf(acls: readonly AclImage[], allowEveryoneIfNoAclFound = false): 
 const alice: Requester = { principal: 'User:alice', host: '10.0.0.1' };
 
 test.each<[string, readonly string[], Operation, string, boolean]>([
-  ['nothing is allowed where there is no ACL', [], 'READ', 'orders', false],
-  ['an exact name', ['ALLOW User:alice READ from * on LITERAL orders'], 'READ', 'orders', true],
-  ['a literal name is no prefix', ['ALLOW User:alice READ from * on LITERAL orders'], 'READ', 'orders-eu', false],
-  ['a prefix', ['ALLOW User:alice READ from * on PREFIXED ord'], 'READ', 'orders', true],
-  ['a prefix is itself a name', ['ALLOW User:alice READ from * on PREFIXED orders'], 'READ', 'orders', true],
-  ['a prefix longer than the name', ['ALLOW User:alice READ from * on PREFIXED orders-'], 'READ', 'orders', false],
-  ['all names', ['ALLOW User:alice READ from * on LITERAL *'], 'READ', 'orders', true],
+  ['access is denied when there are no ACLs', [], 'READ', 'orders', false],
+  ['a literal ACL matches the exact name', ['ALLOW User:alice READ from * on LITERAL orders'], 'READ', 'orders', true],
+  ['a literal ACL is not a prefix', ['ALLOW User:alice READ from * on LITERAL orders'], 'READ', 'orders-eu', false],
+  ['a prefixed ACL matches a longer name', ['ALLOW User:alice READ from * on PREFIXED ord'], 'READ', 'orders', true],
   [
-    'a prefixed star is a name that begins with one',
-    ['ALLOW User:alice READ from * on PREFIXED *'],
+    'a prefixed ACL matches the prefix itself',
+    ['ALLOW User:alice READ from * on PREFIXED orders'],
     'READ',
-    'a',
+    'orders',
+    true,
+  ],
+  [
+    'a prefix longer than the name does not match',
+    ['ALLOW User:alice READ from * on PREFIXED orders-'],
+    'READ',
+    'orders',
     false,
   ],
-  ['all principals', ['ALLOW User:* READ from * on LITERAL orders'], 'READ', 'orders', true],
-  ['another principal', ['ALLOW User:alicea READ from * on LITERAL orders'], 'READ', 'orders', false],
-  ['all operations', ['ALLOW User:alice ALL from * on LITERAL orders'], 'ALTER_CONFIGS', 'orders', true],
-  ['another host', ['ALLOW User:alice READ from 10.0.0.2 on LITERAL orders'], 'READ', 'orders', false],
-  ['the host', ['ALLOW User:alice READ from 10.0.0.1 on LITERAL orders'], 'READ', 'orders', true],
-  ['to write is to describe', ['ALLOW User:alice WRITE from * on LITERAL orders'], 'DESCRIBE', 'orders', true],
-  ['to create is not', ['ALLOW User:alice CREATE from * on LITERAL orders'], 'DESCRIBE', 'orders', false],
+  ['the literal * matches every name', ['ALLOW User:alice READ from * on LITERAL *'], 'READ', 'orders', true],
+  ['* in a prefixed ACL is not a wildcard', ['ALLOW User:alice READ from * on PREFIXED *'], 'READ', 'a', false],
+  ['User:* matches every principal', ['ALLOW User:* READ from * on LITERAL orders'], 'READ', 'orders', true],
   [
-    'to alter configs is to describe them',
+    'an ACL for another principal does not match',
+    ['ALLOW User:alicea READ from * on LITERAL orders'],
+    'READ',
+    'orders',
+    false,
+  ],
+  ['ALL matches every operation', ['ALLOW User:alice ALL from * on LITERAL orders'], 'ALTER_CONFIGS', 'orders', true],
+  [
+    'an ACL for another host does not match',
+    ['ALLOW User:alice READ from 10.0.0.2 on LITERAL orders'],
+    'READ',
+    'orders',
+    false,
+  ],
+  [
+    'an ACL for the client host matches',
+    ['ALLOW User:alice READ from 10.0.0.1 on LITERAL orders'],
+    'READ',
+    'orders',
+    true,
+  ],
+  ['WRITE implies DESCRIBE', ['ALLOW User:alice WRITE from * on LITERAL orders'], 'DESCRIBE', 'orders', true],
+  ['CREATE does not imply DESCRIBE', ['ALLOW User:alice CREATE from * on LITERAL orders'], 'DESCRIBE', 'orders', false],
+  [
+    'ALTER_CONFIGS implies DESCRIBE_CONFIGS',
     ['ALLOW User:alice ALTER_CONFIGS from * on LITERAL orders'],
     'DESCRIBE_CONFIGS',
     'orders',
     true,
   ],
   [
-    'denied for all outweighs allowed by name',
+    'a wildcard DENY overrides a literal ALLOW',
     ['ALLOW User:alice READ from * on LITERAL orders', 'DENY User:* READ from * on LITERAL *'],
     'READ',
     'orders',
     false,
   ],
   [
-    'denied by prefix outweighs allowed by name',
+    'a prefixed DENY overrides a literal ALLOW',
     ['ALLOW User:alice READ from * on LITERAL orders', 'DENY User:alice ALL from * on PREFIXED o'],
     'READ',
     'orders',
     false,
   ],
   [
-    'to be denied reading does not deny describing',
+    'denying READ does not deny DESCRIBE',
     ['ALLOW User:alice DESCRIBE from * on LITERAL orders', 'DENY User:alice READ from * on LITERAL orders'],
     'DESCRIBE',
     'orders',
@@ -89,11 +113,11 @@ test.each<[string, readonly string[], Operation, string, boolean]>([
   expect(rules.decide(alice, operation, { type: 'GROUP', name }).isAllowed).toBe(false);
 });
 
-test('an IPv4 address is the same where IPv6 is spoken', () => {
+test('an IPv4-mapped IPv6 address is normalized to the IPv4 address', () => {
   expect(['::ffff:10.0.0.1', '::FFFF:10.0.0.1', '10.0.0.1'].map(canonicalHost)).toEqual(Array(3).fill('10.0.0.1'));
 });
 
-test('an IPv6 address is one address however it is written', () => {
+test('different spellings of an IPv6 address match the same ACL', () => {
   const rules = rulesOf([acl('DENY User:alice READ from 2001:DB8::1 on LITERAL *')], true);
   const from = (host: string): boolean =>
     rules.decide({ principal: 'User:alice', host }, 'READ', { type: 'TOPIC', name: 'a' }).isAllowed;
@@ -113,7 +137,7 @@ const hosts = ['*', '10.0.0.1', '10.0.0.2'];
 const names = ['a', 'ab', 'abc', 'b', 'ba', '*'];
 const operations = ['READ', 'WRITE', 'DESCRIBE', 'ALTER_CONFIGS', 'DESCRIBE_CONFIGS', 'CREATE'] as const;
 
-/** The rules as one reads them in Kafka's documentation, over a plain list. */
+/** Reference implementation of Kafka's documented authorization rules, by linear search. */
 function isAllowedByTheBook(
   acls: readonly AclImage[],
   { who, operation, name }: { readonly who: Requester; readonly operation: Operation; readonly name: string },
@@ -144,7 +168,7 @@ function isAllowedByTheBook(
   return allowEveryone && about.length === 0;
 }
 
-test.each(modelSeeds(12))('answers as the rules read, while ACLs come and go (seed %i)', (seed) => {
+test.each(modelSeeds(12))('decisions match the reference model as ACLs are added and removed (seed %i)', (seed) => {
   const random = new SeededRandom(seed);
   const one = <T>(list: readonly T[]): T => list[random.below(list.length)]!;
   const allowEveryone = random.below(3) === 0;
@@ -171,7 +195,7 @@ test.each(modelSeeds(12))('answers as the rules read, while ACLs come and go (se
         const { isAllowed } = rules.decide(who, operation, { type: 'TOPIC', name });
         if (isAllowed !== byTheBook(name)) wrong.push(`${operation} ${name}`);
       }
-      // Every name that could make a difference: the ones above, and each followed by something that nothing names.
+      // These names cover all cases: each pattern name, with and without a suffix that no ACL mentions.
       const isAny = ['', ...names].some((name) => byTheBook(name) || byTheBook(`${name}~`));
       if (rules.decideAny(who, operation, 'TOPIC') !== isAny) wrong.push(`${operation} on any`);
     }

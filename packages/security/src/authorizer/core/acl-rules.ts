@@ -1,12 +1,12 @@
 /**
- * Whether access control entries allow something, by Kafka's rules:
+ * Evaluates ACLs according to Kafka's rules:
  *
- * - An entry counts where its pattern, principal (or `User:*`), host (or `*`) and operation (or ALL) match.
- * - One that denies outweighs all that allow.
- * - To be allowed READ, WRITE, DELETE or ALTER is to be allowed DESCRIBE, and ALTER_CONFIGS means DESCRIBE_CONFIGS.
- *   To be denied them says nothing about describing.
- * - Where no entry matches, `allow.everyone.if.no.acl.found` decides about resources that no entry of anybody is about;
- *   all others are rejected.
+ * - An ACL applies if its resource pattern, principal (or `User:*`), host (or `*`) and operation (or ALL) match.
+ * - A DENY overrides any ALLOW.
+ * - Allowing READ, WRITE, DELETE or ALTER implies DESCRIBE, and allowing ALTER_CONFIGS implies DESCRIBE_CONFIGS. A DENY
+ *   has no such implications.
+ * - If no ACL applies, access is denied, unless the resource has no ACLs for any principal and
+ *   `allow.everyone.if.no.acl.found` is true.
  */
 import type { Uuid } from '@tidelog/core';
 import type { AclImage } from '@tidelog/metadata';
@@ -17,7 +17,7 @@ import { canonicalHost } from './canonical-host.ts';
 import { KnownDecisions, type Decision, type Requester } from './known-decisions.ts';
 
 const everyone = 'User:*';
-/** Ends no name that anybody gives a resource. */
+/** A character that no real resource name ends with. `decideAny` uses it to build names that no literal ACL matches. */
 const unlikely = '\u{10ffff}';
 
 const impliesDescribe: ReadonlySet<number> = new Set([
@@ -28,13 +28,13 @@ const impliesDescribe: ReadonlySet<number> = new Set([
   AclOperationCode.ALTER,
 ]);
 
-/** More than there are types of resources. */
+/** Exceeds every resource type code, so that an operation and a resource type can be packed into one number. */
 const typeCodes = 16;
 
-/** Entries about resources of one type. */
+/** The ACLs of one resource type. */
 interface OfType {
   readonly byPrincipal: Map<string, AclPatterns>;
-  /** Everybody's. */
+  /** The ACLs of all principals. */
   readonly all: AclPatterns;
 }
 
@@ -48,7 +48,7 @@ export class AclRules {
     this.#allowsUnmentioned = options.allowEveryoneIfNoAclFound;
   }
 
-  /** The entry with that id is now this one; or none. */
+  /** Adds or replaces the ACL with this ID, or removes it if `changed` is undefined. */
   set(id: Uuid, changed: AclImage | undefined): void {
     this.#decisions.clear();
     const before = this.#acls.get(id);
@@ -69,7 +69,7 @@ export class AclRules {
     ofType.all.add(acl);
   }
 
-  /** Clients ask the same again and again: the answers are kept until an entry changes. */
+  /** Decides whether the operation is allowed. Decisions are cached until an ACL changes. */
   decide(requester: Requester, operation: Operation, resource: Resource): Decision {
     const { type, name } = resource;
     const question = AclOperationCode[operation] * typeCodes + AclResourceType[type];
@@ -104,7 +104,7 @@ export class AclRules {
     return isUnmentioned ? allowedByDefault : rejectedByDefault;
   }
 
-  /** Whether there is a name, of a resource that exists or not, on which the operation is allowed. */
+  /** Returns whether the operation is allowed on at least one resource name of this type, existing or not. */
   decideAny(requester: Requester, operation: Operation, type: ResourceType): boolean {
     const isAllowed = (name: string): boolean => this.#decide(requester, operation, { type, name }).isAllowed;
     if (isAllowed(unlikely)) return true;

@@ -1,6 +1,6 @@
 /**
- * The one way to write an address of which IPv6 has many: eight groups without leading zeros, as Java writes it. One of
- * IPv4 that came to a socket of IPv6 is that of IPv4.
+ * Normalizes an IP address for comparison. IPv6 addresses are written as in Java: eight groups without leading zeros.
+ * An IPv4-mapped IPv6 address becomes the IPv4 address.
  */
 export function canonicalHost(host: string): string {
   if (!host.includes(':')) return host;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { KnownDecisions } from './known-decisions.ts';
 
-test('a decision is remembered, unless its name would take more memory than it is worth', () => {
+test('caches a decision unless the resource name is longer than the topic name limit', () => {
   const known = new KnownDecisions<boolean>();
   const alice = { principal: 'User:alice', host: '10.0.0.1' };
   const longest = 'o'.repeat(249);

@@ -1,19 +1,19 @@
 /**
- * What was decided before, by who asked, from where, what and about which name. Found by one lookup for each of them:
- * to write the question down as one text would take longer than all of that.
+ * Caches authorization decisions by principal, host, action and resource name. It uses nested maps because four lookups
+ * are faster than building one string key.
  */
 import type { AclImage } from '@tidelog/metadata';
 
-/** Some megabytes at most, also when somebody asks for ever new names. */
+/** Limits the cache to a few megabytes, even if a client keeps sending new resource names. */
 const maxDecisions = 10_000;
-/** No topic has a longer name, but clients may ask about groups and transactions with names of 32 KiB. */
+/** The maximum length of a topic name. Group and transactional IDs can reach 32 KiB; longer names are not cached. */
 const nameMaxLength = 249;
 
 export class KnownDecisions<Decision> {
   readonly #byPrincipal = new Map<string, Map<string, Map<number, Map<string, Decision>>>>();
   #size = 0;
 
-  /** `question` stands for an operation on a type of resource. */
+  /** Returns the cached decision, if any. `action` encodes the operation and the resource type. */
   get({ principal, host }: Requester, question: number, name: string): Decision | undefined {
     return this.#byPrincipal.get(principal)?.get(host)?.get(question)?.get(name);
   }
@@ -42,16 +42,16 @@ function childOf<K, L, V>(parent: Map<K, Map<L, V>>, key: K): Map<L, V> {
   return made;
 }
 
-/** Who asks. */
+/** The principal and client address of a request. */
 export interface Requester {
-  /** `User:alice`. */
+  /** For example `User:alice`. */
   readonly principal: string;
-  /** A canonicalHost. */
+  /** The client address, normalized by `canonicalHost`. */
   readonly host: string;
 }
 
 export interface Decision {
   readonly isAllowed: boolean;
-  /** The entry that decided; undefined where none matches. */
+  /** The ACL that determined the result, or undefined if none matched. */
   readonly acl: AclImage | undefined;
 }

@@ -5,7 +5,7 @@ import { Allowance } from './allowance.ts';
 const perSecond = 1000;
 const options = { savedMs: 500, headStartMs: 0, owedMs: 20_000 };
 
-/** What somebody had in each tenth of a second who always wants more, and is sometimes late. */
+/** Simulates a client that sends as fast as its quota allows, with delays. Returns its usage per 100 ms interval. */
 function greedy(amount: number, lateMs: () => Millis): number[] {
   const allowance = new Allowance(options, 0);
   const had = Array.from({ length: 600 }, () => 0);
@@ -16,16 +16,19 @@ function greedy(amount: number, lateMs: () => Millis): number[] {
   return had;
 }
 
-test.each([10, 90, 250])('who always wants more, %i at a time, has his rate in every ten seconds', (amount) => {
-  const random = new SeededRandom(amount);
-  const had = greedy(amount, () => (random.below(5000 / amount) < 1 ? 400 : 0));
-  for (let from = 0; from + 100 <= had.length; from++) {
-    const sum = had.slice(from, from + 100).reduce((total, one) => total + one, 0);
-    expect(Math.abs(sum - 10_000), `from ${from / 10} s`).toBeLessThanOrEqual(500 + amount);
-  }
-});
+test.each([10, 90, 250])(
+  'a client that saturates its quota in steps of %i averages its rate over every 10 seconds',
+  (amount) => {
+    const random = new SeededRandom(amount);
+    const had = greedy(amount, () => (random.below(5000 / amount) < 1 ? 400 : 0));
+    for (let from = 0; from + 100 <= had.length; from++) {
+      const sum = had.slice(from, from + 100).reduce((total, one) => total + one, 0);
+      expect(Math.abs(sum - 10_000), `from ${from / 10} s`).toBeLessThanOrEqual(500 + amount);
+    }
+  },
+);
 
-test('silence counts up to a limit, and so does what is owed', () => {
+test('burst credit and throttle time are both capped', () => {
   const allowance = new Allowance({ ...options, headStartMs: 200 }, 0);
   expect(allowance.take(200, perSecond, 0)).toBe(0);
   expect(allowance.take(300, perSecond, 0)).toBe(300);

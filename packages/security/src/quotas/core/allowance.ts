@@ -1,16 +1,17 @@
 /**
- * What somebody may have at a rate. It is kept as a time: the one by which all that he had will be in order.
+ * A token bucket rate limiter. Its state is a single timestamp, `paidUntil`: the time at which the usage recorded so
+ * far will be within the rate. The client is throttled until then.
  *
- *   now - savedMs ◀── paidUntil may not be before: so much of silence counts ──▶ now ◀── waits until ──▶ now + owedMs
+ *   now - burstMs ◀── unused credit ──▶ now ◀── throttled ──▶ now + maxThrottleMs
  */
 import type { Millis } from '@tidelog/core';
 
 export interface AllowanceOptions {
-  /** What the rate gives in so much silence may be had at once later. */
+  /** The bucket size: the maximum idle time whose unused quota can be spent later in one burst. */
   readonly savedMs: Millis;
-  /** So much of it is there from the beginning. */
+  /** The credit that a new bucket starts with, expressed as idle time. */
   readonly headStartMs: Millis;
-  /** Nobody has to be silent for longer: what more he had is forgotten. Default: nothing is. */
+  /** The maximum throttle time. Usage beyond it is not charged. Unlimited by default. */
   readonly owedMs?: Millis;
 }
 
@@ -23,7 +24,7 @@ export class Allowance {
     this.#paidUntil = now - options.headStartMs;
   }
 
-  /** Takes an amount, whether there is enough or not; gives how long to be silent for it. */
+  /** Charges `amount`, even if it exceeds the available credit, and returns the resulting throttle time. */
   take(amount: number, perSecond: number, now: Millis): Millis {
     const { savedMs, owedMs = Infinity } = this.#options;
     const from = Math.max(this.#paidUntil, now - savedMs);
@@ -31,7 +32,7 @@ export class Allowance {
     return this.owedMs(now);
   }
 
-  /** How long to be silent before anything may be had. */
+  /** Returns the remaining throttle time, or 0 if the client is within its quota. */
   owedMs(now: Millis): Millis {
     return Math.max(0, this.#paidUntil - now);
   }

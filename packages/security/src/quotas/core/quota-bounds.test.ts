@@ -13,7 +13,7 @@ const byRank: readonly (readonly [BoundedEntity, sharedBy: Partial<typeof alice>
   [{ user: undefined, clientId: null }, { clientId: 'app' }],
 ];
 
-test('the most specific bound applies, and says whose use counts together', () => {
+test('the most specific quota applies and determines which clients share it', () => {
   const bounds = new QuotaBounds();
   for (const [rank, [entity]] of byRank.entries()) bounds.set(entity, rank + 1);
   bounds.set({ user: 'bob', clientId: undefined }, 100);

@@ -1,13 +1,13 @@
 /**
- * Which bound applies to a client, of those for users, for client ids and for both together. The most specific one
- * wins, in Kafka's order, and says whose use counts together ("other": who has none of his own):
+ * Resolves the quota that applies to a client. The most specific entity wins and determines which clients share the
+ * quota. The order of precedence is Kafka's:
  *
- *   user and client id, user and other client id, user,
- *   other user and client id, other user and other client id, other user,
- *   client id, other client id
+ *   user and client ID, user and default client ID, user,
+ *   default user and client ID, default user and default client ID, default user,
+ *   client ID, default client ID
  */
 
-/** Null is any other, undefined that it does not matter. */
+/** A user or client ID in a quota entity. Null means the default entity, and undefined means not specified. */
 type Part = string | null | undefined;
 
 export interface QuotaClient {
@@ -22,20 +22,20 @@ export interface BoundedEntity {
 
 export interface Bound {
   readonly perSecond: number;
-  /** Whose use counts together: all of the user's, all of the client id's, or what has both. */
+  /** The quota is shared by all clients with this user and `clientId`. An undefined field matches any value. */
   readonly user: string | undefined;
   readonly clientId: string | undefined;
 }
 
 export class QuotaBounds {
-  /** By user, then by client id. */
+  /** Quotas per second, keyed by user and then by client ID. */
   readonly #byUser = new Map<Part, Map<Part, number>>();
 
   get isEmpty(): boolean {
     return this.#byUser.size === 0;
   }
 
-  /** Whether that is another bound than before. */
+  /** Sets the entity's quota, or removes it if `perSecond` is undefined. Returns whether the quota changed. */
   set({ user, clientId }: BoundedEntity, perSecond: number | undefined): boolean {
     const ofUser = this.#byUser.get(user) ?? new Map<Part, number>();
     if (ofUser.get(clientId) === perSecond) return false;

@@ -1,46 +1,46 @@
 /**
- * How much clients take of one thing that has quotas, and how long each has to be silent for it. Only what a quota
- * bounds is measured, and of many that share no bound the last ones: a client may call itself what it likes.
+ * Tracks usage and computes throttle times for one quota type. Only clients that have a quota are tracked. Because
+ * clients choose their own IDs, only the most recently used entries are kept.
  */
 import { WindowedRate, type Millis, type Windows } from '@tidelog/core';
 import { Allowance, type AllowanceOptions } from './allowance.ts';
 import { QuotaBounds, type Bound, type BoundedEntity, type QuotaClient } from './quota-bounds.ts';
 
-/** Who has one bound together. */
+/** The usage of a group of clients that share one quota. */
 export interface Measured {
   readonly user: string | undefined;
   readonly clientId: string | undefined;
   readonly allowance: Allowance;
   readonly rate: WindowedRate;
-  /** How often somebody was told to wait, and how long in all; from the first time on. */
+  /** The number and total duration of throttles. Undefined until the first one. */
   waits: { readonly count: WindowedRate; readonly ms: WindowedRate } | undefined;
 }
 
 export interface QuotaMetersOptions extends AllowanceOptions {
-  /** Over which what was taken is shown. */
+  /** The sample windows over which usage is reported in metrics. */
   readonly windows: Windows;
 }
 
 const measuredMax = 10_000;
-/** Of a name no more than this counts: clients make them up. */
+/** User names and client IDs are truncated to this length, because clients control them. */
 const nameMaxLength = 200;
 
 export class QuotaMeters {
   readonly #bounds = new QuotaBounds();
   readonly #options: QuotaMetersOptions;
-  /** Who was measured last stands last. */
+  /** Ordered from least to most recently used. */
   readonly #measured = new Map<string, Measured>();
 
   constructor(options: QuotaMetersOptions) {
     this.#options = options;
   }
 
-  /** Nobody has a bound. */
+  /** True if no quota of this type is configured. */
   get isOff(): boolean {
     return this.#bounds.isEmpty;
   }
 
-  /** Whoever is held back by a bound that was too low is free with the next one. */
+  /** Sets or removes a quota. A change resets all usage, so clients throttled by the old quota resume immediately. */
   setBound(entity: BoundedEntity, perSecond: number | undefined): void {
     if (this.#bounds.set(entity, perSecond)) this.#measured.clear();
   }
@@ -49,7 +49,7 @@ export class QuotaMeters {
     return this.#bounds.of(client)?.perSecond ?? Infinity;
   }
 
-  /** Takes note of what a client had; gives how long it has to be silent now. */
+  /** Records usage by a client and returns its throttle time. */
   charge(client: QuotaClient, amount: number, now: Millis): Millis {
     const bound = this.#bounds.of(client);
     if (bound === undefined) return 0;
@@ -65,13 +65,13 @@ export class QuotaMeters {
     return waitMs;
   }
 
-  /** How long a client has to wait before it may have anything. */
+  /** Returns the client's remaining throttle time without recording any usage. */
   owedMs(client: QuotaClient, now: Millis): Millis {
     const bound = this.#bounds.of(client);
     return bound === undefined ? 0 : this.#of(bound, now).allowance.owedMs(now);
   }
 
-  /** Who had something lately. */
+  /** Returns the entries that recorded usage within the sample windows. */
   measured(now: Millis): Measured[] {
     return Array.from(this.#measured.values()).filter(({ rate }) => rate.total(now) > 0);
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseJaasFile, parseJaasLogin } from './jaas.ts';
 
-test('a login is read as Java reads it', () => {
+test('parses quotes, escapes and comments in a JAAS configuration as Java does', () => {
   const { module, options } = parseJaasLogin(`
     org.apache.kafka.common.security.plain.PlainLoginModule required
       username="admin" password="a \\"quoted\\"; one=1" // the nodes
@@ -15,7 +15,7 @@ test('a login is read as Java reads it', () => {
   });
 });
 
-test('what is no login is rejected without a word of what may be a password', () => {
+test('an invalid JAAS configuration is rejected without revealing option values', () => {
   for (const text of [
     '',
     'PlainLoginModule',
@@ -29,7 +29,7 @@ test('what is no login is rejected without a word of what may be a password', ()
   }
 });
 
-test('a file has logins in each of its entries', () => {
+test('parses the login modules of each entry in a JAAS file', () => {
   const entries = parseJaasFile(`
     /* for brokers */
     KafkaServer {
@@ -43,5 +43,5 @@ test('a file has logins in each of its entries', () => {
     ['external.KafkaServer', 'PlainLoginModule'],
     ['Client'],
   ]);
-  expect(() => parseJaasFile('KafkaServer { PlainLoginModule required; ')).toThrow('not made of entries');
+  expect(() => parseJaasFile('KafkaServer { PlainLoginModule required; ')).toThrow('expected entries of the form');
 });

@@ -1,12 +1,12 @@
 /**
- * Credentials as Java's programs are given them (JAAS), in a `sasl.jaas.config` or in a file of named entries:
+ * Parses JAAS configuration, either a `sasl.jaas.config` value or a file of named entries:
  *
  *   org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" user_b="c";
  *
  *   KafkaServer { ...module required name="value"; };
  */
 export interface JaasLogin {
-  /** The last part of the module's name: `PlainLoginModule`. */
+  /** The login module's class name without its package, for example `PlainLoginModule`. */
   readonly module: string;
   readonly options: ReadonlyMap<string, string>;
 }
@@ -16,15 +16,15 @@ interface Token {
   readonly isQuoted: boolean;
 }
 
-/** Comments, quoted texts, signs, words. */
+/** Matches a comment, a quoted string, a punctuation character or a word. */
 const tokenPattern = /\/\/[^\n]*|\/\*.*?\*\/|#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|[=;{}]|[^\s=;{}"']+/gs;
 
-/** Throws, without telling a value, when it is no login. */
+/** Parses a `sasl.jaas.config` value. Throws on a syntax error; the message never includes option values. */
 export function parseJaasLogin(text: string): JaasLogin {
   return readLogin(tokensOf(text).values());
 }
 
-/** The logins of each entry in a file. Throws as above. */
+/** Parses a JAAS file into login modules by entry name. Throws on a syntax error, without revealing option values. */
 export function parseJaasFile(text: string): ReadonlyMap<string, readonly JaasLogin[]> {
   const entries = new Map<string, JaasLogin[]>();
   const tokens = tokensOf(text);
@@ -32,7 +32,7 @@ export function parseJaasFile(text: string): ReadonlyMap<string, readonly JaasLo
     const [name, brace] = tokens.splice(0, 2);
     const end = tokens.findIndex(({ text, isQuoted }) => text === '}' && !isQuoted);
     if (name === undefined || brace?.text !== '{' || end < 0)
-      throw new Error('it is not made of entries: name { ... };');
+      throw new Error('expected entries of the form: name { ... };');
     const inside = tokens.splice(0, end + 1).slice(0, -1);
     if (tokens[0]?.text === ';') tokens.shift();
     const logins: JaasLogin[] = [];
@@ -59,16 +59,17 @@ const flags = ['required', 'requisite', 'sufficient', 'optional'];
 function readLogin(tokens: Iterator<Token, undefined>): JaasLogin {
   const module = tokens.next().value?.text ?? '';
   const flag = tokens.next().value?.text.toLowerCase() ?? '';
-  if (!flags.includes(flag)) throw new Error('it does not begin with a login module and "required"');
+  if (!flags.includes(flag))
+    throw new Error('expected a login module name followed by a control flag such as "required"');
   const options = new Map<string, string>();
   for (;;) {
     const name = tokens.next().value;
-    if (name === undefined) throw new Error('it does not end in a semicolon');
+    if (name === undefined) throw new Error('the login module entry must end with a semicolon');
     if (name.text === ';' && !name.isQuoted) return { module: module.slice(module.lastIndexOf('.') + 1), options };
     const sign = tokens.next().value;
     const value = tokens.next().value;
     if (sign?.text !== '=' || value === undefined || (!value.isQuoted && /^[=;{}]$/.test(value.text))) {
-      throw new Error(`there is no value for ${options.size === 0 ? 'its first option' : 'one of its options'}`);
+      throw new Error(`expected name=value for ${options.size === 0 ? 'the first option' : 'one of the options'}`);
     }
     options.set(name.text, value.text);
   }

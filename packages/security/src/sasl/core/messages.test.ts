@@ -8,21 +8,21 @@ const users = {
 };
 const check = (text: string) => checkPlain(users, Buffer.from(text));
 
-test('PLAIN takes a user with the right password and nothing else', () => {
+test('PLAIN authenticates only a known user with the correct password', () => {
   expect(checkPlain(users, plainMessage('alice', 'secret'))).toMatchObject({ principal: 'User:alice' });
   expect(check('alice\0alice\0secret')).toMatchObject({ principal: 'User:alice' });
-  expect(check('\0alice\0Secret')).toMatchObject({ kind: 'failed', detail: 'the password is wrong' });
-  expect(check('\0bob\0secret')).toMatchObject({ kind: 'failed', detail: 'there is no such user for PLAIN' });
+  expect(check('\0alice\0Secret')).toMatchObject({ kind: 'failed', detail: 'invalid password' });
+  expect(check('\0bob\0secret')).toMatchObject({ kind: 'failed', detail: 'unknown user for PLAIN' });
   for (const text of ['', 'alice', '\0alice', '\0alice\0', '\0\0secret', '\0empty\0', '\0alice\0secret\0']) {
     expect(check(text)).toMatchObject({ kind: 'failed' });
   }
 });
 
-test('an authorization id that differs from the user is rejected (CVE-2017-12610)', () => {
+test('an authorization ID that differs from the user name is rejected (CVE-2017-12610)', () => {
   expect(check('admin\0alice\0secret')).toMatchObject({ kind: 'failed', user: 'alice' });
 });
 
-test('OAUTHBEARER messages are read with their extensions, and rejected when they are not whole', () => {
+test('OAUTHBEARER accepts messages with extensions and rejects malformed ones', () => {
   const read = (text: string) => readBearerMessage(Buffer.from(text));
   expect(readBearerMessage(bearerMessage('a.b.c'))).toEqual({ token: 'a.b.c', authorizationId: '' });
   expect(readBearerMessage(bearerMessage('a.b.c', { traceId: '1' }))?.token).toBe('a.b.c');

@@ -1,10 +1,11 @@
 /**
- * OAUTHBEARER (RFC 7628): a token that somebody else has signed. Between 0x01 stand the token and extensions.
+ * OAUTHBEARER messages (RFC 7628). The client sends a token signed by an identity provider, followed by optional
+ * extensions. The fields are separated by 0x01 (^A):
  *
  *   n,[a=user],^Aauth=Bearer token^A[name=value^A]^A
  *
- * A token that is rejected is answered with a JSON text. The client says that it has read it, with one 0x01, and the
- * login fails.
+ * The server responds to an invalid token with a JSON error. The client acknowledges it with a single 0x01, and
+ * authentication then fails.
  */
 export interface BearerMessage {
   readonly token: string;
@@ -16,18 +17,18 @@ export function bearerMessage(token: string, extensions: Readonly<Record<string,
   return Buffer.from(`n,,\x01auth=Bearer ${token}\x01${more.join('')}\x01`);
 }
 
-/** Undefined when it is no such message. */
+/** Parses the client's initial message. Returns undefined if it is malformed. */
 export function readBearerMessage(bytes: Buffer): BearerMessage | undefined {
   const [header = '', ...parts] = bytes.toString().split('\x01');
   const [, authorizationId = ''] = /^n,(?:a=([^,]*))?,$/.exec(header) ?? [];
-  // Every part ends in 0x01, and one more ends the message.
+  // Each field ends with 0x01, and an additional 0x01 ends the message.
   const isWhole = header.startsWith('n,') && header.endsWith(',') && parts.pop() === '' && parts.pop() === '';
   const tokens = parts.filter((part) => /^auth=/i.test(part));
   const [, token] = /^auth=bearer +([-\w.~+/]+=*)$/i.exec(tokens[0] ?? '') ?? [];
   return !isWhole || tokens.length !== 1 || token === undefined ? undefined : { token, authorizationId };
 }
 
-/** What the client is told of a token that was rejected; it may say no more than that. */
+/** The server's response to an invalid token. It deliberately omits the reason. */
 export const bearerRejection = '{"status":"invalid_token"}';
-/** The client has read the rejection. */
+/** The client's acknowledgment of an error response. */
 export const bearerRegret = Buffer.from([1]);

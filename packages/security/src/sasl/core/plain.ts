@@ -1,13 +1,13 @@
 /**
- * PLAIN (RFC 4616): the name and the password as they are, so only for connections that are encrypted.
+ * SASL/PLAIN (RFC 4616). The password is sent in cleartext, so use this mechanism only over TLS.
  *
- *   [authorization id] NUL user NUL password
+ *   [authorization ID] NUL user NUL password
  */
 import { authenticated, failed, type ServerStep } from '@tidelog/net';
 
 export interface PlainUsers {
   passwordOf(user: string): string | undefined;
-  /** Takes as long for two texts that differ early as for two that are the same. */
+  /** Compares two strings in constant time. */
   isSame(one: string, other: string): boolean;
 }
 
@@ -17,13 +17,14 @@ export function plainMessage(user: string, password: string): Buffer {
 
 export function checkPlain(users: PlainUsers, message: Buffer): ServerStep {
   const [authorizationId, user, password, ...more] = message.toString().split('\0');
-  if (!user || !password || more.length > 0) return failed('the PLAIN message is not a user name and a password');
+  if (!user || !password || more.length > 0)
+    return failed('malformed PLAIN message: expected a user name and a password');
   if (authorizationId !== '' && authorizationId !== user) {
-    return failed('the client logs in as one user and wants to act as another (authorization id)', user);
+    return failed('the authorization ID differs from the user name', user);
   }
   const known = users.passwordOf(user);
-  // An unknown user costs the same comparison as a known one.
+  // Compare for unknown users too, so that timing does not reveal which users exist.
   const isRight = users.isSame(password, known ?? '');
-  if (known === undefined) return failed('there is no such user for PLAIN', user);
-  return isRight && known !== '' ? authenticated(user) : failed('the password is wrong', user);
+  if (known === undefined) return failed('unknown user for PLAIN', user);
+  return isRight && known !== '' ? authenticated(user) : failed('invalid password', user);
 }

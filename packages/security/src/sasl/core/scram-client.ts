@@ -1,4 +1,7 @@
-/** The client's side of SCRAM, as functions: the password is salted between them, off the loop, as that takes long. */
+/**
+ * The client side of SCRAM. The steps are separate functions so that the caller can run the slow password salting
+ * between them, off the event loop.
+ */
 import { attributesOf, escapedName, scramIterations, xor, type ScramHash } from './scram-messages.ts';
 
 export interface ClientFirst {
@@ -7,7 +10,7 @@ export interface ClientFirst {
   readonly nonce: string;
 }
 
-/** What the password has to be salted with. */
+/** The parsed server-first message, which has the parameters for salting the password. */
 export interface ServerFirst {
   readonly message: string;
   readonly nonce: string;
@@ -17,29 +20,29 @@ export interface ServerFirst {
 
 export interface ClientFinal {
   readonly message: string;
-  /** What the server has to prove that it knows the user too. */
+  /** The signature that the server must return to prove that it holds the user's credential. */
   readonly serverSignature: Buffer;
 }
 
-/** `extensions`: `,name=value` each, as in `,tokenauth=true`. */
+/** Builds the client-first message. Each of the `extensions` has the form `,name=value`, as in `,tokenauth=true`. */
 export function clientFirst(user: string, nonce: string, extensions = ''): ClientFirst {
   const bare = `n=${escapedName(user)},r=${nonce}${extensions}`;
   return { message: `n,,${bare}`, bare, nonce };
 }
 
-/** Throws when no honest server would say that. */
+/** Parses the server-first message. Throws if it is malformed or has an invalid nonce or iteration count. */
 export function readServerFirst(first: ClientFirst, message: string): ServerFirst {
   const attributes = attributesOf(message);
   const nonce = attributes?.get('r') ?? '';
   const salt = Buffer.from(attributes?.get('s') ?? '', 'base64');
   const iterations = Number(attributes?.get('i'));
-  if (salt.length === 0 || !Number.isInteger(iterations)) throw new Error('the first answer is no SCRAM message');
+  if (salt.length === 0 || !Number.isInteger(iterations)) throw new Error('malformed SCRAM server-first message');
   if (!nonce.startsWith(first.nonce) || nonce === first.nonce) {
-    throw new Error('the server has not added to the nonce of this login');
+    throw new Error('the SCRAM server nonce does not extend the client nonce');
   }
   const { min, max } = scramIterations;
   if (iterations < min || iterations > max) {
-    throw new Error(`the server asks for ${iterations} iterations, which is not between ${min} and ${max}`);
+    throw new Error(`the server requested ${iterations} iterations for SCRAM; expected between ${min} and ${max}`);
   }
   return { message, nonce, salt, iterations };
 }
@@ -49,7 +52,7 @@ export function clientFinal(
   saltedPassword: Buffer,
   { first, answer }: { readonly first: ClientFirst; readonly answer: ServerFirst },
 ): ClientFinal {
-  // What stands before the user in the first message (`n,,`), in base64.
+  // `biws` is the base64 encoding of the GS2 header (`n,,`) in the client-first message.
   const withoutProof = `c=biws,r=${answer.nonce}`;
   const signed = `${first.bare},${answer.message},${withoutProof}`;
   const clientKey = hash.hmac(saltedPassword, 'Client Key');
@@ -60,9 +63,11 @@ export function clientFinal(
   };
 }
 
-/** Throws when the server does not know the password either: it is not the one that it seems to be. */
+/** Verifies the server-final message. Throws if the server fails to prove that it holds the user's credential. */
 export function checkServerFinal(hash: ScramHash, final: ClientFinal, message: string): void {
   const signature = Buffer.from(attributesOf(message)?.get('v') ?? '', 'base64');
   if (signature.length === hash.byteLength && hash.isSame(signature, final.serverSignature)) return;
-  throw new Error('the server could not prove that it knows the user: it is not the one that it seems to be');
+  throw new Error(
+    'invalid SCRAM server signature: the server could not prove that it holds the credential of this user',
+  );
 }

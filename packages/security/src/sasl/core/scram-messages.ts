@@ -1,5 +1,6 @@
 /**
- * What both sides of SCRAM (RFC 5802, RFC 7677) need: its messages and its arithmetic. Channel binding is not offered.
+ * Message parsing and key derivation shared by the SCRAM client and server (RFC 5802, RFC 7677). Channel binding is not
+ * supported.
  *
  *   client-first   n,,n=user,r=nonce
  *   server-first   r=nonce+more,s=salt,i=iterations
@@ -7,27 +8,29 @@
  *   server-final   v=signature
  */
 
-/** The functions of one hash. They are given, as what decides here must not reach for them itself. */
+/**
+ * The cryptographic functions of one SCRAM mechanism. They are injected because core modules cannot import Node APIs.
+ */
 export interface ScramHash {
   readonly mechanism: ScramMechanism;
-  /** Of a hash, a key and a signature. */
+  /** The length in bytes of a digest, a key and a signature. */
   readonly byteLength: number;
   digest(data: Buffer): Buffer;
   hmac(key: Buffer, data: Buffer | string): Buffer;
-  /** In a time that does not tell where they differ. */
+  /** Compares two buffers in constant time. */
   isSame(one: Buffer, other: Buffer): boolean;
 }
 
 export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
-/** Kafka's numbers, on the wire and in the metadata. */
+/** Kafka's numeric IDs of the SCRAM mechanisms, used in requests and metadata records. */
 export const scramNumbers: Readonly<Record<ScramMechanism, number>> = { 'SCRAM-SHA-256': 1, 'SCRAM-SHA-512': 2 };
 export const scramMechanisms: Readonly<Partial<Record<number, ScramMechanism>>> = {
   1: 'SCRAM-SHA-256',
   2: 'SCRAM-SHA-512',
 };
 
-/** What a server keeps of a password: enough to check it, not enough to log in elsewhere. */
+/** The values that a server stores for a password. They can verify the password but cannot be used in its place. */
 export interface ScramCredential {
   readonly salt: Buffer;
   readonly storedKey: Buffer;
@@ -35,9 +38,11 @@ export interface ScramCredential {
   readonly iterations: number;
 }
 
-/** What the server may ask for: less is too easy to guess, more is an attack on its clients. */
+/**
+ * The iteration counts that a client accepts. Fewer make guessing too cheap, and more could exhaust the client's CPU.
+ */
 export const scramIterations = { min: 4096, max: 1_000_000 };
-/** What Kafka's tools may store. */
+/** The iteration counts that Kafka allows for a stored credential. */
 export const storedIterations = { min: 4096, max: 16_384 };
 
 export function credentialOf(
@@ -49,7 +54,7 @@ export function credentialOf(
   return { salt, iterations, storedKey, serverKey: hash.hmac(saltedPassword, 'Server Key') };
 }
 
-/** `a=1,b=2` by their letters; undefined when it is something else. */
+/** Parses `a=1,b=2` into a map keyed by attribute letter. Returns undefined for malformed or duplicate attributes. */
 export function attributesOf(message: string): ReadonlyMap<string, string> | undefined {
   const attributes = new Map<string, string>();
   for (const part of message.split(',')) {
@@ -63,7 +68,7 @@ export function escapedName(name: string): string {
   return name.replaceAll('=', '=3D').replaceAll(',', '=2C');
 }
 
-/** Undefined when it has an escape that there is not. */
+/** Unescapes a SCRAM user name. Returns undefined if it contains an invalid escape sequence. */
 export function plainName(escaped: string): string | undefined {
   if (/=(?!2C|3D)/.test(escaped)) return undefined;
   return escaped.replaceAll('=2C', ',').replaceAll('=3D', '=');

@@ -1,6 +1,6 @@
 /**
- * The server's side of SCRAM, one login. Who is not known goes the whole way with a credential that fits no password,
- * so that neither the answers nor their time tell which users there are.
+ * The server side of one SCRAM exchange. An unknown user goes through the whole exchange with a fake credential that
+ * matches no password, so that neither the responses nor their timing reveal which users exist.
  *
  *   client-first ─▶ server-first ─▶ client-final ─▶ server-final, or failed
  */
@@ -16,7 +16,7 @@ import {
 
 export interface ScramUsers {
   credentialOf(user: string): ScramCredential | undefined;
-  /** Known to this server alone: what unknown users seem to have is made from it, the same one each time. */
+  /** A server-side secret from which the fake credential of an unknown user is derived deterministically. */
   readonly secret: Buffer;
 }
 
@@ -25,19 +25,22 @@ interface Started {
   readonly credential: ScramCredential;
   readonly isKnown: boolean;
   readonly channelBinding: string;
-  /** What the client has to send back. Up to 2.6.0 librdkafka puts its own part before that once more. */
+  /** The nonces accepted in the client-final message. librdkafka up to 2.6.0 prepends its own nonce a second time. */
   readonly nonces: readonly string[];
-  /** The two first messages, which the proof is about. */
+  /** The client-first and server-first messages, which the client proof covers. */
   readonly transcript: string;
 }
 
-/** `n`: the client knows no channel binding; `y`: it does, and takes this server for one that does not. */
+/** Matches client-first. Flag `n`: the client lacks channel binding. Flag `y`: it assumes that the server does. */
 const clientFirst = /^([ny],(?:a=([^,]*))?,)(n=([^,]+),r=([\x21-\x2b\x2d-\x7e]+)(?:,.*)?)$/;
 const byToken = /,tokenauth=true(,|$)/i;
-/** It is kept until the last message comes, for everybody who begins a login and has no password. */
+/** Limits the memory that an unauthenticated client can occupy, since its first message is kept until its last one. */
 const messageMaxBytes = 4096;
 
-/** The delegation token by which the client logs in, if it is one: its id stands where the user would (KIP-48). */
+/**
+ * Returns the delegation token ID in a client-first message, or undefined if the client uses a password. The token ID
+ * takes the place of the user name (KIP-48).
+ */
 export function tokenIdOf(first: Buffer): string | undefined {
   if (first.length > messageMaxBytes) return undefined;
   const [, , , bare = '', escaped = ''] = clientFirst.exec(first.toString()) ?? [];
@@ -47,7 +50,7 @@ export function tokenIdOf(first: Buffer): string | undefined {
 export class ScramServer {
   readonly #hash: ScramHash;
   readonly #users: ScramUsers;
-  /** This side's part of the nonce. */
+  /** The server's part of the nonce. */
   readonly #nonce: string;
   #started: Started | undefined;
 
@@ -58,18 +61,18 @@ export class ScramServer {
   }
 
   respond(message: Buffer): ServerStep {
-    if (message.length > messageMaxBytes) return failed('the SCRAM message is longer than any name and nonce');
+    if (message.length > messageMaxBytes) return failed(`the SCRAM message exceeds ${messageMaxBytes} bytes`);
     const text = message.toString();
     return this.#started === undefined ? this.#begin(text) : this.#finish(text, this.#started);
   }
 
   #begin(message: string): ServerStep {
     const [, header = '', authorizationId = '', bare = '', escaped = '', nonce = ''] = clientFirst.exec(message) ?? [];
-    if (message.startsWith('p=')) return failed('the client asks for channel binding, which is not offered');
+    if (message.startsWith('p=')) return failed('the client requested channel binding, which is not supported');
     const user = plainName(escaped);
-    if (!user) return failed('the first SCRAM message is malformed');
+    if (!user) return failed('malformed SCRAM client-first message');
     if (authorizationId !== '' && plainName(authorizationId) !== user) {
-      return failed('the client logs in as one user and wants to act as another (authorization id)', user);
+      return failed('the authorization ID differs from the user name', user);
     }
     const known = this.#users.credentialOf(user);
     const credential = known ?? this.#credentialOfNobody(user);
@@ -92,19 +95,20 @@ export class ScramServer {
     const attributes = attributesOf(message);
     const proof = Buffer.from(attributes?.get('p') ?? '', 'base64');
     if (proofAt < 0 || proof.length !== this.#hash.byteLength)
-      return failed('the last SCRAM message is malformed', user);
-    if (attributes?.get('c') !== channelBinding) return failed('the channel binding has changed on the way', user);
+      return failed('malformed SCRAM client-final message', user);
+    if (attributes?.get('c') !== channelBinding)
+      return failed('the channel binding differs from the client-first message', user);
     if (!nonces.includes(attributes.get('r') ?? '')) {
-      return failed('the nonce is not the one of this login: a replay?', user);
+      return failed('the SCRAM nonce does not match this exchange (possible replay)', user);
     }
     const signed = `${transcript},${message.slice(0, proofAt)}`;
     const clientKey = xor(proof, this.#hash.hmac(credential.storedKey, signed));
     const isRight = this.#hash.isSame(this.#hash.digest(clientKey), credential.storedKey);
-    if (!isKnown) return failed(`there is no such user for ${this.#hash.mechanism}`, user);
-    if (!isRight) return failed('the password is wrong', user);
-    // The client chooses how long ago its first message was.
+    if (!isKnown) return failed(`unknown user for ${this.#hash.mechanism}`, user);
+    if (!isRight) return failed('invalid password', user);
+    // The client can delay its final message, so check that the credential is still current.
     if (this.#users.credentialOf(user)?.storedKey.equals(credential.storedKey) !== true) {
-      return failed('the user was deleted or got another password during the login', user);
+      return failed('the user was deleted or the password changed during authentication', user);
     }
     const signature = this.#hash.hmac(credential.serverKey, signed).toString('base64');
     return authenticated(user, { bytes: Buffer.from(`v=${signature}`) });

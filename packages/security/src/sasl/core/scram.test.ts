@@ -19,14 +19,16 @@ function server(): ScramServer {
 
 const textOf = (step: ServerStep): string => (step.kind === 'failed' ? step.detail : step.bytes.toString());
 
-/** The last message of a client that knows the password, changed on the way. */
+/**
+ * Runs an exchange with the correct password and returns the result. `change` tampers with the client-final message.
+ */
 function lastMessage(one: ScramServer, change = (message: string) => message, user = 'user'): ServerStep {
   const first = clientFirst(user, clientNonce);
   const answer = readServerFirst(first, textOf(one.respond(Buffer.from(first.message))));
   return one.respond(Buffer.from(change(clientFinal(hash, key, { first, answer }).message)));
 }
 
-test('both sides say what the example of RFC 7677 has', () => {
+test('client and server produce the messages of the example in RFC 7677', () => {
   const one = server();
   const first = clientFirst('user', clientNonce);
   expect(first.message).toBe(`n,,n=user,r=${clientNonce}`);
@@ -38,17 +40,17 @@ test('both sides say what the example of RFC 7677 has', () => {
   expect(step).toMatchObject({ kind: 'authenticated', principal: 'User:user' });
   expect(textOf(step)).toBe('v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=');
   expect(() => checkServerFinal(hash, final, textOf(step))).not.toThrow();
-  expect(() => checkServerFinal(hash, final, `v=${'A'.repeat(43)}=`)).toThrow('not the one that it seems to be');
+  expect(() => checkServerFinal(hash, final, `v=${'A'.repeat(43)}=`)).toThrow('invalid SCRAM server signature');
 });
 
-test('a nonce that was changed or comes from another login is rejected (CVE-2024-56128)', () => {
+test('a modified or replayed nonce is rejected (CVE-2024-56128)', () => {
   const replay = (message: string): string => message.replace(serverNonce, serverNonce.toLowerCase());
-  expect(textOf(lastMessage(server(), replay))).toContain('the nonce is not the one of this login');
+  expect(textOf(lastMessage(server(), replay))).toContain('nonce does not match this exchange');
   const short = (message: string): string => message.replace(serverNonce, '');
-  expect(textOf(lastMessage(server(), short))).toContain('the nonce is not the one of this login');
+  expect(textOf(lastMessage(server(), short))).toContain('nonce does not match this exchange');
 });
 
-test('librdkafka before 2.6.1 logs in, although it sends its part of the nonce twice', () => {
+test('accepts the duplicated client nonce that librdkafka sends before 2.6.1', () => {
   const one = server();
   const first = clientFirst('user', clientNonce);
   const answer = readServerFirst(first, textOf(one.respond(Buffer.from(first.message))));
@@ -57,43 +59,43 @@ test('librdkafka before 2.6.1 logs in, although it sends its part of the nonce t
   expect(step).toMatchObject({ kind: 'authenticated' });
 });
 
-test('a proof, a channel binding or an authorization id that is not right is rejected', () => {
+test('an invalid proof, channel binding or authorization ID is rejected', () => {
   const proof = (message: string): string => message.replace('p=dH', 'p=dI');
-  expect(textOf(lastMessage(server(), proof))).toBe('the password is wrong');
+  expect(textOf(lastMessage(server(), proof))).toBe('invalid password');
   const binding = (message: string): string => message.replace('c=biws', 'c=eSws');
-  expect(textOf(lastMessage(server(), binding))).toContain('the channel binding has changed');
+  expect(textOf(lastMessage(server(), binding))).toContain('the channel binding differs');
   const say = (message: string): string => textOf(server().respond(Buffer.from(message)));
-  expect(say('n,a=admin,n=user,r=abc')).toContain('wants to act as another');
-  expect(say('p=tls-unique,,n=user,r=abc')).toContain('channel binding, which is not offered');
+  expect(say('n,a=admin,n=user,r=abc')).toContain('the authorization ID differs');
+  expect(say('p=tls-unique,,n=user,r=abc')).toContain('channel binding, which is not supported');
   for (const message of ['', 'n,,n=user', 'n,,n=a=2Xb,r=abc']) {
-    expect(say(message)).toBe('the first SCRAM message is malformed');
+    expect(say(message)).toBe('malformed SCRAM client-first message');
   }
 });
 
-test('who has no password can make the server remember no more than a few kilobytes', () => {
+test('the server rejects an oversized client-first message', () => {
   const step = server().respond(Buffer.from(`n,,n=${'a'.repeat(500_000)},r=abc`));
-  expect(textOf(step)).toContain('longer than any name and nonce');
+  expect(textOf(step)).toContain('exceeds 4096 bytes');
 });
 
-test('an unknown user is asked the same things as a known one, with the same salt each time', () => {
+test('an unknown user receives a realistic challenge with the same salt every time', () => {
   const ask = (): string => textOf(server().respond(Buffer.from(clientFirst('nobody', clientNonce).message)));
   expect(ask()).toMatch(/^r=.+,s=[\w+/]{22}==,i=4096$/);
   expect(ask()).toBe(ask());
   expect(lastMessage(server(), undefined, 'nobody')).toMatchObject({ kind: 'failed', user: 'nobody' });
 });
 
-test('a client rejects servers that want ten million iterations, next to none, or somebody else to be asked', () => {
+test('the client rejects an out-of-range iteration count or an invalid server nonce', () => {
   const first = clientFirst('user', clientNonce);
   const read = (nonce: string, iterations: string) => () =>
     readServerFirst(first, `r=${nonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=${iterations}`);
   expect(read(`${clientNonce}x`, '10000000')).toThrow('10000000 iterations');
   expect(read(`${clientNonce}x`, '1')).toThrow('1 iterations');
-  expect(read(`${clientNonce}x`, 'many')).toThrow('no SCRAM message');
-  expect(read(clientNonce, '4096')).toThrow('has not added to the nonce');
-  expect(read('another', '4096')).toThrow('has not added to the nonce');
+  expect(read(`${clientNonce}x`, 'many')).toThrow('malformed SCRAM server-first message');
+  expect(read(clientNonce, '4096')).toThrow('does not extend the client nonce');
+  expect(read('another', '4096')).toThrow('does not extend the client nonce');
 });
 
-test('names with commas and equals signs arrive as they are', () => {
+test('user names with commas and equals signs survive escaping', () => {
   const name = 'a=b,c';
   users.set(name, credential);
   expect(lastMessage(server(), undefined, name)).toMatchObject({ principal: `User:${name}` });

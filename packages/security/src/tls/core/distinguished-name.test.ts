@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { subjectName } from './distinguished-name.ts';
 
-/** Made by openssl, with everything in its subject that is written in a way of its own. */
+/** A certificate generated with openssl whose subject contains every character and attribute that needs escaping. */
 const certificate = `
 MIIDATCCAqmgAwIBAgIUDhxU22KG526gv5iwwEEGq0WIJzAwCgYIKoZIzj0EAwIwgdUxCzAJBgNVBAYTAkRFMRcwFQYKCZImiZPyLGQBGRYHZX
 hhbXBsZTEPMA0GA1UECQwGTWFpbiAxMRQwEgYJKoZIhvcNAQkBFgVhQGIuYzELMAkGA1UEBRMCNzcxHjAcBgNVBAoMFUEsQj1DK0QgIkUiIDxm
@@ -15,8 +15,8 @@ RbYiFtk5GBioiC5xMA8GA1UdEwEB/wQFMAMBAf8wCgYIKoZIzj0EAwIDRgAwQwIfLrTWo0+EFAtsPj/r
 uweHqYIP9Bl1RxeN1WQO6YkT49s5qydQsk8aw+fmw=
 `;
 
-test("a certificate's subject is written as Java writes it", () => {
-  // What X500Principal.getName() of OpenJDK 17 says, which is what Kafka uses.
+test('formats a certificate subject as Java does', () => {
+  // The output of X500Principal.getName() in OpenJDK 17, which Kafka uses for the principal name.
   const expected =
     String.raw`2.5.4.12=#0c024472,CN=Jörg+UID=u1,OU=\#hash,OU=\ lead and trail\ \ ,O=A\,B\=C\+D \"E\" \<f\>\; \#g\\h,` +
     '2.5.4.5=#13023737,1.2.840.113549.1.9.1=#16056140622e63,STREET=Main 1,DC=example,C=DE';

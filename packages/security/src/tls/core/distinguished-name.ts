@@ -1,9 +1,10 @@
 /**
- * The subject of a certificate as Java prints it (RFC 2253, section 2), since ACLs and `super.users` that were written
- * for Kafka have it that way: the last part first, and types that have no letters there with their value in hex.
+ * Formats a certificate's subject as Java does (RFC 2253, section 2), so that ACLs and `super.users` written for Kafka
+ * keep matching. The components are in reverse order, and an attribute without a keyword is written as its OID and a
+ * hex value.
  */
 
-/** What a type is called; all others are numbers. */
+/** Attribute keywords by OID. Other attributes are written as their OID. */
 const keywords: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',
@@ -16,28 +17,28 @@ const keywords: Readonly<Record<string, string>> = {
   '0.9.2342.19200300.100.1.25': 'DC',
 };
 
-/** An element of DER: its tag, and what lies within. */
+/** A DER element: its tag and its content. */
 interface Element {
   readonly tag: number;
   readonly content: Buffer;
-  /** With tag and length. */
+  /** The complete encoding, including the tag and the length. */
   readonly whole: Buffer;
 }
 
 const versionTag = 0xa0;
 
-/** `der`: the certificate, which has been parsed and verified before. */
+/** Returns the distinguished name of the subject. `der` must be a certificate that was already parsed and verified. */
 export function subjectName(der: Buffer): string {
   const [certificate] = elements(der);
   const [signed] = certificate === undefined ? [] : elements(certificate.content);
   const fields = signed === undefined ? [] : elements(signed.content);
-  // Version (may be left out), serial number, signature's algorithm, issuer, validity, subject.
+  // The fields are: version (optional), serial number, signature algorithm, issuer, validity, subject.
   const subject = fields[fields[0]?.tag === versionTag ? 5 : 4];
   const parts = subject === undefined ? [] : elements(subject.content);
   return parts.toReversed().map(partName).join(',');
 }
 
-/** Mostly one attribute; several are joined. */
+/** Formats a relative distinguished name. It usually has one attribute; multiple attributes are joined with `+`. */
 function partName({ content }: Element): string {
   return elements(content)
     .map((attribute) => {

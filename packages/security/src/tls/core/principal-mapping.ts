@@ -1,16 +1,16 @@
 /**
- * ssl.principal.mapping.rules: how the name in a certificate becomes the name of a user (KIP-371). The first rule that
- * matches the whole name counts.
+ * Implements `ssl.principal.mapping.rules` (KIP-371), which maps a certificate's distinguished name to a user name. The
+ * first rule that matches the whole name applies.
  *
  *   RULE:^CN=(.*?),OU=Billing.*$/$1/L, DEFAULT      CN=Alice,OU=Billing,O=Acme  ─▶  alice
  */
 import { ConfigError } from '@tidelog/config';
 
 const key = 'ssl.principal.mapping.rules';
-/** DEFAULT, or the three parts of a rule, each ending with a slash that has no backslash before it. */
+/** Matches `DEFAULT` or `RULE:pattern/replacement/[LU]`, where only an unescaped slash ends a part. */
 const rule = /^\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:[,\n]|$)/;
 
-/** Undefined for a name that no rule matches: it has no user. Throws a ConfigError. */
+/** Maps a distinguished name to a user name, or to undefined if no rule matches. */
 export type PrincipalMapping = (distinguishedName: string) => string | undefined;
 
 export function principalMapping(rules: string): PrincipalMapping {
@@ -18,7 +18,10 @@ export function principalMapping(rules: string): PrincipalMapping {
   for (let rest = rules; rest.trim() !== '';) {
     const match = rule.exec(rest);
     if (match === null) {
-      throw new ConfigError(key, `${key}: "${rest.trim()}" begins with neither DEFAULT nor RULE:pattern/replacement/`);
+      throw new ConfigError(
+        key,
+        `${key}: invalid rule "${rest.trim()}": expected DEFAULT or RULE:pattern/replacement/`,
+      );
     }
     const [whole, byDefault, pattern = '', replacement = '', letters = ''] = match;
     mappings.push(byDefault === undefined ? mappingOf(pattern, replacement, letters) : (name) => name);
@@ -34,9 +37,10 @@ export function principalMapping(rules: string): PrincipalMapping {
 }
 
 function mappingOf(pattern: string, replacement: string, letters: string): PrincipalMapping {
-  // JavaScript would take these for the letters themselves.
+  // These escapes are special in Java, but JavaScript would silently match them as plain letters.
   const foreign = pattern.match(/\\./g)?.find((escape) => /[AEGHNPQRVXZaehpz]/.test(escape));
-  if (foreign !== undefined) throw new ConfigError(key, `${key}: "${pattern}" has ${foreign}, which only Java knows`);
+  if (foreign !== undefined)
+    throw new ConfigError(key, `${key}: pattern "${pattern}" uses the Java-only escape ${foreign}`);
   const whole = expressionOf(`^(?:${pattern})$`, pattern);
   const all = expressionOf(pattern, pattern, 'g');
   return (name) => {
@@ -56,6 +60,6 @@ function expressionOf(source: string, pattern: string, flags = ''): RegExp {
   try {
     return new RegExp(source, flags);
   } catch {
-    throw new ConfigError(key, `${key}: "${pattern}" is not a regular expression`);
+    throw new ConfigError(key, `${key}: "${pattern}" is not a valid regular expression`);
   }
 }
