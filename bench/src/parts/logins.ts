@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createNodeWorld } from '@tidelog/core';
 import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
 import { Metadata } from '@tidelog/protocol';
-import { scramLogin } from '@tidelog/security/sasl';
+import { scramClient } from '@tidelog/security/sasl';
 import type { LoginOrder, LoginResult } from '../programs/logins.ts';
 import { prepareBroker, tidelog } from '../support/broker-process.ts';
 import { atMost, figureOf } from '../support/figure.ts';
@@ -29,7 +29,7 @@ export const logins: Part = {
     await using broker = await prepareBroker(tidelog, settings);
     using clients = new Forked('logins.ts');
     broker.spawn();
-    const sasl = scramLogin('SCRAM-SHA-256', credentials, createNodeWorld().random);
+    const sasl = scramClient('SCRAM-SHA-256', credentials, createNodeWorld().random);
     const connection = connectTo(broker.port, { sasl });
     await firstAcknowledgedRecord(connection, 'warm');
     const order: LoginOrder = { ...credentials, port: broker.port, perSecond, seconds };

@@ -5,7 +5,7 @@
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
 import { ApiVersions } from '@tidelog/protocol';
-import { scramLogin } from '@tidelog/security/sasl';
+import { scramClient } from '@tidelog/security/sasl';
 
 export interface LoginOrder {
   readonly port: number;
@@ -28,7 +28,7 @@ const mostUnderWay = 500;
 process.on('message', (order: LoginOrder) => void run(order).then((result) => process.send?.(result)));
 
 async function run({ port, username, password, perSecond, seconds }: LoginOrder): Promise<LoginResult> {
-  const sasl = scramLogin('SCRAM-SHA-256', { username, password }, world.random);
+  const sasl = scramClient('SCRAM-SHA-256', { username, password }, world.random);
   let count = 0;
   let failed = 0;
   const login = async (): Promise<void> => {

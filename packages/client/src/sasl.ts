@@ -1,7 +1,7 @@
 /** How an application logs in at its brokers: `sasl: { mechanism: 'SCRAM-SHA-512', username, password }`. */
 import type { Random } from '@tidelog/core';
 import type { ClientMechanism, ServerAddress } from '@tidelog/net';
-import { bearerLogin, plainLogin, scramLogin, type ScramMechanism } from '@tidelog/security/sasl';
+import { bearerClient, plainClient, scramClient, type ScramMechanism } from '@tidelog/security/sasl';
 import { KafkaError } from './kafka-error.ts';
 
 export interface SaslPasswordOptions {
@@ -39,13 +39,13 @@ export type SaslOptions = SaslPasswordOptions | SaslOAuthOptions | CustomSaslMec
 /** Throws INVALID_ARGUMENT when something is missing. */
 export function mechanismOf(sasl: SaslOptions, random: Random): ClientMechanism {
   if ('authenticate' in sasl) return { name: sasl.mechanism, login: sasl.authenticate };
-  if ('token' in sasl) return bearerLogin(async (broker) => tokenOf(await sasl.token(broker)));
+  if ('token' in sasl) return bearerClient(async (broker) => tokenOf(await sasl.token(broker)));
   const { mechanism, username, password } = sasl;
   if (typeof username !== 'string' || username === '' || typeof password !== 'string') {
     throw new KafkaError('INVALID_ARGUMENT', `sasl: ${mechanism} needs a username and a password`);
   }
-  if (mechanism === 'PLAIN') return plainLogin(sasl);
-  if (mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512') return scramLogin(mechanism, sasl, random);
+  if (mechanism === 'PLAIN') return plainClient(sasl);
+  if (mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512') return scramClient(mechanism, sasl, random);
   const known = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER';
   throw new KafkaError('INVALID_ARGUMENT', `sasl: there are ${known}, but no ${String(mechanism)} without a login`);
 }

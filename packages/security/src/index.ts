@@ -1,10 +1,15 @@
 /** TLS, SASL authentication, authorization and quotas. */
-export { tokenCheck } from './authentication/bearer-tokens.ts';
+export { createTokenValidator } from './authentication/bearer-tokens.ts';
 export type { FirstImage } from './authentication/first-image.ts';
-export { parseFirstUser, readFirstUsers, removeFirstUsers, writeFirstUsers } from './authentication/first-users.ts';
+export {
+  parseBootstrapUser,
+  readBootstrapUsers,
+  removeBootstrapUsers,
+  writeBootstrapUsers,
+} from './authentication/bootstrap-users.ts';
 export { NodeSasl } from './authentication/node-sasl.ts';
 export { saslSettingsOf, tokenSecretOf } from './authentication/sasl-settings.ts';
-export { answerDescribeAcls, rejectAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
+export { describeAcls, rejectAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
 export { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from './authorizer/authorizer-settings.ts';
 export {
   allowAll,
@@ -28,4 +33,4 @@ export { withCertificateChecks } from './tls/certificate-changes.ts';
 export { tlsOfProperties } from './tls/client-tls.ts';
 export { httpsOptions, listen, type HttpListener } from './tls/https.ts';
 export { ListenerCertificates } from './tls/listener-certificates.ts';
-export { createAuthority, issueCertificate } from './tls/certificate-authority.ts';
+export { createCertificateAuthority, issueCertificate } from './tls/certificate-authority.ts';

@@ -36,7 +36,7 @@ export class NodeSecurity {
   }
 
   /** Subscribes to metadata updates, which supply SCRAM users, delegation tokens and dynamic TLS settings. */
-  follow(loader: MetadataLoader, nodeId: number): void {
+  subscribe(loader: MetadataLoader, nodeId: number): void {
     const onMetadata = (image: MetadataImage): void => {
       this.#sasl.onMetadata(image);
       this.#tls.onSettings(image.configs.broker(nodeId));

@@ -38,13 +38,13 @@ export function securityProtocolsOf(
   }
   const names = new Set([...listeners.map(({ listenerName }) => listenerName), ...controllerNames]);
   const isSecured = listeners.some(({ listenerName }) => (map.get(listenerName) ?? 'PLAINTEXT') !== 'PLAINTEXT');
-  const wouldBeAGap = (name: string): boolean =>
+  const wouldBeExposed = (name: string): boolean =>
     isSecured && listeners.some(({ listenerName, host }) => listenerName === name && !isLoopback(host));
   for (const name of names) {
     // As in Kafka, an unmapped controller listener defaults to PLAINTEXT if the map is not set. The exception is a
     // non-loopback controller listener on a node with secured listeners, because access to a controller gives full
     // control of the cluster.
-    const isPlaintext = !reader.isSet(key) && controllerNames.includes(name) && !wouldBeAGap(name);
+    const isPlaintext = !reader.isSet(key) && controllerNames.includes(name) && !wouldBeExposed(name);
     if (!map.has(name) && isPlaintext) map.set(name, 'PLAINTEXT');
     if (!map.has(name)) throw new ConfigError(key, `${key} has no protocol for the listener ${name}`);
   }

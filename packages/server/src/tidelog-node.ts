@@ -192,7 +192,7 @@ async function assemble(
     // A controller writes the snapshots of its node itself.
     ...(config.isController ? {} : { writeSnapshot: (image: MetadataImage) => writeSnapshot(raft, image, logger) }),
   });
-  security.follow(loader, config.nodeId);
+  security.subscribe(loader, config.nodeId);
   const authorizer = authorizerOf(options, config, loader);
   const quotas = new ClientQuotas({ clock: world.clock, metrics: options.metrics, ...quotaWindows(config) });
   loader.addPublisher(quotas);

@@ -122,7 +122,7 @@ function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchR
 
 /** A consumer with a quota reads little by little, rather than much and then nothing for long. */
 function bytesAtOnce({ quotas }: FetchDeps, context: RequestContext): number {
-  return Math.ceil(quotas.boundOf('consumer_byte_rate', context) / fetchesPerSecond);
+  return Math.ceil(quotas.quotaOf('consumer_byte_rate', context) / fetchesPerSecond);
 }
 
 function isEmpty(opened: Exclude<OpenedFetch, { kind: 'rejected' }>): boolean {

@@ -37,7 +37,7 @@ async function makeCertificates(to: string, { host, user, days }: DevFlags): Pro
     throw new Error(`--user ${user} would overwrite a file of the authority or the node: take another name`);
   }
   const directory = resolve(to);
-  const { createAuthority, issueCertificate } = await import('@tidelog/security');
+  const { createCertificateAuthority, issueCertificate } = await import('@tidelog/security');
   const common = { organization, days: Number(days) };
   mkdirSync(directory, { recursive: true });
   const write = (name: string, ...texts: readonly string[]): void => {
@@ -46,7 +46,7 @@ async function makeCertificates(to: string, { host, user, days }: DevFlags): Pro
   const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
   const isNew = !existsSync(join(directory, 'authority.key'));
   const authority = isNew
-    ? await createAuthority({ ...common, commonName: 'authority for development' })
+    ? await createCertificateAuthority({ ...common, commonName: 'authority for development' })
     : { cert: read('authority.pem'), key: read('authority.key') };
   if (isNew) {
     write('authority.pem', authority.cert);

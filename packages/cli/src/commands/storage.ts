@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { collectProperties, parseVoters, SettingsError } from '@tidelog/config';
 import { createNodeWorld, randomUuid } from '@tidelog/core';
-import { parseFirstUser, removeFirstUsers, writeFirstUsers } from '@tidelog/security';
+import { parseBootstrapUser, removeBootstrapUsers, writeBootstrapUsers } from '@tidelog/security';
 import {
   formatNode,
   nodeConfigOf,
@@ -66,7 +66,7 @@ async function format(flags: FormatFlags): Promise<void> {
   const config = readConfig(flags.config);
   const { nodeId, logDirs, metadataLogDir } = config;
   const firstVoters = firstVotersOf(flags, config);
-  const users = await Promise.all(flags.addScram.map((text) => parseFirstUser(text, () => world.random.bytes(20))));
+  const users = await Promise.all(flags.addScram.map((text) => parseBootstrapUser(text, () => world.random.bytes(20))));
   checkFirstLevels(wantedLevels(flags), { 'kraft.version': config.quorum.kind === 'static' ? 0 : 1 });
   const directories = [...new Set([...logDirs, metadataLogDir])];
   const isFormatted = (path: string): boolean => readIdentity(world.disk, path) !== undefined;
@@ -74,11 +74,11 @@ async function format(flags: FormatFlags): Promise<void> {
   if (formatted.length > 0 && flags.ignoreFormatted !== true) {
     throw new Error(`${formatted.join(', ')} is formatted already: use --ignore-formatted to leave it as it is`);
   }
-  if (formatted.length === 0) writeFirstUsers(world.disk, metadataLogDir, users);
+  if (formatted.length === 0) writeBootstrapUsers(world.disk, metadataLogDir, users);
   const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, firstVoters }).finally(
     () => {
       // The users come first, so that no node has an identity without them. Alone they would go to the next attempt.
-      if (users.length > 0 && !directories.some(isFormatted)) removeFirstUsers(world.disk, metadataLogDir);
+      if (users.length > 0 && !directories.some(isFormatted)) removeBootstrapUsers(world.disk, metadataLogDir);
     },
   );
   for (const { path, error } of failed) throw new Error(`cannot format ${path}: ${error.code}`);

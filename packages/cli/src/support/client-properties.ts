@@ -3,7 +3,7 @@
  * asks once is told.
  */
 import type { SaslOptions } from '@tidelog/client';
-import { clientCredentials, parseJaasLogin } from '@tidelog/security/sasl';
+import { clientCredentials, parseJaasConfig } from '@tidelog/security/sasl';
 
 export interface ClientSettings {
   readonly bootstrapServers?: string;
@@ -92,7 +92,7 @@ function tokenLogin(properties: ReadonlyMap<string, string>, file: string): Sasl
 
 function loginOptions(jaas: string, file: string): ReadonlyMap<string, string> {
   try {
-    return parseJaasLogin(jaas).options;
+    return parseJaasConfig(jaas).options;
   } catch (error) {
     throw new Error(`${file}: sasl.jaas.config: ${(error as Error).message}`, { cause: error });
   }

@@ -20,7 +20,7 @@ export function partitionQuotaOf(
   const isStrict = context.apiVersion >= strictSince;
   return {
     take(partitions) {
-      const owedMs = isStrict ? quotas.owedMs(quota, context) : 0;
+      const owedMs = isStrict ? quotas.throttleMs(quota, context) : 0;
       if (owedMs > 0) {
         context.throttle(owedMs);
         const detail = `The quota ${quota} of this client is used up: try again in ${Math.ceil(owedMs)} ms.`;

@@ -25,7 +25,7 @@ const algorithms = [
   'Ed25519',
 ];
 /** Minimum interval between reloads of a JWKS file that are triggered by tokens with an unknown signing key. */
-const readAgainMs = 1000;
+const minReloadIntervalMs = 1000;
 
 const keys = {
   jwks: 'sasl.oauthbearer.jwks.endpoint.url',
@@ -52,19 +52,19 @@ export function checkTokenSettings(reader: ConfigReader, listener: string): void
   if (!URL.canParse(url) || !/^(https?|file):$/.test(new URL(url).protocol)) {
     throw new ConfigError(jwks, `${jwks} must be an http://, https:// or file:/// URL`);
   }
-  const needs = (key: string, isSet: boolean, orElse: string): void => {
-    if (isSet || reader.boolean(of(orElse))) return;
+  const requireSetting = (key: string, isSet: boolean, optOutKey: string): void => {
+    if (isSet || reader.boolean(of(optOutKey))) return;
     throw new ConfigError(
       of(key),
       `${of(key)} must be set so that tokens meant for other services are rejected. To skip this check, set ` +
-        `${orElse}=true`,
+        `${optOutKey}=true`,
     );
   };
-  needs(keys.audience, reader.list(of(keys.audience)).length > 0, keys.anyAudience);
-  needs(keys.issuer, reader.optionalString(of(keys.issuer)) !== undefined, keys.anyIssuer);
+  requireSetting(keys.audience, reader.list(of(keys.audience)).length > 0, keys.anyAudience);
+  requireSetting(keys.issuer, reader.optionalString(of(keys.issuer)) !== undefined, keys.anyIssuer);
 }
 
-export function tokenCheck(reader: ConfigReader, listener: string, world: World): CheckToken {
+export function createTokenValidator(reader: ConfigReader, listener: string, world: World): CheckToken {
   const of = (key: string): string => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
   const audience = reader.list(of(keys.audience));
   const issuer = reader.optionalString(of(keys.issuer));
@@ -76,12 +76,12 @@ export function tokenCheck(reader: ConfigReader, listener: string, world: World)
     ...(audience.length > 0 && { audience: [...audience] }),
     ...(issuer !== undefined && { issuer }),
   };
-  const keysOf = { url: new URL(reader.string(of(keys.jwks))), refreshMs: reader.number(of(keys.refreshMs)) };
+  const jwksOptions = { url: new URL(reader.string(of(keys.jwks))), refreshMs: reader.number(of(keys.refreshMs)) };
   let getKey: Promise<JWTVerifyGetKey> | undefined;
   return async (token) => {
     const { jwtVerify } = await import('jose');
     try {
-      getKey ??= keySource(keysOf, world);
+      getKey ??= keySource(jwksOptions, world);
       const currentDate = new Date(world.clock.wall());
       const { payload } = await jwtVerify(token, await getKey, { ...options, currentDate });
       const user = payload[userClaim];
@@ -94,29 +94,29 @@ export function tokenCheck(reader: ConfigReader, listener: string, world: World)
   };
 }
 
-interface KeysOf {
+interface JwksOptions {
   readonly url: URL;
   readonly refreshMs: number;
 }
 
-async function keySource({ url, refreshMs }: KeysOf, world: World): Promise<JWTVerifyGetKey> {
+async function keySource({ url, refreshMs }: JwksOptions, world: World): Promise<JWTVerifyGetKey> {
   const { createRemoteJWKSet, createLocalJWKSet } = await import('jose');
   if (url.protocol !== 'file:') return createRemoteJWKSet(url, { cacheMaxAge: refreshMs });
   const path = fileURLToPath(url);
-  let known: { readonly getKey: JWTVerifyGetKey; readonly readAt: number } | undefined;
-  const read = (olderMs: number): JWTVerifyGetKey => {
+  let cached: { readonly getKey: JWTVerifyGetKey; readonly readAt: number } | undefined;
+  const read = (maxAgeMs: number): JWTVerifyGetKey => {
     const now = world.clock.monotonic();
-    if (known === undefined || now - known.readAt >= olderMs) {
-      known = { getKey: createLocalJWKSet(readKeys(world.disk, path)), readAt: now };
+    if (cached === undefined || now - cached.readAt >= maxAgeMs) {
+      cached = { getKey: createLocalJWKSet(readKeys(world.disk, path)), readAt: now };
     }
-    return known.getKey;
+    return cached.getKey;
   };
   return async (header, token) => {
     try {
       return await read(refreshMs)(header, token);
     } catch (error) {
       if (codeOf(error) !== 'ERR_JWKS_NO_MATCHING_KEY') throw error;
-      return await read(readAgainMs)(header, token);
+      return await read(minReloadIntervalMs)(header, token);
     }
   };
 }
@@ -137,8 +137,8 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 function reasonOf(error: unknown): string {
-  const known = reasons[codeOf(error)];
-  if (known !== undefined) return known;
+  const reason = reasons[codeOf(error)];
+  if (reason !== undefined) return reason;
   const { claim } = error as { readonly claim?: string };
   const text = error instanceof Error ? error.message : String(error);
   return claim === undefined

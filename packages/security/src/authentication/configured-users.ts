@@ -9,7 +9,7 @@ import { ConfigError, type ConfigReader } from '@tidelog/config';
 import type { Disk } from '@tidelog/core';
 import { parse } from 'dot-properties';
 import type { ClientCredentials } from '../sasl/client-credentials.ts';
-import { parseJaasFile, parseJaasLogin, type JaasLogin } from '../sasl/core/jaas.ts';
+import { parseJaasFile, parseJaasConfig, type JaasLoginModule } from '../sasl/core/jaas.ts';
 import type { SaslMechanism } from './sasl-settings.ts';
 
 export interface Credentials {
@@ -30,7 +30,7 @@ const jaasConfig = 'sasl.jaas.config';
 export class ConfiguredUsers {
   readonly #reader: ConfigReader;
   readonly #users: ReadonlyMap<string, string>;
-  readonly #entries: ReadonlyMap<string, readonly JaasLogin[]>;
+  readonly #entries: ReadonlyMap<string, readonly JaasLoginModule[]>;
 
   /** Throws a ConfigError if `sasl.users.file` or `sasl.jaas.file` cannot be read or parsed. */
   constructor(reader: ConfigReader, disk: Pick<Disk, 'readFile'>) {
@@ -38,25 +38,25 @@ export class ConfiguredUsers {
     const read = <T>(key: string, parseText: (text: string) => T): T | undefined => {
       const path = reader.optionalString(key);
       if (path === undefined) return undefined;
-      return explained(key, `cannot read ${path}`, () => parseText(disk.readFile(path).toString()));
+      return withConfigError(key, `cannot read ${path}`, () => parseText(disk.readFile(path).toString()));
     };
     this.#users = new Map(Object.entries(read('sasl.users.file', parse) ?? {}) as [string, string][]);
     this.#entries = read('sasl.jaas.file', parseJaasFile) ?? new Map();
   }
 
   /** Returns the JAAS login module entry for a listener and mechanism, or undefined if none is configured. */
-  jaasOf(listener: string, mechanism: SaslMechanism): JaasLogin | undefined {
+  jaasOf(listener: string, mechanism: SaslMechanism): JaasLoginModule | undefined {
     const module = modules[mechanism];
     const own = jaasKey(listener, mechanism);
     const entry = this.#entries.get(`${listener.toLowerCase()}.KafkaServer`) ?? this.#entries.get('KafkaServer');
-    const ofFile = entry?.find((login) => login.module === module);
-    if (ofFile !== undefined && !this.#reader.isSet(own)) return ofFile;
+    const fromFile = entry?.find((login) => login.module === module);
+    if (fromFile !== undefined && !this.#reader.isSet(own)) return fromFile;
     // Kafka accepts only the key prefixed with listener and mechanism. The shorter keys are accepted here too, because
     // they are unambiguous on a node with one listener or one mechanism.
     const key = this.#reader.saslKeyFor({ listener, mechanism }, jaasConfig);
     const text = this.#reader.texts.get(key);
     if (text === undefined) return undefined;
-    const login = explained(key, 'invalid JAAS configuration', () => parseJaasLogin(text));
+    const login = withConfigError(key, 'invalid JAAS configuration', () => parseJaasConfig(text));
     if (login.module === module) return login;
     if (key !== own) return undefined;
     throw new ConfigError(key, `${key} specifies ${login.module}, but mechanism ${mechanism} requires ${module}`);
@@ -76,7 +76,7 @@ export class ConfiguredUsers {
    * Returns the OAuth client credentials with which this node obtains tokens for connections to the given listener on
    * other nodes. Throws a ConfigError if they are not configured.
    */
-  ownTokens(listener: string): ClientCredentials {
+  nodeOAuthCredentials(listener: string): ClientCredentials {
     const reader = this.#reader;
     const options = this.jaasOf(listener, 'OAUTHBEARER')?.options;
     const of = (key: string): string | undefined =>
@@ -101,7 +101,7 @@ export class ConfiguredUsers {
    * Returns the user name and password with which this node authenticates to the given listener on other nodes. Throws
    * a ConfigError if they are not configured.
    */
-  ownLogin(listener: string, mechanism: SaslMechanism): Credentials {
+  nodeCredentials(listener: string, mechanism: SaslMechanism): Credentials {
     const options = this.jaasOf(listener, mechanism)?.options;
     const username = options?.get('username') ?? this.#reader.optionalString('sasl.node.user');
     const password = options?.get('password') ?? this.#users.get(username ?? '');
@@ -119,10 +119,10 @@ export function jaasKey(listener: string, mechanism: SaslMechanism): string {
   return `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.${jaasConfig}`;
 }
 
-function explained<T>(key: string, what: string, read: () => T): T {
+function withConfigError<T>(key: string, problem: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new ConfigError(key, `${key}: ${what}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new ConfigError(key, `${key}: ${problem}: ${error instanceof Error ? error.message : String(error)}`);
   }
 }

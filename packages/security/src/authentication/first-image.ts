@@ -1,6 +1,6 @@
 /** Tracks whether the broker has loaded its first metadata image. */
 
 export interface FirstImage {
-  readonly isThere: boolean;
+  readonly isLoaded: boolean;
   readonly promise: Promise<void>;
 }

@@ -11,7 +11,7 @@ import type { World } from '@tidelog/core';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import type { ClientMechanism, SaslOptions, ServerExchange, ServerMechanism } from '@tidelog/net';
 import { clientCredentials } from '../sasl/client-credentials.ts';
-import { bearerLogin, plainLogin, scramLogin } from '../sasl/client-mechanisms.ts';
+import { bearerClient, plainClient, scramClient } from '../sasl/client-mechanisms.ts';
 import {
   scramNumbers,
   storedIterations,
@@ -20,7 +20,7 @@ import {
 } from '../sasl/core/scram-messages.ts';
 import { scramCredential } from '../sasl/scram-hashes.ts';
 import { bearerMechanism, plainMechanism, scramMechanism, type ScramTokens } from '../sasl/server-mechanisms.ts';
-import { tokenCheck } from './bearer-tokens.ts';
+import { createTokenValidator } from './bearer-tokens.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import type { FirstImage } from './first-image.ts';
 import { tokenSecretOf, type SaslMechanism, type SaslSettings } from './sasl-settings.ts';
@@ -66,7 +66,7 @@ export class NodeSasl {
    */
   inbound(listener: string, firstImage?: FirstImage): SaslOptions | undefined {
     const { reader, settings } = this.#options;
-    const offered = settings.offered.get(listener);
+    const offered = settings.inbound.get(listener);
     if (offered === undefined) return undefined;
     return {
       mechanisms: offered.map((mechanism) => this.#mechanism(listener, mechanism, firstImage)),
@@ -79,16 +79,16 @@ export class NodeSasl {
 
   /** Returns the client mechanism for connections to this listener on other nodes, or undefined without SASL. */
   outbound(listener: string): ClientMechanism | undefined {
-    const mechanism = this.#options.settings.used.get(listener);
+    const mechanism = this.#options.settings.outbound.get(listener);
     if (mechanism === undefined) return undefined;
     if (mechanism === 'OAUTHBEARER') {
-      const credentials = this.#users.ownTokens(listener);
+      const credentials = this.#users.nodeOAuthCredentials(listener);
       const token = clientCredentials(credentials);
-      return bearerLogin(async () => ({ value: await token() }));
+      return bearerClient(async () => ({ value: await token() }));
     }
-    const login = this.#users.ownLogin(listener, mechanism);
-    if (mechanism === 'PLAIN') return plainLogin(login);
-    return scramLogin(mechanism, login, this.#options.world.random);
+    const credentials = this.#users.nodeCredentials(listener, mechanism);
+    if (mechanism === 'PLAIN') return plainClient(credentials);
+    return scramClient(mechanism, credentials, this.#options.world.random);
   }
 
   #mechanism(listener: string, mechanism: SaslMechanism, firstImage?: FirstImage): ServerMechanism {
@@ -97,14 +97,14 @@ export class NodeSasl {
       return plainMechanism((user) => passwords.get(user));
     }
     const { world, reader } = this.#options;
-    if (mechanism === 'OAUTHBEARER') return bearerMechanism(tokenCheck(reader, listener, world));
+    if (mechanism === 'OAUTHBEARER') return bearerMechanism(createTokenValidator(reader, listener, world));
     const salted = this.#salted.get(`${listener} ${mechanism}`);
     const number = scramNumbers[mechanism];
     const credentialOf = (user: string): ScramCredential | undefined =>
       this.#image.scram.get(number, user) ?? salted?.get(user);
     const users = { credentialOf, secret: this.#secret };
-    const known = scramMechanism(mechanism, { users, tokens: this.#tokens(mechanism), random: world.random });
-    return firstImage === undefined ? known : afterFirstImage(known, firstImage);
+    const scram = scramMechanism(mechanism, { users, tokens: this.#tokens(mechanism), random: world.random });
+    return firstImage === undefined ? scram : afterFirstImage(scram, firstImage);
   }
 
   /** Returns the delegation token lookup for SCRAM, or undefined if delegation tokens are disabled. */
@@ -124,14 +124,14 @@ export class NodeSasl {
   async #prepare(): Promise<void> {
     const { settings, world } = this.#options;
     // Fail at startup if this node lacks the credentials to authenticate to other nodes.
-    for (const listener of settings.used.keys()) this.outbound(listener);
+    for (const listener of settings.outbound.keys()) this.outbound(listener);
     this.#secret = world.random.bytes(32);
-    for (const [listener, offered] of settings.offered) {
+    for (const [listener, offered] of settings.inbound) {
       for (const mechanism of offered) {
         if (mechanism === 'PLAIN' || mechanism === 'OAUTHBEARER') continue;
         const passwords = new Map(this.#users.passwords(listener, mechanism));
-        if (settings.used.get(listener) === mechanism) {
-          const { username, password } = this.#users.ownLogin(listener, mechanism);
+        if (settings.outbound.get(listener) === mechanism) {
+          const { username, password } = this.#users.nodeCredentials(listener, mechanism);
           passwords.set(username, password);
         }
         const salted = Array.from(passwords, async ([user, password]) => {
@@ -147,7 +147,7 @@ export class NodeSasl {
 function afterFirstImage(mechanism: ServerMechanism, first: FirstImage): ServerMechanism {
   const wait = (exchange: ServerExchange): ServerExchange => ({
     respond: (message) =>
-      first.isThere ? exchange.respond(message) : first.promise.then(() => exchange.respond(message)),
+      first.isLoaded ? exchange.respond(message) : first.promise.then(() => exchange.respond(message)),
   });
   return { name: mechanism.name, begin: () => wait(mechanism.begin()) };
 }

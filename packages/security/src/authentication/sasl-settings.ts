@@ -13,9 +13,9 @@ export type SaslMechanism = (typeof mechanisms)[number];
 
 export interface SaslSettings {
   /** The mechanisms enabled on each of this node's SASL listeners, by listener name. */
-  readonly offered: ReadonlyMap<string, readonly SaslMechanism[]>;
+  readonly inbound: ReadonlyMap<string, readonly SaslMechanism[]>;
   /** The mechanism that this node uses to connect to other nodes, by listener name. */
-  readonly used: ReadonlyMap<string, SaslMechanism>;
+  readonly outbound: ReadonlyMap<string, SaslMechanism>;
 }
 
 export interface NodeListeners {
@@ -28,36 +28,36 @@ export interface NodeListeners {
 
 export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): SaslSettings {
   const { protocols, own, interBroker, controller } = listeners;
-  const asksForSasl = (name: string | undefined): name is string =>
+  const usesSasl = (name: string | undefined): name is string =>
     name !== undefined && protocols.get(name)?.startsWith('SASL_') === true;
-  const used = new Map<string, SaslMechanism>();
+  const outbound = new Map<string, SaslMechanism>();
   const uses = (name: string | undefined, key: string): void => {
-    if (asksForSasl(name)) used.set(name, mechanismOf(reader.string(key), key));
+    if (usesSasl(name)) outbound.set(name, mechanismOf(reader.string(key), key));
   };
   uses(interBroker, 'sasl.mechanism.inter.broker.protocol');
   uses(controller, 'sasl.mechanism.controller.protocol');
-  const offered = new Map<string, readonly SaslMechanism[]>();
-  for (const name of own.filter(asksForSasl)) {
+  const inbound = new Map<string, readonly SaslMechanism[]>();
+  for (const name of own.filter(usesSasl)) {
     const key = reader.keyFor(name, 'sasl.enabled.mechanisms');
     const all = reader.list(key).map((mechanism) => mechanismOf(mechanism, key));
     for (const mechanism of all) {
       for (const plugIn of plugInsOf(mechanism)) {
-        rejectForeignCode(reader, reader.saslKeyFor({ listener: name, mechanism }, plugIn));
+        rejectCustomClass(reader, reader.saslKeyFor({ listener: name, mechanism }, plugIn));
       }
     }
     if (all.includes('OAUTHBEARER')) checkTokenSettings(reader, name);
-    const ours = used.get(name);
+    const ours = outbound.get(name);
     if (ours !== undefined && !all.includes(ours)) {
       throw new ConfigError(
         key,
         `${key} must include ${ours}, which nodes use to authenticate to each other on listener ${name}`,
       );
     }
-    offered.set(name, all);
+    inbound.set(name, all);
   }
   // The principal builder applies to every listener, including those without SASL.
-  for (const name of own) rejectForeignCode(reader, reader.keyFor(name, 'principal.builder.class'));
-  return { offered, used };
+  for (const name of own) rejectCustomClass(reader, reader.keyFor(name, 'principal.builder.class'));
+  return { inbound, outbound };
 }
 
 function mechanismOf(text: string, key: string): SaslMechanism {
@@ -86,7 +86,7 @@ const known = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|a
  * Rejects a custom Java authentication class. Tidelog cannot run it, and ignoring it could admit clients that the class
  * would reject.
  */
-function rejectForeignCode(reader: ConfigReader, key: string): void {
+function rejectCustomClass(reader: ConfigReader, key: string): void {
   const value = reader.texts.get(key)?.trim() ?? '';
   if (value === '' || known.test(value)) return;
   throw new ConfigError(key, `${key}: custom Java authentication classes are not supported. Remove this setting`);

@@ -34,18 +34,18 @@ export interface DescribeAclsDeps {
 
 type Response = ResponseInputOf<typeof DescribeAcls>;
 
-export function answerDescribeAcls(
+export function describeAcls(
   { authorizer, acls }: DescribeAclsDeps,
   filter: AclFilter,
   context: AuthorizationContext,
 ): Response {
   const rejected = rejectAclRequest(authorizer, context, 'DESCRIBE');
   if (rejected !== undefined) return { ...rejected, resources: [] };
-  const isWanted = aclMatcher(filter);
-  if (isWanted === undefined) return { ...unknownFilter, resources: [] };
+  const matches = aclMatcher(filter);
+  if (matches === undefined) return { ...unknownFilter, resources: [] };
   const byPattern = new Map<string, AclImage[]>();
   for (const acl of acls()) {
-    if (!isWanted(acl)) continue;
+    if (!matches(acl)) continue;
     const pattern = `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`;
     const known = byPattern.get(pattern);
     if (known === undefined) byPattern.set(pattern, [acl]);

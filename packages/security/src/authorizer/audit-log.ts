@@ -6,7 +6,7 @@
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 
-export interface AuditedAnswer {
+export interface AuditEvent {
   readonly principal: string;
   readonly host: string;
   readonly listener: string;
@@ -34,24 +34,24 @@ export class AuditLog {
   }
 
   /** True if allowed operations are logged too, which requires the debug level. */
-  get hearsAllowed(): boolean {
+  get logsAllowed(): boolean {
     return this.#logger.level === 'debug';
   }
 
-  write(answer: AuditedAnswer): void {
+  write(event: AuditEvent): void {
     const now = this.#clock.monotonic();
     if (now - this.#windowStart >= windowMs) {
       this.#windowStart = now;
       this.#written.clear();
     }
-    const { principal, host, operation, resource, isAllowed } = answer;
+    const { principal, host, operation, resource, isAllowed } = event;
     const key = `${principal} ${host} ${operation} ${resource}`;
     if (this.#written.has(key) || this.#written.size >= linesPerWindow) {
       this.#suppressed++;
       return;
     }
     this.#written.add(key);
-    const fields = this.#suppressed === 0 ? answer : { ...answer, suppressed: this.#suppressed };
+    const fields = this.#suppressed === 0 ? event : { ...event, suppressed: this.#suppressed };
     this.#suppressed = 0;
     if (isAllowed) this.#logger.debug({ ...fields }, 'access allowed');
     else this.#logger.info({ ...fields }, 'access denied');

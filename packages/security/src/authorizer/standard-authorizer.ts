@@ -53,7 +53,7 @@ export class StandardAuthorizer implements Authorizer, MetadataPublisher {
         ? undefined
         : this.#rules.decide({ principal, host: canonicalHost(remoteAddress) }, operation, resource);
     const isAllowed = decision?.isAllowed ?? isSuperUser;
-    if (purpose === 'access' && (!isAllowed || this.#audit.hearsAllowed)) {
+    if (purpose === 'access' && (!isAllowed || this.#audit.logsAllowed)) {
       this.#audit.write({
         principal,
         host: remoteAddress,

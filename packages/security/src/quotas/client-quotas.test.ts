@@ -3,7 +3,7 @@ import { emptyMetadataImage, MetadataDelta, type MetadataImage, type QuotaEntity
 import { expect, test } from 'vitest';
 import { ClientQuotas } from './client-quotas.ts';
 
-class Bench {
+class QuotaFixture {
   now: Millis = 1000;
   readonly quotas: ClientQuotas;
   readonly #gauges = new Map<string, () => Reading>();
@@ -40,37 +40,37 @@ class Bench {
 const alice = { principal: 'User:alice', clientId: 'app' };
 
 test('a client that exceeds its quota is throttled, and other clients are not', () => {
-  const bench = new Bench();
-  const { quotas } = bench;
+  const fixture = new QuotaFixture();
+  const { quotas } = fixture;
   expect(quotas.charge('producer_byte_rate', alice, 1e9)).toBe(0);
-  bench.set('user=alice', 'producer_byte_rate', 1000);
+  fixture.set('user=alice', 'producer_byte_rate', 1000);
   expect(quotas.charge('producer_byte_rate', alice, 250)).toBe(250);
   expect(quotas.charge('producer_byte_rate', { ...alice, clientId: 'other' }, 500)).toBe(750);
   expect(quotas.charge('consumer_byte_rate', alice, 1e9)).toBe(0);
   expect(quotas.charge('producer_byte_rate', { principal: 'User:bob', clientId: 'app' }, 1e9)).toBe(0);
-  bench.now += 750;
-  expect(quotas.owedMs('producer_byte_rate', alice)).toBe(0);
+  fixture.now += 750;
+  expect(quotas.throttleMs('producer_byte_rate', alice)).toBe(0);
   quotas.charge('producer_byte_rate', alice, 1e9);
-  bench.set('user=alice', 'producer_byte_rate', 2000);
-  expect(quotas.owedMs('producer_byte_rate', alice)).toBe(0);
-  bench.set('user=alice', 'producer_byte_rate');
+  fixture.set('user=alice', 'producer_byte_rate', 2000);
+  expect(quotas.throttleMs('producer_byte_rate', alice)).toBe(0);
+  fixture.set('user=alice', 'producer_byte_rate');
   expect(quotas.isSet('producer_byte_rate')).toBe(false);
 });
 
 test('request_percentage throttles by request time, for at most one quota window', () => {
-  const bench = new Bench();
-  bench.set('client-id=*', 'request_percentage', 10);
-  expect(bench.quotas.isTimed).toBe(true);
-  expect(bench.quotas.requestWaitMs(alice, 1100)).toBe(0);
-  expect(bench.quotas.requestWaitMs(alice, 20)).toBe(200);
-  expect(bench.quotas.requestWaitMs(alice, 5000)).toBe(1000);
+  const fixture = new QuotaFixture();
+  fixture.set('client-id=*', 'request_percentage', 10);
+  expect(fixture.quotas.hasRequestQuota).toBe(true);
+  expect(fixture.quotas.requestWaitMs(alice, 1100)).toBe(0);
+  expect(fixture.quotas.requestWaitMs(alice, 20)).toBe(200);
+  expect(fixture.quotas.requestWaitMs(alice, 5000)).toBe(1000);
 });
 
 test('the connection rate quota applies per IP address, in any IPv6 spelling', () => {
-  const bench = new Bench();
-  const waitMs = (address: string): Millis => bench.quotas.connectionWaitMs(address, 3000);
+  const fixture = new QuotaFixture();
+  const waitMs = (address: string): Millis => fixture.quotas.connectionWaitMs(address, 3000);
   expect(waitMs('::1')).toBe(0);
-  bench.set('ip=0:0:0:0:0:0:0:1', 'connection_creation_rate', 1);
+  fixture.set('ip=0:0:0:0:0:0:0:1', 'connection_creation_rate', 1);
   expect(waitMs('::1')).toBe(0);
   expect(waitMs('::1')).toBe(1000);
   expect(waitMs('10.0.0.1')).toBe(0);
@@ -80,29 +80,29 @@ test('the connection rate quota applies per IP address, in any IPv6 spelling', (
 });
 
 test('metrics report the byte rate and throttle time of clients that have a quota', () => {
-  const bench = new Bench();
-  bench.set('user=*', 'consumer_byte_rate', 100);
-  bench.quotas.charge('consumer_byte_rate', alice, 20);
-  bench.quotas.charge('consumer_byte_rate', alice, 130);
-  bench.quotas.noteExempt(20);
+  const fixture = new QuotaFixture();
+  fixture.set('user=*', 'consumer_byte_rate', 100);
+  fixture.quotas.charge('consumer_byte_rate', alice, 20);
+  fixture.quotas.charge('consumer_byte_rate', alice, 130);
+  fixture.quotas.recordExempt(20);
   const labels = { resource: 'Fetch', user: 'alice', clientId: '' };
-  expect(bench.gauge('byte_rate')).toEqual([[labels, 150]]);
-  expect(bench.gauge('throttle_time')).toEqual([[labels, (200 + 1500) / 2]]);
-  expect(bench.gauge('exempt_request_time')).toBe(2);
-  bench.now += 20_000;
-  expect(bench.gauge('byte_rate')).toEqual([]);
+  expect(fixture.gauge('byte_rate')).toEqual([[labels, 150]]);
+  expect(fixture.gauge('throttle_time')).toEqual([[labels, (200 + 1500) / 2]]);
+  expect(fixture.gauge('exempt_request_time')).toBe(2);
+  fixture.now += 20_000;
+  expect(fixture.gauge('byte_rate')).toEqual([]);
 });
 
 test('memory stays bounded when a client uses a new client ID for every request', () => {
-  const bench = new Bench();
-  bench.set('client-id=*', 'producer_byte_rate', 100);
+  const fixture = new QuotaFixture();
+  fixture.set('client-id=*', 'producer_byte_rate', 100);
   for (let n = 0; n < 10_001; n++) {
-    bench.quotas.charge('producer_byte_rate', { ...alice, clientId: `${n}${'x'.repeat(500)}` }, 100);
+    fixture.quotas.charge('producer_byte_rate', { ...alice, clientId: `${n}${'x'.repeat(500)}` }, 100);
   }
-  const owedMs = (n: number): Millis =>
-    bench.quotas.owedMs('producer_byte_rate', { ...alice, clientId: `${n}${'x'.repeat(200)}` });
-  expect([owedMs(0), owedMs(10_000)]).toEqual([0, 1000]);
-  const shown = bench.gauge('byte_rate') as [Record<string, string>, number][];
+  const throttleMs = (n: number): Millis =>
+    fixture.quotas.throttleMs('producer_byte_rate', { ...alice, clientId: `${n}${'x'.repeat(200)}` });
+  expect([throttleMs(0), throttleMs(10_000)]).toEqual([0, 1000]);
+  const shown = fixture.gauge('byte_rate') as [Record<string, string>, number][];
   expect(shown.length).toBe(1000);
   expect(shown.at(-1)?.[0]['clientId']?.length).toBe(200);
 });

@@ -8,8 +8,8 @@
 import { WindowedRate, type Clock, type Labels, type Metrics, type Millis, type Windows } from '@tidelog/core';
 import { entityOfKey, type MetadataDelta, type MetadataImage, type MetadataPublisher } from '@tidelog/metadata';
 import { canonicalHost } from '../authorizer/core/canonical-host.ts';
-import type { QuotaClient } from './core/quota-bounds.ts';
-import { QuotaMeters, type Measured } from './core/quota-meters.ts';
+import { QuotaMeters, type ClientUsage } from './core/quota-meters.ts';
+import type { QuotaClient } from './core/quota-resolver.ts';
 
 /** The quota types. They limit bytes per second, the percentage of process time, and partition mutations per second. */
 export type QuotaKey = 'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage' | 'controller_mutation_rate';
@@ -39,7 +39,7 @@ const resources: Readonly<Record<QuotaKey, string>> = {
 };
 const connectionRate = 'connection_creation_rate';
 /** The maximum number of clients per quota type that a metrics scrape reports. */
-const shownMax = 1000;
+const maxReportedClients = 1000;
 
 export class ClientQuotas implements MetadataPublisher {
   readonly name = 'client quotas';
@@ -55,20 +55,25 @@ export class ClientQuotas implements MetadataPublisher {
     const timeMs = windows.windows * windowMs;
     const mutationsMs = controllerWindows.windows * controllerWindows.windowMs;
     // A small burst keeps a saturating client close to its quota over any ten seconds, even after an idle period.
-    const bytes = { windows, savedMs: windowMs / 2, headStartMs: 0 };
+    const bytes = { windows, burstMs: windowMs / 2, initialCreditMs: 0 };
     this.#meters = {
       producer_byte_rate: new QuotaMeters(bytes),
       consumer_byte_rate: new QuotaMeters(bytes),
-      request_percentage: new QuotaMeters({ windows, savedMs: timeMs, headStartMs: timeMs, owedMs: windowMs }),
+      request_percentage: new QuotaMeters({
+        windows,
+        burstMs: timeMs,
+        initialCreditMs: timeMs,
+        maxThrottleMs: windowMs,
+      }),
       controller_mutation_rate: new QuotaMeters({
         windows: controllerWindows,
-        savedMs: mutationsMs,
-        headStartMs: mutationsMs,
+        burstMs: mutationsMs,
+        initialCreditMs: mutationsMs,
       }),
     };
-    this.#connections = new QuotaMeters({ windows, savedMs: windowMs, headStartMs: windowMs });
+    this.#connections = new QuotaMeters({ windows, burstMs: windowMs, initialCreditMs: windowMs });
     this.#exemptTime = new WindowedRate(windows);
-    this.#expose(metrics);
+    this.#registerMetrics(metrics);
   }
 
   onMetadata(_image: MetadataImage, delta: MetadataDelta): void {
@@ -77,12 +82,12 @@ export class ClientQuotas implements MetadataPublisher {
       const ip = entity.get('ip');
       if (ip !== undefined) {
         const user = ip === null ? null : canonicalHost(ip);
-        this.#connections.setBound({ user, clientId: undefined }, quotas?.values.get(connectionRate));
+        this.#connections.setQuota({ user, clientId: undefined }, quotas?.values.get(connectionRate));
         continue;
       }
       const client = { user: entity.get('user'), clientId: entity.get('client-id') };
       for (const kind of Object.keys(resources) as QuotaKey[]) {
-        this.#meters[kind].setBound(client, quotas?.values.get(kind));
+        this.#meters[kind].setQuota(client, quotas?.values.get(kind));
       }
     }
   }
@@ -92,8 +97,8 @@ export class ClientQuotas implements MetadataPublisher {
   }
 
   /** Returns the client's quota per second, or Infinity if no quota applies to it. */
-  boundOf(kind: QuotaKey, request: QuotaRequest): number {
-    return this.isSet(kind) ? this.#meters[kind].boundOf(clientOf(request)) : Infinity;
+  quotaOf(kind: QuotaKey, request: QuotaRequest): number {
+    return this.isSet(kind) ? this.#meters[kind].quotaOf(clientOf(request)) : Infinity;
   }
 
   /** Records usage by a client and returns its throttle time. */
@@ -102,12 +107,12 @@ export class ClientQuotas implements MetadataPublisher {
   }
 
   /** Returns the client's remaining throttle time without recording any usage. */
-  owedMs(kind: QuotaKey, request: QuotaRequest): Millis {
-    return this.isSet(kind) ? this.#meters[kind].owedMs(clientOf(request), this.#clock.monotonic()) : 0;
+  throttleMs(kind: QuotaKey, request: QuotaRequest): Millis {
+    return this.isSet(kind) ? this.#meters[kind].throttleMs(clientOf(request), this.#clock.monotonic()) : 0;
   }
 
   /** True if any `request_percentage` quota is configured. */
-  get isTimed(): boolean {
+  get hasRequestQuota(): boolean {
     return this.isSet('request_percentage');
   }
 
@@ -120,47 +125,47 @@ export class ClientQuotas implements MetadataPublisher {
    * Records a new connection from this address and returns how long to delay it. If the address is already throttled
    * for longer than `maxWaitMs`, the connection is not charged, because the caller rejects it.
    */
-  connectionWaitMs(remoteAddress: string, patienceMs: Millis): Millis {
+  connectionWaitMs(remoteAddress: string, maxWaitMs: Millis): Millis {
     if (this.#connections.isOff) return 0;
     const client = { user: canonicalHost(remoteAddress), clientId: '' };
     const now = this.#clock.monotonic();
-    const owedMs = this.#connections.owedMs(client, now);
-    return owedMs > patienceMs ? owedMs : this.#connections.charge(client, 1, now);
+    const throttleMs = this.#connections.throttleMs(client, now);
+    return throttleMs > maxWaitMs ? throttleMs : this.#connections.charge(client, 1, now);
   }
 
   /** Records time spent on requests between nodes, which are exempt from quotas. */
-  noteExempt(busyMs: Millis): void {
+  recordExempt(busyMs: Millis): void {
     this.#exemptTime.record(percentOf(busyMs), this.#clock.monotonic());
   }
 
-  #expose(metrics: Metrics): void {
-    const ofMeasured = (
+  #registerMetrics(metrics: Metrics): void {
+    const usageGauge = (
       { name, help, kinds }: { readonly name: string; readonly help: string; readonly kinds: readonly QuotaKey[] },
-      read: (measured: Measured, now: Millis) => number,
+      read: (measured: ClientUsage, now: Millis) => number,
     ): void =>
       metrics.gaugeOf({ name: `kafka_server_quota_${name}`, help, labels: ['resource', 'user', 'clientId'] }, () => {
         const now = this.#clock.monotonic();
         return kinds.flatMap((kind) =>
           this.#meters[kind]
             .measured(now)
-            .slice(-shownMax)
+            .slice(-maxReportedClients)
             .map((measured) => [labelsOf(kind, measured), read(measured, now)] as const),
         );
       });
-    const rate = ({ rate: one }: Measured, now: Millis): number => one.perSecond(now);
+    const rate = ({ rate: one }: ClientUsage, now: Millis): number => one.perSecond(now);
     const bytes = ['producer_byte_rate', 'consumer_byte_rate'] as const;
-    ofMeasured(
+    usageGauge(
       { name: 'byte_rate', help: 'Byte rate of each client that has a quota, in bytes per second.', kinds: bytes },
       rate,
     );
     const timed = { name: 'request_time', help: 'Percentage of process time used by each client that has a quota.' };
-    ofMeasured({ ...timed, kinds: ['request_percentage'] }, rate);
+    usageGauge({ ...timed, kinds: ['request_percentage'] }, rate);
     const waited = {
       name: 'throttle_time',
       help: 'Average throttle time of each client that has a quota, in milliseconds.',
     };
-    ofMeasured({ ...waited, kinds: Object.keys(resources) as QuotaKey[] }, ({ waits }, now) => {
-      return waits === undefined ? 0 : waits.ms.total(now) / Math.max(1, waits.count.total(now));
+    usageGauge({ ...waited, kinds: Object.keys(resources) as QuotaKey[] }, ({ throttles }, now) => {
+      return throttles === undefined ? 0 : throttles.ms.total(now) / Math.max(1, throttles.count.total(now));
     });
     metrics.gaugeOf(
       {
@@ -181,6 +186,6 @@ function clientOf({ principal, clientId }: QuotaRequest): QuotaClient {
   return { user: principal.slice(principal.indexOf(':') + 1), clientId: clientId ?? '' };
 }
 
-function labelsOf(kind: QuotaKey, { user = '', clientId = '' }: Measured): Labels {
+function labelsOf(kind: QuotaKey, { user = '', clientId = '' }: ClientUsage): Labels {
   return { resource: resources[kind], user, clientId };
 }

@@ -3,13 +3,13 @@ import { expect, onTestFinished, test } from 'vitest';
 import { clientCredentials } from './client-credentials.ts';
 
 test('caches a token while it is valid and does not cache a failed token request', async () => {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const server = createServer((request, response) => {
     const isKnown = request.headers.authorization === `Basic ${Buffer.from('me:hush').toString('base64')}`;
-    request.on('data', (chunk: Buffer) => asked.push(chunk.toString()));
+    request.on('data', (chunk: Buffer) => requests.push(chunk.toString()));
     request.on('end', () => {
       response.statusCode = isKnown ? 200 : 401;
-      const token = { access_token: `token ${asked.length}`, expires_in: 3600 };
+      const token = { access_token: `token ${requests.length}`, expires_in: 3600 };
       response.end(JSON.stringify(isKnown ? token : { error: 'invalid_client' }));
     });
   });
@@ -20,9 +20,9 @@ test('caches a token while it is valid and does not cache a failed token request
   const token = clientCredentials({ url, clientId: 'me', clientSecret: 'hush', scope: 'kafka' });
   expect(await Promise.all([token(), token()])).toEqual(['token 1', 'token 1']);
   expect(await token()).toBe('token 1');
-  expect(asked).toEqual(['grant_type=client_credentials&scope=kafka']);
+  expect(requests).toEqual(['grant_type=client_credentials&scope=kafka']);
   const wrong = clientCredentials({ url, clientId: 'me', clientSecret: 'wrong' });
   await expect(wrong()).rejects.toThrow(/failed for client me: invalid_client(?!.*wrong)/);
   await expect(wrong()).rejects.toThrow('invalid_client');
-  expect(asked).toHaveLength(3);
+  expect(requests).toHaveLength(3);
 });

@@ -14,7 +14,7 @@ export interface ClientCredentials {
 
 const timeoutMs: Millis = 10_000;
 /** The fraction of a token's lifetime after which a new token is requested. */
-const usedPart = 0.8;
+const refreshFraction = 0.8;
 
 /**
  * Returns a token provider for the `sasl.token` option. It caches each token for 80% of the token's lifetime. Its
@@ -24,21 +24,21 @@ const usedPart = 0.8;
  */
 export function clientCredentials(credentials: ClientCredentials): () => Promise<string> {
   const { clock } = createNodeWorld();
-  let last: { readonly token: Promise<string>; goodUntil: Millis } | undefined;
+  let last: { readonly token: Promise<string>; refreshAt: Millis } | undefined;
   return () => {
-    if (last !== undefined && clock.monotonic() < last.goodUntil) return last.token;
-    const answer = ask(credentials);
-    const asked = { token: answer.then(({ token }) => token), goodUntil: Infinity };
-    last = asked;
-    answer.then(
-      ({ lifetimeMs }) => (asked.goodUntil = clock.monotonic() + lifetimeMs * usedPart),
-      () => (asked.goodUntil = -Infinity),
+    if (last !== undefined && clock.monotonic() < last.refreshAt) return last.token;
+    const result = requestToken(credentials);
+    const entry = { token: result.then(({ token }) => token), goodUntil: Infinity };
+    last = entry;
+    result.then(
+      ({ lifetimeMs }) => (entry.goodUntil = clock.monotonic() + lifetimeMs * refreshFraction),
+      () => (entry.goodUntil = -Infinity),
     );
-    return asked.token;
+    return entry.token;
   };
 }
 
-async function ask({ url, clientId, clientSecret, scope }: ClientCredentials): Promise<{
+async function requestToken({ url, clientId, clientSecret, scope }: ClientCredentials): Promise<{
   readonly token: string;
   readonly lifetimeMs: Millis;
 }> {
@@ -49,8 +49,8 @@ async function ask({ url, clientId, clientSecret, scope }: ClientCredentials): P
     body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== undefined && { scope }) }),
     signal: AbortSignal.timeout(timeoutMs),
   });
-  const answer = (await response.json().catch(() => ({}))) as Record<string, unknown>;
-  const { access_token: token, expires_in: seconds, error } = answer;
+  const result = (await response.json().catch(() => ({}))) as Record<string, unknown>;
+  const { access_token: token, expires_in: seconds, error } = result;
   if (response.ok && typeof token === 'string') return { token, lifetimeMs: Number(seconds ?? 0) * 1000 };
   const reason = typeof error === 'string' ? error : `HTTP status ${response.status}`;
   throw new Error(`token request to ${url} failed for client ${clientId}: ${reason}`);

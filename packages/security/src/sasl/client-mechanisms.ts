@@ -5,7 +5,7 @@
  */
 import type { Random } from '@tidelog/core';
 import { NetworkError, type ClientMechanism, type ServerAddress } from '@tidelog/net';
-import { bearerMessage, bearerRegret } from './core/oauthbearer.ts';
+import { bearerMessage, bearerErrorAck } from './core/oauthbearer.ts';
 import { plainMessage } from './core/plain.ts';
 import { checkServerFinal, clientFinal, clientFirst, readServerFirst } from './core/scram-client.ts';
 import type { ScramMechanism } from './core/scram-messages.ts';
@@ -21,7 +21,7 @@ export interface ScramCredentials extends Credentials {
   readonly isToken?: boolean | undefined;
 }
 
-export function plainLogin({ username, password }: Credentials): ClientMechanism {
+export function plainClient({ username, password }: Credentials): ClientMechanism {
   return {
     name: 'PLAIN',
     *login() {
@@ -30,7 +30,7 @@ export function plainLogin({ username, password }: Credentials): ClientMechanism
   };
 }
 
-export function scramLogin(
+export function scramClient(
   name: ScramMechanism,
   { username, password, isToken = false }: ScramCredentials,
   random: Pick<Random, 'bytes'>,
@@ -42,10 +42,10 @@ export function scramLogin(
     name,
     async *login() {
       const first = clientFirst(username, random.bytes(18).toString('base64url'), isToken ? ',tokenauth=true' : '');
-      const answer = readServerFirst(first, (yield Buffer.from(first.message)).toString());
-      const by = `${answer.iterations} ${answer.salt.toString('base64')}`;
-      if (salted?.by !== by) salted = { by, key: saltedPassword(hash, password, answer) };
-      const final = clientFinal(hash, await salted.key, { first, answer });
+      const serverFirst = readServerFirst(first, (yield Buffer.from(first.message)).toString());
+      const by = `${serverFirst.iterations} ${serverFirst.salt.toString('base64')}`;
+      if (salted?.by !== by) salted = { by, key: saltedPassword(hash, password, serverFirst) };
+      const final = clientFinal(hash, await salted.key, { first, serverFirst });
       checkServerFinal(hash, final, (yield Buffer.from(final.message)).toString());
     },
   };
@@ -58,7 +58,7 @@ export interface Token {
 }
 
 /** Creates the OAUTHBEARER client mechanism. `token` is called for every authentication, so it should cache. */
-export function bearerLogin(token: (server: ServerAddress) => Promise<Token>): ClientMechanism {
+export function bearerClient(token: (server: ServerAddress) => Promise<Token>): ClientMechanism {
   return {
     name: 'OAUTHBEARER',
     async *login(server) {
@@ -72,7 +72,7 @@ export function bearerLogin(token: (server: ServerAddress) => Promise<Token>): C
         );
       });
       const rejection = yield bearerMessage(value, extensions);
-      if (rejection.length > 0) yield bearerRegret;
+      if (rejection.length > 0) yield bearerErrorAck;
     },
   };
 }

@@ -43,12 +43,12 @@ export class TokenSecret {
   credentialOf(token: TokenId, mechanism: ScramMechanism): Promise<ScramCredential> {
     const known = this.#credentials.get(token) ?? new Map<ScramMechanism, Promise<ScramCredential>>();
     this.#credentials.set(token, known);
-    const credential = known.get(mechanism) ?? this.#makeCredential(token, mechanism);
+    const credential = known.get(mechanism) ?? this.#deriveCredential(token, mechanism);
     known.set(mechanism, credential);
     return credential;
   }
 
-  #makeCredential(token: TokenId, mechanism: ScramMechanism): Promise<ScramCredential> {
+  #deriveCredential(token: TokenId, mechanism: ScramMechanism): Promise<ScramCredential> {
     const salt = createHmac('sha256', this.#key).update(`salt ${token.tokenId}`).digest().subarray(0, 16);
     const password = this.hmacOf(token).toString('base64');
     return scramCredential(mechanism, password, { salt, iterations: storedIterations.min });

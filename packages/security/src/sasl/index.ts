@@ -1,7 +1,7 @@
 /** The SASL mechanisms. The client imports this entry point, which loads nothing of the broker. */
 export { clientCredentials } from './client-credentials.ts';
-export { bearerLogin, plainLogin, scramLogin } from './client-mechanisms.ts';
-export { parseJaasLogin } from './core/jaas.ts';
+export { bearerClient, plainClient, scramClient } from './client-mechanisms.ts';
+export { parseJaasConfig } from './core/jaas.ts';
 export {
   credentialOf,
   scramMechanisms,

@@ -11,7 +11,7 @@ const known = await scramCredential(name, 'pencil', salting);
 const key = await saltedPassword(scramHashes[name], 'pencil', salting);
 
 /** Runs an exchange in which the credential changes to `later` between the two client messages. Returns the outcome. */
-async function logIn(extension: string, later: ScramCredential | undefined): Promise<string> {
+async function authenticate(extension: string, later: ScramCredential | undefined): Promise<string> {
   let credential: ScramCredential | undefined = known;
   const exchange = scramMechanism(name, {
     users: { credentialOf: () => credential, secret: Buffer.from('secret') },
@@ -20,18 +20,19 @@ async function logIn(extension: string, later: ScramCredential | undefined): Pro
   }).begin();
   const first = clientFirst('alice', 'nonce', extension);
   const step = await exchange.respond(Buffer.from(first.message));
-  const answer = readServerFirst(first, step.kind === 'failed' ? step.detail : step.bytes.toString());
+  const serverFirst = readServerFirst(first, step.kind === 'failed' ? step.detail : step.bytes.toString());
   credential = later;
-  return (await exchange.respond(Buffer.from(clientFinal(scramHashes[name], key, { first, answer }).message))).kind;
+  return (await exchange.respond(Buffer.from(clientFinal(scramHashes[name], key, { first, serverFirst }).message)))
+    .kind;
 }
 
 test('SCRAM fails if the user is deleted or the password changes during the exchange', async () => {
-  expect(await logIn('', { ...known })).toBe('authenticated');
-  expect(await logIn('', undefined)).toBe('failed');
-  expect(await logIn('', await scramCredential(name, 'pen', salting))).toBe('failed');
+  expect(await authenticate('', { ...known })).toBe('authenticated');
+  expect(await authenticate('', undefined)).toBe('failed');
+  expect(await authenticate('', await scramCredential(name, 'pen', salting))).toBe('failed');
 });
 
 test('SCRAM fails if the delegation token is removed during the exchange', async () => {
-  expect(await logIn(',tokenauth=true', known)).toBe('authenticated');
-  expect(await logIn(',tokenauth=true', undefined)).toBe('failed');
+  expect(await authenticate(',tokenauth=true', known)).toBe('authenticated');
+  expect(await authenticate(',tokenauth=true', undefined)).toBe('failed');
 });

@@ -9,7 +9,7 @@ import {
   type ServerMechanism,
   type ServerStep,
 } from '@tidelog/net';
-import { bearerRejection, bearerRegret, readBearerMessage } from './core/oauthbearer.ts';
+import { bearerErrorResponse, bearerErrorAck, readBearerMessage } from './core/oauthbearer.ts';
 import { checkPlain } from './core/plain.ts';
 import type { ScramCredential, ScramHash, ScramMechanism } from './core/scram-messages.ts';
 import { ScramServer, tokenIdOf, type ScramUsers } from './core/scram-server.ts';
@@ -59,7 +59,7 @@ class ScramExchange implements ServerExchange {
   respond(message: Buffer): ServerStep | Promise<ServerStep> {
     if (this.#server !== undefined) {
       const step = this.#server.respond(message);
-      return this.#tokenId === undefined ? step : this.#judge(step, this.#tokenId);
+      return this.#tokenId === undefined ? step : this.#verify(step, this.#tokenId);
     }
     this.#tokenId = tokenIdOf(message);
     if (this.#tokenId === undefined) return this.#begin(message, this.#options.users);
@@ -81,7 +81,7 @@ class ScramExchange implements ServerExchange {
   }
 
   /** Authenticates the client as the token's owner, unless the token was revoked after the first message. */
-  async #judge(step: ServerStep, tokenId: string): Promise<ServerStep> {
+  async #verify(step: ServerStep, tokenId: string): Promise<ServerStep> {
     const token = await this.#options.tokens?.(tokenId);
     if (token === undefined) return failed('unknown or expired delegation token', tokenId);
     const { owner, expiresAt } = token;
@@ -110,18 +110,18 @@ class BearerExchange implements ServerExchange {
 
   respond(bytes: Buffer): ServerStep | Promise<ServerStep> {
     if (this.#rejection !== undefined) {
-      const isRegret = bytes.equals(bearerRegret);
-      return failed(isRegret ? this.#rejection : `${this.#rejection} (the client did not acknowledge the error)`);
+      const isAck = bytes.equals(bearerErrorAck);
+      return failed(isAck ? this.#rejection : `${this.#rejection} (the client did not acknowledge the error)`);
     }
     const message = readBearerMessage(bytes);
-    return message === undefined ? failed('malformed OAUTHBEARER message') : this.#judge(message);
+    return message === undefined ? failed('malformed OAUTHBEARER message') : this.#verify(message);
   }
 
-  async #judge({ token, authorizationId }: { token: string; authorizationId: string }): Promise<ServerStep> {
+  async #verify({ token, authorizationId }: { token: string; authorizationId: string }): Promise<ServerStep> {
     const verdict = await this.#check(token);
     if ('rejected' in verdict) {
       this.#rejection = verdict.rejected;
-      return challenge(bearerRejection);
+      return challenge(bearerErrorResponse);
     }
     const { user, expiresAt } = verdict;
     if (authorizationId === '' || authorizationId === user) return authenticated(user, { expiresAt });

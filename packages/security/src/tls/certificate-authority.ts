@@ -22,7 +22,7 @@ const dayMs = 86_400_000;
 const dnsName = 2;
 const ipAddress = 7;
 
-export async function createAuthority(options: CertificateOptions): Promise<Identity> {
+export async function createCertificateAuthority(options: CertificateOptions): Promise<Identity> {
   return await sign(options, undefined, [
     { name: 'basicConstraints', cA: true, critical: true },
     { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },

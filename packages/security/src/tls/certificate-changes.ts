@@ -32,33 +32,35 @@ const set = 0;
 
 export function withCertificateChecks(handlers: readonly BoundHandler[], checks: CertificateChecks): BoundHandler[] {
   // AlterConfigs replaces all dynamic settings, so validation starts from an empty set.
-  const anew: CertificateChecks = { ...checks, current: () => new Map() };
+  const replacing: CertificateChecks = { ...checks, current: () => new Map() };
   return handlers.map((one) => {
-    if (one.api.key === AlterConfigs.key) return bind(handler(AlterConfigs, [0, 2], checked(one, anew)), undefined);
+    if (one.api.key === AlterConfigs.key)
+      return bind(handler(AlterConfigs, [0, 2], checked(one, replacing)), undefined);
     if (one.api.key !== IncrementalAlterConfigs.key) return one;
     return bind(handler(IncrementalAlterConfigs, [0, 1], checked(one, checks)), undefined);
   });
 }
 
-function checked(others: BoundHandler, checks: CertificateChecks) {
+function checked(next: BoundHandler, checks: CertificateChecks) {
   return async (_: undefined, request: Request, context: RequestContext): Promise<Response> => {
-    const asked: readonly Resource[] = request.resources;
-    const isMeant = (resource: Resource): boolean => isOwnCertificate(resource, checks.nodeId);
+    const requested: readonly Resource[] = request.resources;
+    const changesCertificate = (resource: Resource): boolean => isOwnCertificate(resource, checks.nodeId);
     // Skip validation for an unauthorized principal, so that errors reveal nothing about local files. The controller
     // denies the request.
-    const mayChange = asked.some(isMeant) && checks.authorizer.authorize(context, 'ALTER_CONFIGS', clusterResource);
-    const objections = new Map<Resource, string>();
-    for (const resource of mayChange ? asked.filter(isMeant) : []) {
-      const objection = await objectionTo(resource, checks);
-      if (objection !== undefined) objections.set(resource, objection);
+    const mayChange =
+      requested.some(changesCertificate) && checks.authorizer.authorize(context, 'ALTER_CONFIGS', clusterResource);
+    const errors = new Map<Resource, string>();
+    for (const resource of mayChange ? requested.filter(changesCertificate) : []) {
+      const error = await validationError(resource, checks);
+      if (error !== undefined) errors.set(resource, error);
     }
-    const responses = Array.from(objections, ([{ resourceType, resourceName }, errorMessage]) => {
+    const responses = Array.from(errors, ([{ resourceType, resourceName }, errorMessage]) => {
       return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage, resourceType, resourceName };
     });
-    const resources = asked.filter((resource) => !objections.has(resource));
+    const resources = requested.filter((resource) => !errors.has(resource));
     if (resources.length === 0) return { responses };
-    const answer = (await others.handle({ ...request, resources } as never, context)) as Response;
-    return { ...answer, responses: [...responses, ...answer.responses] };
+    const response = (await next.handle({ ...request, resources } as never, context)) as Response;
+    return { ...response, responses: [...responses, ...response.responses] };
   };
 }
 
@@ -67,7 +69,10 @@ function isOwnCertificate({ resourceType, resourceName, configs }: Resource, nod
   return isOwn && configs.some(({ name }) => certificateKey.test(name));
 }
 
-async function objectionTo({ configs }: Resource, { current, check }: CertificateChecks): Promise<string | undefined> {
+async function validationError(
+  { configs }: Resource,
+  { current, check }: CertificateChecks,
+): Promise<string | undefined> {
   const texts = new Map(current());
   for (const config of configs) {
     const { name, value } = config;

@@ -16,15 +16,15 @@ const texts = new Map([
 /** Starts the watcher a year before expiry. The result runs the next check at a given time and returns its warnings. */
 async function watched(): Promise<(wall: Millis) => Promise<string[]>> {
   let now = expiresAt - 365 * dayMs;
-  let nextLook = Promise.withResolvers<() => void>();
+  let nextCheck = Promise.withResolvers<() => void>();
   const real = createNodeWorld();
   const world: World = {
     ...real,
     clock: { monotonic: () => 0, wall: () => now },
     timers: {
       endOfTurn: queueMicrotask,
-      after: (_, look) => {
-        nextLook.resolve(look);
+      after: (_, check) => {
+        nextCheck.resolve(check);
         return { cancel: () => undefined };
       },
     },
@@ -37,11 +37,11 @@ async function watched(): Promise<(wall: Millis) => Promise<string[]>> {
     metrics: noMetrics,
   });
   return async (wall) => {
-    const look = await nextLook.promise;
-    nextLook = Promise.withResolvers();
+    const check = await nextCheck.promise;
+    nextCheck = Promise.withResolvers();
     now = wall;
-    look();
-    await nextLook.promise;
+    check();
+    await nextCheck.promise;
     return warnings.splice(0);
   };
 }

@@ -2,7 +2,7 @@
 import type { Logger, Metrics, Millis, Timer, World } from '@tidelog/core';
 import type { ListenerCertificates } from './listener-certificates.ts';
 
-const lookEveryMs: Millis = 10_000;
+const checkIntervalMs: Millis = 10_000;
 const dayMs: Millis = 86_400_000;
 const warnBeforeDays = 30;
 
@@ -14,7 +14,7 @@ export interface CertificateWatchOptions {
 
 export interface CertificateWatch {
   /** Checks for changed certificates now, without waiting for the next interval. */
-  look(): void;
+  refresh(): void;
   stop(): void;
 }
 
@@ -23,7 +23,7 @@ export function watchCertificates(
   all: ReadonlyMap<string, ListenerCertificates>,
   { world, logger, metrics }: CertificateWatchOptions,
 ): CertificateWatch {
-  if (all.size === 0) return { look: () => undefined, stop: () => undefined };
+  if (all.size === 0) return { refresh: () => undefined, stop: () => undefined };
   const expiry = {
     name: 'tidelog_certificate_expiry_timestamp_seconds',
     help: "Expiry time of the listener's certificate, in seconds since the Unix epoch.",
@@ -34,22 +34,22 @@ export function watchCertificates(
       certificate === undefined ? [] : [[{ listener }, certificate.validToDate.getTime() / 1000] as const],
     ),
   );
-  const toldOn = new Map<string, number>();
+  const lastWarnedDay = new Map<string, number>();
   const check = (listener: string, certificates: ListenerCertificates): void => {
     const { certificate } = certificates;
     if (certificate === undefined) return;
     const now = world.clock.wall();
     const days = Math.floor((certificate.validToDate.getTime() - now) / dayMs);
     const today = Math.floor(now / dayMs);
-    if (days >= warnBeforeDays || toldOn.get(listener) === today) return;
-    toldOn.set(listener, today);
+    if (days >= warnBeforeDays || lastWarnedDay.get(listener) === today) return;
+    lastWarnedDay.set(listener, today);
     const when = days < 0 ? 'has expired and clients will reject it' : `expires in ${days} days`;
     logger.warn(
       { listener },
       `the certificate of listener ${listener} ${when}. Replace the key store file; it is reloaded without a restart`,
     );
   };
-  const refresh = async (listener: string, certificates: ListenerCertificates): Promise<void> => {
+  const reload = async (listener: string, certificates: ListenerCertificates): Promise<void> => {
     try {
       if (await certificates.refresh())
         logger.info({ listener }, 'reloaded TLS certificates; new connections will use them');
@@ -60,17 +60,17 @@ export function watchCertificates(
   };
   let timer: Timer | undefined;
   let isStopped = false;
-  const look = async (): Promise<void> => {
-    for (const [listener, certificates] of all) await refresh(listener, certificates);
+  const refresh = async (): Promise<void> => {
+    for (const [listener, certificates] of all) await reload(listener, certificates);
   };
-  const goOn = async (): Promise<void> => {
-    await look();
-    if (!isStopped) timer = world.timers.after(lookEveryMs, () => void goOn());
+  const poll = async (): Promise<void> => {
+    await refresh();
+    if (!isStopped) timer = world.timers.after(checkIntervalMs, () => void poll());
   };
-  void goOn();
+  void poll();
   const stop = (): void => {
     isStopped = true;
     timer?.cancel();
   };
-  return { look: () => void look(), stop };
+  return { refresh: () => void refresh(), stop };
 }

@@ -2,11 +2,11 @@
 import type { ConnectionOptions } from 'node:tls';
 import type { Properties } from '@tidelog/config';
 import { readStores, type ReadFile } from './key-stores.ts';
-import { sslTexts } from './ssl-texts.ts';
+import { sslSettings } from './ssl-settings.ts';
 import { clientTlsOptions } from './tls-options.ts';
 
 /** Returns the TLS options for a client. Rejects with a ConfigError that names the invalid property. */
 export async function tlsOfProperties(properties: Properties, readFile: ReadFile): Promise<ConnectionOptions> {
-  const ssl = sslTexts(properties);
+  const ssl = sslSettings(properties);
   return clientTlsOptions(ssl, await readStores(ssl, readFile));
 }

@@ -16,7 +16,7 @@ export interface HttpListener {
 }
 
 /** Keeps file descriptors free for logs and Kafka clients. A scraper, probe or console needs only a few connections. */
-const mostConnections = 500;
+const maxConnections = 500;
 /** The time limit for receiving a complete request. It does not limit how long a response can stream. */
 const requestTimeoutMs = 30_000;
 
@@ -55,7 +55,7 @@ function limitConnections(server: FastifyInstance['server']): void {
   const open = new Map<string, { readonly socket: Socket; requests: number }>();
   const keyOf = (socket: Socket): string => `${socket.localAddress} ${socket.remoteAddress} ${socket.remotePort}`;
   server.on('connection', (socket: Socket) => {
-    if (open.size >= mostConnections) {
+    if (open.size >= maxConnections) {
       const all = [...open];
       const [key, evicted] = must(all.find(([, one]) => one.requests === 0) ?? all[0]);
       open.delete(key);

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { testCa, testNode } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { readStores } from './key-stores.ts';
-import { sslTexts } from './ssl-texts.ts';
+import { sslSettings } from './ssl-settings.ts';
 
 /** Generated from the test certificates with keytool of OpenJDK 17. The password is "changeit". */
 const keyStore = `
@@ -53,7 +53,7 @@ const files: Readonly<Record<string, Buffer>> = {
 };
 
 function stores(settings: Readonly<Record<string, string>>) {
-  return readStores(sslTexts(new Map(Object.entries(settings))), (path) => {
+  return readStores(sslSettings(new Map(Object.entries(settings))), (path) => {
     const file = files[path];
     if (file === undefined) throw new Error('ENOENT');
     return file;

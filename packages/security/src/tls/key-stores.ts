@@ -6,7 +6,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { ConfigError } from '@tidelog/config';
 import { pemBlocks } from './pem.ts';
 import { readPkcs12, type KeyStoreContent } from './pkcs12.ts';
-import type { SslTexts } from './ssl-texts.ts';
+import type { SslSettings } from './ssl-settings.ts';
 
 /** The private key, certificate chain and trusted certificates in PEM format, named as in Node's TLS options. */
 export interface Stores {
@@ -23,7 +23,7 @@ const files = {
   truststore: { location: 'ssl.truststore.location', type: 'ssl.truststore.type', password: 'ssl.truststore.password' },
 } as const;
 
-export async function readStores(ssl: SslTexts, readFile: ReadFile): Promise<Stores> {
+export async function readStores(ssl: SslSettings, readFile: ReadFile): Promise<Stores> {
   const own = await readKeyStore(ssl, readFile);
   const trusted = await readTrustStore(ssl, readFile);
   return {
@@ -33,11 +33,11 @@ export async function readStores(ssl: SslTexts, readFile: ReadFile): Promise<Sto
 }
 
 /** Returns the paths of the configured key store and trust store files. */
-export function storeFiles(ssl: SslTexts): string[] {
+export function storeFiles(ssl: SslSettings): string[] {
   return [files.keystore, files.truststore].map(({ location }) => ssl.of(location)).filter((path) => path !== '');
 }
 
-async function readKeyStore(ssl: SslTexts, readFile: ReadFile): Promise<KeyStoreContent | undefined> {
+async function readKeyStore(ssl: SslSettings, readFile: ReadFile): Promise<KeyStoreContent | undefined> {
   const inline = ssl.of('ssl.keystore.key');
   const key = inline === '' ? 'ssl.keystore.location' : 'ssl.keystore.key';
   const reject = (why: string): never => rejected(ssl, key, why);
@@ -61,7 +61,7 @@ async function readKeyStore(ssl: SslTexts, readFile: ReadFile): Promise<KeyStore
   }
 }
 
-async function readTrustStore(ssl: SslTexts, readFile: ReadFile): Promise<KeyStoreContent | undefined> {
+async function readTrustStore(ssl: SslSettings, readFile: ReadFile): Promise<KeyStoreContent | undefined> {
   const inline = ssl.of('ssl.truststore.certificates');
   const content = inline === '' ? await readFileOf(files.truststore, ssl, readFile) : contentOfPem(inline);
   if (content?.certificates.length !== 0) return content;
@@ -73,7 +73,7 @@ const javaKeyStore = 0xfe_ed_fe_ed;
 
 async function readFileOf(
   keys: (typeof files)[keyof typeof files],
-  ssl: SslTexts,
+  ssl: SslSettings,
   readFile: ReadFile,
 ): Promise<KeyStoreContent | undefined> {
   const path = ssl.of(keys.location);
@@ -111,7 +111,7 @@ function contentOfPem(text: string): KeyStoreContent {
   return { key, certificates: blocks.filter(({ label }) => label === 'CERTIFICATE').map(({ text }) => text) };
 }
 
-function rejected(ssl: SslTexts, key: string, why: string): never {
+function rejected(ssl: SslSettings, key: string, why: string): never {
   const name = ssl.nameOf(key);
   throw new ConfigError(name, `${name}: ${why}`);
 }

@@ -10,7 +10,7 @@ import type { ListenerTls } from '@tidelog/net';
 import { subjectName } from './core/distinguished-name.ts';
 import { principalMapping } from './core/principal-mapping.ts';
 import { readStores, storeFiles } from './key-stores.ts';
-import { sslTexts, type SslTexts } from './ssl-texts.ts';
+import { sslSettings, type SslSettings } from './ssl-settings.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';
 
 export interface CertificatesOptions {
@@ -42,7 +42,7 @@ export class ListenerCertificates {
   /** A hash of the settings and files at the last load attempt, whether or not it succeeded. */
   #digest: string;
 
-  private constructor(options: CertificatesOptions, ssl: SslTexts, current: Current) {
+  private constructor(options: CertificatesOptions, ssl: SslSettings, current: Current) {
     this.#options = options;
     this.#current = current;
     this.#digest = digestOf(options, ssl);
@@ -59,7 +59,7 @@ export class ListenerCertificates {
 
   /** Loads the certificates. Rejects with a ConfigError if they are missing or invalid. */
   static async read(options: CertificatesOptions): Promise<ListenerCertificates> {
-    const ssl = sslTexts(options.texts(), options.listenerName);
+    const ssl = sslSettings(options.texts(), options.listenerName);
     return new ListenerCertificates(options, ssl, await readCurrent(options, ssl));
   }
 
@@ -76,7 +76,7 @@ export class ListenerCertificates {
    * invalid, it rejects with a ConfigError and keeps the previous ones.
    */
   async refresh(): Promise<boolean> {
-    const ssl = sslTexts(this.#options.texts(), this.#options.listenerName);
+    const ssl = sslSettings(this.#options.texts(), this.#options.listenerName);
     const digest = digestOf(this.#options, ssl);
     if (digest === this.#digest) return false;
     this.#digest = digest;
@@ -89,10 +89,10 @@ export class ListenerCertificates {
 
   /** Validates proposed settings without applying them. Rejects with a ConfigError if they are unusable. */
   async check(texts: Properties): Promise<void> {
-    await this.#successor(sslTexts(texts, this.#options.listenerName));
+    await this.#successor(sslSettings(texts, this.#options.listenerName));
   }
 
-  async #successor(ssl: SslTexts): Promise<Current> {
+  async #successor(ssl: SslSettings): Promise<Current> {
     const next = await readCurrent(this.#options, ssl);
     if (this.certificate && next.certificate) checkSameName(ssl, this.certificate, next.certificate);
     return next;
@@ -103,7 +103,7 @@ export class ListenerCertificates {
  * Hashes the settings and the file contents. The files are small, and modification times are unreliable when symbolic
  * links are swapped, as in Kubernetes.
  */
-function digestOf({ disk }: CertificatesOptions, ssl: SslTexts): string {
+function digestOf({ disk }: CertificatesOptions, ssl: SslSettings): string {
   const hash = createHash('sha256');
   for (const key of changeable) hash.update(`${key}=${ssl.of(key)}\n`);
   for (const path of storeFiles(ssl)) {
@@ -116,7 +116,7 @@ function digestOf({ disk }: CertificatesOptions, ssl: SslTexts): string {
   return hash.digest('hex');
 }
 
-async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslTexts): Promise<Current> {
+async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslSettings): Promise<Current> {
   const stores = await readStores(ssl, (path) => disk.readFile(path));
   if (isListening && stores.cert === undefined) {
     const key = ssl.nameOf('ssl.keystore.location');
@@ -134,7 +134,7 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslT
  * Rejects a new certificate with a different subject or missing alternative names. Installing the wrong certificate
  * would lock out every peer that verifies those names.
  */
-function checkSameName(ssl: SslTexts, before: X509Certificate, after: X509Certificate): void {
+function checkSameName(ssl: SslSettings, before: X509Certificate, after: X509Certificate): void {
   const reject = (key: string, what: string): never => {
     throw new ConfigError(key, `the new certificate ${what} of the current one. If this is intended, set ${key}=true`);
   };

@@ -50,14 +50,14 @@ export class NodeTls {
   onSettings(texts: ConfigTexts): void {
     if (texts === this.#dynamic) return;
     this.#dynamic = texts;
-    this.#watch?.look();
+    this.#watch?.refresh();
   }
 
   /** Validates proposed dynamic broker settings. Rejects with a ConfigError if their TLS settings are unusable. */
   async check(texts: ConfigTexts): Promise<void> {
     for (const [name, certificates] of this.#certificates) {
-      const isMeant = [...texts.keys()].some((key) => key.startsWith(`listener.name.${name.toLowerCase()}.ssl.`));
-      if (isMeant) await certificates.check(new Map([...this.#static, ...texts]));
+      const isAffected = [...texts.keys()].some((key) => key.startsWith(`listener.name.${name.toLowerCase()}.ssl.`));
+      if (isAffected) await certificates.check(new Map([...this.#static, ...texts]));
     }
   }
 

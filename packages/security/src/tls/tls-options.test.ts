@@ -1,12 +1,12 @@
 import { connect, createServer } from 'node:tls';
 import { testCa, testNode } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { sslTexts } from './ssl-texts.ts';
+import { sslSettings } from './ssl-settings.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';
 
 /** Returns the TLS version and cipher that a default client negotiates with a server that has these settings. */
-async function agreed(settings: Readonly<Record<string, string>>): Promise<string> {
-  const server = createServer(serverTlsOptions(sslTexts(new Map(Object.entries(settings))), testNode));
+async function negotiated(settings: Readonly<Record<string, string>>): Promise<string> {
+  const server = createServer(serverTlsOptions(sslSettings(new Map(Object.entries(settings))), testNode));
   await new Promise<void>((done) => void server.listen(0, '127.0.0.1', done));
   const address = server.address();
   const port = typeof address === 'object' ? (address?.port ?? 0) : 0;
@@ -26,7 +26,7 @@ test.each([
   [{ 'ssl.enabled.protocols': 'TLSv1.2' }, 'TLSv1.2 ECDHE-ECDSA-AES128-GCM-SHA256'],
   [{ 'ssl.cipher.suites': 'TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256' }, 'TLSv1.2 ECDHE-ECDSA-CHACHA20-POLY1305'],
 ])('%o: %s', async (settings, expected) => {
-  expect(await agreed(settings)).toBe(expected);
+  expect(await negotiated(settings)).toBe(expected);
 });
 
 test.each([
@@ -40,13 +40,13 @@ test.each([
   ],
   [{ 'ssl.cipher.suites': 'TLS_NOTHING' }, 'ssl.cipher.suites includes TLS_NOTHING, which OpenSSL does not support'],
 ])('rejects the settings %o', (settings, reason) => {
-  const ssl = sslTexts(new Map(Object.entries(settings)));
+  const ssl = sslSettings(new Map(Object.entries(settings)));
   expect(() => clientTlsOptions(ssl, {})).toThrow(reason);
 });
 
 test('host name verification is enabled unless ssl.endpoint.identification.algorithm is empty', () => {
   const options = (algorithm: string) =>
-    clientTlsOptions(sslTexts(new Map([['ssl.endpoint.identification.algorithm', algorithm]])), {});
+    clientTlsOptions(sslSettings(new Map([['ssl.endpoint.identification.algorithm', algorithm]])), {});
   expect(options('https').checkServerIdentity).toBeUndefined();
   expect(options('').checkServerIdentity).toBeDefined();
 });

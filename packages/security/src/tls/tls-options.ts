@@ -4,12 +4,12 @@ import { ConfigError } from '@tidelog/config';
 import { nodeTls } from '@tidelog/core';
 import { openSslName } from './core/cipher-names.ts';
 import type { Stores } from './key-stores.ts';
-import type { SslTexts } from './ssl-texts.ts';
+import type { SslSettings } from './ssl-settings.ts';
 
 /** The server closes a connection whose TLS handshake takes longer than this. */
 const handshakeTimeoutMs = 10_000;
 
-export function serverTlsOptions(ssl: SslTexts, stores: Stores): TlsOptions {
+export function serverTlsOptions(ssl: SslSettings, stores: Stores): TlsOptions {
   const clientAuth = ssl.of('ssl.client.auth');
   return {
     ...stores,
@@ -20,7 +20,7 @@ export function serverTlsOptions(ssl: SslTexts, stores: Stores): TlsOptions {
   };
 }
 
-export function clientTlsOptions(ssl: SslTexts, stores: Stores): ConnectionOptions {
+export function clientTlsOptions(ssl: SslSettings, stores: Stores): ConnectionOptions {
   const checksNames = ssl.of('ssl.endpoint.identification.algorithm') !== '';
   return { ...stores, ...algorithms(ssl), ...(!checksNames && { checkServerIdentity: () => undefined }) };
 }
@@ -38,11 +38,15 @@ function defaultCiphers(): string[] {
   ];
 }
 
-function algorithms(ssl: SslTexts): Pick<TlsOptions, 'minVersion' | 'maxVersion' | 'ciphers'> {
+function algorithms(ssl: SslSettings): Pick<TlsOptions, 'minVersion' | 'maxVersion' | 'ciphers'> {
   const enabled = listOf(ssl, 'ssl.enabled.protocols');
-  const strange = enabled.filter((version) => !versions.some((safe) => safe === version));
-  if (strange.length > 0)
-    reject(ssl, 'ssl.enabled.protocols', `includes ${strange.join(', ')}, but only TLSv1.2 and TLSv1.3 are supported`);
+  const unsupported = enabled.filter((version) => !versions.some((safe) => safe === version));
+  if (unsupported.length > 0)
+    reject(
+      ssl,
+      'ssl.enabled.protocols',
+      `includes ${unsupported.join(', ')}, but only TLSv1.2 and TLSv1.3 are supported`,
+    );
   const suites = listOf(ssl, 'ssl.cipher.suites').map(openSslName);
   const known = nodeTls().getCiphers();
   const unknown = suites.filter((suite) => !known.includes(suite.toLowerCase()));
@@ -65,7 +69,7 @@ function algorithms(ssl: SslTexts): Pick<TlsOptions, 'minVersion' | 'maxVersion'
 
 const isOf = (version: SecureVersion) => (cipher: string) => cipher.startsWith('TLS_') === (version === 'TLSv1.3');
 
-function listOf(ssl: SslTexts, key: string): string[] {
+function listOf(ssl: SslSettings, key: string): string[] {
   return ssl
     .of(key)
     .split(',')
@@ -73,7 +77,7 @@ function listOf(ssl: SslTexts, key: string): string[] {
     .filter((item) => item !== '');
 }
 
-function reject(ssl: SslTexts, key: string, why: string): never {
+function reject(ssl: SslSettings, key: string, why: string): never {
   const name = ssl.nameOf(key);
   throw new ConfigError(name, `${name} ${why}`);
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createNodeWorld } from '@tidelog/core';
-import { tokenCheck } from '@tidelog/security';
+import { createTokenValidator } from '@tidelog/security';
 import type { TokenVerdict } from '@tidelog/security/sasl';
 import { exportJWK, SignJWT, UnsecuredJWT } from 'jose';
 import { afterAll, expect, test } from 'vitest';
@@ -34,7 +34,7 @@ type Settings = Readonly<Record<string, string>>;
 
 function check(token: string, changes: Settings = {}): Promise<TokenVerdict> {
   const { reader } = nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
-  return tokenCheck(reader, 'CLIENT', createNodeWorld())(token);
+  return createTokenValidator(reader, 'CLIENT', createNodeWorld())(token);
 }
 
 interface Claims {
@@ -70,7 +70,7 @@ test('a token that is expired, for others, of others or nameless is rejected', a
   expect(await rejection({ inSeconds: -60 })).toEqual({ rejected: 'the token has expired' });
   expect(await rejection({ audience: 'mail' })).toEqual({ rejected: "the token's aud claim is missing or invalid" });
   expect(await rejection({ issuer: 'https://x' })).toEqual({ rejected: "the token's iss claim is missing or invalid" });
-  expect(await rejection({ subject: '' })).toEqual({ rejected: "the token's sub is not a name" });
+  expect(await rejection({ subject: '' })).toEqual({ rejected: "the token's sub claim is not a non-empty string" });
 });
 
 test('alg=none, a key taken for a shared secret, and the signature of another key are rejected', async () => {

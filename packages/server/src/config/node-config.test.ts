@@ -112,7 +112,9 @@ test("Kafka's authorizer is read with its own keys, as a copied server.propertie
 
 test('nodes that would reject each other are warned of at the start', () => {
   const { warnings } = nodeConfigOf(texts({ ...combined, ...standard, 'super.users': 'User:admin' }));
-  expect(warnings).toEqual([expect.stringContaining('other nodes connect as User:ANONYMOUS on the PLAINTEXT listener')]);
+  expect(warnings).toEqual([
+    expect.stringContaining('other nodes connect as User:ANONYMOUS on the PLAINTEXT listener'),
+  ]);
 });
 
 test('super users without an authorizer are a warning', () => {

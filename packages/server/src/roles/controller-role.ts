@@ -1,7 +1,7 @@
 /** The controller role: decides while its node leads the quorum, and serves the controller listener. */
 import { Controller, quorumHandlers } from '@tidelog/controller';
 import { ConnectionLimiter, Dispatcher, KafkaListener } from '@tidelog/net';
-import { readFirstUsers } from '@tidelog/security';
+import { readBootstrapUsers } from '@tidelog/security';
 import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
 import { controllerConfig, networkLimits } from '../config/settings.ts';
 import { advertisedFeatures } from '../features.ts';
@@ -23,7 +23,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
     onFatal,
     nodeId: config.nodeId,
     clusterId: parts.realClusterId,
-    config: { ...controllerConfig(config), bootstrapRecords: readFirstUsers(world.disk, config.metadataLogDir) },
+    config: { ...controllerConfig(config), bootstrapRecords: readBootstrapUsers(world.disk, config.metadataLogDir) },
   });
   const quorum = quorumHandlers(raft, authorizer);
   const dispatcher = new Dispatcher({

@@ -33,7 +33,7 @@ export function afterFirstImage(handlers: readonly BoundHandler[], first: FirstI
   return handlers.map((bound) => ({
     ...bound,
     handle: (request, context) => {
-      if (first.isThere) return bound.handle(request, context);
+      if (first.isLoaded) return bound.handle(request, context);
       return first.promise.then(() => bound.handle(request, context));
     },
   }));

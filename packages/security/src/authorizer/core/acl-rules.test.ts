@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { Operation, ResourceType } from '../authorizer.ts';
 import { AclRules } from './acl-rules.ts';
 import { canonicalHost } from './canonical-host.ts';
-import type { Requester } from './known-decisions.ts';
+import type { Requester } from './decision-cache.ts';
 
 let lastId = 0;
 
@@ -138,7 +138,7 @@ const names = ['a', 'ab', 'abc', 'b', 'ba', '*'];
 const operations = ['READ', 'WRITE', 'DESCRIBE', 'ALTER_CONFIGS', 'DESCRIBE_CONFIGS', 'CREATE'] as const;
 
 /** Reference implementation of Kafka's documented authorization rules, by linear search. */
-function isAllowedByTheBook(
+function isAllowedByModel(
   acls: readonly AclImage[],
   { who, operation, name }: { readonly who: Requester; readonly operation: Operation; readonly name: string },
   allowEveryone: boolean,
@@ -176,9 +176,9 @@ test.each(modelSeeds(12))('decisions match the reference model as ACLs are added
   let acls: readonly AclImage[] = [];
   for (let step = 0; step < 40; step++) {
     if (acls.length > 0 && random.below(3) === 0) {
-      const gone = one(acls);
-      acls = acls.filter((other) => other !== gone);
-      rules.set(gone.id, undefined);
+      const removed = one(acls);
+      acls = acls.filter((other) => other !== removed);
+      rules.set(removed.id, undefined);
     } else {
       const permission = random.below(3) === 0 ? 'DENY' : 'ALLOW';
       const pattern = random.below(2) === 0 ? 'LITERAL' : 'PREFIXED';
@@ -190,13 +190,13 @@ test.each(modelSeeds(12))('decisions match the reference model as ACLs are added
     const who = { principal: one(principals.slice(0, 2)), host: one(hosts.slice(1)) };
     const wrong: string[] = [];
     for (const operation of operations) {
-      const byTheBook = (name: string): boolean => isAllowedByTheBook(acls, { who, operation, name }, allowEveryone);
+      const byModel = (name: string): boolean => isAllowedByModel(acls, { who, operation, name }, allowEveryone);
       for (const name of [...names, 'abcd', 'c']) {
         const { isAllowed } = rules.decide(who, operation, { type: 'TOPIC', name });
-        if (isAllowed !== byTheBook(name)) wrong.push(`${operation} ${name}`);
+        if (isAllowed !== byModel(name)) wrong.push(`${operation} ${name}`);
       }
       // These names cover all cases: each pattern name, with and without a suffix that no ACL mentions.
-      const isAny = ['', ...names].some((name) => byTheBook(name) || byTheBook(`${name}~`));
+      const isAny = ['', ...names].some((name) => byModel(name) || byModel(`${name}~`));
       if (rules.decideAny(who, operation, 'TOPIC') !== isAny) wrong.push(`${operation} on any`);
     }
     expect(wrong).toEqual([]);

@@ -14,11 +14,11 @@ import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } 
 import type { Operation, Resource, ResourceType } from '../authorizer.ts';
 import { AclPatterns, wildcard } from './acl-patterns.ts';
 import { canonicalHost } from './canonical-host.ts';
-import { KnownDecisions, type Decision, type Requester } from './known-decisions.ts';
+import { DecisionCache, type Decision, type Requester } from './decision-cache.ts';
 
 const everyone = 'User:*';
 /** A character that no real resource name ends with. `decideAny` uses it to build names that no literal ACL matches. */
-const unlikely = '\u{10ffff}';
+const unusedSuffix = '\u{10ffff}';
 
 const impliesDescribe: ReadonlySet<number> = new Set([
   AclOperationCode.DESCRIBE,
@@ -32,7 +32,7 @@ const impliesDescribe: ReadonlySet<number> = new Set([
 const typeCodes = 16;
 
 /** The ACLs of one resource type. */
-interface OfType {
+interface ResourceTypeAcls {
   readonly byPrincipal: Map<string, AclPatterns>;
   /** The ACLs of all principals. */
   readonly all: AclPatterns;
@@ -40,12 +40,12 @@ interface OfType {
 
 export class AclRules {
   readonly #acls = new Map<Uuid, AclImage>();
-  readonly #decisions = new KnownDecisions<Decision>();
-  readonly #types = new Map<number, OfType>();
-  readonly #allowsUnmentioned: boolean;
+  readonly #decisions = new DecisionCache<Decision>();
+  readonly #types = new Map<number, ResourceTypeAcls>();
+  readonly #allowIfNoAclFound: boolean;
 
   constructor(options: { readonly allowEveryoneIfNoAclFound: boolean }) {
-    this.#allowsUnmentioned = options.allowEveryoneIfNoAclFound;
+    this.#allowIfNoAclFound = options.allowEveryoneIfNoAclFound;
   }
 
   /** Adds or replaces the ACL with this ID, or removes it if `changed` is undefined. */
@@ -72,23 +72,23 @@ export class AclRules {
   /** Decides whether the operation is allowed. Decisions are cached until an ACL changes. */
   decide(requester: Requester, operation: Operation, resource: Resource): Decision {
     const { type, name } = resource;
-    const question = AclOperationCode[operation] * typeCodes + AclResourceType[type];
-    const known = this.#decisions.get(requester, question, name);
+    const action = AclOperationCode[operation] * typeCodes + AclResourceType[type];
+    const known = this.#decisions.get(requester, action, name);
     if (known !== undefined) return known;
     const decision = this.#decide(requester, operation, resource);
-    this.#decisions.set(requester, question, name, decision);
+    this.#decisions.set(requester, action, name, decision);
     return decision;
   }
 
   #decide(requester: Requester, operation: Operation, { type, name }: Resource): Decision {
     const ofType = this.#types.get(AclResourceType[type]);
-    if (ofType === undefined) return this.#allowsUnmentioned ? allowedByDefault : rejectedByDefault;
+    if (ofType === undefined) return this.#allowIfNoAclFound ? allowedByDefault : deniedByDefault;
     const code = AclOperationCode[operation];
     let allowing: AclImage | undefined;
     let denying: AclImage | undefined;
-    const look = (entries: ReadonlySet<AclImage>): boolean => {
+    const findDeny = (entries: ReadonlySet<AclImage>): boolean => {
       for (const acl of entries) {
-        if (!isAbout(acl, requester.host, code)) continue;
+        if (!appliesTo(acl, requester.host, code)) continue;
         if (acl.permissionType !== AclPermissionType.ALLOW) denying = acl;
         else allowing ??= acl;
         if (denying !== undefined) return true;
@@ -96,25 +96,26 @@ export class AclRules {
       return false;
     };
     const isDenied =
-      ofType.byPrincipal.get(requester.principal)?.someFor(name, look) === true ||
-      (requester.principal !== everyone && ofType.byPrincipal.get(everyone)?.someFor(name, look) === true);
+      ofType.byPrincipal.get(requester.principal)?.someFor(name, findDeny) === true ||
+      (requester.principal !== everyone && ofType.byPrincipal.get(everyone)?.someFor(name, findDeny) === true);
     if (isDenied) return { isAllowed: false, acl: denying };
     if (allowing !== undefined) return { isAllowed: true, acl: allowing };
-    const isUnmentioned = this.#allowsUnmentioned && !ofType.all.someFor(name, () => true);
-    return isUnmentioned ? allowedByDefault : rejectedByDefault;
+    const isAllowedByDefault = this.#allowIfNoAclFound && !ofType.all.someFor(name, () => true);
+    return isAllowedByDefault ? allowedByDefault : deniedByDefault;
   }
 
   /** Returns whether the operation is allowed on at least one resource name of this type, existing or not. */
   decideAny(requester: Requester, operation: Operation, type: ResourceType): boolean {
     const isAllowed = (name: string): boolean => this.#decide(requester, operation, { type, name }).isAllowed;
-    if (isAllowed(unlikely)) return true;
+    if (isAllowed(unusedSuffix)) return true;
     const byPrincipal = this.#types.get(AclResourceType[type])?.byPrincipal;
     const code = AclOperationCode[operation];
     for (const principal of [requester.principal, everyone]) {
       for (const acl of byPrincipal?.get(principal)?.entries() ?? []) {
-        if (acl.permissionType !== AclPermissionType.ALLOW || !isAbout(acl, requester.host, code)) continue;
+        if (acl.permissionType !== AclPermissionType.ALLOW || !appliesTo(acl, requester.host, code)) continue;
         const { patternType, resourceName } = acl;
-        if (isAllowed(patternType === AclPatternType.PREFIXED ? resourceName + unlikely : resourceName)) return true;
+        if (isAllowed(patternType === AclPatternType.PREFIXED ? resourceName + unusedSuffix : resourceName))
+          return true;
       }
     }
     return false;
@@ -130,9 +131,9 @@ export class AclRules {
 }
 
 const allowedByDefault: Decision = { isAllowed: true, acl: undefined };
-const rejectedByDefault: Decision = { isAllowed: false, acl: undefined };
+const deniedByDefault: Decision = { isAllowed: false, acl: undefined };
 
-function isAbout(acl: AclImage, host: string, operation: number): boolean {
+function appliesTo(acl: AclImage, host: string, operation: number): boolean {
   if (acl.host !== wildcard && acl.host !== host) return false;
   if (acl.operation === operation || acl.operation === AclOperationCode.ALL) return true;
   if (acl.permissionType !== AclPermissionType.ALLOW) return false;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { parseJaasFile, parseJaasLogin } from './jaas.ts';
+import { parseJaasFile, parseJaasConfig } from './jaas.ts';
 
 test('parses quotes, escapes and comments in a JAAS configuration as Java does', () => {
-  const { module, options } = parseJaasLogin(`
+  const { module, options } = parseJaasConfig(`
     org.apache.kafka.common.security.plain.PlainLoginModule required
       username="admin" password="a \\"quoted\\"; one=1" // the nodes
       user_admin='x' serviceName=kafka;`);
@@ -25,7 +25,7 @@ test('an invalid JAAS configuration is rejected without revealing option values'
     'PlainLoginModule required password=;',
     'PlainLoginModule required password hush hush;',
   ]) {
-    expect(() => parseJaasLogin(text)).toThrow(/^(?!.*hush)/);
+    expect(() => parseJaasConfig(text)).toThrow(/^(?!.*hush)/);
   }
 });
 

@@ -5,7 +5,7 @@
  *
  *   KafkaServer { ...module required name="value"; };
  */
-export interface JaasLogin {
+export interface JaasLoginModule {
   /** The login module's class name without its package, for example `PlainLoginModule`. */
   readonly module: string;
   readonly options: ReadonlyMap<string, string>;
@@ -20,13 +20,13 @@ interface Token {
 const tokenPattern = /\/\/[^\n]*|\/\*.*?\*\/|#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|[=;{}]|[^\s=;{}"']+/gs;
 
 /** Parses a `sasl.jaas.config` value. Throws on a syntax error; the message never includes option values. */
-export function parseJaasLogin(text: string): JaasLogin {
-  return readLogin(tokensOf(text).values());
+export function parseJaasConfig(text: string): JaasLoginModule {
+  return readLoginModule(tokensOf(text).values());
 }
 
 /** Parses a JAAS file into login modules by entry name. Throws on a syntax error, without revealing option values. */
-export function parseJaasFile(text: string): ReadonlyMap<string, readonly JaasLogin[]> {
-  const entries = new Map<string, JaasLogin[]>();
+export function parseJaasFile(text: string): ReadonlyMap<string, readonly JaasLoginModule[]> {
+  const entries = new Map<string, JaasLoginModule[]>();
   const tokens = tokensOf(text);
   while (tokens.length > 0) {
     const [name, brace] = tokens.splice(0, 2);
@@ -35,9 +35,9 @@ export function parseJaasFile(text: string): ReadonlyMap<string, readonly JaasLo
       throw new Error('expected entries of the form: name { ... };');
     const inside = tokens.splice(0, end + 1).slice(0, -1);
     if (tokens[0]?.text === ';') tokens.shift();
-    const logins: JaasLogin[] = [];
-    for (const rest = inside.values(); logins.length < loginCount(inside);) logins.push(readLogin(rest));
-    entries.set(name.text, logins);
+    const modules: JaasLoginModule[] = [];
+    for (const rest = inside.values(); modules.length < moduleCount(inside);) modules.push(readLoginModule(rest));
+    entries.set(name.text, modules);
   }
   return entries;
 }
@@ -50,13 +50,13 @@ function tokensOf(text: string): Token[] {
   }).filter(({ text, isQuoted }) => isQuoted || !/^(\/\/|\/\*|#)/.test(text));
 }
 
-const loginCount = (tokens: readonly Token[]): number =>
+const moduleCount = (tokens: readonly Token[]): number =>
   tokens.filter(({ text, isQuoted }) => text === ';' && !isQuoted).length;
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 const flags = ['required', 'requisite', 'sufficient', 'optional'];
 
-function readLogin(tokens: Iterator<Token, undefined>): JaasLogin {
+function readLoginModule(tokens: Iterator<Token, undefined>): JaasLoginModule {
   const module = tokens.next().value?.text ?? '';
   const flag = tokens.next().value?.text.toLowerCase() ?? '';
   if (!flags.includes(flag))

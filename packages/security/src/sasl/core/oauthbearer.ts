@@ -22,13 +22,13 @@ export function readBearerMessage(bytes: Buffer): BearerMessage | undefined {
   const [header = '', ...parts] = bytes.toString().split('\x01');
   const [, authorizationId = ''] = /^n,(?:a=([^,]*))?,$/.exec(header) ?? [];
   // Each field ends with 0x01, and an additional 0x01 ends the message.
-  const isWhole = header.startsWith('n,') && header.endsWith(',') && parts.pop() === '' && parts.pop() === '';
+  const isComplete = header.startsWith('n,') && header.endsWith(',') && parts.pop() === '' && parts.pop() === '';
   const tokens = parts.filter((part) => /^auth=/i.test(part));
   const [, token] = /^auth=bearer +([-\w.~+/]+=*)$/i.exec(tokens[0] ?? '') ?? [];
-  return !isWhole || tokens.length !== 1 || token === undefined ? undefined : { token, authorizationId };
+  return !isComplete || tokens.length !== 1 || token === undefined ? undefined : { token, authorizationId };
 }
 
 /** The server's response to an invalid token. It deliberately omits the reason. */
-export const bearerRejection = '{"status":"invalid_token"}';
+export const bearerErrorResponse = '{"status":"invalid_token"}';
 /** The client's acknowledgment of an error response. */
-export const bearerRegret = Buffer.from([1]);
+export const bearerErrorAck = Buffer.from([1]);

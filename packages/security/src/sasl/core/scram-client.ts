@@ -50,11 +50,11 @@ export function readServerFirst(first: ClientFirst, message: string): ServerFirs
 export function clientFinal(
   hash: ScramHash,
   saltedPassword: Buffer,
-  { first, answer }: { readonly first: ClientFirst; readonly answer: ServerFirst },
+  { first, serverFirst }: { readonly first: ClientFirst; readonly serverFirst: ServerFirst },
 ): ClientFinal {
   // `biws` is the base64 encoding of the GS2 header (`n,,`) in the client-first message.
-  const withoutProof = `c=biws,r=${answer.nonce}`;
-  const signed = `${first.bare},${answer.message},${withoutProof}`;
+  const withoutProof = `c=biws,r=${serverFirst.nonce}`;
+  const signed = `${first.bare},${serverFirst.message},${withoutProof}`;
   const clientKey = hash.hmac(saltedPassword, 'Client Key');
   const proof = xor(clientKey, hash.hmac(hash.digest(clientKey), signed));
   return {

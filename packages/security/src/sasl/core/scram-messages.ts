@@ -69,7 +69,7 @@ export function escapedName(name: string): string {
 }
 
 /** Unescapes a SCRAM user name. Returns undefined if it contains an invalid escape sequence. */
-export function plainName(escaped: string): string | undefined {
+export function unescapedName(escaped: string): string | undefined {
   if (/=(?!2C|3D)/.test(escaped)) return undefined;
   return escaped.replaceAll('=2C', ',').replaceAll('=3D', '=');
 }

@@ -7,7 +7,7 @@
 import { authenticated, challenge, failed, type ServerStep } from '@tidelog/net';
 import {
   attributesOf,
-  plainName,
+  unescapedName,
   storedIterations,
   xor,
   type ScramCredential,
@@ -44,7 +44,7 @@ const messageMaxBytes = 4096;
 export function tokenIdOf(first: Buffer): string | undefined {
   if (first.length > messageMaxBytes) return undefined;
   const [, , , bare = '', escaped = ''] = clientFirst.exec(first.toString()) ?? [];
-  return byToken.test(bare) ? plainName(escaped) : undefined;
+  return byToken.test(bare) ? unescapedName(escaped) : undefined;
 }
 
 export class ScramServer {
@@ -69,24 +69,24 @@ export class ScramServer {
   #begin(message: string): ServerStep {
     const [, header = '', authorizationId = '', bare = '', escaped = '', nonce = ''] = clientFirst.exec(message) ?? [];
     if (message.startsWith('p=')) return failed('the client requested channel binding, which is not supported');
-    const user = plainName(escaped);
+    const user = unescapedName(escaped);
     if (!user) return failed('malformed SCRAM client-first message');
-    if (authorizationId !== '' && plainName(authorizationId) !== user) {
+    if (authorizationId !== '' && unescapedName(authorizationId) !== user) {
       return failed('the authorization ID differs from the user name', user);
     }
     const known = this.#users.credentialOf(user);
-    const credential = known ?? this.#credentialOfNobody(user);
+    const credential = known ?? this.#fakeCredential(user);
     const wholeNonce = nonce + this.#nonce;
-    const answer = `r=${wholeNonce},s=${credential.salt.toString('base64')},i=${credential.iterations}`;
+    const serverFirst = `r=${wholeNonce},s=${credential.salt.toString('base64')},i=${credential.iterations}`;
     this.#started = {
       user,
       credential,
       isKnown: known !== undefined,
       channelBinding: Buffer.from(header).toString('base64'),
       nonces: [wholeNonce, nonce + wholeNonce],
-      transcript: `${bare},${answer}`,
+      transcript: `${bare},${serverFirst}`,
     };
-    return challenge(answer);
+    return challenge(serverFirst);
   }
 
   #finish(message: string, started: Started): ServerStep {
@@ -114,9 +114,9 @@ export class ScramServer {
     return authenticated(user, { bytes: Buffer.from(`v=${signature}`) });
   }
 
-  #credentialOfNobody(user: string): ScramCredential {
-    const made = (what: string): Buffer => this.#hash.hmac(this.#users.secret, `${what} ${user}`);
-    const salt = made('salt').subarray(0, 16);
-    return { salt, storedKey: made('key'), serverKey: made('key'), iterations: storedIterations.min };
+  #fakeCredential(user: string): ScramCredential {
+    const derive = (label: string): Buffer => this.#hash.hmac(this.#users.secret, `${label} ${user}`);
+    const salt = derive('salt').subarray(0, 16);
+    return { salt, storedKey: derive('key'), serverKey: derive('key'), iterations: storedIterations.min };
   }
 }

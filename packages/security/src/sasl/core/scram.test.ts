@@ -24,8 +24,8 @@ const textOf = (step: ServerStep): string => (step.kind === 'failed' ? step.deta
  */
 function lastMessage(one: ScramServer, change = (message: string) => message, user = 'user'): ServerStep {
   const first = clientFirst(user, clientNonce);
-  const answer = readServerFirst(first, textOf(one.respond(Buffer.from(first.message))));
-  return one.respond(Buffer.from(change(clientFinal(hash, key, { first, answer }).message)));
+  const serverFirst = readServerFirst(first, textOf(one.respond(Buffer.from(first.message))));
+  return one.respond(Buffer.from(change(clientFinal(hash, key, { first, serverFirst }).message)));
 }
 
 test('client and server produce the messages of the example in RFC 7677', () => {
@@ -34,7 +34,7 @@ test('client and server produce the messages of the example in RFC 7677', () => 
   expect(first.message).toBe(`n,,n=user,r=${clientNonce}`);
   const challenge = textOf(one.respond(Buffer.from(first.message)));
   expect(challenge).toBe(`r=${clientNonce}${serverNonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096`);
-  const final = clientFinal(hash, key, { first, answer: readServerFirst(first, challenge) });
+  const final = clientFinal(hash, key, { first, serverFirst: readServerFirst(first, challenge) });
   expect(final.message).toMatch(/,p=dHzbZapWIk4jUhN\+Ute9ytag9zjfMHgsqmmiz7AndVQ=$/);
   const step = one.respond(Buffer.from(final.message));
   expect(step).toMatchObject({ kind: 'authenticated', principal: 'User:user' });
@@ -53,9 +53,9 @@ test('a modified or replayed nonce is rejected (CVE-2024-56128)', () => {
 test('accepts the duplicated client nonce that librdkafka sends before 2.6.1', () => {
   const one = server();
   const first = clientFirst('user', clientNonce);
-  const answer = readServerFirst(first, textOf(one.respond(Buffer.from(first.message))));
-  const twice = { ...answer, nonce: clientNonce + answer.nonce };
-  const step = one.respond(Buffer.from(clientFinal(hash, key, { first, answer: twice }).message));
+  const serverFirst = readServerFirst(first, textOf(one.respond(Buffer.from(first.message))));
+  const twice = { ...serverFirst, nonce: clientNonce + serverFirst.nonce };
+  const step = one.respond(Buffer.from(clientFinal(hash, key, { first, serverFirst: twice }).message));
   expect(step).toMatchObject({ kind: 'authenticated' });
 });
 

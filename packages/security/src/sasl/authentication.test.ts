@@ -13,7 +13,7 @@ import {
 import { framed, requestFrame, startListener, until, world, type RawClient, type Running } from '@tidelog/net/testing';
 import { ErrorCode, Heartbeat, SaslAuthenticate, SaslHandshake, type Api, type ResponseOf } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
-import { bearerLogin, plainLogin, scramLogin } from './client-mechanisms.ts';
+import { bearerClient, plainClient, scramClient } from './client-mechanisms.ts';
 import { plainMessage } from './core/plain.ts';
 import { TokenSecret } from './delegation-tokens.ts';
 import { scramCredential } from './scram-hashes.ts';
@@ -97,7 +97,7 @@ async function errorOf(promise: Promise<unknown>): Promise<NetworkError> {
 }
 
 /** Sends one request and returns its response, or undefined if the connection closes first. */
-async function ask<A extends Api>(
+async function send<A extends Api>(
   client: RawClient,
   api: A,
   version: number,
@@ -111,10 +111,13 @@ async function ask<A extends Api>(
   return frame && (api.response.decode(Chunks.of(frame), version, headerBytes) as ResponseOf<A>);
 }
 
-const handshake = (client: RawClient, mechanism: string) => ask(client, SaslHandshake, 1, { mechanism });
-const token = (client: RawClient, authBytes: Buffer) => ask(client, SaslAuthenticate, 2, { authBytes });
+const handshake = (client: RawClient, mechanism: string) => send(client, SaslHandshake, 1, { mechanism });
+const token = (client: RawClient, authBytes: Buffer) => send(client, SaslAuthenticate, 2, { authBytes });
 
-async function logIn(client: RawClient, user = 'alice'): Promise<ResponseOf<typeof SaslAuthenticate> | undefined> {
+async function authenticate(
+  client: RawClient,
+  user = 'alice',
+): Promise<ResponseOf<typeof SaslAuthenticate> | undefined> {
   await handshake(client, 'PLAIN');
   return token(client, plainMessage(user, users.get(user) ?? ''));
 }
@@ -123,7 +126,7 @@ test('a client with a valid delegation token authenticates as the token owner', 
   const running = await start();
   const byToken = (id: string, password: string): Promise<unknown> => {
     const credentials = { username: id, password, isToken: true };
-    return connection(running, scramLogin('SCRAM-SHA-512', credentials, world.random)).send(Heartbeat, beat);
+    return connection(running, scramClient('SCRAM-SHA-512', credentials, world.random)).send(Heartbeat, beat);
   };
   const hmac = secret.hmacOf(tokenOfDora).toString('base64');
   await byToken('token', hmac);
@@ -141,9 +144,9 @@ test('a client with a valid delegation token authenticates as the token owner', 
 test('each mechanism authenticates a client and sets the principal of its requests', async () => {
   const running = await start();
   const mechanisms: [ClientMechanism, string][] = [
-    [plainLogin(alice), 'User:alice'],
-    [scramLogin('SCRAM-SHA-512', alice, world.random), 'User:alice'],
-    [bearerLogin(async () => ({ value: 'good', extensions: { traceId: '1' } })), 'User:carol'],
+    [plainClient(alice), 'User:alice'],
+    [scramClient('SCRAM-SHA-512', alice, world.random), 'User:alice'],
+    [bearerClient(async () => ({ value: 'good', extensions: { traceId: '1' } })), 'User:carol'],
   ];
   for (const [mechanism, principal] of mechanisms) {
     await connection(running, mechanism).send(Heartbeat, beat);
@@ -157,11 +160,11 @@ test('failed authentication returns an actionable error and serves no requests',
   const wrong = { username: 'alice', password: 'Secret' };
   const stranger = { username: 'mallory', password: 'secret' };
   for (const mechanism of [
-    plainLogin(wrong),
-    plainLogin(stranger),
-    scramLogin('SCRAM-SHA-512', wrong, world.random),
-    scramLogin('SCRAM-SHA-512', stranger, world.random),
-    bearerLogin(async () => ({ value: 'forged' })),
+    plainClient(wrong),
+    plainClient(stranger),
+    scramClient('SCRAM-SHA-512', wrong, world.random),
+    scramClient('SCRAM-SHA-512', stranger, world.random),
+    bearerClient(async () => ({ value: 'forged' })),
   ]) {
     const error = await errorOf(connection(running, mechanism).send(Heartbeat, beat));
     expect(error).toMatchObject({ code: 'login', cause: { code: ErrorCode.SASL_AUTHENTICATION_FAILED } });
@@ -175,15 +178,15 @@ test('the response to failed authentication is delayed, then the connection clos
   const running = await start({ failedDelayMs: 150 });
   const client = running.connect();
   await handshake(client, 'PLAIN');
-  const askedAt = world.clock.monotonic();
+  const sentAt = world.clock.monotonic();
   await token(client, plainMessage('alice', 'wrong'));
-  expect(world.clock.monotonic() - askedAt).toBeGreaterThanOrEqual(149);
+  expect(world.clock.monotonic() - sentAt).toBeGreaterThanOrEqual(149);
   await until(() => client.ended);
 });
 
 test('an unsupported mechanism is rejected with the list of enabled mechanisms', async () => {
   const error = await errorOf(
-    connection(await start(), { ...plainLogin(alice), name: 'GSSAPI' }).send(Heartbeat, beat),
+    connection(await start(), { ...plainClient(alice), name: 'GSSAPI' }).send(Heartbeat, beat),
   );
   expect(error.cause).toMatchObject({ code: ErrorCode.UNSUPPORTED_SASL_MECHANISM });
   expect(error.message).toContain('PLAIN, SCRAM-SHA-512, OAUTHBEARER');
@@ -192,7 +195,7 @@ test('an unsupported mechanism is rejected with the list of enabled mechanisms',
 test('a connection fails if only one side is configured for SASL', async () => {
   const plaintext = await startListener();
   toClose.push({ close: () => plaintext.listener.stop({ graceMs: 0 }) });
-  const error = await errorOf(connection(plaintext, plainLogin(alice)).send(Heartbeat, beat));
+  const error = await errorOf(connection(plaintext, plainClient(alice)).send(Heartbeat, beat));
   expect(error.message).toContain('does not ask for SASL');
   const running = await start();
   const rejection = await errorOf(connection(running, undefined).send(Heartbeat, beat));
@@ -221,7 +224,7 @@ test('only SASL and ApiVersions requests are served before authentication, one a
 test('after SaslHandshake v0, SASL tokens are exchanged without Kafka request headers', async () => {
   const running = await start();
   const client = running.connect();
-  expect(await ask(client, SaslHandshake, 0, { mechanism: 'PLAIN' })).toMatchObject({ errorCode: 0 });
+  expect(await send(client, SaslHandshake, 0, { mechanism: 'PLAIN' })).toMatchObject({ errorCode: 0 });
   const { bytes } = client;
   client.send(framed(plainMessage('alice', 'secret')));
   await until(() => client.bytes === bytes + 4, 'the length prefix of an empty response');
@@ -229,7 +232,7 @@ test('after SaslHandshake v0, SASL tokens are exchanged without Kafka request he
   await until(() => client.frames.length === 3);
   expect(running.bench.contexts[0]?.principal).toBe('User:alice');
   const wrong = running.connect();
-  await ask(wrong, SaslHandshake, 0, { mechanism: 'PLAIN' });
+  await send(wrong, SaslHandshake, 0, { mechanism: 'PLAIN' });
   wrong.send(framed(plainMessage('alice', 'x')));
   await until(() => wrong.ended);
   expect(wrong.frames).toHaveLength(1);
@@ -260,23 +263,23 @@ test('sasl.server.max.receive.size limits requests only before authentication', 
   client.send(requestFrame(SaslAuthenticate, 2, { authBytes: Buffer.alloc(65_536) }));
   await until(() => client.closed);
   expect(running.log.complaints[0]).toContain('above the limit of 65536 bytes');
-  const loggedIn = running.connect();
-  await logIn(loggedIn);
-  loggedIn.heartbeat(`now${'x'.repeat(30_000)}`);
-  loggedIn.produce('x'.repeat(32_000));
-  await until(() => loggedIn.frames.length === 4);
+  const authenticatedClient = running.connect();
+  await authenticate(authenticatedClient);
+  authenticatedClient.heartbeat(`now${'x'.repeat(30_000)}`);
+  authenticatedClient.produce('x'.repeat(32_000));
+  await until(() => authenticatedClient.frames.length === 4);
 });
 
 test('re-authentication extends the session but cannot change the principal (KIP-368)', async () => {
   const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
   const client = running.connect();
-  expect(await logIn(client)).toMatchObject({ errorCode: 0, sessionLifetimeMs: 60_000 });
+  expect(await authenticate(client)).toMatchObject({ errorCode: 0, sessionLifetimeMs: 60_000 });
   later(50_000);
-  expect(await logIn(client)).toMatchObject({ errorCode: 0 });
+  expect(await authenticate(client)).toMatchObject({ errorCode: 0 });
   later(50_000);
   client.heartbeat('now');
   await until(() => client.frames.length === 5);
-  expect(await logIn(client, 'bob')).toMatchObject({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED });
+  expect(await authenticate(client, 'bob')).toMatchObject({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED });
   await until(() => client.ended);
   expect(running.log.complaints).toEqual([
     'login rejected: the connection belongs to User:alice and cannot go over to User:bob',
@@ -286,7 +289,7 @@ test('re-authentication extends the session but cannot change the principal (KIP
 test('a request on an expired session closes the connection', async () => {
   const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
   const client = running.connect();
-  await logIn(client);
+  await authenticate(client);
   later(60_000);
   client.heartbeat('now');
   await until(() => client.closed);
@@ -295,17 +298,17 @@ test('a request on an expired session closes the connection', async () => {
 
 test('the client re-authenticates before its session expires', async () => {
   const running = await start({ maxReauthMs: () => 1200 });
-  let logins = 0;
+  let authentications = 0;
   const counted: ClientMechanism = {
     name: 'PLAIN',
     *login() {
-      logins++;
+      authentications++;
       yield plainMessage('alice', 'secret');
     },
   };
   const link = connection(running, counted);
   await link.send(Heartbeat, beat);
-  await until(() => logins === 2, 'the re-authentication');
+  await until(() => authentications === 2, 'the re-authentication');
   await link.send(Heartbeat, beat);
   expect(running.listener.connectionCount).toBe(1);
 });
@@ -313,31 +316,31 @@ test('the client re-authenticates before its session expires', async () => {
 test('unauthenticated connections are limited in number and time; the oldest closes first', async () => {
   const limits = { pendingLoginsMaxPerIp: 2, loginTimeoutMs: 300 };
   const running = await start({}, { budgets: new NetworkBudgets(world, limits) });
-  const honest = running.connect();
-  await logIn(honest);
+  const validClient = running.connect();
+  await authenticate(validClient);
   const silent = [running.connect()];
   await until(() => running.listener.connectionCount === 2);
   silent.push(running.connect(), running.connect());
   await until(() => silent.filter(({ closed }) => closed).length === 1);
   expect(silent[0]?.closed).toBe(true);
   await until(() => silent.every(({ closed }) => closed));
-  honest.heartbeat('now');
-  await until(() => honest.frames.length === 3);
+  validClient.heartbeat('now');
+  await until(() => validClient.frames.length === 3);
 });
 
 test('partial requests of unauthenticated clients have a separate memory limit (CVE-2022-34917)', async () => {
   const budgets = new NetworkBudgets(world, { strangersFramesMaxBytes: 200_000 });
   const running = await start({}, { budgets });
-  const honest = running.connect();
-  await logIn(honest);
+  const validClient = running.connect();
+  await authenticate(validClient);
   const half = Buffer.concat([Buffer.from('0000fff000240002', 'hex'), Buffer.alloc(50_000)]);
-  honest.send(half);
+  validClient.send(half);
   await until(() => budgets.partialFrames.bytes > 50_000);
   const strangers = Array.from({ length: 20 }, () => running.connect());
   for (const stranger of strangers) stranger.send(half);
   await until(() => strangers.filter(({ closed }) => closed).length === 17, 'the oldest connections to close');
   expect(budgets.strangersFrames.bytes).toBeLessThanOrEqual(200_000);
-  expect(honest.closed).toBe(false);
+  expect(validClient.closed).toBe(false);
   expect(running.log.complaints[0]).toContain('unfinished requests hold over 200000 bytes');
 });
 
@@ -345,11 +348,11 @@ test('re-authenticating with a delegation token marks the connection as token-au
   const respond = (message: Buffer) => ({ ...authenticated('alice'), isByToken: message.toString() === 'token' });
   const { later, running } = await startWithClock({ mechanisms: [{ name: 'EITHER', begin: () => ({ respond }) }] });
   const client = running.connect();
-  for (const shown of ['password', 'token']) {
+  for (const presented of ['password', 'token']) {
     await handshake(client, 'EITHER');
-    await token(client, Buffer.from(shown));
-    await ask(client, Heartbeat, 0, beat);
-    expect(running.bench.contexts.at(-1)?.isByToken).toBe(shown === 'token');
+    await token(client, Buffer.from(presented));
+    await send(client, Heartbeat, 0, beat);
+    expect(running.bench.contexts.at(-1)?.isByToken).toBe(presented === 'token');
     later(2000);
   }
 });

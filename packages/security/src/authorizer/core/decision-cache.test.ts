@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { KnownDecisions } from './known-decisions.ts';
+import { DecisionCache } from './decision-cache.ts';
 
 test('caches a decision unless the resource name is longer than the topic name limit', () => {
-  const known = new KnownDecisions<boolean>();
+  const known = new DecisionCache<boolean>();
   const alice = { principal: 'User:alice', host: '10.0.0.1' };
   const longest = 'o'.repeat(249);
   for (const name of [longest, `${longest}o`.repeat(100)]) known.set(alice, 1, name, true);

@@ -8,36 +8,36 @@
  */
 
 /** A user or client ID in a quota entity. Null means the default entity, and undefined means not specified. */
-type Part = string | null | undefined;
+type EntityName = string | null | undefined;
 
 export interface QuotaClient {
   readonly user: string;
   readonly clientId: string;
 }
 
-export interface BoundedEntity {
-  readonly user: Part;
-  readonly clientId: Part;
+export interface ClientEntity {
+  readonly user: EntityName;
+  readonly clientId: EntityName;
 }
 
-export interface Bound {
+export interface ResolvedQuota {
   readonly perSecond: number;
   /** The quota is shared by all clients with this user and `clientId`. An undefined field matches any value. */
   readonly user: string | undefined;
   readonly clientId: string | undefined;
 }
 
-export class QuotaBounds {
+export class QuotaResolver {
   /** Quotas per second, keyed by user and then by client ID. */
-  readonly #byUser = new Map<Part, Map<Part, number>>();
+  readonly #byUser = new Map<EntityName, Map<EntityName, number>>();
 
   get isEmpty(): boolean {
     return this.#byUser.size === 0;
   }
 
   /** Sets the entity's quota, or removes it if `perSecond` is undefined. Returns whether the quota changed. */
-  set({ user, clientId }: BoundedEntity, perSecond: number | undefined): boolean {
-    const ofUser = this.#byUser.get(user) ?? new Map<Part, number>();
+  set({ user, clientId }: ClientEntity, perSecond: number | undefined): boolean {
+    const ofUser = this.#byUser.get(user) ?? new Map<EntityName, number>();
     if (ofUser.get(clientId) === perSecond) return false;
     if (perSecond === undefined) ofUser.delete(clientId);
     else ofUser.set(clientId, perSecond);
@@ -46,7 +46,7 @@ export class QuotaBounds {
     return true;
   }
 
-  of({ user, clientId }: QuotaClient): Bound | undefined {
+  of({ user, clientId }: QuotaClient): ResolvedQuota | undefined {
     return (
       this.#ofUser(user, user, clientId) ??
       this.#ofUser(null, user, clientId) ??
@@ -54,7 +54,7 @@ export class QuotaBounds {
     );
   }
 
-  #ofUser(part: Part, user: string | undefined, clientId: string): Bound | undefined {
+  #ofUser(part: EntityName, user: string | undefined, clientId: string): ResolvedQuota | undefined {
     const ofUser = this.#byUser.get(part);
     if (ofUser === undefined) return undefined;
     const ofBoth = ofUser.get(clientId) ?? ofUser.get(null);

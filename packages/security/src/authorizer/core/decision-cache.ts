@@ -9,22 +9,22 @@ const maxDecisions = 10_000;
 /** The maximum length of a topic name. Group and transactional IDs can reach 32 KiB; longer names are not cached. */
 const nameMaxLength = 249;
 
-export class KnownDecisions<Decision> {
+export class DecisionCache<Decision> {
   readonly #byPrincipal = new Map<string, Map<string, Map<number, Map<string, Decision>>>>();
   #size = 0;
 
   /** Returns the cached decision, if any. `action` encodes the operation and the resource type. */
-  get({ principal, host }: Requester, question: number, name: string): Decision | undefined {
-    return this.#byPrincipal.get(principal)?.get(host)?.get(question)?.get(name);
+  get({ principal, host }: Requester, action: number, name: string): Decision | undefined {
+    return this.#byPrincipal.get(principal)?.get(host)?.get(action)?.get(name);
   }
 
-  set({ principal, host }: Requester, question: number, name: string, decision: Decision): void {
+  set({ principal, host }: Requester, action: number, name: string, decision: Decision): void {
     if (name.length > nameMaxLength) return;
     if (this.#size >= maxDecisions) this.clear();
     this.#size++;
     const byHost = childOf(this.#byPrincipal, principal);
-    const byQuestion = childOf(byHost, host);
-    childOf(byQuestion, question).set(name, decision);
+    const byAction = childOf(byHost, host);
+    childOf(byAction, action).set(name, decision);
   }
 
   clear(): void {
@@ -37,9 +37,9 @@ export class KnownDecisions<Decision> {
 function childOf<K, L, V>(parent: Map<K, Map<L, V>>, key: K): Map<L, V> {
   const known = parent.get(key);
   if (known !== undefined) return known;
-  const made = new Map<L, V>();
-  parent.set(key, made);
-  return made;
+  const created = new Map<L, V>();
+  parent.set(key, created);
+  return created;
 }
 
 /** The principal and client address of a request. */

@@ -11,16 +11,16 @@ import { scramCredential } from '../sasl/scram-hashes.ts';
 const file = 'first-users.json';
 const keys = ['salt', 'storedKey', 'serverKey'] as const;
 
-type FirstUser = Omit<UserScramCredentialRecord, 'type'>;
+type BootstrapUser = Omit<UserScramCredentialRecord, 'type'>;
 
 /**
  * Parses an `--add-scram` argument in Kafka's format, `SCRAM-SHA-256=[name=alice,password=secret]`. Error messages
  * never include the password.
  */
-export async function parseFirstUser(text: string, newSalt: () => Buffer): Promise<FirstUser> {
+export async function parseBootstrapUser(text: string, newSalt: () => Buffer): Promise<BootstrapUser> {
   const [, mechanism, options = ''] = /^(SCRAM-SHA-(?:256|512))=\[(.*)\]$/s.exec(text.trim()) ?? [];
   const parts = options.split(/,(?=(?:name|password|salt|iterations|saltedpassword)=)/);
-  const values = new Map(parts.map((part) => [part.slice(0, part.indexOf('=')), plainValue(part)]));
+  const values = new Map(parts.map((part) => [part.slice(0, part.indexOf('=')), unquotedValue(part)]));
   const name = values.get('name');
   const password = values.get('password');
   if (mechanism === undefined || !name || !password) {
@@ -39,7 +39,7 @@ export async function parseFirstUser(text: string, newSalt: () => Buffer): Promi
   return { name, mechanism: scramNumbers[mechanism as ScramMechanism], ...credential };
 }
 
-export function writeFirstUsers(disk: Disk, metadataLogDir: string, users: readonly FirstUser[]): void {
+export function writeBootstrapUsers(disk: Disk, metadataLogDir: string, users: readonly BootstrapUser[]): void {
   if (users.length === 0) return;
   const texts = users.map((user) => {
     return { ...user, ...Object.fromEntries(keys.map((key) => [key, user[key].toString('base64')])) };
@@ -48,22 +48,22 @@ export function writeFirstUsers(disk: Disk, metadataLogDir: string, users: reado
   disk.replaceFile(`${metadataLogDir}/${file}`, Buffer.from(JSON.stringify(texts)));
 }
 
-export function removeFirstUsers(disk: Disk, metadataLogDir: string): void {
+export function removeBootstrapUsers(disk: Disk, metadataLogDir: string): void {
   disk.remove(`${metadataLogDir}/${file}`);
 }
 
 /** Reads the bootstrap users as metadata records. Returns an empty array if the node was formatted without any. */
-export function readFirstUsers(disk: Disk, metadataLogDir: string): UserScramCredentialRecord[] {
+export function readBootstrapUsers(disk: Disk, metadataLogDir: string): UserScramCredentialRecord[] {
   const path = `${metadataLogDir}/${file}`;
   if (disk.stat(path) === undefined) return [];
-  const texts = JSON.parse(disk.readFile(path).toString()) as Record<keyof FirstUser, string>[];
+  const texts = JSON.parse(disk.readFile(path).toString()) as Record<keyof BootstrapUser, string>[];
   return texts.map((text) => {
     const bytes = Object.fromEntries(keys.map((key) => [key, Buffer.from(text[key], 'base64')]));
     return { type: 'userScramCredential', ...text, ...bytes } as unknown as UserScramCredentialRecord;
   });
 }
 
-function plainValue(part: string): string {
+function unquotedValue(part: string): string {
   const value = part.slice(part.indexOf('=') + 1);
   return /^".*"$/s.test(value) ? value.slice(1, -1) : value;
 }

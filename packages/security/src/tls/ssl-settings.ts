@@ -4,14 +4,14 @@
  */
 import { brokerDefinition, type Properties } from '@tidelog/config';
 
-export interface SslTexts {
+export interface SslSettings {
   /** Returns the value of a setting, or an empty string if it is not set and has no default. */
   of(key: string): string;
   /** Returns the key to name in an error message: the listener-prefixed key if it is set, otherwise `key`. */
   nameOf(key: string): string;
 }
 
-export function sslTexts(texts: Properties, listenerName?: string): SslTexts {
+export function sslSettings(texts: Properties, listenerName?: string): SslSettings {
   const nameOf = (key: string): string => {
     const ownKey = `listener.name.${listenerName?.toLowerCase()}.${key}`;
     return listenerName !== undefined && texts.has(ownKey) ? ownKey : key;

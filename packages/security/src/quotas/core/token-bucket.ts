@@ -6,34 +6,34 @@
  */
 import type { Millis } from '@tidelog/core';
 
-export interface AllowanceOptions {
+export interface TokenBucketOptions {
   /** The bucket size: the maximum idle time whose unused quota can be spent later in one burst. */
-  readonly savedMs: Millis;
+  readonly burstMs: Millis;
   /** The credit that a new bucket starts with, expressed as idle time. */
-  readonly headStartMs: Millis;
+  readonly initialCreditMs: Millis;
   /** The maximum throttle time. Usage beyond it is not charged. Unlimited by default. */
-  readonly owedMs?: Millis;
+  readonly maxThrottleMs?: Millis;
 }
 
-export class Allowance {
-  readonly #options: AllowanceOptions;
+export class TokenBucket {
+  readonly #options: TokenBucketOptions;
   #paidUntil: Millis;
 
-  constructor(options: AllowanceOptions, now: Millis) {
+  constructor(options: TokenBucketOptions, now: Millis) {
     this.#options = options;
-    this.#paidUntil = now - options.headStartMs;
+    this.#paidUntil = now - options.initialCreditMs;
   }
 
   /** Charges `amount`, even if it exceeds the available credit, and returns the resulting throttle time. */
   take(amount: number, perSecond: number, now: Millis): Millis {
-    const { savedMs, owedMs = Infinity } = this.#options;
-    const from = Math.max(this.#paidUntil, now - savedMs);
-    this.#paidUntil = Math.min(from + (amount * 1000) / perSecond, now + owedMs);
-    return this.owedMs(now);
+    const { burstMs, maxThrottleMs = Infinity } = this.#options;
+    const from = Math.max(this.#paidUntil, now - burstMs);
+    this.#paidUntil = Math.min(from + (amount * 1000) / perSecond, now + maxThrottleMs);
+    return this.throttleMs(now);
   }
 
   /** Returns the remaining throttle time, or 0 if the client is within its quota. */
-  owedMs(now: Millis): Millis {
+  throttleMs(now: Millis): Millis {
     return Math.max(0, this.#paidUntil - now);
   }
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { QuotaBounds, type BoundedEntity } from './quota-bounds.ts';
+import { QuotaResolver, type ClientEntity } from './quota-resolver.ts';
 
 const alice = { user: 'alice', clientId: 'app' };
-const byRank: readonly (readonly [BoundedEntity, sharedBy: Partial<typeof alice>])[] = [
+const byRank: readonly (readonly [ClientEntity, sharedBy: Partial<typeof alice>])[] = [
   [{ user: 'alice', clientId: 'app' }, alice],
   [{ user: 'alice', clientId: null }, alice],
   [{ user: 'alice', clientId: undefined }, { user: 'alice' }],
@@ -14,7 +14,7 @@ const byRank: readonly (readonly [BoundedEntity, sharedBy: Partial<typeof alice>
 ];
 
 test('the most specific quota applies and determines which clients share it', () => {
-  const bounds = new QuotaBounds();
+  const bounds = new QuotaResolver();
   for (const [rank, [entity]] of byRank.entries()) bounds.set(entity, rank + 1);
   bounds.set({ user: 'bob', clientId: undefined }, 100);
   bounds.set({ user: undefined, clientId: 'other' }, 200);
