@@ -9,7 +9,7 @@ export {
 } from './authentication/bootstrap-users.ts';
 export { NodeSasl } from './authentication/node-sasl.ts';
 export { saslSettingsOf, tokenSecretOf } from './authentication/sasl-settings.ts';
-export { describeAcls, rejectAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
+export { describeAclsResponse, rejectAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
 export { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from './authorizer/authorizer-settings.ts';
 export {
   allowAll,

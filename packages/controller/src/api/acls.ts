@@ -1,7 +1,7 @@
 /** DescribeAcls, CreateAcls and DeleteAcls v1-3, for those who may describe and alter the cluster. */
 import { handler } from '@tidelog/net';
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@tidelog/protocol';
-import { describeAcls, rejectAclRequest } from '@tidelog/security';
+import { describeAclsResponse, rejectAclRequest } from '@tidelog/security';
 import { decideCreateAcls, type CreateAclsResponse } from '../core/decisions/create-acls.ts';
 import { decideDeleteAcls, type DeleteAclsResponse } from '../core/decisions/delete-acls.ts';
 import { pipelined, type ControllerDeps } from './controller-deps.ts';
@@ -10,7 +10,7 @@ export const describeAcls = handler(
   DescribeAcls,
   [1, 3],
   ({ authorizer, controller }: ControllerDeps, request, context) =>
-    describeAcls({ authorizer, acls: () => controller.image.acls.values() }, request, context),
+    describeAclsResponse({ authorizer, acls: () => controller.image.acls.values() }, request, context),
   { ...pipelined, large: true },
 );
 

@@ -34,7 +34,7 @@ export interface DescribeAclsDeps {
 
 type Response = ResponseInputOf<typeof DescribeAcls>;
 
-export function describeAcls(
+export function describeAclsResponse(
   { authorizer, acls }: DescribeAclsDeps,
   filter: AclFilter,
   context: AuthorizationContext,

@@ -112,7 +112,7 @@ export class ClientQuotas implements MetadataPublisher {
   }
 
   /** True if any `request_percentage` quota is configured. */
-  get hasRequestQuota(): boolean {
+  get isTimed(): boolean {
     return this.isSet('request_percentage');
   }
 
@@ -134,7 +134,7 @@ export class ClientQuotas implements MetadataPublisher {
   }
 
   /** Records time spent on requests between nodes, which are exempt from quotas. */
-  recordExempt(busyMs: Millis): void {
+  noteExempt(busyMs: Millis): void {
     this.#exemptTime.record(percentOf(busyMs), this.#clock.monotonic());
   }
 

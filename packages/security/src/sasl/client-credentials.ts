@@ -28,11 +28,11 @@ export function clientCredentials(credentials: ClientCredentials): () => Promise
   return () => {
     if (last !== undefined && clock.monotonic() < last.refreshAt) return last.token;
     const result = requestToken(credentials);
-    const entry = { token: result.then(({ token }) => token), goodUntil: Infinity };
+    const entry = { token: result.then(({ token }) => token), refreshAt: Infinity };
     last = entry;
     result.then(
-      ({ lifetimeMs }) => (entry.goodUntil = clock.monotonic() + lifetimeMs * refreshFraction),
-      () => (entry.goodUntil = -Infinity),
+      ({ lifetimeMs }) => (entry.refreshAt = clock.monotonic() + lifetimeMs * refreshFraction),
+      () => (entry.refreshAt = -Infinity),
     );
     return entry.token;
   };

@@ -16,12 +16,12 @@ export interface FirstImageOptions {
 
 export function firstImageOf({ loader, nodeId, incarnationId }: FirstImageOptions): FirstImage {
   const { promise, resolve } = Promise.withResolvers<void>();
-  const first = { isThere: false, promise };
+  const first = { isLoaded: false, promise };
   loader.addPublisher({
     name: 'first-image',
     onMetadata: (image) => {
-      if (first.isThere || image.cluster.broker(nodeId)?.incarnationId !== incarnationId) return;
-      first.isThere = true;
+      if (first.isLoaded || image.cluster.broker(nodeId)?.incarnationId !== incarnationId) return;
+      first.isLoaded = true;
       resolve();
     },
   });

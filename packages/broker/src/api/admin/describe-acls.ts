@@ -2,7 +2,7 @@
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
 import { DescribeAcls } from '@tidelog/protocol';
-import { describeAcls, type Authorizer } from '@tidelog/security';
+import { describeAclsResponse, type Authorizer } from '@tidelog/security';
 
 export interface DescribeAclsDeps {
   readonly image: () => MetadataImage;
@@ -13,6 +13,6 @@ export const describeAcls = handler(
   DescribeAcls,
   [1, 3],
   ({ image, authorizer }: DescribeAclsDeps, request, context) =>
-    describeAcls({ authorizer, acls: () => image().acls.values() }, request, context),
+    describeAclsResponse({ authorizer, acls: () => image().acls.values() }, request, context),
   { large: true },
 );

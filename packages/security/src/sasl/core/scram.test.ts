@@ -64,11 +64,11 @@ test('an invalid proof, channel binding or authorization ID is rejected', () => 
   expect(textOf(lastMessage(server(), proof))).toBe('invalid password');
   const binding = (message: string): string => message.replace('c=biws', 'c=eSws');
   expect(textOf(lastMessage(server(), binding))).toContain('the channel binding differs');
-  const say = (message: string): string => textOf(server().respond(Buffer.from(message)));
-  expect(say('n,a=admin,n=user,r=abc')).toContain('the authorization ID differs');
-  expect(say('p=tls-unique,,n=user,r=abc')).toContain('channel binding, which is not supported');
+  const send = (message: string): string => textOf(server().respond(Buffer.from(message)));
+  expect(send('n,a=admin,n=user,r=abc')).toContain('the authorization ID differs');
+  expect(send('p=tls-unique,,n=user,r=abc')).toContain('channel binding, which is not supported');
   for (const message of ['', 'n,,n=user', 'n,,n=a=2Xb,r=abc']) {
-    expect(say(message)).toBe('malformed SCRAM client-first message');
+    expect(send(message)).toBe('malformed SCRAM client-first message');
   }
 });
 
@@ -78,10 +78,10 @@ test('the server rejects an oversized client-first message', () => {
 });
 
 test('an unknown user receives a realistic challenge with the same salt every time', () => {
-  const ask = (): string => textOf(server().respond(Buffer.from(clientFirst('nobody', clientNonce).message)));
-  expect(ask()).toMatch(/^r=.+,s=[\w+/]{22}==,i=4096$/);
-  expect(ask()).toBe(ask());
-  expect(lastMessage(server(), undefined, 'nobody')).toMatchObject({ kind: 'failed', user: 'nobody' });
+  const challenge = (): string => textOf(server().respond(Buffer.from(clientFirst('unknown', clientNonce).message)));
+  expect(challenge()).toMatch(/^r=.+,s=[\w+/]{22}==,i=4096$/);
+  expect(challenge()).toBe(challenge());
+  expect(lastMessage(server(), undefined, 'unknown')).toMatchObject({ kind: 'failed', user: 'unknown' });
 });
 
 test('the client rejects an out-of-range iteration count or an invalid server nonce', () => {
