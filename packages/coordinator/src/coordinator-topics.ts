@@ -6,7 +6,7 @@ export const offsetsTopic = '__consumer_offsets';
 
 export const transactionTopic = '__transaction_state';
 
-/** The broker that coordinates a group or a transactional id; undefined while there is none. */
+/** Returns the ID of the broker that coordinates a group ID or transactional ID, or undefined if there is none. */
 export function coordinatorOf(image: MetadataImage, topicName: string, key: string): number | undefined {
   const topic = image.topics.get(topicName);
   const leader = topic?.partitions.get(coordinatorPartition(key, topic.partitions.size))?.leader ?? -1;

@@ -1,10 +1,10 @@
-/** Regular expressions that clients send: RE2's, which match in linear time, and none that takes long to compile. */
+/** Compiles client-supplied regexes with RE2, which matches in linear time. Size limits bound the compile time. */
 import { RE2JS } from 're2js';
 import { isSmallPattern } from './group/core/consumer/pattern-size.ts';
 
 const maxLength = 4096;
 
-/** Undefined for a text that is no pattern, or one that is too large. */
+/** Returns the compiled regex, or undefined if the pattern is invalid or too large. */
 export function compilePattern(pattern: string): RE2JS | undefined {
   if (pattern.length > maxLength || !isSmallPattern(pattern)) return undefined;
   try {

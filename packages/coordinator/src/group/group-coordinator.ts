@@ -1,7 +1,7 @@
 /**
- * The group coordinator of this broker: the shards of __consumer_offsets that it leads, their cores, and the news of
- * the cluster that they need. Handlers ask it; what it cannot answer itself (not the coordinator, still loading) it
- * says in the response.
+ * This broker's group coordinator. It runs a shard for each partition of __consumer_offsets that the broker leads,
+ * routes requests to the shards and passes metadata changes to them. If a shard is on another broker or still loading,
+ * the response contains the corresponding error code.
  */
 import { effectiveGroupConfig } from '@tidelog/config';
 import type { Logger, Metrics, World } from '@tidelog/core';
@@ -37,7 +37,7 @@ export interface GroupCoordinatorDeps {
   readonly nodeId: number;
   readonly staticConfig: ReadonlyMap<string, string>;
   readonly config: GroupCoordinatorConfig;
-  /** How far the wall clock is ahead of the time by which things grow old. */
+  /** Returns how far the wall clock has jumped forward, in milliseconds. Expiration subtracts this amount. */
   readonly clockLeadMs: () => number;
 }
 
@@ -82,7 +82,7 @@ export class GroupCoordinator {
     return this.#image;
   }
 
-  /** Fresh for a member's id, in the form that Java writes UUIDs. */
+  /** Returns a random UUID for a member ID, formatted like `java.util.UUID`. */
   newUuid(): string {
     const bytes = this.#deps.world.random.bytes(16);
     bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40;
@@ -91,28 +91,31 @@ export class GroupCoordinator {
     return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
   }
 
-  /** Asks the shard that coordinates the group. */
+  /** Sends a request to the shard that coordinates the group and resolves with its response. */
   ask<Response>(groupId: string, call: ShardCall<GroupInput, Response>): Promise<Response> {
     if (groupId === '' || !fitsWire(groupId)) return Promise.resolve(call.failed(ErrorCode.INVALID_GROUP_ID));
     return this.#runtime.call(groupId, call);
   }
 
-  /** The partition of __consumer_offsets that coordinates the group; undefined while the topic does not exist. */
+  /** Returns the group's partition of __consumer_offsets, or undefined if that topic does not exist yet. */
   partitionOf(groupId: string): number | undefined {
     return this.#runtime.partitionOf(groupId);
   }
 
-  /** Whether groups of a partition of __consumer_offsets are served here now. */
+  /** Returns true if this broker leads the given partition of __consumer_offsets and has finished loading it. */
   serves(partition: number): boolean {
     return this.#runtime.serves(partition);
   }
 
-  /** The state of the shards that serve, for who watches. */
+  /** Returns the state machines of the active shards, for metrics and monitoring. */
   cores(): Iterable<GroupCore> {
     return this.#runtime.cores();
   }
 
-  /** All groups that this broker coordinates, and whether some of its shards could not be asked yet. */
+  /**
+   * Lists the groups that this broker coordinates. `error` is set if a shard failed to respond, for example while
+   * loading.
+   */
   async list(): Promise<{ readonly groups: readonly ListedGroup[]; readonly error: ErrorCode }> {
     let error: ErrorCode = ErrorCode.NONE;
     const lists = await Promise.all(
@@ -120,7 +123,7 @@ export class GroupCoordinator {
         this.#runtime.callPartition<readonly ListedGroup[]>(partition, {
           input: (to: Requester) => ({ type: 'list', to }),
           failed: (code) => {
-            // Its groups are another broker's to list, or nobody's until it can be loaded.
+            // Skip a shard that has moved to another broker or has failed to load.
             if (code !== ErrorCode.NOT_COORDINATOR) error = code;
             return [];
           },
@@ -130,12 +133,12 @@ export class GroupCoordinator {
     return { groups: lists.flat(), error };
   }
 
-  /** A transaction's marker was appended to a partition of __consumer_offsets that this broker leads. */
+  /** Called when a transaction marker is appended to a partition of __consumer_offsets that this broker leads. */
   transactionEnded(partition: number, ended: { readonly producerId: number; readonly isCommit: boolean }): void {
     this.#runtime.learn(partition, { type: 'transactionEnded', ...ended });
   }
 
-  /** After the replicas have taken note, so that elected shards know the metadata of their election. */
+  /** Applies a metadata change. Call it after the replicas have applied it, so that newly elected shards see it. */
   onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     this.#image = image;
     const { topics, configs } = delta.changes;
@@ -155,7 +158,7 @@ export class GroupCoordinator {
   #timingsOf(groupId: string): ConsumerGroupTimings {
     const { nodeId, staticConfig } = this.#deps;
     const { configs } = this.#image;
-    // Only groups with configs of their own differ from the broker's defaults.
+    // All groups without dynamic configuration share one cache entry.
     const key = configs.group(groupId).size === 0 ? '' : groupId;
     let timings = this.#timings.get(key);
     if (timings === undefined) {

@@ -3,11 +3,11 @@ import { Re2TopicPatterns } from './topic-patterns.ts';
 
 const topics = (...names: string[]): Map<string, number> => new Map(names.map((name, i) => [name, i]));
 
-test('a pattern matches whole names', () => {
+test('a regex must match the whole topic name', () => {
   expect(new Re2TopicPatterns().match('a|b.*', topics('bb', 'a', 'ab', 'b'))).toEqual(['a', 'b', 'bb']);
 });
 
-test('what is not RE2, or too large for it, is not valid and matches nothing', () => {
+test('an oversized or non-RE2 regex is invalid and matches nothing', () => {
   const patterns = new Re2TopicPatterns();
   for (const pattern of ['a[', 'a(?=b)', '(?:.{0,1000})'.repeat(100), 'a{2000}']) {
     expect(patterns.isValid(pattern)).toBe(false);
@@ -15,7 +15,7 @@ test('what is not RE2, or too large for it, is not valid and matches nothing', (
   }
 });
 
-test('what was found is kept until a topic comes or goes', () => {
+test('matches are cached until a topic is created or deleted', () => {
   const patterns = new Re2TopicPatterns();
   const found = patterns.match('a.*', topics('a', 'b'));
   expect(patterns.match('a.*', topics('a', 'b'))).toBe(found);
@@ -24,7 +24,7 @@ test('what was found is kept until a topic comes or goes', () => {
   expect(patterns.match('a.*', topics('a', 'b', 'a2'))).toEqual(['a', 'a2']);
 });
 
-test('a hostile pattern costs next to nothing', () => {
+test('a malicious regex uses little CPU time', () => {
   const patterns = new Re2TopicPatterns();
   const all = topics(...Array.from({ length: 1000 }, (_, i) => `${'x'.repeat(200)}${i}`));
   const start = process.threadCpuUsage();

@@ -1,7 +1,7 @@
 /**
- * Patterns of subscriptions (RE2): in time linear in pattern and names, whatever the pattern. Members say their pattern
- * with every full heartbeat and groups ask again whenever some topic changes, so that what was compiled and found is
- * kept: for the patterns that were asked for last, until topics come or go.
+ * Matches subscription regexes with RE2, which runs in linear time for any pattern. Members resend their regex in every
+ * full heartbeat and groups re-evaluate it on every topic change, so recently used regexes are kept in an LRU cache.
+ * Their matches stay cached until a topic is created or deleted.
  */
 import type { RE2JS } from 're2js';
 import { compilePattern } from '../pattern.ts';
@@ -9,11 +9,11 @@ import type { TopicNames, TopicPatterns } from './core/group-host.ts';
 
 interface Known {
   readonly compiled: RE2JS;
-  /** Of these names; undefined before the first search. */
+  /** The cached result: `names` are the matches among the topics in `of`. Undefined before the first match. */
   found: { readonly of: readonly string[]; readonly names: readonly string[] } | undefined;
 }
 
-/** A compiled pattern may take megabytes. */
+/** The maximum number of cached regexes. It is small because a compiled regex can take megabytes. */
 const maxKnown = 32;
 
 export class Re2TopicPatterns implements TopicPatterns {
@@ -38,7 +38,7 @@ export class Re2TopicPatterns implements TopicPatterns {
   #knownOf(pattern: string): Known | undefined {
     const known = this.#known.get(pattern) ?? knownFrom(compilePattern(pattern));
     if (known === undefined) return undefined;
-    // Behind the others: those that nobody asks for come first, and go.
+    // Move the entry to the end of the map, so that the least recently used one is evicted first.
     this.#known.delete(pattern);
     this.#known.set(pattern, known);
     const [oldest] = this.#known.keys();
@@ -46,7 +46,7 @@ export class Re2TopicPatterns implements TopicPatterns {
     return known;
   }
 
-  /** The same array as long as the names are the same: most changes of topics are changes of their partitions. */
+  /** Returns all topic names, reusing the previous array if they are unchanged. Most changes affect only partitions. */
   #namesOf(topics: TopicNames): readonly string[] {
     if (topics === this.#source) return this.#names;
     this.#source = topics;

@@ -1,4 +1,4 @@
-/** What a failed append of a coordinator's records means to its clients: retry here, look for another, or give up. */
+/** Maps a coordinator's append error to the error for its client: retry, find the new coordinator, or fail. */
 import { ErrorCode } from '@tidelog/protocol';
 
 const notAvailable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([

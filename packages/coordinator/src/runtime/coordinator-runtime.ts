@@ -1,7 +1,7 @@
 /**
- * All shards of one coordinator on this broker. Follows the leaderships of the coordinator's topic: elected means
- * load and then serve, resigned means unload. It finds the shard of a key and gives requests to it; what a request
- * means is the core's business, and this file knows no kind of coordinator.
+ * Manages the shards of one coordinator on this broker, like Kafka's `CoordinatorRuntime`. It loads a shard when the
+ * broker becomes leader of a partition of the coordinator's topic, and unloads it when the broker resigns. It routes
+ * each request to the shard for its key and is independent of the coordinator type.
  */
 import { coordinatorPartition, Deadlines, type Logger, type World } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -21,13 +21,13 @@ export interface CoordinatorRuntimeDeps<Input, Rec, State extends ShardCore<Inpu
   readonly makeCore: (partition: number, leaderEpoch: number) => State;
 }
 
-/** How a request is put to a shard, and what a failure looks like in its response. */
+/** A request to a shard. `input` builds the state machine input, and `failed` builds the response for an error. */
 export interface ShardCall<Input, Response> {
   readonly input: (to: Requester) => Input;
   readonly failed: (error: ErrorCode) => Response;
 }
 
-/** Shards that load at the same time: enough to keep disk and loop busy, few enough to keep the loop free. */
+/** The number of shards that load concurrently: enough to keep the disk busy without starving the event loop. */
 const concurrentLoads = 2;
 
 export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>> implements LeadershipListener {
@@ -45,13 +45,13 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
     deps.replicas.addLeadershipListener(this);
   }
 
-  /** The partition that coordinates a key; undefined while the topic does not exist. */
+  /** Returns the partition that coordinates a key, or undefined if the topic does not exist yet. */
   partitionOf(key: string): number | undefined {
     const count = this.#deps.replicas.image.topics.get(this.#deps.topic)?.partitions.size;
     return count === undefined || count === 0 ? undefined : coordinatorPartition(key, count);
   }
 
-  /** Asks the shard of a key; an answer always comes, never a rejection. */
+  /** Sends a request to the shard for `key`. The promise never rejects: errors are returned in the response. */
   call<Response>(key: string, request: ShardCall<Input, Response>): Promise<Response> {
     const partition = this.partitionOf(key);
     if (partition === undefined) return Promise.resolve(request.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE));
@@ -72,40 +72,42 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
     });
   }
 
-  /** Whether requests for keys of a partition are served here now. */
+  /** Returns true if the partition's shard is loaded and active on this broker. */
   serves(partition: number): boolean {
     return this.#shards.get(partition)?.error === ErrorCode.NONE;
   }
 
-  /** Whether it is still this core that serves a partition: another may have been loaded since. */
+  /** Returns true if `core` is still the partition's active state machine. A reload replaces it. */
   isServedBy(partition: number, core: State): boolean {
     const shard = this.#shards.get(partition);
     return shard?.core === core && shard.error === ErrorCode.NONE;
   }
 
-  /** Partitions with a shard here, loading ones too. */
+  /** Returns the partitions that have a shard on this broker, including shards that are still loading. */
   partitions(): Iterable<number> {
     return this.#shards.keys();
   }
 
-  /** Tells the shard of a partition, if it serves here. */
+  /** Submits an input that needs no response to the partition's shard, if that shard is active. */
   tell(partition: number, input: Input): void {
     const shard = this.#shards.get(partition);
     if (shard?.error === ErrorCode.NONE) shard.submit(input);
   }
 
-  /** Tells the shard of a partition, if it serves here, of what is in its log and not its own decision. */
+  /**
+   * Notifies the partition's shard, if active, of a record that another writer appended, such as a transaction marker.
+   */
   learn(partition: number, input: Input): void {
     const shard = this.#shards.get(partition);
     if (shard?.error === ErrorCode.NONE) shard.learn(input);
   }
 
-  /** Tells every active shard. */
+  /** Submits an input to every active shard. */
   broadcast(input: Input): void {
     for (const shard of this.#shards.values()) if (shard.error === ErrorCode.NONE) shard.submit(input);
   }
 
-  /** The cores that serve, for gauges. */
+  /** Yields the state machines of the active shards, for metrics. */
   *cores(): Generator<State> {
     for (const shard of this.#shards.values()) if (shard.error === ErrorCode.NONE) yield shard.core as State;
   }
@@ -129,7 +131,7 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
     this.#deadlines.close();
   }
 
-  /** Attempts count the loads that have failed in a row. */
+  /** Creates a shard and queues it for loading. `attempt` is the number of consecutive failed loads. */
   #open(partition: number, leaderEpoch: number, attempt = 0): void {
     const { world, logger, replicas, topic, timings, makeCore } = this.#deps;
     const replica = replicas.get(topic, partition);
@@ -146,11 +148,11 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
     });
     this.#shards.set(partition, shard);
     this.#toLoad.push(shard);
-    // The replica tells of its election while it changes its role: the log is read after that.
+    // The replica reports its election in the middle of its role change, so defer reading the log.
     world.timers.endOfTurn(() => this.#loadNext());
   }
 
-  /** In a later turn, and only if the leadership that the shard served is still this broker's. */
+  /** Reloads a failed shard after an exponential backoff, if this broker still leads the partition. */
   #reopen(shard: Shard<Input, Rec>, attempt: number): void {
     const { world, replicas, topic } = this.#deps;
     const delayMs = Math.min(reloadDelayMs * 2 ** attempt, maxReloadDelayMs);

@@ -1,6 +1,6 @@
-/** How coordinators learn which partitions of their topics this broker leads. */
+/** Notifies coordinators of leadership changes for the partitions of their topics. */
 
-/** Hears when this broker begins and ends to lead a partition. Called from onMetadata or when a log goes offline. */
+/** Notified when this broker gains or loses leadership of a partition, after a metadata change or a log failure. */
 export interface LeadershipListener {
   onElected(partition: LedPartition): void;
   onResigned(partition: LedPartition): void;

@@ -14,7 +14,9 @@ export interface LocalReplicas {
   get(topic: string, partition: number): LocalReplica | undefined;
   all(): Iterable<LocalReplica>;
   addLeadershipListener(listener: LeadershipListener): void;
-  /** Appends at once. `committed` resolves when the high watermark passes the records, or with the error. */
+  /**
+   * Appends immediately. `committed` resolves with NONE when the high watermark passes the records, or with an error.
+   */
   appendAndCommit(append: CommittedAppend): { readonly outcome: AppendOutcome; readonly committed: Promise<ErrorCode> };
 }
 
@@ -56,7 +58,7 @@ interface CoordinatorRead {
   readonly upTo: 'logEnd';
 }
 
-/** An append that waits for its replication, for coordinators. */
+/** A coordinator's append that waits until its records are replicated. */
 export interface CommittedAppend {
   readonly topic: string;
   readonly partition: number;

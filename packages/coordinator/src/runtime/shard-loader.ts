@@ -1,7 +1,7 @@
 /**
- * Reads a partition of a coordinator's topic from its start to its end into the shard's core, in slices of a few
- * milliseconds, so that a large log holds up nobody else. What is appended meanwhile (markers of transactions) is read
- * too. The end may be above the high watermark: the shard's writer tells nobody of it before it is committed.
+ * Replays a partition of a coordinator's topic into a shard's state machine. It yields every few milliseconds so that a
+ * large log does not block the event loop. Transaction markers that are appended during the load are replayed too. The
+ * loaded end can be above the high watermark, so `ShardWriter` delays responses until it is committed.
  */
 import type { World } from '@tidelog/core';
 import type { ReadOutcome } from '@tidelog/log';
@@ -9,7 +9,7 @@ import { batchesOf, readControlRecord, recordCursor, recordsOf, type BatchSlice 
 import type { LocalReplica } from './local-replicas.ts';
 import type { LoadedRecord } from './core/shard-core.ts';
 
-/** What a load replays into: a ShardCore of any kind. */
+/** The part of `ShardCore` that the loader needs. */
 export interface Loadable {
   load(record: LoadedRecord): void;
   loadMarker(marker: { readonly producerId: number; readonly isCommit: boolean }): void;
@@ -28,11 +28,11 @@ const sliceMs = 4;
 
 export interface Loaded {
   readonly records: number;
-  /** The log is read up to here. */
+  /** The offset after the last loaded record. */
   readonly end: number;
 }
 
-/** Resolves with undefined when it was cancelled. Rejects when the log cannot be read. */
+/** Loads a shard from its log. Resolves with undefined if canceled, and rejects if the log cannot be read. */
 export async function loadShard(options: LoadOptions): Promise<Loaded | undefined> {
   const { world, replica, bufferBytes, isCancelled } = options;
   if (isCancelled()) return undefined;
@@ -59,7 +59,7 @@ export async function loadShard(options: LoadOptions): Promise<Loaded | undefine
       if (isCancelled()) return undefined;
       sliceEnd = world.clock.monotonic() + sliceMs;
     }
-    // Compaction may have left no batch up to the end.
+    // If compaction has removed all remaining batches, skip to the log end offset.
     offset = next === offset ? written : next;
   }
   return { records, end: offset };
@@ -68,7 +68,7 @@ export async function loadShard(options: LoadOptions): Promise<Loaded | undefine
 function dataOf(outcome: ReadOutcome, replica: LocalReplica): Extract<ReadOutcome, { kind: 'data' }>['records'] {
   if (outcome.kind === 'data') return outcome.records;
   const why = outcome.kind === 'error' ? outcome.detail : 'the offset is out of range';
-  throw new Error(`${replica.topic}-${replica.partition} cannot be read: ${why}`);
+  throw new Error(`cannot read partition ${replica.topic}-${replica.partition}: ${why}`);
 }
 
 function loadBatch(core: Loadable, { header, bytes }: BatchSlice): number {

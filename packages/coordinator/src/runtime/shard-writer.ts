@@ -1,13 +1,12 @@
 /**
- * From decisions to committed records: all decisions of one turn leave in one append (split only where the topic's
- * largest batch demands it, or where producers of transactions differ), answers are released in order as appends
- * commit.
+ * Appends a shard's records and sends each response, in order, once its records are committed. All writes of one event
+ * loop iteration share a batch, unless they exceed the maximum batch size or have different transactional producers.
  *
- *   decide, decide ─▶ pending ─(end of turn)─▶ append ─▶ in flight ─(high watermark)─▶ release answers
- *                        │ rejected: roll back, fail        │ failed: the shard is lost and loaded anew
+ *    add, add ─▶ pending ─(end of iteration)─▶ append ─▶ in flight ─(high watermark)─▶ send responses
+ *                   │ rejected: roll back, fail            │ failed: close and reload the shard
  *
- * What is decided in a transaction leaves at once. A decision that may wait causes no append of its own unless nothing
- * else comes for some milliseconds.
+ * A transactional write is appended immediately. A lazy write (`mayWait`) waits a few milliseconds for another write to
+ * share its batch.
  */
 import { Chunks, type Deadline, type Deadlines, type Millis, type World } from '@tidelog/core';
 import { defaultLogConfig } from '@tidelog/log';
@@ -17,22 +16,22 @@ import type { EncodedRecord } from './core/shard-core.ts';
 import type { Timeline } from './core/timeline.ts';
 import type { TransactionalProducer } from './core/turn.ts';
 
-/** One decision: its records, and who waits for them. */
+/** The result of one state machine step: the records to append and the waiters to notify when they commit. */
 export interface Decision {
   readonly records: readonly EncodedRecord[];
   readonly producer: TransactionalProducer | undefined;
   readonly waiters: readonly DecisionWaiter[];
-  /** The timeline before and behind its changes. */
+  /** The timeline position before the step's changes. `to` is the position after them. */
   readonly from: number;
   readonly to: number;
-  /** It can go with the next one: nobody waits for it. */
+  /** True if the records have no waiters and can be delayed until the next append. */
   readonly mayWait: boolean;
 }
 
 export interface DecisionWaiter {
-  /** Called once; NONE when the records are committed. A timeout tells requests and leaves the records on their way. */
+  /** Called once, with NONE if the records committed. After REQUEST_TIMED_OUT, the records may still commit. */
   settle(error: ErrorCode): void;
-  /** What the core waits for is never given up for being late. */
+  /** True for the state machine's own waiters, which never time out. */
   readonly isPatient: boolean;
 }
 
@@ -45,9 +44,9 @@ export interface ShardWriterDeps {
   readonly codec: Codec;
   /** offsets.commit.timeout.ms */
   readonly commitTimeoutMs: number;
-  /** A decision was undone: nothing of it is in the log. */
+  /** Called after a rejected append has been rolled back. None of its records are in the log. */
   readonly onReverted: () => void;
-  /** State and log may differ: the shard has to be loaded again, if this broker still leads. */
+  /** Called when the in-memory state may have diverged from the log, so the shard must be reloaded. */
   readonly onLost: (error: ErrorCode) => void;
 }
 
@@ -59,7 +58,7 @@ interface InFlight {
 }
 
 const batchOverhead = 61;
-/** Most producers begin their next transaction sooner. */
+/** How long a lazy write waits for another write. Most producers start their next transaction within this time. */
 const waitMs: Millis = 10;
 
 export class ShardWriter {
@@ -75,15 +74,15 @@ export class ShardWriter {
     this.#deps = deps;
   }
 
-  /** Whether each of the records fits a batch: a decision may take several batches, a record may not. */
+  /** Returns true if each record fits in a batch. One step's records can span several batches. */
   canTake(records: readonly EncodedRecord[]): boolean {
     const limit = this.#batchLimit;
     return records.every((record) => maxSizeOfRecord(record) <= limit);
   }
 
   /**
-   * What the log has up to this offset may not be committed yet: until it is, what is decided waits behind it, so that
-   * nobody is told of an offset that another leader may not have.
+   * Delays all later responses until the high watermark reaches `end`, so that clients never see state that a new
+   * leader might not have.
    */
   awaitCommitted(end: number): void {
     const { replica, timeline } = this.#deps;
@@ -102,7 +101,7 @@ export class ShardWriter {
     this.#watchers.push(watcher);
   }
 
-  /** Nothing is on its way: what is decided without records may be answered at once. */
+  /** True if no write is pending or in flight, so a step without records can respond immediately. */
   get isIdle(): boolean {
     return this.#pending.length === 0 && this.#inFlight.length === 0;
   }
@@ -114,13 +113,13 @@ export class ShardWriter {
       return;
     }
     this.#pending.push(decision);
-    // The log may reject it for its producer's sake, which must not take back what others decide after it.
+    // The log may reject this producer. Flush now, so that a rollback does not affect later writes by other clients.
     if (decision.producer !== undefined) this.flush();
     else if (decision.mayWait) this.#flushLater();
     else this.#flushAtEndOfTurn();
   }
 
-  /** What is decided so far goes to the log now. */
+  /** Appends all pending records now. */
   flush(): void {
     const decisions = this.#pending;
     this.#pending = [];
@@ -133,7 +132,7 @@ export class ShardWriter {
     }
   }
 
-  /** Everybody hears the error; nothing is appended any more. */
+  /** Fails all waiters with `error` and stops appending. */
   close(error: ErrorCode): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -171,7 +170,7 @@ export class ShardWriter {
     return Math.min(maxMessageBytes, segmentBytes) - batchOverhead;
   }
 
-  /** NONE, or the error of an append that left nothing of these decisions in the log (or lost the shard). */
+  /** Appends the records. On an error, either none of them are in the log or `onLost` has been called. */
   #append(decisions: readonly Decision[], limit: number): ErrorCode {
     const records: EncodedRecord[] = [];
     const waiters: DecisionWaiter[] = [];
@@ -190,7 +189,7 @@ export class ShardWriter {
       const error = this.#appendBatch(piece, decisions[0]?.producer, batch);
       if (error === ErrorCode.NONE) continue;
       this.#forget(batch);
-      // Part of a decision is in the log: only the log knows the state now.
+      // Only some of the records were appended, so the state must be reloaded from the log.
       if (index > 0) this.#deps.onLost(error);
       return error;
     }
@@ -233,7 +232,7 @@ export class ShardWriter {
     return outcome.kind === 'rejected' ? outcome.error : ErrorCode.NONE;
   }
 
-  /** Decisions without records wait for what was decided before them, with a deadline of their own. */
+  /** Queues waiters without records after the in-flight batches, with their own timeout. */
   #attach(waiters: readonly DecisionWaiter[], to: number): void {
     this.#batch(to, [...waiters]).done = true;
     this.#release();
@@ -241,7 +240,7 @@ export class ShardWriter {
 
   #onAcknowledged(batch: InFlight, error: ErrorCode): void {
     if (this.#closed) return;
-    // The records are in the log and will be committed when the ISR is back: only the requests hear of it.
+    // After NOT_ENOUGH_REPLICAS_AFTER_APPEND the records commit once the ISR recovers, so fail only the requests.
     const isInLog = error === ErrorCode.NONE || error === ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
     if (!isInLog) return this.#deps.onLost(error);
     if (error !== ErrorCode.NONE) this.#failRequests(batch, error);
@@ -249,7 +248,7 @@ export class ShardWriter {
     this.#release();
   }
 
-  /** In the order in which they were decided. */
+  /** Notifies the waiters of completed batches, in append order. */
   #release(): void {
     while (this.#inFlight[0]?.done === true) {
       const first = this.#inFlight.shift() as InFlight;
@@ -275,7 +274,7 @@ export class ShardWriter {
     this.#deps.deadlines.cancel(batch.deadline);
   }
 
-  /** Undoes the decisions, and what was decided after them and stood on them. */
+  /** Rolls back the given writes and all later pending ones, which may depend on them, and fails their waiters. */
   #reject(decisions: readonly Decision[], error: ErrorCode): void {
     const lost = [...decisions, ...this.#pending];
     this.#pending = [];
@@ -287,7 +286,7 @@ export class ShardWriter {
   }
 }
 
-/** As many decisions as fit one batch, all of one producer; at least one. */
+/** Returns the end index of the next batch: at least one write, and as many of the same producer as fit in `limit`. */
 function endOfBatch(decisions: readonly Decision[], from: number, limit: number): number {
   let size = 0;
   let at = from;

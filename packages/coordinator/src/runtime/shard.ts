@@ -1,11 +1,12 @@
 /**
- * One partition of a coordinator's topic, led by this broker: the core, its log and those who wait for answers.
+ * A coordinator shard: one partition of a coordinator's topic that this broker leads, with its state machine and its
+ * pending requests.
  *
- *   loading ──loaded──▶ active ──resigned, or state and log may differ──▶ closed
- *      └──────────────── resigned, unreadable ─────────────────────────────▲
+ *    loading ──loaded──▶ active ──resigned, or state diverged from the log──▶ closed
+ *       └──────────────── resigned, or log unreadable ──────────────────────────▲
  *
- * Requests are stepped as they come; their records leave together at the end of the turn (shard-writer.ts). An input
- * that breaks the core costs its sender an error and the shard a reload, and nobody else anything.
+ * Each request is applied on arrival, and the records are appended together at the end of the event loop iteration
+ * (shard-writer.ts). If the state machine throws, the request fails and only this shard is reloaded.
  */
 import type { Deadlines, Logger, Timer, World } from '@tidelog/core';
 import { ErrorCode, errorName, type Codec } from '@tidelog/protocol';
@@ -16,15 +17,15 @@ import { Turn, type Requester, type TransactionalProducer } from './core/turn.ts
 import { loadShard } from './shard-loader.ts';
 import { ShardWriter, type DecisionWaiter } from './shard-writer.ts';
 
-/** What the log says when a core has thrown: a bug, which the simulator looks for. */
-export const shardBroke = 'a coordinator shard broke and is loaded anew';
+/** Logged when a state machine throws. It indicates a bug, so the simulator checks for this message. */
+export const shardBroke = 'unexpected error in a coordinator shard; reloading the shard from its log';
 
 export interface ShardTimings {
   /** offsets.commit.timeout.ms: how long a request waits for its records to be committed. */
   readonly commitTimeoutMs: number;
   /** offsets.load.buffer.size */
   readonly loadBufferBytes: number;
-  /** Codec of the records. */
+  /** The compression codec for the shard's record batches. */
   readonly codec: Codec;
 }
 
@@ -36,11 +37,11 @@ export interface ShardDeps<Input, Rec> {
   readonly leaderEpoch: number;
   readonly core: ShardCore<Input, Rec>;
   readonly timings: ShardTimings;
-  /** State and log may differ: make a new shard if this broker still leads. */
+  /** Called when the shard has failed. The runtime creates a new one if this broker still leads the partition. */
   readonly onLost: () => void;
 }
 
-/** A request in a shard: answered once, with a response or the error that takes its place. */
+/** A request to a shard. It is completed once, with either a response or an error code. */
 export interface ShardRequest extends Requester {
   respond(response: unknown): void;
   fail(error: ErrorCode): void;
@@ -55,7 +56,7 @@ export class Shard<Input, Rec> {
   #state: 'loading' | 'active' | 'closed' = 'loading';
   #timer: Timer | undefined;
   #timerAt = Infinity;
-  /** It served, before it was lost. */
+  /** True if the shard finished loading, even if it has been closed since. */
   wasLoaded = false;
 
   constructor(deps: ShardDeps<Input, Rec>) {
@@ -77,7 +78,7 @@ export class Shard<Input, Rec> {
     });
   }
 
-  /** NONE, or why requests cannot be served here now. */
+  /** The error for new requests: NONE if active, otherwise COORDINATOR_LOAD_IN_PROGRESS or NOT_COORDINATOR. */
   get error(): ErrorCode {
     if (this.#state === 'active') return ErrorCode.NONE;
     return this.#state === 'loading' ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NOT_COORDINATOR;
@@ -103,23 +104,22 @@ export class Shard<Input, Rec> {
       logger.debug({ topic, partition, records, tookMs, leaderEpoch: this.leaderEpoch }, 'coordinator shard loaded');
     } catch (cause) {
       if (this.#state === 'closed') return;
-      logger.error(
-        { topic, partition, cause: String(cause) },
-        'a coordinator shard cannot be loaded and is tried again',
-      );
+      logger.error({ topic, partition, cause: String(cause) }, 'failed to load a coordinator shard; retrying');
       this.close();
       this.#deps.onLost();
     }
   }
 
-  /** Only while active. The request, if it is one, hears of it when its input breaks the core. */
+  /**
+   * Applies an input if the shard is active. If the state machine throws, `request` fails with UNKNOWN_SERVER_ERROR.
+   */
   submit(input: Input, request?: ShardRequest): void {
     this.#run((turn) => this.core.step(input, turn), request);
   }
 
   /**
-   * What the log says already: no decision before it may take it back when the log rejects that, and nobody hears of
-   * it before it is committed.
+   * Applies an input for a record that is already in the log. Pending writes are flushed first, so that their rollback
+   * cannot undo it. Later responses wait until the record is committed.
    */
   learn(input: Input): void {
     this.#writer.flush();
@@ -128,7 +128,7 @@ export class Shard<Input, Rec> {
     this.#writer.awaitCommitted(log?.nextOffset ?? logEndOffset);
   }
 
-  /** Everybody who waits hears NOT_COORDINATOR; the core is of no use any more. */
+  /** Closes the shard permanently and fails all pending requests, by default with NOT_COORDINATOR. */
   close(error: ErrorCode = ErrorCode.NOT_COORDINATOR): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
@@ -174,13 +174,16 @@ export class Shard<Input, Rec> {
       const to = this.core.timeline.position;
       return this.#writer.add({ records, producer, waiters, from, to, mayWait: mayWait && waiters.length === 0 });
     }
-    // Alone, before it is put to others that would fail with it.
+    // A record is too large. Reject this step now, before it is batched with others that would fail with it.
     this.core.timeline.revertTo(from);
     this.#run((late) => this.core.reverted(late));
     for (const waiter of waiters) waiter.settle(ErrorCode.MESSAGE_TOO_LARGE);
   }
 
-  /** Nobody knows what state this left: the log does. Whoever was to be answered in this turn is out of the core. */
+  /**
+   * Handles an exception from the state machine by reloading the shard, since its state is now unknown. Also fails the
+   * requests that this step had responded to, because the state machine no longer tracks them.
+   */
   #onBroken(cause: unknown, { effects }: Turn<Rec>, request: ShardRequest | undefined): void {
     const { topic, partition } = this.#deps.replica;
     const why = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
@@ -213,7 +216,7 @@ export class Shard<Input, Rec> {
     this.#timer = timers.after(Math.max(0, at - clock.monotonic()), () => {
       this.#timerAt = Infinity;
       this.#run((turn) => this.core.tick(turn));
-      // Changes without records have no commit of their own, and their way back keeps what they took away.
+      // A change without records has no commit of its own. Discard its undo entries, which retain deleted state.
       if (this.#writer.isIdle) this.core.timeline.commitTo(this.core.timeline.position);
     });
   }
@@ -221,7 +224,10 @@ export class Shard<Input, Rec> {
   #onLost(error: ErrorCode): void {
     if (this.#state === 'closed') return;
     const { topic, partition } = this.#deps.replica;
-    this.#deps.logger.warn({ topic, partition, error: errorName(error) }, 'a coordinator lost appends');
+    this.#deps.logger.warn(
+      { topic, partition, error: errorName(error) },
+      'coordinator write failed; unloading the shard',
+    );
     this.close(clientError(error));
     this.#deps.onLost();
   }

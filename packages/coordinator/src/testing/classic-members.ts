@@ -1,4 +1,4 @@
-/** Classic consumers of a test, by name, and what happens to them as lines of text. */
+/** Simulates named classic-protocol consumers in tests and summarizes their responses as strings. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { JoinResponse, SyncResponse } from '../group/core/classic/classic-responses.ts';
 import type { TransactionalProducer } from '../runtime/core/turn.ts';
@@ -18,7 +18,7 @@ export interface JoinOptions {
 export class ClassicMembers {
   readonly harness: GroupHarness;
   readonly groupId: string;
-  /** Member ids and generations by name. */
+  /** The member ID and generation of each consumer, by name. */
   readonly ids = new Map<string, { memberId: string; generationId: number }>();
   readonly joining = new Map<string, Asked<JoinResponse>>();
   readonly syncing = new Map<string, Asked<SyncResponse>>();
@@ -29,7 +29,7 @@ export class ClassicMembers {
     this.groupId = groupId;
   }
 
-  /** Asks to join; the answer is told by `told`. */
+  /** Sends JoinGroup and returns the result so far. Call `joinResult()` later if the response is still pending. */
   join(name: string, options: JoinOptions = {}): string {
     const { instanceId, protocols = ['range'], metadata = 'm', apiVersion = 3, protocolType = 'consumer' } = options;
     const request = {
@@ -49,7 +49,7 @@ export class ClassicMembers {
     return this.told(name);
   }
 
-  /** What the last join of a member has come to. */
+  /** Summarizes the response to a member's last JoinGroup, and stores the member ID and generation from it. */
   told(name: string): string {
     const response = this.joining.get(name)?.response;
     if (response === undefined) return 'waits';
@@ -57,7 +57,8 @@ export class ClassicMembers {
     if (response.errorCode === ErrorCode.NONE) this.ids.set(name, { memberId, generationId });
     if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.ids.set(name, { memberId, generationId });
     if (response.errorCode !== ErrorCode.NONE) return codeOf(response);
-    const who = leader === memberId ? `leads ${members.map((member) => member.memberId).join(' ')}` : `after ${leader}`;
+    const who =
+      leader === memberId ? `leads ${members.map((member) => member.memberId).join(' ')}` : `follows ${leader}`;
     const skips = response.skipAssignment === true ? ', skips' : '';
     return `generation ${generationId} of ${response.protocolName}, ${who}${skips}`;
   }
@@ -138,7 +139,7 @@ export interface CommitSpec {
   readonly producer?: TransactionalProducer;
 }
 
-/** Commits one offset and tells what became of it. */
+/** Commits one offset. Returns the error name, or 'pending' if there is no response yet. */
 export function commitOffset(harness: GroupHarness, spec: CommitSpec): string {
   const { groupId, memberId, generationId, offset, topic: name = 't', partition: partitionIndex = 0 } = spec;
   const topicId = spec.topicId ?? harness.image.topics.get(name)?.id ?? 'AAAAAAAAAAAAAAAAAAAAAA';
@@ -161,7 +162,7 @@ export function commitOffset(harness: GroupHarness, spec: CommitSpec): string {
   return codeOf(response?.topics[0]?.partitions[0]);
 }
 
-/** The committed offset of a partition, -1 for none. */
+/** Returns a partition's committed offset, -1 if it has none, or 'pending' if there is no response yet. */
 export function fetchOffset(
   harness: GroupHarness,
   { groupId, topic: name = 't', partition = 0 }: { groupId: string; topic?: string; partition?: number },

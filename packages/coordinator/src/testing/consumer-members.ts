@@ -1,4 +1,4 @@
-/** Consumers of the consumer protocol (KIP-848) in a test, by name: they own what they are told, and say so. */
+/** Simulates named KIP-848 consumers in tests. Each accepts its assignment and reports it in its next heartbeat. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { ConsumerHeartbeatResponse } from '../group/core/consumer/consumer-responses.ts';
 import { codeOf, type Asked, type GroupHarness } from './group-harness.ts';
@@ -15,9 +15,9 @@ export class TestConsumer {
   readonly name: string;
   memberId: string;
   epoch = 0;
-  /** As it was told. */
+  /** The heartbeat interval from the last response. */
   heartbeatIntervalMs = 0;
-  /** `topic id/partition` */
+  /** The owned partitions, each as `<topic ID>/<partition>`. */
   owned: ReadonlySet<string> = new Set();
   subscription: Subscription;
 
@@ -27,16 +27,16 @@ export class TestConsumer {
     this.subscription = subscription;
   }
 
-  /** As it would speak at another epoch, or owning something else. */
+  /** Returns this consumer's heartbeat fields with a different epoch or different owned partitions. */
   at(epoch: number, owned: Spoken['owned'] = this.owned): Spoken {
     const { memberId, subscription } = this;
     return { memberId, epoch, owned, subscription };
   }
 }
 
-/** What a heartbeat is made of. */
+/** The consumer state from which a heartbeat request is built. */
 interface Spoken extends Pick<TestConsumer, 'memberId' | 'epoch' | 'subscription'> {
-  /** Null when it does not say. */
+  /** The owned partitions, or null to omit them from the request. */
   readonly owned: ReadonlySet<string> | null;
 }
 
@@ -44,7 +44,7 @@ export class ConsumerMembers {
   readonly harness: GroupHarness;
   readonly groupId: string;
   readonly consumers = new Map<string, TestConsumer>();
-  /** Whether who speaks may know of a topic. */
+  /** Returns true if the consumers are authorized to describe the topic. */
   sees = (_topic: string): boolean => true;
 
   constructor(harness: GroupHarness, groupId = 'g') {
@@ -62,8 +62,8 @@ export class ConsumerMembers {
   }
 
   /**
-   * A heartbeat that says what the member owns; it takes what it is given and gives up what it is not. A full one says
-   * everything else too, as after an answer that was lost, and is told all.
+   * Sends a heartbeat with the owned partitions and applies the assignment in the response. A full heartbeat, as sent
+   * after a lost response, includes all fields and always receives the assignment.
    */
   beat(name: string, { isFull = false }: { isFull?: boolean } = {}): string {
     const consumer = this.#consumer(name);
@@ -77,7 +77,7 @@ export class ConsumerMembers {
     return codeOf(response);
   }
 
-  /** Everybody beats in turn until nothing changes any more. */
+  /** Sends a heartbeat for every consumer once per second, for `rounds` seconds. */
   settle(rounds = 20): void {
     for (let i = 0; i < rounds; i++) {
       this.harness.wait(1000);
@@ -119,7 +119,7 @@ export class ConsumerMembers {
     }));
   }
 
-  /** What each member owns, by its own account. */
+  /** Maps each partition to the consumers that believe they own it. */
   owners(): Map<string, string[]> {
     const owners = new Map<string, string[]>();
     for (const { name, owned } of this.consumers.values()) {

@@ -1,7 +1,6 @@
 /**
- * A shard of groups in a test: the pure core, a log that is a list, and a clock that is a number. Appends commit at
- * once unless they are held, fail when told to, and `failOver` replays the log into a new core, as another broker
- * would.
+ * Runs a `GroupCore` in tests with an in-memory log and a manual clock. Appends commit immediately unless `holds` is
+ * set. `failOver()` replays the log into a new `GroupCore`, as a new coordinator would.
  */
 import {
   emptyMetadataImage,
@@ -35,7 +34,7 @@ interface Held {
   readonly to: number;
 }
 
-/** Somebody who asked. */
+/** A test request. `response` is undefined until the coordinator responds. */
 export class Asked<Response = never> implements Requester {
   readonly id: number;
   response: Response | undefined;
@@ -47,12 +46,12 @@ export class Asked<Response = never> implements Requester {
 
 export class GroupHarness {
   core: GroupCore;
-  /** How far the wall clock has jumped ahead. */
+  /** The simulated forward jump of the wall clock, in milliseconds. */
   clockLeadMs = 0;
   now = 1000;
   image: MetadataImage = emptyMetadataImage;
   readonly log: EncodedRecord[] = [];
-  /** Keeps appends on their way until `commit` or `fail`. */
+  /** If true, appends stay in flight until `commit()` or `fail()` is called. */
   holds = false;
   readonly #options: GroupHarnessOptions;
   #held: Held[] = [];
@@ -64,7 +63,7 @@ export class GroupHarness {
     this.#run((turn) => this.core.loaded(turn));
   }
 
-  /** Asks and gives what was answered so far: nothing yet where the answer waits. */
+  /** Submits a request and returns its handle, which has no response yet if the request is pending. */
   ask<Response>(input: (to: Requester) => GroupInput): Asked<Response> {
     const asked = new Asked<Response>(++this.#asked);
     this.#run((turn) => this.core.step(input(asked), turn));
@@ -75,7 +74,7 @@ export class GroupHarness {
     this.#run((turn) => this.core.step(input, turn));
   }
 
-  /** Lets time pass; what is due happens when it is due. */
+  /** Advances the clock by `ms` and fires each timer at its deadline. */
   wait(ms: number): void {
     const end = this.now + ms;
     while (this.core.nextDeadline() <= end) {
@@ -85,14 +84,14 @@ export class GroupHarness {
     this.now = end;
   }
 
-  /** What was held is committed. */
+  /** Commits all in-flight appends. */
   commit(): void {
     const held = this.#held;
     this.#held = [];
     for (const decision of held) this.#release(decision);
   }
 
-  /** What was held is rejected, and undone. */
+  /** Fails all in-flight appends with `error` and rolls them back. */
   fail(error: ErrorCode): void {
     const held = this.#held;
     this.#held = [];
@@ -106,7 +105,7 @@ export class GroupHarness {
     }
   }
 
-  /** Another broker takes over: it has the log and nothing else. Whoever waits hears so. */
+  /** Simulates a failover: fails pending requests with NOT_COORDINATOR and rebuilds the state from the log. */
   failOver(): void {
     const notCoordinator = { errorCode: ErrorCode.NOT_COORDINATOR };
     for (const waiting of this.core.unload()) answer(waiting, notCoordinator);
@@ -118,7 +117,7 @@ export class GroupHarness {
     this.#run((turn) => this.core.loaded(turn));
   }
 
-  /** A core with what the log says. */
+  /** Returns a new `GroupCore` built by replaying the log. */
   replayed(): GroupCore {
     const core = this.#newCore();
     core.timeline.recording = false;
@@ -191,7 +190,7 @@ function answer(to: Requester, response: unknown): void {
   (to as Asked<unknown>).response = response;
 }
 
-/** A topic's id, made of its name. */
+/** Derives a topic ID from a topic name. */
 export function idOf(name: string): string {
   return Buffer.from(name.padEnd(16, '.').slice(0, 16)).toString('base64url');
 }

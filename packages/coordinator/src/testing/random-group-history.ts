@@ -1,8 +1,7 @@
 /**
- * A seeded history of one group, whatever its protocol: dice that say what happens next, a core that follows the log
- * record by record, and what was committed. A consumer begins where the group has committed when it is given a
- * partition, and commits further on. So whatever is accepted is further on than what was committed before, unless
- * somebody else may commit too.
+ * Base class for randomized tests of one group under either protocol. It picks weighted random actions, replays the log
+ * into a second `GroupCore`, and tracks the committed offsets. A consumer starts at the committed offset and only
+ * commits higher ones, so an accepted commit that does not advance the offset proves that two consumers could commit.
  */
 import { assert, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -10,16 +9,16 @@ import type { GroupCore } from '../group/core/group-core.ts';
 import { commitOffset, fetchOffset, type CommitSpec } from './classic-members.ts';
 import type { GroupHarness } from './group-harness.ts';
 
-/** How often each happens, out of all of them together. */
+/** The relative frequency of each random action. */
 export interface Weights {
   readonly join: number;
-  /** A consumer says the next thing that it has to say. */
+  /** A consumer sends its next protocol request. */
   readonly speak: number;
   readonly commit: number;
   readonly leave: number;
-  /** It stops talking and keeps believing. */
+  /** A consumer stops sending requests but keeps its member ID and assignment. */
   readonly crash: number;
-  /** One that crashed commits as who it was. */
+  /** A crashed consumer commits an offset with its old identity. */
   readonly haunt: number;
   readonly pause: number;
   readonly failOver: number;
@@ -36,7 +35,7 @@ export interface RandomGroupOptions {
   readonly mostPartitions: number;
   readonly mostConsumers: number;
   readonly longestPauseMs: number;
-  /** What a fenced member is told. */
+  /** The error names that a fenced member may receive for a commit. */
   readonly rejections: readonly string[];
 }
 
@@ -89,7 +88,7 @@ export abstract class RandomGroupHistory<Consumer> {
   protected abstract leave(consumer: Consumer): void;
   protected abstract crash(consumer: Consumer): void;
   protected abstract haunt(): void;
-  /** The same while appends are held; the answer may be lost. */
+  /** Like `sendNext`, but called while appends are blocked, so the response may be lost. */
   protected abstract speakInVain(consumer: Consumer): void;
   protected abstract onGrown(): void;
 
@@ -97,25 +96,28 @@ export abstract class RandomGroupHistory<Consumer> {
     return from[this.random.below(Math.max(1, from.length))];
   }
 
-  /** A few records behind where a consumer is. */
+  /** Returns an offset a few records after `position`. */
   protected furtherOn(position: number | undefined): number {
     return (position ?? 0) + 1 + this.random.below(5);
   }
 
-  /** True when it was accepted, which it may not be of a member that is fenced. */
+  /** Commits an offset and returns true if it was accepted. Asserts that it is rejected if `expectRejection` is set. */
   protected tryToCommit(spec: CommitSpec & { readonly partition: number }, { mayNot }: { mayNot: boolean }): boolean {
     const { memberId, partition, offset } = spec;
     const told = commitOffset(this.#options.harness, spec);
     if (mayNot) this.mustBeRejected(spec, told);
     if (told !== 'NONE') return false;
     const before = this.committed[partition] ?? -1;
-    assert(offset > before, () => `${memberId} commits ${offset} for ${partition} behind ${before}`);
+    assert(offset > before, () => `${memberId} moved partition ${partition} back from offset ${before} to ${offset}`);
     this.committed[partition] = offset;
     return true;
   }
 
   protected mustBeRejected({ memberId, partition }: CommitSpec, told: string): void {
-    assert(this.#options.rejections.includes(told), () => `${memberId} is told ${told} for a commit of ${partition}`);
+    assert(
+      this.#options.rejections.includes(told),
+      () => `commit by fenced member ${memberId} for partition ${partition} returned ${told}`,
+    );
   }
 
   protected committedOffset(partition: number): number {
@@ -123,7 +125,7 @@ export abstract class RandomGroupHistory<Consumer> {
     return Number(fetchOffset(harness, { groupId, partition }));
   }
 
-  /** What all that is in the log makes of a core. */
+  /** Returns a second `GroupCore` that has replayed the whole log. */
   protected replayed(): GroupCore {
     const { log } = this.#options.harness;
     for (; this.#followed < log.length; this.#followed++) {
@@ -137,11 +139,11 @@ export abstract class RandomGroupHistory<Consumer> {
     for (let partition = 0; partition < this.partitions; partition++) {
       const promised = this.committed[partition] ?? -1;
       const found = this.committedOffset(partition);
-      assert(found === promised, () => `partition ${partition} is at ${found}, not at ${promised}`);
+      assert(found === promised, () => `partition ${partition} has committed offset ${found}, expected ${promised}`);
     }
   }
 
-  /** Those who speak meanwhile are answered late, or told that their append was rejected. */
+  /** Blocks appends while a few consumers send requests, then either commits or fails those appends. */
   #failAppends(): void {
     const { harness } = this.#options;
     harness.holds = true;

@@ -1,7 +1,8 @@
 /**
- * Writes the markers of decided transactions into their partitions. Where this broker leads it needs no network; other
- * leaders get one request at a time, with all markers that have gathered for them meanwhile. A partition whose leader
- * has moved is tried again until its marker is written, the topic is deleted, or another coordinator has taken over.
+ * Writes the transaction markers of prepared transactions, like Kafka's `TransactionMarkerChannelManager`. Markers for
+ * local partitions are appended directly. Each other broker gets one WriteTxnMarkers request at a time, with the
+ * markers queued for it. A marker is retried until it is written, its topic is deleted or another coordinator takes
+ * over.
  */
 import type { Logger, Millis, Timers, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -28,7 +29,7 @@ export interface MarkerWriterDeps {
 }
 
 export interface MarkerJob extends Ending {
-  /** The leader epoch of the transaction's partition of __transaction_state: an older coordinator is fenced by it. */
+  /** The leader epoch of the __transaction_state partition. Partition leaders use it to fence older coordinators. */
   readonly coordinatorEpoch: number;
   readonly isCancelled: () => boolean;
   readonly onWritten: () => void;
@@ -36,7 +37,7 @@ export interface MarkerJob extends Ending {
 
 interface Marker extends PartitionPlace {
   readonly job: MarkerJob;
-  /** How many of the job's markers are missing; shared by all of them. */
+  /** The number of the job's markers that are not written yet. All of its markers share this object. */
   readonly left: { count: number };
 }
 
@@ -44,14 +45,14 @@ interface Outbox {
   readonly connection: PeerConnection;
   waiting: Marker[];
   isSending: boolean;
-  /** Sent, and not answered yet. */
+  /** The markers of the request that is waiting for a response. */
   underWay: readonly Marker[];
 }
 
 type Request = RequestInputOf<typeof WriteTxnMarkers>;
 
 const retryMs: Millis = 20;
-/** So many markers in one request, so that none is too large. */
+/** The maximum number of markers in one WriteTxnMarkers request, which bounds its size. */
 const markersPerRequest = 2000;
 
 export class MarkerWriter {
@@ -70,9 +71,10 @@ export class MarkerWriter {
   }
 
   /**
-   * A machine that dies resets no connection, and all markers for it would wait for request.timeout.ms. But what is
-   * given up may still arrive, and without an epoch for each transaction it would end the producer's next one
-   * (KIP-890). Such markers stay under way; a request behind them makes a machine that has started again reset.
+   * Reroutes markers when a broker is fenced or restarts. A crashed host does not reset its connections, so its markers
+   * would otherwise wait for `request.timeout.ms`. However, an abandoned marker can still arrive and, before
+   * transaction version 2 (KIP-890), would end the producer's next transaction. Such markers stay in flight, and an
+   * ApiVersions probe makes a restarted host reset the connection.
    */
   onBrokerChanged(brokerId: number): void {
     const outbox = this.#outboxes.get(brokerId);
@@ -90,7 +92,7 @@ export class MarkerWriter {
     for (const { connection } of this.#outboxes.values()) connection.close();
   }
 
-  /** The producers are answered first: their answers are made when this turn ends, and then sent. */
+  /** Routes the queued markers after two end-of-iteration passes, so that the EndTxn responses are sent first. */
   async #writeAfterAnswers(): Promise<void> {
     const { timers } = this.#deps.world;
     await endOfTurn(timers);
@@ -115,7 +117,7 @@ export class MarkerWriter {
     const ledHere: Marker[] = [];
     for (const marker of markers) {
       const leader = topics.get(marker.topic)?.partitions.get(marker.partition)?.leader;
-      // A topic that is gone has nothing to end.
+      // A deleted topic needs no marker.
       if (leader === undefined) this.#written(marker);
       else if (leader === here.nodeId) ledHere.push(marker);
       else if (leader < 0) this.#routeLater([marker]);
@@ -162,7 +164,7 @@ export class MarkerWriter {
         const response = await outbox.connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs });
         this.#onAnswered(markers, response);
       } catch (error) {
-        this.#deps.logger.debug({ error: String(error), markers: markers.length }, 'markers are sent again');
+        this.#deps.logger.debug({ error: String(error), markers: markers.length }, 'WriteTxnMarkers failed; retrying');
         this.#routeLater(markers);
       }
     }
@@ -185,7 +187,7 @@ export class MarkerWriter {
     this.#routeLater(markers.filter((marker) => !this.#isOver(marker, errorOf(marker))));
   }
 
-  /** False when the marker has to be written again. */
+  /** Handles the result of writing one marker. Returns false if the marker must be retried. */
   #isOver(marker: Marker, error: ErrorCode): boolean {
     if (error === ErrorCode.NONE) {
       this.#written(marker);
@@ -194,7 +196,7 @@ export class MarkerWriter {
     if (!isFinal(error)) return false;
     const { job, topic, partition } = marker;
     const { transactionalId } = job;
-    const text = 'a marker was rejected: another coordinator or a newer transaction has taken over';
+    const text = 'transaction marker rejected: fenced by a newer coordinator epoch or producer epoch';
     this.#deps.logger.warn({ transactionalId, topic, partition, error: errorName(error) }, text);
     return true;
   }

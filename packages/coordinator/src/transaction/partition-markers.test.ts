@@ -5,9 +5,9 @@ import { OffsetStore } from '../group/core/offsets/offset-store.ts';
 import { Timeline } from '../runtime/core/timeline.ts';
 import { PartitionMarkers } from './partition-markers.ts';
 
-test('each partition gets the marker as it was made, whatever the log before has written into its own', async () => {
+test('each partition gets its own copy of the marker, unaffected by appends to other logs', async () => {
   const given: string[] = [];
-  /** Logs write their offset, their epoch and, with LogAppendTime, their time into what they are given. */
+  /** Overwrites the batch, as a real log does with the offset, leader epoch and LogAppendTime. */
   const appendAndCommit = ({ records }: { readonly records: Chunks }) => {
     given.push(records.toBuffer().toString('hex'));
     for (const piece of records.pieces) piece.fill(0xff);
@@ -29,7 +29,7 @@ test('each partition gets the marker as it was made, whatever the log before has
   expect(given[0]).not.toMatch(/^f+$/);
 });
 
-test('a repeated marker that is committed late does not end the offsets of the next transaction', async () => {
+test("a duplicate marker that commits late does not commit the next transaction's offsets", async () => {
   const commits: ((error: ErrorCode) => void)[] = [];
   const appendAndCommit = () => {
     const outcome = { kind: 'accepted', firstOffset: 0, lastOffset: 0, logAppendTimeMs: -1, sizeInBytes: 78 } as const;

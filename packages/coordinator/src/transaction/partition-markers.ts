@@ -1,6 +1,6 @@
 /**
- * Ends transactions in the partitions that this broker leads. A marker counts when it is committed, and for committed
- * offsets when their group coordinator has applied it.
+ * Appends transaction markers to the partitions that this broker leads. A marker is complete once it is replicated and,
+ * for __consumer_offsets, applied by the group coordinator.
  */
 import { Chunks, type Millis, type World } from '@tidelog/core';
 import { buildEndTxnMarker, ErrorCode, type RequestOf, type WriteTxnMarkers } from '@tidelog/protocol';
@@ -16,7 +16,7 @@ export interface PartitionMarkersDeps {
   readonly timeoutMs: Millis;
 }
 
-/** How a transaction has ended, in the words of the request that tells other brokers. */
+/** A transaction marker, with the fields that it has in a WriteTxnMarkers request. */
 export type TransactionMarker = Omit<RequestOf<typeof WriteTxnMarkers>['markers'][number], 'topics'>;
 
 export interface PartitionPlace {
@@ -31,24 +31,24 @@ export class PartitionMarkers {
     this.#deps = deps;
   }
 
-  /** One answer for each place, in their order. */
+  /** Appends the marker to each partition. Returns one result per partition, in the same order. */
   write(marker: TransactionMarker, places: readonly PartitionPlace[]): Promise<ErrorCode>[] {
     const { producerId, producerEpoch, coordinatorEpoch, transactionResult: committed } = marker;
     const timestamp = this.#deps.world.clock.wall();
     const batch = buildEndTxnMarker({ producerId, producerEpoch, coordinatorEpoch, committed, timestamp });
-    // Each log writes its own offset, and perhaps its own time, into the bytes that it is given.
+    // Copy the batch for each log, which overwrites its offset and possibly its timestamp in place.
     return places.map((place) => this.#append(marker, place, Buffer.from(batch)));
   }
 
   async #append(marker: TransactionMarker, { topic, partition }: PartitionPlace, batch: Buffer): Promise<ErrorCode> {
     const { replicas, groups, timeoutMs } = this.#deps;
     const isOffsets = topic === offsetsTopic;
-    // A shard that is loading has not seen all offsets yet that the marker is about.
+    // A shard that is still loading has not replayed all the offsets that this marker applies to.
     if (isOffsets && !groups.serves(partition)) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const { producerId, transactionResult: isCommit, transactionVersion } = marker;
     const append = { topic, partition, records: Chunks.of(batch), timeoutMs, transactionVersion };
     const { outcome, committed } = replicas.appendAndCommit(append);
-    // In the order of the log: when a repeated marker is committed, the next transaction may have offsets here.
+    // Apply the marker now, in log order. By the time a duplicate commits, the next transaction may have offsets.
     if (outcome.kind !== 'rejected' && isOffsets) groups.transactionEnded(partition, { producerId, isCommit });
     return await committed;
   }

@@ -3,7 +3,7 @@ import { AllocateProducerIds, ErrorCode, type Api, type ResponseOf } from '@tide
 import { expect, test } from 'vitest';
 import { ProducerIds } from './producer-ids.ts';
 
-test('a block that overlaps the last one is rejected, and no id is given twice (KAFKA-20031)', async () => {
+test('an overlapping producer ID block is rejected, so no ID is issued twice (KAFKA-20031)', async () => {
   const blocks = [0, 5, 10];
   const controller = {
     send: async <A extends Api>(api: A): Promise<ResponseOf<A>> => {

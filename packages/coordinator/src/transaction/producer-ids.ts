@@ -1,7 +1,7 @@
 /**
- * Producer ids for this broker, taken from the controller in blocks (AllocateProducerIds). The next block is fetched
- * when a tenth of the current one is left, so that nobody waits in normal work; who comes while there is none waits
- * for it. An id is never given twice: a block whose answer is lost is lost.
+ * Issues producer IDs from blocks that the controller allocates (AllocateProducerIds). The next block is prefetched
+ * when 10% of the current one remains, so callers normally do not wait. An ID is never issued twice: if a response is
+ * lost, its block stays unused.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import type { ControllerChannel } from '@tidelog/net';
@@ -28,7 +28,7 @@ export class ProducerIds {
   readonly #deps: ProducerIdsDeps;
   #current: Block | undefined;
   #nextBlock: Block | undefined;
-  /** Of the last block. */
+  /** The exclusive end of the most recently allocated block. */
   #end = 0;
   #fetching = false;
   #waiting: (() => void)[] = [];
@@ -37,7 +37,7 @@ export class ProducerIds {
     this.#deps = deps;
   }
 
-  /** A fresh id, or undefined while a block is on its way. */
+  /** Returns an unused producer ID, or undefined while a new block is being fetched. */
   take(): number | undefined {
     if (this.#current === undefined || this.#current.next >= this.#current.end) {
       this.#current = this.#nextBlock;
@@ -53,7 +53,7 @@ export class ProducerIds {
     return id;
   }
 
-  /** A fresh id; waits for a block up to a while, then undefined. */
+  /** Returns an unused producer ID, waiting up to `maxWaitMs` for a new block. Returns undefined on timeout. */
   async generate(maxWaitMs: Millis): Promise<number | undefined> {
     const id = this.take();
     if (id !== undefined) return id;
@@ -81,7 +81,8 @@ export class ProducerIds {
   }
 
   #onBlock(start: number, length: number): void {
-    if (start < this.#end) return this.#onFailure(`${start} was given before, as were all ids below ${this.#end}`);
+    if (start < this.#end)
+      return this.#onFailure(`block at ${start} overlaps the previous block, which ends at ${this.#end}`);
     this.#end = start + length;
     this.#fetching = false;
     const prefetchAt = start + Math.floor(length * prefetchThreshold);
@@ -91,9 +92,9 @@ export class ProducerIds {
     for (const wake of waiting) wake();
   }
 
-  /** Tries again as long as somebody waits; otherwise whoever asks next does. */
+  /** Retries after a backoff if callers are waiting. Otherwise the next `take()` call retries. */
   #onFailure(reason: string): void {
-    this.#deps.logger.warn({ reason }, 'the controller gave no block of producer ids');
+    this.#deps.logger.warn({ reason }, 'failed to allocate a producer ID block from the controller');
     this.#deps.world.timers.after(retryBackoffMs, () => {
       this.#fetching = false;
       if (this.#waiting.length > 0) this.#fetch();

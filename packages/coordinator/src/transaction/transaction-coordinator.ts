@@ -1,6 +1,6 @@
 /**
- * The transaction coordinator of this broker: the shards of __transaction_state that it leads, the producer ids they
- * need, and the markers that end what they have decided.
+ * This broker's transaction coordinator. It runs a shard for each partition of __transaction_state that the broker
+ * leads, supplies the shards with producer IDs and writes their transaction markers.
  */
 import type { Logger, Metrics, Millis, World } from '@tidelog/core';
 import type { PeerConnections } from '@tidelog/net';
@@ -44,13 +44,13 @@ export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here
   readonly peers: PeerConnections;
   readonly producerIds: ProducerIds;
   readonly config: TransactionCoordinatorConfig;
-  /** How far the wall clock is ahead of the time by which things grow old. */
+  /** Returns how far the wall clock has jumped forward, in milliseconds. Expiration subtracts this amount. */
   readonly clockLeadMs: () => Millis;
 }
 
 type Asked<Input> = Omit<Input, 'type' | 'to' | 'freshProducerId'>;
 
-/** Long enough for a controller to fail over under a client's request.timeout.ms. */
+/** How long to wait for a producer ID block: enough for a controller failover, within a client's request timeout. */
 const producerIdWaitMs: Millis = 5000;
 
 export class TransactionCoordinator {
@@ -76,7 +76,7 @@ export class TransactionCoordinator {
     exposeTransactions({ metrics, clock, cores: () => this.#runtime.cores(), replicas, maxTimeoutMs });
   }
 
-  /** Whether the ids of a partition of __transaction_state are served here now. */
+  /** Returns true if this broker leads the given partition of __transaction_state and has finished loading it. */
   serves(partition: number): boolean {
     return this.#runtime.serves(partition);
   }
@@ -101,8 +101,9 @@ export class TransactionCoordinator {
   }
 
   /**
-   * For the leader of partitions, which asks about the first batches of a transaction. A partition that this broker has
-   * not heard of yet has to wait: it would be taken for one of a deleted topic, and get no marker.
+   * Adds or verifies partitions for a partition leader before its first transactional append (KIP-890). Returns a
+   * retriable error if this broker's metadata lacks a partition, because it would be treated as deleted and get no
+   * marker.
    */
   admit(admission: Admission): Promise<ErrorCode> {
     const { topics } = this.#deps.replicas.image;
@@ -113,7 +114,7 @@ export class TransactionCoordinator {
     return this.addPartitions({ ...admission, clientVersion: admission.verifyOnly ? 0 : 2 });
   }
 
-  /** Null when there is no such id; an error code when this is not its coordinator. */
+  /** Returns the state of a transactional ID, null if it is unknown, or an error code such as NOT_COORDINATOR. */
   describe(transactionalId: string): Promise<Transaction | ErrorCode | null> {
     return this.#runtime.call<Transaction | ErrorCode | null>(transactionalId, {
       input: (to) => ({ type: 'describe', to, transactionalId }),
@@ -121,7 +122,7 @@ export class TransactionCoordinator {
     });
   }
 
-  /** All that this broker coordinates, and whether some of it could not be asked yet. */
+  /** Lists this broker's transactional IDs. `error` is set if a shard failed to respond, for example while loading. */
   async list(): Promise<{ readonly transactions: readonly ListedTransaction[]; readonly error: ErrorCode }> {
     let error: ErrorCode = ErrorCode.NONE;
     const lists = await Promise.all(
@@ -165,7 +166,7 @@ export class TransactionCoordinator {
     return core;
   }
 
-  /** Most requests need no new producer id: one is taken when the core says so. */
+  /** Submits a request, and resubmits it with a new producer ID in the rare case that the state machine needs one. */
   async #withProducerId(
     transactionalId: string,
     input: (to: Requester, freshProducerId: number | undefined) => TransactionInput,

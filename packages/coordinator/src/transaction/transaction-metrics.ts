@@ -1,6 +1,7 @@
 /**
- * Who has transactions open, and whom the readers of committed data wait for. Partitions know producers by their ids,
- * and only coordinators know the transactional ids, so both tell the producer id. Of many, the oldest few are named.
+ * Metrics for open transactions and for the producers that block the last stable offset. Partitions know only producer
+ * IDs, not transactional IDs, so both kinds of series have a `producer_id` label. Only the oldest few transactions are
+ * reported individually.
  */
 import type { Clock, Labels, Metrics, Millis } from '@tidelog/core';
 import type { LocalReplica } from '../runtime/local-replicas.ts';
@@ -16,18 +17,18 @@ export interface TransactionMetricsDeps {
 }
 
 const named = 10;
-/** So much longer than any transaction may take, as Apache Kafka has it. */
+/** As in Kafka, a transaction counts as late once it exceeds `transaction.max.timeout.ms` by this margin. */
 const lateMs: Millis = 5 * 60_000;
 
 type Aged = readonly [labels: Labels, sinceWall: number];
 
-/** What the replicas here know of producers. */
+/** A summary of the producer state of this broker's replicas. */
 interface Producers {
   readonly heldBack: readonly Aged[];
   readonly count: number;
 }
 
-/** There may be ten thousand replicas, so they are gone through once for all that a scrape reads off them. */
+/** How long the producer summary is cached, so that one scrape scans the replicas (possibly 10,000) only once. */
 const keptMs: Millis = 250;
 
 export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeoutMs }: TransactionMetricsDeps): void {
@@ -44,7 +45,7 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
     return oldest.slice(0, named).map(([labels, since]) => [labels, Math.max(0, now - since) / 1000]);
   };
   metrics.gaugeOf(
-    { name: 'tidelog_transactions_open', help: 'Open transactions that this broker coordinates.' },
+    { name: 'tidelog_transactions_open', help: 'Number of open transactions coordinated by this broker.' },
     () => {
       let count = 0;
       for (const _ of openTransactions(cores())) count++;
@@ -54,7 +55,7 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
   metrics.gaugeOf(
     {
       name: 'tidelog_transaction_open_seconds',
-      help: `How long the ${named} oldest of them are open.`,
+      help: `Age of each of the ${named} oldest open transactions.`,
       labels: ['transactional_id', 'producer_id'],
     },
     () => ages(openTransactions(cores())),
@@ -62,7 +63,7 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
   metrics.gaugeOf(
     {
       name: 'tidelog_last_stable_offset_held_seconds',
-      help: `How long a producer is silent whose transaction readers of a partition wait for; the ${named} longest.`,
+      help: `Time since the last write of a producer whose open transaction blocks the last stable offset (top ${named}).`,
       labels: ['topic', 'partition', 'producer_id'],
     },
     () => ages(producers().heldBack),
@@ -70,7 +71,7 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
   metrics.gaugeOf(
     {
       name: 'kafka_server_replicamanager_partitionswithlatetransactionscount',
-      help: 'Led partitions with a transaction that should be over: see tidelog transactions find-hanging.',
+      help: 'Number of leader partitions with a hanging transaction. Run tidelog transactions find-hanging.',
     },
     () => {
       const before = clock.wall() - maxTimeoutMs - lateMs;
@@ -78,7 +79,7 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
     },
   );
   metrics.gaugeOf(
-    { name: 'kafka_server_replicamanager_produceridcount', help: 'Producers that the replicas here remember.' },
+    { name: 'kafka_server_replicamanager_produceridcount', help: 'Number of producer IDs tracked by local replicas.' },
     () => producers().count,
   );
 }

@@ -1,7 +1,7 @@
 /**
- * Lets nothing of a transaction into a log that its coordinator does not know of (KIP-890): before the first batch
- * for a partition the leader asks. For older clients, which have added the partition themselves, it has that
- * verified; for newer ones it adds the partition. Otherwise a late batch would begin a transaction that nobody ends.
+ * Checks with the transaction coordinator before a leader appends a transaction's first batch to a partition (KIP-890).
+ * For older clients, which add partitions themselves, it verifies that the partition was added. For newer clients, it
+ * adds the partition. Without this check, a delayed batch could start a hanging transaction.
  */
 import type { Millis, Uuid, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -14,7 +14,7 @@ export interface TransactionVerifierDeps {
   readonly world: World;
   readonly peers: PeerConnections;
   readonly image: () => MetadataImage;
-  /** What this broker coordinates itself is asked without the network. */
+  /** This broker's own transaction coordinator, which is called directly instead of over the network. */
   readonly here: { readonly nodeId: number; readonly coordinator: Pick<TransactionCoordinator, 'admit'> };
   /** request.timeout.ms */
   readonly timeoutMs: Millis;
@@ -22,14 +22,14 @@ export interface TransactionVerifierDeps {
   readonly verifies: () => boolean;
   /** add.partitions.to.txn.retry.backoff.ms */
   readonly retryMs: Millis;
-  /** add.partitions.to.txn.retry.backoff.max.ms: for so long it is tried again. */
+  /** add.partitions.to.txn.retry.backoff.max.ms: the total time to keep retrying. */
   readonly retryMaxMs: Millis;
 }
 
-/** Another broker, as a coordinator. */
+/** A transaction coordinator on another broker. */
 interface Peer {
   readonly connection: PeerConnection;
-  /** Topics whose creation it has read in the metadata. */
+  /** The IDs of topics that are confirmed to be in that broker's metadata. */
   readonly heardOf: Set<Uuid>;
 }
 
@@ -48,7 +48,7 @@ export class TransactionVerifier {
     this.#deps = deps;
   }
 
-  /** NONE when the partitions are in the transaction. Never rejects. */
+  /** Adds or verifies the partitions. Resolves with NONE if they are in the transaction, and never rejects. */
   async admit(admission: Admission): Promise<ErrorCode> {
     const { world, verifies, retryMs, retryMaxMs } = this.#deps;
     if (admission.verifyOnly && !verifies()) return ErrorCode.NONE;
@@ -61,7 +61,7 @@ export class TransactionVerifier {
     }
   }
 
-  /** A machine that dies resets no connection: what a fenced coordinator was asked is asked of the next one. */
+  /** Closes the connection to a fenced broker so that its requests are retried. A crashed host never resets it. */
   onBrokerChanged(brokerId: number): void {
     const isFenced = this.#deps.image().cluster.broker(brokerId)?.fenced ?? true;
     if (isFenced) this.#peers.get(brokerId)?.connection.close();
@@ -96,7 +96,7 @@ export class TransactionVerifier {
       );
       return (codes.find((code) => code !== ErrorCode.NONE) ?? ErrorCode.NONE) as ErrorCode;
     } catch {
-      // Not heard, or not answered: the client tries again.
+      // The request or its response was lost, so return a retriable error.
       return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     }
   }
@@ -107,16 +107,17 @@ export class TransactionVerifier {
   }
 
   /**
-   * Transactions name topics without their ids. A coordinator that still knows a deleted topic of the same name would
-   * admit the partition, read of the deletion, and write no marker. So it is asked for the id first.
+   * Returns true if the coordinator's metadata contains all of these topic IDs. Transactions identify topics by name
+   * only. A coordinator that still has a deleted topic of the same name would add the partition, then apply the
+   * deletion and write no marker.
    */
   async #hasHeardOf({ connection, heardOf }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
     const { image, timeoutMs } = this.#deps;
     const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
     const { topics } = await connection.send(Metadata, request, { timeoutMs });
-    // A topic that this broker may not describe is rejected with another code, and only when it is known.
+    // An authorization error also proves that the coordinator knows the topic.
     if (topics.some(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_ID)) return false;
-    // The ids of deleted topics must not pile up.
+    // Clear the cache so that the IDs of deleted topics do not accumulate.
     if (heardOf.size > image().topics.size) heardOf.clear();
     for (const topicId of topicIds) heardOf.add(topicId);
     return true;
@@ -132,7 +133,7 @@ export class TransactionVerifier {
   }
 }
 
-/** What a rejection means to the client that sent the batch or the offsets. */
+/** Maps a verification error to the error code for the client's Produce or TxnOffsetCommit response. */
 export function admissionError(error: ErrorCode, { knowsAbortable }: { readonly knowsAbortable: boolean }): ErrorCode {
   switch (error) {
     case ErrorCode.PRODUCER_FENCED:
@@ -143,7 +144,7 @@ export function admissionError(error: ErrorCode, { knowsAbortable }: { readonly 
     case ErrorCode.NOT_COORDINATOR:
     case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:
-      // The code for "not now" that every producer knows.
+      // Every producer version treats NOT_ENOUGH_REPLICAS as retriable.
       return ErrorCode.NOT_ENOUGH_REPLICAS;
     default:
       return error;

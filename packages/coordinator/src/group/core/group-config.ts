@@ -1,9 +1,9 @@
-/** What an operator can set about groups, under Kafka's names in camel case. Times are milliseconds. */
+/** The group coordinator's configuration. Field names follow Kafka's keys, and durations are in milliseconds. */
 import type { Millis } from '@tidelog/core';
 
 export type MigrationPolicy = 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional';
 
-/** Of one group: `group.consumer.*` and what the group's own resource sets over it. */
+/** The timeouts of one consumer group: the broker's `group.consumer.*` settings with the group's dynamic overrides. */
 export interface ConsumerGroupTimings {
   readonly sessionTimeoutMs: Millis;
   readonly heartbeatIntervalMs: Millis;
@@ -33,11 +33,11 @@ export interface GroupConfig {
   readonly migrationPolicy: MigrationPolicy;
   /** group.consumer.regex.refresh.interval.ms */
   readonly regexRefreshIntervalMs: Millis;
-  /** Whether group.coordinator.rebalance.protocols has `consumer`. */
+  /** True if group.coordinator.rebalance.protocols includes `consumer`. */
   readonly consumerProtocolEnabled: boolean;
 }
 
-/** Kafka's `classic.group.new.member.join.timeout`: how long a new member may wait for the end of a rebalance. */
+/** How long a new member's JoinGroup may stay pending, as in Kafka's `classic.group.new.member.join.timeout`. */
 export const newMemberJoinTimeoutMs = 300_000;
 
 export const defaultGroupConfig: GroupConfig = {

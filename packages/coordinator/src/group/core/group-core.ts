@@ -1,9 +1,9 @@
 /**
- * The groups of one partition of __consumer_offsets: a ShardCore. It finds the group that an input is about and gives
- * it to the part that knows what to do; each part is a file of its own:
+ * The group coordinator's state machine for one partition of __consumer_offsets. It looks up the group for each input
+ * and dispatches to the component that handles it:
  *
- *   classic/   the classic protocol            offsets/   committed offsets, expiry
- *   consumer/  the consumer protocol (KIP-848)
+ *    classic/   the classic protocol            offsets/   committed offsets, expiry
+ *    consumer/  the consumer protocol (KIP-848)
  */
 import type { Millis } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -34,15 +34,15 @@ export interface GroupCoreOptions {
   readonly config: GroupConfig;
   readonly timingsOf: GroupHost['timingsOf'];
   readonly patterns: TopicPatterns;
-  /** The newest metadata: asked for when the shard is made, and when it has loaded. */
+  /** Returns the latest metadata image. Called when the shard is created and again when it has loaded. */
   readonly image: () => MetadataImage;
-  /** 0 when absent. */
+  /** Returns how far the wall clock has jumped forward, in milliseconds. Defaults to 0. */
   readonly clockLeadMs?: GroupHost['clockLeadMs'];
 }
 
-/** Between two slices of work that take a few milliseconds each. */
+/** The pause between two slices of an offset expiration pass, each of which takes a few milliseconds. */
 const nextSliceMs = 1;
-/** After a shard has loaded: when the rush of those who look for their coordinator is over. */
+/** The delay of the first offset expiration pass after loading, so that reconnecting clients are served first. */
 const firstExpiryMs = 5000;
 
 type Settled = StaticReplaced | AssignmentWritten;
@@ -156,7 +156,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     else this.#membership.assignmentWritten(settled, error, turn);
   }
 
-  /** What its members have agreed on: their protocol, or the assignor here that they want. */
+  /** Returns the selected protocol of a classic group, or the server-side assignor of a consumer group. */
   protocolOf(group: Group): string {
     return group.kind === 'classic' ? (group.protocolName ?? '') : this.#consumer.epochs.assignorOf(group);
   }
@@ -195,7 +195,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       if (group.kind === 'classic') this.#classic.loaded(group, turn);
       else this.#consumer.armTimers(group, turn);
     }
-    // Topics may have been deleted while nobody coordinated these groups.
+    // Check for expired offsets soon, because topics may have been deleted while this shard had no coordinator.
     const delayMs = Math.min(firstExpiryMs, this.#config.offsetsRetentionCheckIntervalMs);
     this.#timers.arm(this.#expiryTimer, turn.now + delayMs);
   }
@@ -224,7 +224,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     let group = this.groups.get(groupId);
     if (group?.kind === 'consumer') {
       if (!group.isEmpty) return this.#consumer.bridge.join(group, input, turn);
-      // Only for a member that comes: one with an id is rejected below.
+      // Replace the empty consumer group only for a new member. A request with a member ID is rejected below.
       if (memberId === '') this.#consumer.delete(group, turn);
       group = undefined;
     }
@@ -243,7 +243,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   #commit(input: Extract<GroupInput, { type: 'commitOffsets' }>, turn: GroupTurn): void {
     const { groupId, generationIdOrMemberEpoch } = input;
     let group = this.groups.get(groupId);
-    // Offsets without members are kept under a group that shows in lists.
+    // Create a simple group for a commit without membership, so that ListGroups shows it.
     if (group === undefined && generationIdOrMemberEpoch < 0) group = this.#classic.create(groupId);
     this.#offsetRequests.commit(group, input, turn);
   }
@@ -278,14 +278,14 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.#consumer.onMetadata(input.changedTopics);
   }
 
-  /** Offsets that nobody needs any more go. */
+  /** Runs one slice of offset expiration and schedules the next slice or pass. */
   #expire(turn: GroupTurn): void {
     const isOver = this.#expiry.advance(turn);
     const delayMs = isOver ? this.#config.offsetsRetentionCheckIntervalMs : nextSliceMs;
     this.#timers.arm(this.#expiryTimer, turn.now + delayMs);
   }
 
-  /** And then empty groups without any. */
+  /** Deletes a group after offset expiration if it has no members and no committed or pending offsets. */
   #forget(groupId: string, turn: GroupTurn): void {
     this.offsets.forget(groupId);
     if (this.offsets.hasAny(groupId) || this.offsets.hasPending(groupId)) return;

@@ -1,6 +1,6 @@
 /**
- * What the parts of the group core share: configuration, the groups, the offsets, the metadata, the timers. Parts are
- * functions over it and a turn; nobody but the core holds one.
+ * The state that the components of `GroupCore` share: configuration, groups, offsets, metadata and timers. Only
+ * `GroupCore` creates a `GroupHost`.
  */
 import type { MetadataImage } from '@tidelog/metadata';
 import type { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';
@@ -14,16 +14,16 @@ import type { OffsetStore } from './offsets/offset-store.ts';
 
 export type Group = ClassicGroup | ConsumerGroup;
 
-/** The names of all topics; another object when any topic changed. */
+/** The names of all topics. The object's identity changes whenever any topic changes. */
 export interface TopicNames {
   keys(): Iterable<string>;
 }
 
-/** Patterns of subscriptions. A pattern matches whole names. */
+/** Evaluates subscription regexes. A regex must match the whole topic name. */
 export interface TopicPatterns {
-  /** Whether it is in RE2 syntax and not too large. */
+  /** Returns true if the pattern is valid RE2 syntax and within the size limit. */
   isValid(pattern: string): boolean;
-  /** The topics that match, sorted; none for a pattern that is not valid. */
+  /** Returns the matching topic names in sorted order. An invalid pattern matches nothing. */
   match(pattern: string, topics: TopicNames): readonly string[];
 }
 
@@ -36,8 +36,8 @@ export interface GroupHost {
   readonly groups: Map<string, Group>;
   readonly offsets: OffsetStore;
   image(): MetadataImage;
-  /** How far the wall clock has jumped ahead: nothing counts as older by that. */
+  /** Returns how far the wall clock has jumped forward. Offset expiration subtracts this amount. */
   clockLeadMs(): number;
-  /** Applies a record to the state and appends it: how everything tracked changes. */
+  /** Applies a record to the in-memory state and appends it to the log. */
   write(record: GroupRecord, turn: GroupTurn): void;
 }

@@ -1,6 +1,6 @@
 /**
- * Seeded nonsense: every request of both protocols with ids, epochs, timeouts and bytes that no client would send,
- * while appends fail and coordinators fail over. Nothing throws, nothing spins, and whoever asked is answered.
+ * Fuzz test of both group protocols. It sends requests with invalid IDs, epochs, timeouts and payloads while appends
+ * fail and the coordinator fails over. The coordinator must not throw or loop, and must respond to every request.
  */
 import { modelSeeds, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -18,7 +18,7 @@ class Nonsense {
   readonly random: SeededRandom;
   readonly harness: GroupHarness;
   readonly asked: Asked<unknown>[] = [];
-  /** Some that were given out, and some that were not. */
+  /** The member IDs to send: two invalid ones, followed by those that the coordinator has issued. */
   readonly ids = ['', 'x'];
   #uuids = 0;
 
@@ -132,7 +132,7 @@ class Nonsense {
   }
 }
 
-test.each(modelSeeds(5))('nonsense is answered (seed %i)', (seed) => {
+test.each(modelSeeds(5))('the coordinator responds to every fuzzed request (seed %i)', (seed) => {
   const nonsense = new Nonsense(seed);
   for (let i = 0; i < 500; i++) nonsense.step();
   nonsense.harness.holds = false;

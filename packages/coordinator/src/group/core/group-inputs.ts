@@ -1,4 +1,4 @@
-/** Everything that a shard of groups is told: requests as they were decoded, and news of the cluster. */
+/** The inputs of the group coordinator's state machine: decoded requests and cluster metadata changes. */
 import type { MetadataImage } from '@tidelog/metadata';
 import type { ConsumerGroupHeartbeat, OffsetCommit, OffsetDelete, OffsetFetch, RequestOf } from '@tidelog/protocol';
 import type { Requester, TransactionalProducer } from '../../runtime/core/turn.ts';
@@ -10,7 +10,7 @@ export type FetchGroup = RequestOf<typeof OffsetFetch>['groups'][number];
 export type OffsetDeleteRequest = RequestOf<typeof OffsetDelete>;
 export type ConsumerHeartbeatRequest = RequestOf<typeof ConsumerGroupHeartbeat>;
 
-/** Offsets to commit, with their topics resolved to names and ids. */
+/** The offsets to commit for one topic, with both its name and its ID resolved. */
 export interface CommitTopic {
   readonly name: string;
   readonly topicId: string;
@@ -27,7 +27,7 @@ export interface CommitInput {
   readonly generationIdOrMemberEpoch: number;
   readonly retentionTimeMs: number;
   readonly topics: readonly CommitTopic[];
-  /** In a transaction: the offsets count when its marker says so. */
+  /** Set for TxnOffsetCommit. The offsets take effect only when the transaction's commit marker is written. */
   readonly producer?: TransactionalProducer;
 }
 
@@ -37,7 +37,7 @@ export interface FetchInput {
   readonly groupId: string;
   readonly memberId: string | null;
   readonly memberEpoch: number;
-  /** Null for every topic. */
+  /** The partitions to fetch offsets for, or null for all topics. */
   readonly topics:
     | readonly { readonly name: string; readonly topicId: string; readonly partitions: readonly number[] }[]
     | null;
@@ -52,9 +52,9 @@ export interface ConsumerHeartbeatInput {
   readonly request: ConsumerHeartbeatRequest;
   readonly apiVersion: number;
   readonly client: ClientIdentity;
-  /** Whether the member may know of a topic: its pattern finds no others. */
+  /** Returns true if the member may describe the topic. Its subscription regex matches only such topics. */
   readonly sees: TopicFilter;
-  /** A fresh UUID for the member's id, where the request has none. */
+  /** A random UUID, used as the member ID if the request has none. */
   readonly uuid: string;
 }
 
@@ -84,8 +84,8 @@ export type GroupInput =
   | {
       readonly type: 'metadataChanged';
       readonly image: MetadataImage;
-      /** Ids of topics that are gone. */
+      /** The names of the deleted topics, by topic ID. */
       readonly deletedTopics: ReadonlyMap<string, string>;
-      /** Names of topics that were created, deleted or got partitions. */
+      /** The names of topics that were created or deleted, or whose partitions changed. */
       readonly changedTopics: ReadonlySet<string>;
     };

@@ -1,10 +1,10 @@
 /**
- * Seeded histories: consumers of the consumer protocol, static ones among them, join, stall, crash, come back as
- * zombies, commit and leave, while the topic grows, appends fail and coordinators fail over. What must hold:
+ * Randomized test of the consumer protocol. Dynamic and static consumers join, stall, crash, return as zombies, commit
+ * and leave. Meanwhile partitions are added, appends fail and the coordinator fails over. The invariants are:
  *
- *   at every step      no partition has two owners in the coordinator's books; a committed offset never goes back;
- *                      fenced members cannot commit; the log replays to the state there is
- *   after it is quiet  the group is stable and every partition has exactly one owner, by the consumers' own account
+ *    after every step  the coordinator records at most one owner per partition; committed offsets never decrease;
+ *                      fenced members cannot commit; replaying the log reproduces the current state
+ *    at the end        the group is stable, and exactly one consumer believes that it owns each partition
  */
 import { modelSeeds } from '@tidelog/core';
 import { expect, test } from 'vitest';
@@ -35,11 +35,11 @@ class History extends RandomGroupHistory<TestConsumer> {
   readonly harness: GroupHarness;
   readonly group: ConsumerMembers;
   readonly zombies: TestConsumer[] = [];
-  /** Commits that are under way for long. */
+  /** Offset commits that are delayed in the network. */
   readonly late: CommitSpec[] = [];
-  /** Of the next record, by partition, for what each consumer owns. */
+  /** Each consumer's next offset to consume, by owned partition. */
   readonly #positions = new Map<TestConsumer, Map<string, number>>();
-  /** They have not heard the answer to their last heartbeat. */
+  /** The consumers that lost the response to their last heartbeat. */
   readonly #unheard = new Set<string>();
   #names = 0;
 
@@ -59,7 +59,7 @@ class History extends RandomGroupHistory<TestConsumer> {
     return [...this.group.consumers.values()];
   }
 
-  /** Some have one of two instance ids, in use or not. */
+  /** Adds a consumer. A third of them use one of two instance IDs, which may already be in use. */
   protected override join(): void {
     const { group, random } = this;
     const name = `m${++this.#names}`;
@@ -68,7 +68,7 @@ class History extends RandomGroupHistory<TestConsumer> {
     this.#seek(name);
   }
 
-  /** A consumer that is told it is out begins again, under a new name; one that was not let in asks again. */
+  /** Sends a heartbeat, or retries a rejected join. A fenced consumer rejoins under a new name. */
   protected override speak({ name, epoch, subscription }: TestConsumer): void {
     const { group } = this;
     const told =
@@ -81,10 +81,10 @@ class History extends RandomGroupHistory<TestConsumer> {
     }
   }
 
-  /** It does not hear the answer, whether the append comes to something or not. */
+  /** Sends a heartbeat whose response is lost if it waits for an append, whether or not that append succeeds. */
   protected override speakInVain({ name }: TestConsumer): void {
     if (this.group.beat(name) === 'waits') this.#unheard.add(name);
-    // It needed no append, and may have been told of what is its own.
+    // The heartbeat needed no append, so its response arrived and may contain an assignment.
     else this.#seek(name);
   }
 
@@ -119,12 +119,13 @@ class History extends RandomGroupHistory<TestConsumer> {
   }
 
   protected override onGrown(): void {
-    // The coordinator hears of it.
+    // Nothing to do: the coordinator detects new partitions from the metadata.
   }
 
   /**
-   * A commit comes in when its member is there still and its partition is another's, or nobody's. At its own epoch a
-   * member may commit what it likes, as in Kafka, and it keeps its epoch if it has more to give up.
+   * Delivers a delayed commit once its member has a newer epoch and no longer owns the partition, and expects a
+   * rejection. The epoch must differ because, as in Kafka, a member may commit any partition at its current epoch, and
+   * it keeps that epoch while it has partitions to revoke.
    */
   #deliverLate(): void {
     const group = this.harness.core.groups.get(groupId);
@@ -146,7 +147,7 @@ class History extends RandomGroupHistory<TestConsumer> {
     this.checkOffsets();
   }
 
-  /** Everybody beats until there is nothing to say any more. */
+  /** Runs all consumers without faults until the group is stable. */
   rest(): void {
     const { group, harness } = this;
     if (group.consumers.size === 0) this.join();
@@ -156,7 +157,7 @@ class History extends RandomGroupHistory<TestConsumer> {
     }
   }
 
-  /** Where it begins is where the group has committed when it is given a partition. */
+  /** Initializes the position of each newly assigned partition to the group's committed offset. */
   #seek(name: string): void {
     const consumer = this.group.consumers.get(name);
     if (consumer === undefined) return;
@@ -179,7 +180,7 @@ class History extends RandomGroupHistory<TestConsumer> {
   }
 }
 
-/** No partition is with two members, and the index of owners says what the members say. */
+/** Asserts that no partition has two owners and that the owner index matches the members' assignments. */
 function checkBooks(core: GroupCore): void {
   const group = core.groups.get(groupId);
   if (group?.kind !== 'consumer') return;
@@ -200,7 +201,7 @@ function checkBooks(core: GroupCore): void {
   expect(indexed).toBe(owners.size);
 }
 
-/** What the log is to give back. */
+/** Returns the part of the group state that replaying the log must reproduce. */
 function stateOf(core: GroupCore): unknown {
   const group = core.groups.get(groupId);
   if (group?.kind !== 'consumer') return undefined;
@@ -210,7 +211,7 @@ function stateOf(core: GroupCore): unknown {
   return { epochs, members, staticMembers, targets, offsets };
 }
 
-test.each(modelSeeds(6))('a random history keeps the invariants (seed %i)', (seed) => {
+test.each(modelSeeds(6))('consumer group invariants hold under random operations (seed %i)', (seed) => {
   const history = new History(seed);
   for (let i = 0; i < 300; i++) {
     history.step();
@@ -222,7 +223,7 @@ test.each(modelSeeds(6))('a random history keeps the invariants (seed %i)', (see
   const owners = group.owners();
   expect(owners.size).toBe(partitions);
   for (const names of owners.values()) expect(names.length).toBe(1);
-  // Whoever asks for an instance id that is in use waits outside.
+  // Ignore consumers that could not join because their instance ID is in use.
   const members = [...group.consumers.values()].filter(({ epoch }) => epoch > 0);
   const counts = members.map(({ owned }) => owned.size);
   expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);

@@ -1,6 +1,7 @@
 /**
- * Group records as bytes: an int16 type and the fields of the key, an int16 version and the fields of the value, as
- * Kafka writes them. Offsets, of which there are millions, are decoded by hand (offset-record-codec.ts).
+ * Encodes and decodes __consumer_offsets records in Kafka's format. A key starts with an int16 record type and a value
+ * with an int16 version. Offset commits, which can number in the millions, have a faster decoder in
+ * offset-record-codec.ts.
  */
 import { Chunks, unreachable } from '@tidelog/core';
 import {
@@ -83,7 +84,7 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
   }
 }
 
-/** The record of a type other than an offset's; undefined for a kind that this coordinator does not keep. */
+/** Decodes any record except an offset commit. Returns undefined for a record type that this coordinator ignores. */
 export function decodeGroupRecord(key: Buffer, value: Buffer | null): GroupRecord | undefined {
   const keyBytes = Chunks.of(key);
   switch (key.readInt16BE(0)) {
@@ -141,7 +142,7 @@ function decodeValue<Value, Input>(message: Message<Value, Input>, value: Buffer
 function encodeOffset({ groupId: group, topic, partition, value }: OffsetRecord): EncodedRecord {
   const key = keyOf(OffsetCommitKey, { group, topic, partition });
   if (value === null) return { key, value: null };
-  // Only version 1 has a time to expire.
+  // Only version 1 has an expireTimestamp field.
   return { key, value: valueOf(OffsetCommitValue, value, value.expireTimestamp >= 0 ? 1 : 4) };
 }
 
@@ -160,7 +161,7 @@ function memberOf(value: ValueOf<typeof ConsumerGroupMemberMetadataValue>): Memb
   const { classicMemberMetadata, ...rest } = value;
   if (classicMemberMetadata === null) return { ...rest, classic: null };
   const { sessionTimeoutMs, supportedProtocols } = classicMemberMetadata;
-  // Copied: a member must not keep the batch it was read from in memory.
+  // Copy the bytes so that the member does not keep the whole record batch in memory.
   const copies = supportedProtocols.map(({ name, metadata }) => ({ name, metadata: Buffer.from(metadata) }));
   return { ...rest, classic: { sessionTimeoutMs, supportedProtocols: copies } };
 }
@@ -190,7 +191,7 @@ function currentOf(value: ValueOf<typeof ConsumerGroupCurrentMemberAssignmentVal
   return { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
 }
 
-/** Records of older versions do not say when: then all of it counts as assigned in the member's epoch. */
+/** Decodes assigned partitions. Older records have no assignment epochs, so those default to the member epoch. */
 function assignedOf(topics: PartitionsOnDisk, memberEpoch: number): AssignedPartitions {
   const out = new Map<string, ReadonlyMap<number, number>>();
   for (const { topicId, partitions, assignmentEpochs } of topics) {

@@ -1,6 +1,6 @@
 /**
- * What the group coordinator writes, as values. On disk each is a record in Kafka's own format (record-codec.ts); a
- * value that is null deletes. Replaying the records of a partition in order gives the state of its groups.
+ * The records that the group coordinator writes; group-record-codec.ts encodes them in Kafka's format. A null value is
+ * a tombstone. Replaying a partition's records in order rebuilds the state of its groups.
  */
 import type { Uuid } from '@tidelog/core';
 import type { EncodeOf, GroupMetadataValue } from '@tidelog/protocol';
@@ -19,9 +19,9 @@ export interface CurrentAssignment {
 
 export interface ResolvedRegex {
   readonly topics: readonly string[];
-  /** The offset of the metadata it was resolved against. */
+  /** The offset of the metadata image that the regex was resolved against. */
   readonly version: number;
-  /** Milliseconds since 1970. */
+  /** The time of the resolution, in milliseconds since the Unix epoch. */
   readonly timestamp: number;
 }
 
@@ -73,13 +73,13 @@ export type GroupRecord =
 
 export interface CommittedOffset {
   readonly offset: number;
-  /** -1 when the client did not say. */
+  /** The leader epoch that the client committed with the offset, or -1 if it sent none. */
   readonly leaderEpoch: number;
   readonly metadata: string;
-  /** Milliseconds since 1970. */
+  /** The time of the commit, in milliseconds since the Unix epoch. */
   readonly commitTimestamp: number;
-  /** Milliseconds since 1970; -1 for "as long as the retention says". */
+  /** The expiration time in milliseconds since the Unix epoch, or -1 to use `offsets.retention.minutes`. */
   readonly expireTimestamp: number;
-  /** The zero id for offsets that were committed before topics had ids. */
+  /** The topic ID, or the zero UUID if the offset was committed without one. */
   readonly topicId: Uuid;
 }

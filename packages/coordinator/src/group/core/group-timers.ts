@@ -1,8 +1,8 @@
-/** One step of the group coordinator, and the timer callbacks that run in one. */
+/** The step context and timer callback types of the group coordinator. */
 import type { Turn } from '../../runtime/core/turn.ts';
 import type { GroupRecord } from './group-records.ts';
 
-/** What happens when a timer is due. */
+/** A callback that runs when a timer expires. */
 export type OnDue = (turn: GroupTurn) => void;
 
 export type GroupTurn = Turn<GroupRecord>;

@@ -1,4 +1,4 @@
-/** What ListGroups and DescribeGroups show of a group. */
+/** Builds the group entries of ListGroups and DescribeGroups responses. */
 import { ErrorCode, type DescribeGroups, type ListGroups, type ResponseInputOf } from '@tidelog/protocol';
 import { emptyBytes, metadataOf, type ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group-host.ts';

@@ -1,19 +1,19 @@
 /**
- * Texts of requests that are written again, to the log and to other clients. Most of those places hold 32,767 bytes,
- * and a text that came in as bytes that are not UTF-8 is longer as what they decode to: such texts are rejected before
- * anything is decided about them.
+ * Length checks for request strings that the coordinator later writes to the log or sends to other clients. Most such
+ * fields hold at most 32,767 bytes. Invalid UTF-8 grows when it is decoded and re-encoded, so a string that fit in the
+ * request can exceed the limit. Such strings are rejected before any state changes.
  */
 const maxTextBytes = 0x7fff;
-/** A member's id is made of its client's or instance's id, a dash and a UUID. */
+/** A member ID is the client ID or instance ID followed by a dash and a 36-character UUID. */
 const memberIdSuffixBytes = 37;
 
-/** Whether a text can be written wherever ids go. */
+/** Returns true if the string fits in a protocol string field with `reservedBytes` to spare. */
 export function fitsWire(text: string | null, roomFor = 0): boolean {
   const limit = maxTextBytes - roomFor;
   return text === null || text.length * 3 <= limit || Buffer.byteLength(text) <= limit;
 }
 
-/** Whether a member's id can be made of the text. */
+/** Returns true if a member ID generated from this client ID or instance ID fits in a protocol string field. */
 export function fitsMemberId(text: string | null): boolean {
   return fitsWire(text, memberIdSuffixBytes);
 }

@@ -1,6 +1,6 @@
 import type { Chunks } from '@tidelog/core';
 
-/** Coordinators' records: an int16, which is the type in a key and the version in a value, and the fields behind it. */
+/** Prepends an int16 to a coordinator record's key or value: the record type for a key, the version for a value. */
 export function prefixed(int16: number, body: Chunks): Buffer {
   const out = Buffer.allocUnsafe(2 + body.byteLength);
   out.writeInt16BE(int16, 0);

@@ -1,7 +1,7 @@
 /**
- * What a coordinator is to the runtime: a pure state machine over the records of one partition of its internal topic.
- * It decides (step), is rebuilt from the log (load) and is rolled back (timeline). The group, transaction and share
- * coordinators are each one implementation.
+ * The interface between the coordinator runtime and a coordinator: a pure state machine for one partition of the
+ * coordinator's internal topic. It handles inputs (`step`), is rebuilt from the log (`load`) and can be rolled back
+ * (`timeline`). The group, transaction and share coordinators each implement it.
  */
 import type { Millis } from '@tidelog/core';
 import type { ErrorCode } from '@tidelog/protocol';
@@ -17,28 +17,30 @@ export interface LoadedRecord {
   readonly offset: number;
   readonly key: Buffer;
   readonly value: Buffer | null;
-  /** -1 unless the record belongs to a transaction, whose marker comes later. */
+  /** The producer ID if the record is part of a transaction, and -1 otherwise. */
   readonly producerId: number;
 }
 
 export interface ShardCore<Input, Rec> {
-  /** Every change that a rejected append must undo goes through it. */
+  /** Tracks every state change that must be rolled back if its append is rejected. */
   readonly timeline: Timeline;
   step(input: Input, turn: Turn<Rec>): void;
-  /** What `turn.settle(token)` waited for came to its end. After an error, tracked state is rolled back already. */
+  /**
+   * Called when the records before `ctx.settle(token)` commit or fail. On failure, the state is already rolled back.
+   */
   appended(token: unknown, error: ErrorCode, turn: Turn<Rec>): void;
-  /** Deadlines have come. */
+  /** Called when the time returned by `nextDeadline()` has passed. */
   tick(turn: Turn<Rec>): void;
   nextDeadline(): Millis;
   encode(record: Rec): EncodedRecord;
-  /** A record as the log has it, while the shard loads. Unknown kinds are skipped. */
+  /** Replays one log record while the shard loads. Unknown record types are skipped. */
   load(record: LoadedRecord): void;
-  /** A transaction marker, while the shard loads. */
+  /** Replays a transaction marker while the shard loads. */
   loadMarker(marker: { readonly producerId: number; readonly isCommit: boolean }): void;
-  /** The log is read to its end: the shard serves from now on. */
+  /** Called when the whole log has been replayed and the shard starts serving requests. */
   loaded(turn: Turn<Rec>): void;
-  /** Tracked state was rolled back: timers that went with it are armed again. */
+  /** Called after a rollback, so that the state machine can re-arm the timers of the restored state. */
   reverted(turn: Turn<Rec>): void;
-  /** The shard ends: everyone who waits inside the core is given back, to hear NOT_COORDINATOR. */
+  /** Called when the shard closes. Returns the pending requests, which the runtime fails with NOT_COORDINATOR. */
   unload(): Iterable<{ readonly id: number }>;
 }

@@ -1,12 +1,12 @@
 /**
- * Deadlines that mostly move away before they come, as sessions do with every heartbeat: moving one later only writes a
- * number. The queue holds it under an earlier time, and when that time comes the timer is queued anew.
+ * Timers that are usually postponed before they fire, such as session timeouts. Postponing a timer only updates a
+ * field. The timer stays queued under its earlier deadline and is requeued when that deadline passes.
  */
 import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/core';
 
 export interface SoftTimer<T> {
   readonly what: T;
-  /** When it is due; Infinity while it is off. */
+  /** The monotonic time at which the timer fires, or Infinity if it is not armed. */
   due: Millis;
   entry: DeadlineEntry<SoftTimer<T>> | undefined;
 }
@@ -33,12 +33,12 @@ export class SoftDeadlines<T> {
     timer.entry = undefined;
   }
 
-  /** When to look again; nothing is due before. */
+  /** Returns the next time to call `popDue()`. No timer fires before it. */
   nextDeadline(): Millis {
     return this.#queue.nextDeadline();
   }
 
-  /** Takes out one timer that is due. */
+  /** Removes one expired timer and returns its payload, or undefined if none has expired. */
   popDue(now: Millis): T | undefined {
     for (let timer = this.#queue.popDue(now); timer !== undefined; timer = this.#queue.popDue(now)) {
       timer.entry = undefined;

@@ -1,29 +1,29 @@
 /**
- * How a shard goes back: changes that a decision makes to tracked state, in order, each with its way back. A decision
- * is visible to later ones at once; when its append is rejected, it and all after it are undone; when it is committed,
- * the way back is forgotten. One timeline serves all maps of a shard, so that a commit costs nothing per group.
+ * An undo log for a shard's in-memory state. A change is visible to later requests immediately. If its append is
+ * rejected, it and all later changes are rolled back. If it commits, its undo entry is discarded. One timeline covers
+ * all maps of a shard, so the cost of a commit does not depend on the number of groups.
  *
- *   position   0 ────── committed ────── a ────── b ────── now          revertTo(a) undoes [a, now)
+ *    position   0 ────── committed ────── a ────── b ────── now          revertTo(a) undoes [a, now)
  */
 import { assert } from '@tidelog/core';
 
 export class Timeline {
   #undo: (() => void)[] = [];
   #base = 0;
-  /** Off while a shard loads: what is in the log is never undone. */
+  /** False while the shard loads, because replayed records are never rolled back. */
   recording = true;
 
-  /** Counts changes for ever; positions are compared, never reused. */
+  /** The position after the latest change. It counts committed changes too, so a commit does not alter it. */
   get position(): number {
     return this.#base + this.#undo.length;
   }
 
-  /** Everything is committed: nothing could be undone now. */
+  /** True if there are no uncommitted changes. */
   get isClean(): boolean {
     return this.#undo.length === 0;
   }
 
-  /** Sets a value in a map; values must be replaced, not changed. */
+  /** Sets a map entry and records how to undo that. Stored values must be replaced, never mutated. */
   set<K, V>(map: Map<K, V>, key: K, value: V): void {
     if (this.recording) {
       const had = map.has(key);
@@ -48,13 +48,13 @@ export class Timeline {
     object[field] = value;
   }
 
-  /** Something follows when the changes around it are undone. */
+  /** Registers a callback to run if the timeline is rolled back past the current position. */
   onRevert(undo: () => void): void {
     if (this.recording) this.#undo.push(undo);
   }
 
   revertTo(position: number): void {
-    assert(position >= this.#base, 'a committed change cannot be undone');
+    assert(position >= this.#base, 'cannot roll back a change that is already committed');
     while (this.position > position) this.#undo.pop()?.();
   }
 

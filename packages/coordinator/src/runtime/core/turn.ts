@@ -1,25 +1,26 @@
 /**
- * What one step of a shard's core sees and says. Effects are data, in order; the shell performs them:
+ * The context of one step of a shard's state machine. It provides the time and collects the step's effects, which the
+ * shard then performs in order:
  *
- *   append   records of this decision, in the order they were decided; one decision is appended whole or not at all.
- *            What may wait goes with the next append, or some milliseconds later: it saves writing twice
- *   reply    released when everything that was decided so far is committed; an error when it cannot be
- *   answer   released at once: rejections, and what commits nothing
- *   settle   comes back as `appended(token, error)` when everything decided so far is committed or has failed
+ *    append    writes a record. The records of one step are appended atomically. `appendLater` lets a record
+ *              wait a few milliseconds for the next append, which saves a write
+ *    reply     responds once all records so far are committed, or with an error if they cannot be
+ *    replyNow  responds immediately; for errors and responses that do not depend on uncommitted records
+ *    settle    calls `appended(token, error)` once all records so far have committed or failed
  */
 import type { Millis } from '@tidelog/core';
 import type { VerificationGuard } from '@tidelog/log';
 
-/** Who waits for an answer. The core only passes it on. */
+/** An opaque handle for a request that is waiting for its response. */
 export interface Requester {
   readonly id: number;
 }
 
-/** Records of an open transaction are appended under the producer's id. */
+/** The producer under whose ID and epoch transactional records are appended. */
 export interface TransactionalProducer {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** The coordinator of its transaction was asked, and this is what the log wants to see (KIP-890). */
+  /** Proves to the log that the transaction coordinator has verified this partition (KIP-890). */
   readonly verificationGuard?: VerificationGuard;
 }
 
@@ -35,9 +36,9 @@ export type ShardEffect<Rec> =
   | { readonly type: 'settle'; readonly token: unknown };
 
 export class Turn<Rec> {
-  /** On the monotonic clock: for timeouts. */
+  /** The monotonic time, for timeouts. */
   readonly now: Millis;
-  /** Since 1970: for timestamps and retention. */
+  /** The wall-clock time in milliseconds since the Unix epoch, for timestamps and retention. */
   readonly wall: Millis;
   readonly effects: ShardEffect<Rec>[] = [];
 
@@ -50,7 +51,7 @@ export class Turn<Rec> {
     this.effects.push({ type: 'append', record, producer, mayWait: false });
   }
 
-  /** For what everybody can do without when this broker dies: whoever takes over comes to the same by itself. */
+  /** Appends a record lazily. Use it only for a record that the next coordinator would recreate if it were lost. */
   appendLater(record: Rec): void {
     this.effects.push({ type: 'append', record, producer: undefined, mayWait: true });
   }

@@ -1,10 +1,10 @@
-/** What a shard of transactions is told: requests, and that markers were written. */
+/** The inputs of the transaction coordinator's state machine: requests and marker completions. */
 import type { Millis } from '@tidelog/core';
 import type { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../runtime/core/turn.ts';
 import type { Transaction, TransactionPartitions } from './transaction.ts';
 
-/** Who asks: a producer by its transactional id. */
+/** Identifies the transactional producer that sent a request. */
 export interface ProducerIdentity {
   readonly transactionalId: string;
   readonly producerId: number;
@@ -16,10 +16,10 @@ export interface InitInput {
   readonly to: Requester;
   readonly transactionalId: string;
   readonly timeoutMs: Millis;
-  /** -1 and -1 for a producer that begins. */
+  /** The producer's current ID, or -1 for a new producer. `producerEpoch` is then also -1. */
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** Taken when a new id is needed; without it the answer is `needsProducerId`, and the input comes again with one. */
+  /** An unused producer ID. If one is needed but missing, the result has `needsProducerId` and the caller resubmits. */
   readonly freshProducerId: number | undefined;
 }
 
@@ -27,9 +27,9 @@ export interface AddPartitionsInput extends ProducerIdentity {
   readonly type: 'addPartitions';
   readonly to: Requester;
   readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[];
-  /** Only says whether they are in the transaction. */
+  /** If true, only checks that the partitions are in the transaction, without adding them. */
   readonly verifyOnly: boolean;
-  /** 2 when the leader of the partitions asks, and not the client (KIP-890). */
+  /** The transaction version: 2 if the partition leader adds the partitions on behalf of the client (KIP-890). */
   readonly clientVersion: number;
 }
 
@@ -37,7 +37,7 @@ export interface EndInput extends ProducerIdentity {
   readonly type: 'end';
   readonly to: Requester;
   readonly isCommit: boolean;
-  /** The client goes on with the next epoch, which the answer tells it. */
+  /** True if ending the transaction bumps the producer epoch (KIP-890). The response contains the new epoch. */
   readonly bumpsEpoch: boolean;
   readonly freshProducerId: number | undefined;
 }
@@ -50,7 +50,7 @@ export type TransactionInput =
   | { readonly type: 'describe'; readonly to: Requester; readonly transactionalId: string }
   | { readonly type: 'list'; readonly to: Requester };
 
-/** The answer to `init` and `end`: the producer id and epoch to go on with. */
+/** The result of InitProducerId or EndTxn: the producer ID and epoch that the client must use next. */
 export interface ProducerAnswer {
   readonly errorCode: ErrorCode;
   readonly producerId: number;
@@ -63,7 +63,7 @@ export interface ListedTransaction {
   readonly transaction: Transaction;
 }
 
-/** Markers to write into every partition of a transaction that is decided. */
+/** A transaction in PrepareCommit or PrepareAbort, whose markers must be written to all of its partitions. */
 export interface Ending {
   readonly transactionalId: string;
   readonly ending: Transaction;

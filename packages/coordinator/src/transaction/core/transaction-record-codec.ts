@@ -1,4 +1,4 @@
-/** Records of __transaction_state as Kafka writes them: the id is the key, the whole state the value. */
+/** Encodes and decodes __transaction_state records in Kafka's format: the transactional ID and its full state. */
 import { Chunks } from '@tidelog/core';
 import { TransactionLogKey, TransactionLogValue } from '@tidelog/protocol';
 import { prefixed } from '../../runtime/core/prefixed.ts';
@@ -7,7 +7,7 @@ import { transactionStatuses, type Transaction } from './transaction.ts';
 
 export interface TransactionRecord {
   readonly transactionalId: string;
-  /** Null when the id is forgotten. */
+  /** The state of the transactional ID, or null for a tombstone. */
   readonly value: Transaction | null;
 }
 
@@ -18,7 +18,7 @@ export function encodeTransaction({ transactionalId, value }: TransactionRecord)
   return { key, value: value === null ? null : prefixed(valueVersion, encodeValue(value)) };
 }
 
-/** Undefined for a record of another kind. Throws ProtocolError when it cannot be read. */
+/** Decodes a record. Returns undefined for other record types, and throws ProtocolError if it is malformed. */
 export function decodeTransaction(key: Buffer, value: Buffer | null): TransactionRecord | undefined {
   if (key.length < 2 || key.readInt16BE(0) !== 0) return undefined;
   const { transactionalId } = TransactionLogKey.decode(Chunks.of(key), 0, 2);

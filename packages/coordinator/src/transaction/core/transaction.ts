@@ -1,16 +1,17 @@
 /**
- * One transactional id: its producer, and the transaction that is open or was last. Values are replaced, never changed.
+ * The immutable state of one transactional ID: its producer and its current or most recent transaction.
  *
- *                ┌────────────── partitions are added ──────────────┐
- *                ▼                                                  │
- *   Empty ─▶ Ongoing ─(EndTxn, timeout, new producer)─▶ PrepareCommit ─(markers written)─▶ CompleteCommit
- *                                                    └▶ PrepareAbort ──(markers written)─▶ CompleteAbort
+ *                 ┌────────────── partitions are added ──────────────┐
+ *                 ▼                                                  │
+ *    Empty ─▶ Ongoing ─(EndTxn, timeout, new producer)─▶ PrepareCommit ─(markers written)─▶ CompleteCommit
+ *                                                     └▶ PrepareAbort ──(markers written)─▶ CompleteAbort
  *
- * Epochs: 32766 is the last one that a client may hold. 32767 only fences; the next producer gets a new id.
+ * The highest producer epoch that a client can hold is 32766. Epoch 32767 is used only for fencing, and the next
+ * producer gets a new producer ID.
  */
 import type { Millis } from '@tidelog/core';
 
-/** By their codes in the log. */
+/** The transaction states. The index of each state is its code in the log. */
 export const transactionStatuses = [
   'Empty',
   'Ongoing',
@@ -23,32 +24,32 @@ export const transactionStatuses = [
 ] as const;
 export type TransactionStatus = (typeof transactionStatuses)[number];
 
-/** By topic name; partitions ascending. */
+/** The partition indexes of a transaction by topic name, in ascending order. */
 export type TransactionPartitions = ReadonlyMap<string, readonly number[]>;
 
 export interface Transaction {
   readonly producerId: number;
   readonly producerEpoch: number;
   /**
-   * With which id a client may ask again that has not heard of its present id and epoch: the one before a new id, or
-   * the same id with the epoch below, when it was raised for that client. -1: it was raised to fence it, or not at
-   * all.
+   * The producer ID that a client may retry with if it missed the response with its current ID and epoch. It is the old
+   * ID after a rotation, or the same ID after an epoch bump for that client. It is -1 if there was no bump or the bump
+   * fenced the client.
    */
   readonly previousProducerId: number;
-  /** The id that takes over when the markers are written; -1 for none. */
+  /** The producer ID to switch to once the markers are written, or -1 if the ID does not change. */
   readonly nextProducerId: number;
   readonly timeoutMs: Millis;
   readonly status: TransactionStatus;
   readonly partitions: TransactionPartitions;
-  /** Milliseconds since 1970; -1 when no transaction has begun. */
+  /** The start time of the transaction in milliseconds since the Unix epoch, or -1 if none has started. */
   readonly startedAt: number;
   /**
-   * When an open transaction has taken too long, on this coordinator's monotonic clock: wall clocks jump, and differ
-   * from one coordinator to the next. Infinity when none is open. Not in the log.
+   * The monotonic time at which the open transaction times out, or Infinity if none is open. It is not persisted. The
+   * wall clock is not used because it can jump and differs between coordinators.
    */
   readonly lateAt: Millis;
   readonly updatedAt: number;
-  /** 2 when every transaction has an epoch of its own (KIP-890). */
+  /** The transaction version: 2 if the producer epoch is bumped for every transaction (KIP-890). */
   readonly clientVersion: number;
 }
 
@@ -59,7 +60,7 @@ export function isExhausted({ producerEpoch }: Transaction): boolean {
   return producerEpoch >= lastClientEpoch;
 }
 
-/** The markers of its end are being written. */
+/** Returns true if the transaction is in PrepareCommit or PrepareAbort, waiting for its markers to be written. */
 export function isEnding({ status }: Transaction): boolean {
   return status === 'PrepareCommit' || status === 'PrepareAbort';
 }
@@ -68,17 +69,17 @@ export function isIdle({ status }: Transaction): boolean {
   return status === 'Empty' || status === 'CompleteCommit' || status === 'CompleteAbort';
 }
 
-/** One epoch further, so that the producer cannot go on with its own. */
+/** Bumps the producer epoch to fence the current producer. */
 export function fenced(known: Transaction): Transaction {
   return { ...known, producerEpoch: known.producerEpoch + 1, previousProducerId: -1 };
 }
 
-/** One epoch further for the producer itself, which may ask again with its own when it does not hear of it. */
+/** Bumps the epoch for the current producer, which may retry with its old epoch if it misses the response. */
 export function raised(known: Transaction): Transaction {
   return { ...fenced(known), previousProducerId: known.producerId };
 }
 
-/** Undefined when all of them are there already. */
+/** Returns the partitions with `added` merged in, or undefined if they already include all of `added`. */
 export function withPartitions(
   before: TransactionPartitions,
   added: readonly { readonly name: string; readonly partitions: readonly number[] }[],
@@ -103,12 +104,12 @@ export function holdsEpoch(known: Transaction, { producerEpoch }: AskingProducer
   return producerEpoch === known.producerEpoch && producerEpoch <= lastClientEpoch;
 }
 
-/** A producer that names its id and epoch to go on (KIP-360) may be an old one. */
+/** Returns true if InitProducerId comes from a new producer or has the current producer ID and epoch (KIP-360). */
 export function isHolder(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
   return producerId === -1 || (producerId === known.producerId && producerEpoch === known.producerEpoch);
 }
 
-/** The epoch was raised for this very producer, or it was given a new id, and has not heard of that. */
+/** Returns true if the request is a retry from a producer that missed the response with its new epoch or ID. */
 export function isAskingAgain(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
   if (producerId === -1 || producerId !== known.previousProducerId) return false;
   if (producerId === known.producerId) return producerEpoch === known.producerEpoch - 1;

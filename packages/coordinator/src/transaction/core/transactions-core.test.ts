@@ -19,23 +19,23 @@ type Asked = TransactionInput extends infer Each
     : never
   : never;
 
-/** A shard whose records are committed at once, and whose log can be loaded into another one. */
+/** Runs a `TransactionsCore` whose records commit immediately and whose log can be replayed after a failover. */
 class Bench {
   now = 0;
-  /** How far the wall clock has jumped. */
+  /** The simulated forward jump of the wall clock, in milliseconds. */
   wallOffset = 0;
-  /** By how much of that nothing counts as older. */
+  /** The part of the clock jump that expiration subtracts. */
   clockLeadMs = 0;
-  /** Another broker leads the shard's partition, which this one has not heard of: it can commit nothing. */
+  /** If true, another broker has become the coordinator without this one knowing, so all appends fail. */
   isReplaced = false;
   readonly log: TransactionRecord[] = [];
   readonly markers: string[] = [];
-  /** What had to wait for its answer. */
+  /** The responses that were sent in a later step than their request. */
   readonly late: string[] = [];
   readonly #endings: (() => void)[] = [];
   #core = this.#make();
 
-  /** What is answered, and what the id looks like then. */
+  /** Submits a request. Returns its response and the resulting transaction state as a string. */
   ask(input: Asked): string {
     let answered: unknown;
     this.#run(
@@ -75,7 +75,7 @@ class Bench {
     return this.ask({ type: 'end', transactionalId, producerId, producerEpoch, isCommit, bumpsEpoch, freshProducerId });
   }
 
-  /** The markers of everything that was decided are in the logs. */
+  /** Reports that the markers of all prepared transactions have been written. */
   written(): void {
     for (const write of this.#endings.splice(0)) write();
   }
@@ -84,7 +84,7 @@ class Bench {
     this.#run((core, turn) => core.tick(turn));
   }
 
-  /** The markers are there, and that they are cannot be taken down. */
+  /** Reports the markers as written, then rolls back the record that completes the transaction. */
   writtenInVain(): void {
     const { timeline } = this.#core;
     timeline.recording = true;
@@ -95,12 +95,12 @@ class Bench {
     this.rejected();
   }
 
-  /** The log has rejected a decision, about whatever id. */
+  /** Simulates a rollback after a rejected append for any transactional ID. */
   rejected(): void {
     this.#run((core, turn) => core.reverted(turn));
   }
 
-  /** Another broker takes over, and knows what is in the log. */
+  /** Simulates a failover by replaying the log into a new state machine. */
   failOver(): void {
     this.#endings.length = 0;
     this.#core = this.#make();
@@ -167,7 +167,7 @@ function begun(epoch = 0): Bench {
   return bench;
 }
 
-test('a transaction is decided, marked and complete, and the next one has an epoch of its own', () => {
+test('EndTxn prepares the commit, writes markers, completes and bumps the producer epoch', () => {
   const bench = begun();
   expect(bench.add(0)).toBe('NONE | Ongoing 7@0');
   expect(bench.add(0, { partitions: [0, 1] })).toBe('NONE | Ongoing 7@0');
@@ -180,7 +180,7 @@ test('a transaction is decided, marked and complete, and the next one has an epo
   expect(bench.add(1)).toBe('NONE | Ongoing 7@1');
 });
 
-test('the next transaction begins with what came while the last one was being ended', () => {
+test('AddPartitionsToTxn waits up to 100 ms for the previous transaction to complete', () => {
   const bench = begun();
   bench.add(0);
   bench.end(0);
@@ -199,7 +199,7 @@ test('the next transaction begins with what came while the last one was being en
   expect(bench.late.at(-1)).toBe('CONCURRENT_TRANSACTIONS');
 });
 
-test('a timeout that is not allowed, a wrong id and a wrong epoch are rejected, and change nothing', () => {
+test('requests with an invalid timeout, producer ID or epoch are rejected without a state change', () => {
   const bench = begun();
   bench.add(0);
   for (const timeoutMs of [0, config.maxTimeoutMs + 1]) {
@@ -211,7 +211,7 @@ test('a timeout that is not allowed, a wrong id and a wrong epoch are rejected, 
   expect(bench.end(1)).toBe('PRODUCER_FENCED | Ongoing 7@0');
 });
 
-test('an older client keeps its epoch', () => {
+test('EndTxn does not bump the epoch of a client that predates transaction version 2', () => {
   const bench = begun();
   bench.add(0);
   expect(bench.end(0, { bumpsEpoch: false })).toBe('7@0 | PrepareCommit 7@0');
@@ -220,7 +220,7 @@ test('an older client keeps its epoch', () => {
   expect(bench.end(0, { bumpsEpoch: false, isCommit: false })).toBe('INVALID_TXN_STATE | CompleteCommit 7@0');
 });
 
-test('a new producer fences the old one and ends what it left open, one epoch at a time', () => {
+test('InitProducerId fences the previous producer and aborts its open transaction', () => {
   const bench = begun();
   bench.add(0);
   expect(bench.init()).toBe('CONCURRENT_TRANSACTIONS | PrepareAbort 7@1');
@@ -232,7 +232,7 @@ test('a new producer fences the old one and ends what it left open, one epoch at
   expect(bench.end(0)).toBe('PRODUCER_FENCED | Empty 7@2');
 });
 
-test('what was decided is marked by whoever takes over, and its own markers count', () => {
+test('a new coordinator rewrites the markers of a prepared transaction and completes it', () => {
   const bench = begun();
   bench.add(0);
   bench.end(0);
@@ -242,7 +242,7 @@ test('what was decided is marked by whoever takes over, and its own markers coun
   expect(bench.end(0)).toBe('7@1 | CompleteCommit 7@1');
 });
 
-test('a transaction that takes too long is aborted, and its producer goes on after an abort', () => {
+test('a transaction that times out is aborted, and its producer recovers by aborting too', () => {
   const bench = begun();
   bench.add(0);
   bench.now = 2 * minuteMs;
@@ -255,7 +255,7 @@ test('a transaction that takes too long is aborted, and its producer goes on aft
   expect(bench.end(0, { isCommit: false })).toBe('7@1 | CompleteAbort 7@1');
 });
 
-test('an empty abort right after a commit is a transaction of its own (KAFKA-18464)', () => {
+test('an empty abort directly after a commit is treated as a new transaction (KAFKA-18464)', () => {
   const bench = begun();
   bench.add(0);
   bench.end(0);
@@ -266,7 +266,7 @@ test('an empty abort right after a commit is a transaction of its own (KAFKA-184
   expect(bench.end(2)).toBe('INVALID_TXN_STATE | CompleteAbort 7@2');
 });
 
-test('the last epoch is followed by a new id, whose first use waits and is not fenced (KAFKA-18660)', () => {
+test('after epoch exhaustion, requests with the new producer ID wait and are not fenced (KAFKA-18660)', () => {
   const bench = begun(32_766);
   expect(bench.add(32_766)).toBe('NONE | Ongoing 7@32766');
   expect(bench.end(32_766)).toBe('needs an id | Ongoing 7@32766');
@@ -276,7 +276,7 @@ test('the last epoch is followed by a new id, whose first use waits and is not f
   expect(bench.init({ producerId: 8, producerEpoch: 0 })).toBe('CONCURRENT_TRANSACTIONS | PrepareCommit 7@32767');
 });
 
-test('an EndTxn that is repeated after a fail-over gets the same new id (KAFKA-20310)', () => {
+test('an EndTxn retry after a failover returns the same new producer ID (KAFKA-20310)', () => {
   const bench = begun(32_766);
   bench.add(32_766);
   bench.end(32_766, { freshProducerId: 8 });
@@ -287,7 +287,7 @@ test('an EndTxn that is repeated after a fail-over gets the same new id (KAFKA-2
   expect(bench.add(0, { producerId: 8 })).toBe('NONE | Ongoing 8@0');
 });
 
-test('an InitProducerId that is repeated after a fail-over gets the same new id (KAFKA-20357)', () => {
+test('an InitProducerId retry after a failover returns the same new producer ID (KAFKA-20357)', () => {
   const bench = begun(32_766);
   const exhausted = { producerId: 7, producerEpoch: 32_766 };
   expect(bench.init({ ...exhausted, freshProducerId: 8 })).toBe('8@0 | Empty 8@0');
@@ -296,7 +296,7 @@ test('an InitProducerId that is repeated after a fail-over gets the same new id 
   expect(bench.add(0, { producerId: 8 })).toBe('NONE | Ongoing 8@0');
 });
 
-test('a new producer at the last epoch fences the old one once, and gets a new id (KAFKA-19367)', () => {
+test('InitProducerId at the maximum epoch fences once and returns a new producer ID (KAFKA-19367)', () => {
   const bench = begun(32_766);
   bench.add(32_766);
   expect(bench.init()).toBe('CONCURRENT_TRANSACTIONS | PrepareAbort 7@32767');
@@ -306,7 +306,7 @@ test('a new producer at the last epoch fences the old one once, and gets a new i
   expect(bench.init({ freshProducerId: 9 })).toBe('9@0 | Empty 9@0');
 });
 
-test('a timeout at the last epoch leaves nobody stuck: an abort gets a new id (KAFKA-20090)', () => {
+test('after a timeout at the maximum epoch, an abort returns a new producer ID (KAFKA-20090)', () => {
   const bench = begun(32_766);
   bench.add(32_766);
   bench.failOver();
@@ -317,7 +317,7 @@ test('a timeout at the last epoch leaves nobody stuck: an abort gets a new id (K
   expect(bench.end(32_766, { isCommit: false, freshProducerId: 9 })).toBe('9@0 | CompleteAbort 9@0');
 });
 
-test('a repeated InitProducerId gets the same answer, and an older one is fenced', () => {
+test('an InitProducerId retry gets the same response, and one with an older epoch is fenced', () => {
   const bench = begun();
   expect(bench.init({ producerId: 7, producerEpoch: 0 })).toBe('7@1 | Empty 7@1');
   bench.failOver();
@@ -326,7 +326,7 @@ test('a repeated InitProducerId gets the same answer, and an older one is fenced
   expect(bench.init({ producerId: 7, producerEpoch: 0 })).toBe('PRODUCER_FENCED | Empty 7@2');
 });
 
-test('a zombie that names its epoch to go on is not given the one of its successor', () => {
+test("InitProducerId from a zombie is fenced instead of returning its successor's epoch", () => {
   const bench = begun();
   expect(bench.init()).toBe('7@1 | Empty 7@1');
   expect(bench.init({ producerId: 7, producerEpoch: 0 })).toBe('PRODUCER_FENCED | Empty 7@1');
@@ -337,13 +337,13 @@ test('a zombie that names its epoch to go on is not given the one of its success
   expect(bench.end(0)).toBe('PRODUCER_FENCED | CompleteCommit 7@1');
 });
 
-test('a zombie at the last epoch is not given the new id of its successor', () => {
+test("InitProducerId from a zombie at the maximum epoch does not return its successor's producer ID", () => {
   const bench = begun(32_766);
   expect(bench.init({ freshProducerId: 8 })).toBe('8@0 | Empty 8@0');
   expect(bench.init({ producerId: 7, producerEpoch: 32_766 })).toBe('PRODUCER_FENCED | Empty 8@0');
 });
 
-test('a producer that has not heard the end of its transaction goes on by InitProducerId', () => {
+test('a producer that missed its EndTxn response recovers with InitProducerId', () => {
   const bench = begun();
   bench.add(0);
   bench.end(0);
@@ -353,7 +353,7 @@ test('a producer that has not heard the end of its transaction goes on by InitPr
   expect(bench.init({ producerId: 7, producerEpoch: 0 })).toBe('7@1 | Empty 7@1');
 });
 
-test('a wall clock that jumps neither ends a transaction early nor keeps it open', () => {
+test('a wall clock jump neither shortens nor extends the transaction timeout', () => {
   const bench = begun();
   bench.failOver();
   bench.add(0);
@@ -368,7 +368,7 @@ test('a wall clock that jumps neither ends a transaction early nor keeps it open
   expect(bench.markers).toEqual(['abort 7@1 a,0']);
 });
 
-test('verification says whether a partition is in the open transaction, and adds nothing', () => {
+test('verifyOnly checks that a partition is in the open transaction without adding it', () => {
   const bench = begun();
   expect(bench.add(0, { verifyOnly: true })).toBe('TRANSACTION_ABORTABLE | Empty 7@0');
   bench.add(0);
@@ -376,7 +376,7 @@ test('verification says whether a partition is in the open transaction, and adds
   expect(bench.add(0, { verifyOnly: true, partitions: [1] })).toBe('TRANSACTION_ABORTABLE | Ongoing 7@0');
 });
 
-test('a wall clock that has jumped ahead by days makes no id forgotten', () => {
+test('transactional IDs do not expire when the wall clock jumps forward by days', () => {
   const bench = begun();
   bench.failOver();
   bench.wallOffset = 8 * 86_400_000;
@@ -386,7 +386,7 @@ test('a wall clock that has jumped ahead by days makes no id forgotten', () => {
   expect(bench.add(0)).toBe('NONE | Ongoing 7@0');
 });
 
-test('an id that nobody uses is forgotten', () => {
+test('an unused transactional ID expires after transactional.id.expiration.ms', () => {
   const bench = begun();
   bench.failOver();
   bench.now = config.idExpirationMs + config.expiryIntervalMs;
@@ -395,7 +395,7 @@ test('an id that nobody uses is forgotten', () => {
   expect(bench.end(0)).toBe('INVALID_PRODUCER_ID_MAPPING | none -@-');
 });
 
-test('a transaction whose completion could not be taken down is completed later', () => {
+test('a transaction is completed later if its CompleteCommit record cannot be written', () => {
   const bench = new Bench();
   bench.init({ freshProducerId: 7 });
   bench.add(0);
@@ -409,17 +409,17 @@ test('a transaction whose completion could not be taken down is completed later'
   expect(bench.add(1)).toMatch(/^NONE/);
 });
 
-test('a coordinator that was replaced rejects nobody for good by what it knew', () => {
+test('a stale coordinator returns NOT_COORDINATOR instead of a fatal error based on old state', () => {
   const bench = begun();
   bench.isReplaced = true;
-  // Meanwhile the producer has committed its first transaction elsewhere, and begun the next one.
+  // Meanwhile, the producer has committed a transaction on the new coordinator and started the next one.
   expect(bench.end(0)).toMatch(/^NOT_COORDINATOR/);
   expect(bench.add(1)).toMatch(/^NOT_COORDINATOR/);
   expect(bench.end(1, { isCommit: false })).toMatch(/^NOT_COORDINATOR/);
   expect(bench.init({ producerId: 7, producerEpoch: 1 })).toMatch(/^NOT_COORDINATOR/);
 });
 
-test('a coordinator that was replaced lets nobody into a transaction that has ended elsewhere', () => {
+test('a stale coordinator does not verify a partition for a transaction that may have ended', () => {
   const bench = begun();
   bench.add(0);
   bench.isReplaced = true;
@@ -427,7 +427,7 @@ test('a coordinator that was replaced lets nobody into a transaction that has en
   expect(bench.add(0)).toMatch(/^NOT_COORDINATOR/);
 });
 
-test('markers that are under way are not sent twice: the later ones would end the next transaction', () => {
+test('in-flight markers are not resent after a rollback, since they could end the next transaction', () => {
   const bench = begun();
   bench.add(0);
   bench.end(0, { bumpsEpoch: false });
@@ -437,7 +437,7 @@ test('markers that are under way are not sent twice: the later ones would end th
   expect(bench.markers).toEqual(['commit 7@0 a,0']);
 });
 
-test('nobody goes on with the epoch that only fences: there is none above it to end a transaction with', () => {
+test('requests with epoch 32767, which is reserved for fencing, are rejected', () => {
   const bench = begun(32_766);
   bench.add(32_766);
   bench.init();
@@ -446,7 +446,7 @@ test('nobody goes on with the epoch that only fences: there is none above it to 
   expect(bench.end(32_767, { isCommit: false, freshProducerId: 8 })).toBe('PRODUCER_FENCED | CompleteAbort 7@32767');
 });
 
-test('an id that cannot be written again is rejected, and does not break the shard', () => {
+test('a transactional ID that exceeds the maximum string length is rejected without failing the shard', () => {
   const bench = new Bench();
   const asked = { transactionalId: '\u{fffd}'.repeat(20_000), producerId: -1, producerEpoch: -1, freshProducerId: 7 };
   const answers = [

@@ -1,9 +1,10 @@
 /**
- * The transactional ids of one partition of __transaction_state: a ShardCore. A decision is in the log before anybody
- * hears of it, and its markers are written after that; whoever takes over finds what is decided and writes them again.
+ * The transaction coordinator's state machine for one partition of __transaction_state. It commits a PrepareCommit or
+ * PrepareAbort record before it responds to the client or writes the markers. After a failover, the new coordinator
+ * finds the prepared transactions and writes their markers again.
  *
- * Since transaction.version 2 each transaction has an epoch of its own (KIP-890): EndTxn raises it, so that neither a
- * late record nor a late marker of this transaction is taken for one of the next.
+ * With transaction.version 2 (KIP-890), EndTxn bumps the producer epoch, so a delayed record or marker cannot be
+ * mistaken for part of the next transaction.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -49,20 +50,22 @@ export interface TransactionsConfig {
 
 export interface TransactionsCoreOptions {
   readonly config: TransactionsConfig;
-  /** The decision is committed: its markers can be written. `markersWritten` is to follow. */
+  /** Writes the markers of a transaction whose prepare record is committed. Must submit `markersWritten` when done. */
   readonly writeMarkers: (ending: Ending) => void;
-  /** How far the wall clock has jumped ahead: no id counts as older by that. */
+  /** Returns how far the wall clock has jumped forward. Transactional ID expiration subtracts this amount. */
   readonly clockLeadMs: () => Millis;
 }
 
 type TransactionTurn = Turn<TransactionRecord>;
 
-/** After an append that has failed, as while too few replicas are in sync. */
+/** The delay before prepared transactions are retried after a failed append, for example while the ISR is too small. */
 const endAgainMs: Millis = 500;
-/** So long the first request of a transaction waits for the end of the last one: it is sooner than a retry. */
+/**
+ * How long AddPartitionsToTxn waits for the previous transaction to complete. Waiting is faster than a client retry.
+ */
 const earlyMs: Millis = 100;
 
-/** Requests for the next transaction of an id, while its last one is being ended. */
+/** AddPartitionsToTxn requests that are waiting for the previous transaction of the same ID to complete. */
 interface Early {
   readonly until: Millis;
   readonly inputs: AddPartitionsInput[];
@@ -72,13 +75,13 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   readonly timeline = new Timeline();
   readonly transactions = new Map<string, Transaction>();
   readonly #options: TransactionsCoreOptions;
-  /** In the order of their time. */
+  /** The deferred requests by transactional ID, in deadline order. */
   readonly #early = new Map<string, Early>();
-  /** Their markers are under way. A second set could come after the end, into an older client's next transaction. */
+  /** Transactions whose markers are in flight. Duplicate markers could end an older client's next transaction. */
   readonly #marking = new WeakSet<Transaction>();
   #abortAt: Millis = Infinity;
   #expireAt: Millis = Infinity;
-  /** What is being ended is taken up again then. */
+  /** The monotonic time at which to retry prepared transactions, or Infinity if no retry is scheduled. */
   #endAt: Millis = Infinity;
 
   constructor(options: TransactionsCoreOptions) {
@@ -103,7 +106,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     }
   }
 
-  /** Only `#prepare` waits for its records: they are committed now. */
+  /** Starts writing a transaction's markers once its prepare record is committed. */
   appended(token: unknown, error: ErrorCode, turn: TransactionTurn): void {
     const { transactionalId, ending } = token as { readonly transactionalId: string; readonly ending: Transaction };
     if (error !== ErrorCode.NONE || this.transactions.get(transactionalId) !== ending) return;
@@ -147,7 +150,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     else this.transactions.set(record.transactionalId, record.value);
   }
 
-  /** Nobody writes to __transaction_state in a transaction. */
+  /** Does nothing, because writes to __transaction_state are never transactional. */
   loadMarker(): void {}
 
   loaded(turn: TransactionTurn): void {
@@ -162,7 +165,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     }
   }
 
-  /** That the markers of a transaction are written may not have been taken down: then they are written again. */
+  /** Schedules a retry of prepared transactions, because the rollback may have undone a completion record. */
   reverted(turn: TransactionTurn): void {
     this.#endAt = turn.now + endAgainMs;
   }
@@ -185,11 +188,11 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     if (!isKnown) return this.#confirm(input, rejected(ErrorCode.PRODUCER_FENCED), turn);
     const { producerId: previousProducerId } = input;
     if (known?.status === 'Ongoing') {
-      // The former producer is fenced, and what it had open is aborted; the new one asks again until that is over.
+      // Fence the previous producer and abort its transaction. The new producer retries until the abort completes.
       this.#prepare(transactionalId, { ...fenced(known), previousProducerId, status: 'PrepareAbort' }, turn);
       return turn.answer(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
     }
-    // Whoever asks again gets the epoch that was raised for it.
+    // A retry gets the epoch that the original request already bumped to.
     const producerEpoch = (known?.producerEpoch ?? -1) + (asksAgain ? 0 : 1);
     const needsId = known === undefined || producerEpoch > lastClientEpoch;
     if (needsId && freshProducerId === undefined) return turn.answer(to, needsProducerId);
@@ -215,7 +218,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const known = this.transactions.get(transactionalId);
     const reject = (errorCode: ErrorCode): void => this.#confirm(input, errorCode, turn);
     if (known === undefined) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    // What is being ended comes first: a producer that was given the next id or epoch must only wait.
+    // Check this before the ID and epoch: a producer that already has the next ones must wait, not be fenced.
     if (isEnding(known)) return this.#putOff(input, turn);
     if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
@@ -243,7 +246,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     else this.#early.set(input.transactionalId, { until: now + earlyMs, inputs: [input] });
   }
 
-  /** They have to come again. */
+  /** Fails the deferred requests that have timed out with the retriable CONCURRENT_TRANSACTIONS. */
   #sendEarlyAway(turn: TransactionTurn): void {
     for (const [transactionalId, { until, inputs }] of this.#early) {
       if (turn.now < until) return;
@@ -260,7 +263,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const isOpen = known.status === 'Ongoing';
     const isRepeated = bumpsEpoch && !isOpen && known.status !== 'Empty' && isAskingAgain(known, input);
     if (!isRepeated) {
-      // The next transaction, which is given up before the last one is over.
+      // The client is ending its next transaction before the previous one has completed.
       if (bumpsEpoch && isEnding(known)) return turn.answer(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
       if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
       if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
@@ -270,7 +273,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       if (!isSame) return reject(ErrorCode.INVALID_TXN_STATE);
       return turn.answer(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
     }
-    // Since each transaction has its own epoch, only a repetition comes with the one of a transaction that is over.
+    // With an epoch per transaction (KIP-890), only a retry carries the epoch of a completed transaction.
     const isOver = bumpsEpoch ? isRepeated : !isOpen;
     if (isOver) {
       const isSame = known.status === (isCommit ? 'CompleteCommit' : 'CompleteAbort');
@@ -281,7 +284,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const status = isCommit ? 'PrepareCommit' : 'PrepareAbort';
     const partitions = isOpen ? known.partitions : noPartitions;
     if (!bumpsEpoch) {
-      // However it was begun: logs reject markers of version 2 whose epoch was not raised.
+      // Use transaction version 0, because partitions reject a version 2 marker whose epoch was not bumped.
       this.#prepare(transactionalId, { ...known, status, partitions, updatedAt: turn.wall, clientVersion: 0 }, turn);
       return turn.reply(to, accepted(known));
     }
@@ -293,9 +296,9 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   /**
-   * A producer may end for this answer, take what it has committed for aborted, or write to a transaction that is over.
-   * So no coordinator may give it that was replaced and has not heard of it: the answer waits until what it stands on
-   * is committed once more.
+   * Rewrites the transaction's current state and responds only after that record commits, which proves that this broker
+   * is still the coordinator. A response from a stale coordinator could make the producer fail fatally, treat a
+   * committed transaction as aborted, or write to a completed transaction.
    */
   #confirm(
     { to, transactionalId }: InitInput | AddPartitionsInput | EndInput,
@@ -307,7 +310,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     turn.reply(to, response);
   }
 
-  /** A timeout has fenced the producer with the epoch that nobody may hold: it goes on under a new id. */
+  /** Assigns a new producer ID to a producer whose transaction timed out and bumped it to the reserved epoch 32767. */
   #rotate({ to, transactionalId, freshProducerId }: EndInput, known: Transaction, turn: TransactionTurn): void {
     if (freshProducerId === undefined) return turn.answer(to, needsProducerId);
     const { producerId: previousProducerId } = known;
@@ -316,13 +319,13 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     turn.reply(to, accepted(next));
   }
 
-  /** Decides how a transaction ends; what follows waits until the decision is committed. */
+  /** Writes the PrepareCommit or PrepareAbort record. `appended()` continues once it is committed. */
   #prepare(transactionalId: string, ending: Transaction, turn: TransactionTurn): void {
     this.#write(transactionalId, ending, turn);
     turn.settle({ transactionalId, ending });
   }
 
-  /** What was decided, by whomever, and is not complete. */
+  /** Resumes all prepared transactions, including those that a previous coordinator prepared. */
   #endPrepared(turn: TransactionTurn): void {
     for (const [transactionalId, known] of this.transactions) {
       if (isEnding(known)) turn.settle({ transactionalId, ending: known });
@@ -330,7 +333,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   #complete(transactionalId: string, ending: Transaction, turn: TransactionTurn): void {
-    // A former coordinator's markers, or a shard that was loaded anew meanwhile: its own will come.
+    // Ignore markers from a previous coordinator or from before a reload. This shard writes its own.
     if (this.transactions.get(transactionalId) !== ending) return;
     const isRotated = ending.nextProducerId >= 0;
     const next: Transaction = {

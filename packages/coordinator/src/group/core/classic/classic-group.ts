@@ -1,14 +1,15 @@
 /**
- * A classic group: its members, who of them waits for what, and which protocols they all support.
+ * The state of a classic group: its members, their pending JoinGroup and SyncGroup requests, and the protocols that
+ * they all support.
  *
- *   Empty ─join─▶ PreparingRebalance ─all joined, or time is up─▶ CompletingRebalance ─leader synced─▶ Stable
- *     ▲                  ▲  │ nobody left                                  │ join, leave      join, leave │
- *     └──────────────────┼──┘                                              │                             │
- *                        └─────────────────────────────────────────────────┴─────────────────────────────┘
- *   any of them ─deleted, became a consumer group, unloaded─▶ Dead
+ *    Empty ─join─▶ PreparingRebalance ───all joined, or timeout──▶ CompletingRebalance ─leader synced─▶ Stable
+ *      ▲                  ▲  │ no members left                              │ join, leave      join, leave │
+ *      └──────────────────┼──┘                                              │                             │
+ *                         └─────────────────────────────────────────────────┴─────────────────────────────┘
+ *    any state ─deleted, upgraded to a consumer group, unloaded─▶ Dead
  *
- * It is soft state: only the outcome of a rebalance is written to the log (ClassicGroupValue). This file keeps its
- * parts consistent with each other; when which transition happens is classic-rebalance.ts.
+ * This state is kept in memory. Only the result of a rebalance is written to the log (`ClassicGroupValue`). This class
+ * keeps its fields consistent with each other, and classic-rebalance.ts decides when transitions happen.
  */
 import { must } from '@tidelog/core';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
@@ -29,12 +30,12 @@ export interface ClassicMember {
   readonly clientHost: string;
   rebalanceTimeoutMs: number;
   sessionTimeoutMs: number;
-  /** In the member's order of preference. */
+  /** The protocols that the member supports, most preferred first. */
   protocols: readonly ClassicProtocol[];
   assignment: Buffer;
   awaitingJoin: Requester | undefined;
   awaitingSync: Requester | undefined;
-  /** It has not been through a rebalance yet: it may be given up while it waits. */
+  /** True until the member completes its first rebalance. A new member can time out while its JoinGroup is pending. */
   isNew: boolean;
   readonly session: SoftTimer<OnDue>;
 }
@@ -46,24 +47,24 @@ export class ClassicGroup {
   readonly groupId: string;
   state: ClassicState = 'Empty';
   previousState: ClassicState = 'Empty';
-  /** Milliseconds since 1970, when the group came into its state; -1 when that was never written. */
+  /** The time of the last state change in milliseconds since the Unix epoch, or -1 if it was not recorded. */
   stateTimestamp = -1;
   protocolType: string | null = null;
   protocolName: string | null = null;
   generationId = 0;
   leaderId: string | null = null;
-  /** Somebody joined since the initial delay began anew. */
+  /** True if a member has joined since the initial rebalance delay was last started or extended. */
   newMemberAdded = false;
-  /** Its record is in the log: it must be deleted there with the group. */
+  /** True if the log has a record for this group, so deleting the group requires a tombstone. */
   isPersisted = false;
-  /** Of a consumer group whose subscriptions could be read. */
+  /** The topics that the members subscribe to, or undefined if their metadata is not a valid consumer subscription. */
   subscribedTopics: ReadonlySet<string> | undefined;
   readonly members = new Map<string, ClassicMember>();
-  /** Member ids by instance id. */
+  /** Maps each `group.instance.id` to its current member ID. */
   readonly staticMembers = new Map<string, string>();
-  /** Ids that were given out with MEMBER_ID_REQUIRED, until they join. */
+  /** Member IDs that were returned with MEMBER_ID_REQUIRED and have not joined yet, with their expiration timers. */
   readonly pendingJoins = new Map<string, SoftTimer<OnDue>>();
-  /** Members of this generation that have not synced yet. */
+  /** The members of this generation that have not sent SyncGroup yet. */
   readonly pendingSyncs = new Set<string>();
   readonly joinTimer: SoftTimer<OnDue>;
   readonly syncTimer: SoftTimer<OnDue>;
@@ -80,7 +81,7 @@ export class ClassicGroup {
     return this.members.size === 0 && this.pendingJoins.size === 0;
   }
 
-  /** It only ever stored offsets: nobody joined. */
+  /** True if the group is used only to store offsets and has never had a member. */
   get isSimple(): boolean {
     return this.protocolType === null || this.protocolType === '';
   }
@@ -119,7 +120,7 @@ export class ClassicGroup {
     if (member.awaitingJoin !== undefined) this.#awaitingJoin++;
   }
 
-  /** Takes it out; whoever it left waiting is the caller's to answer. */
+  /** Removes a member. The caller must respond to the member's pending JoinGroup or SyncGroup request. */
   remove(member: ClassicMember): void {
     if (!this.members.delete(member.memberId)) return;
     this.#count(member.protocols, -1);
@@ -143,14 +144,16 @@ export class ClassicGroup {
     member.awaitingJoin = requester;
   }
 
-  /** Whether a member with these protocols could take part. */
+  /** Returns true if a member with this protocol type and these protocols is compatible with the group. */
   supportsProtocols(protocolType: string, protocols: readonly ClassicProtocol[]): boolean {
     if (this.members.size === 0) return protocolType !== '' && protocols.length > 0;
     if (protocolType !== this.protocolType) return false;
     return protocols.some(({ name }) => this.#supporters.get(name) === this.members.size);
   }
 
-  /** By vote: each member is for the first of its protocols that all members support. */
+  /**
+   * Selects the group's protocol by vote. Each member votes for its most preferred protocol that all members support.
+   */
   selectProtocol(): string {
     const votes = new Map<string, number>();
     for (const { protocols } of this.members.values()) {
@@ -160,7 +163,9 @@ export class ClassicGroup {
     return must(Array.from(votes).sort(([, a], [, b]) => b - a)[0])[0];
   }
 
-  /** The leader if it joined, else whoever did; false when nobody has. */
+  /**
+   * Keeps the leader if it has rejoined, and otherwise elects a member that has. Returns false if none has rejoined.
+   */
   electLeader(): boolean {
     const leader = this.leaderId === null ? undefined : this.members.get(this.leaderId);
     if (leader?.awaitingJoin !== undefined) return true;
@@ -176,7 +181,7 @@ export class ClassicGroup {
     return this.leaderId === memberId;
   }
 
-  /** The members as their leader sees them. */
+  /** Returns the member list for the leader's JoinGroup response. */
   membersForLeader(): { memberId: string; groupInstanceId: string | null; metadata: Buffer }[] {
     return Array.from(this.members.values(), (member) => ({
       memberId: member.memberId,

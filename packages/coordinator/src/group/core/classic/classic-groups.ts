@@ -1,4 +1,4 @@
-/** The classic groups of a shard: how they come to be, are read back from the log, and go. */
+/** Creates, replays and deletes the classic groups of a shard. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/turn.ts';
 import type { GroupHost } from '../group-host.ts';
@@ -14,7 +14,7 @@ const notAvailable = ErrorCode.COORDINATOR_NOT_AVAILABLE;
 export class ClassicGroups {
   readonly #host: GroupHost;
   readonly #rebalance: ClassicRebalance;
-  /** Made by decisions that were undone. */
+  /** Groups whose creation was rolled back and whose pending requests still need a response. */
   #undone: ClassicGroup[] = [];
 
   constructor(host: GroupHost, rebalance: ClassicRebalance) {
@@ -33,7 +33,7 @@ export class ClassicGroups {
     return group;
   }
 
-  /** From the log: nobody waits, and no session runs until the shard serves. */
+  /** Restores a group from its log record. Session timers start later, in `loaded()`. */
   replay(groupId: string, value: ClassicGroupValue | null): void {
     const { groups } = this.#host;
     const before = groups.get(groupId);
@@ -66,7 +66,7 @@ export class ClassicGroups {
       clientHost,
       rebalanceTimeoutMs: rebalanceTimeout < 0 ? sessionTimeout : rebalanceTimeout,
       sessionTimeoutMs: sessionTimeout,
-      // Copied: a member must not keep the batch it was read from in memory.
+      // Copy the bytes so that the member does not keep the whole record batch in memory.
       protocols: [{ name: persisted.protocol ?? '', metadata: Buffer.from(subscription) }],
       assignment: Buffer.from(assignment),
       awaitingJoin: undefined,
@@ -76,14 +76,14 @@ export class ClassicGroups {
     };
   }
 
-  /** The shard serves: sessions begin. */
+  /** Starts the members' session timers once the shard has finished loading. */
   loaded(group: ClassicGroup, turn: GroupTurn): void {
     for (const member of group.members.values()) this.#rebalance.armSession(group, member, turn);
   }
 
   /**
-   * Takes a group out of the shard; its record, if any, is the caller's to delete. Its timers run out without effect,
-   * unless the decision is undone: then it is as it was.
+   * Marks a group as Dead and removes it from the shard. The caller writes the tombstone, if one is needed. The group's
+   * timers stay armed and fire without effect, so that a rollback restores the group unchanged.
    */
   bury(group: ClassicGroup): void {
     const { groups, timeline } = this.#host;
@@ -91,7 +91,7 @@ export class ClassicGroups {
     timeline.delete(groups, group.groupId);
   }
 
-  /** Decisions were undone: groups that were made by them never were, and whoever joined them asks again. */
+  /** After a rollback, fails the pending requests of groups whose creation was undone, so that the clients retry. */
   reverted(turn: GroupTurn): void {
     const undone = this.#undone;
     this.#undone = [];
@@ -104,7 +104,7 @@ export class ClassicGroups {
     }
   }
 
-  /** Everybody who waits for the group. */
+  /** Yields the group's pending JoinGroup and SyncGroup requests. */
   *waiting(group: ClassicGroup): Generator<Requester> {
     for (const { awaitingJoin, awaitingSync } of group.members.values()) {
       if (awaitingJoin !== undefined) yield awaitingJoin;

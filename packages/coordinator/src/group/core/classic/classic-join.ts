@@ -1,7 +1,7 @@
 /**
- * JoinGroup. New dynamic members first get an id (KIP-394); a static member that comes back under its instance id takes
- * the place of its former self, without a rebalance where nothing changed (KIP-345). Responses to those who join are
- * held until the join phase ends.
+ * Handles JoinGroup for classic groups. A new dynamic member first receives a member ID (KIP-394). A static member that
+ * rejoins with its instance ID replaces the previous member, without a rebalance if nothing changed (KIP-345).
+ * Responses are delayed until the join phase ends.
  */
 import { ErrorCode, type JoinGroup, type RequestOf } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/turn.ts';
@@ -31,12 +31,12 @@ export interface JoinInput {
   readonly request: JoinRequest;
   readonly client: ClientIdentity;
   readonly apiVersion: number;
-  /** A fresh UUID for the member's id, should it need one. */
+  /** A random UUID, used if the coordinator has to generate a member ID. */
   readonly uuid: string;
   readonly to: Requester;
 }
 
-/** What `settle` brings back after a static member was replaced. */
+/** The `ctx.settle()` token for the record that replaces a static member. */
 export interface StaticReplaced {
   readonly type: 'staticReplaced';
   readonly group: ClassicGroup;
@@ -53,7 +53,7 @@ const skipAssignmentSince = 9;
 export class ClassicJoin {
   readonly #host: GroupHost;
   readonly #rebalance: ClassicRebalance;
-  /** Static members whose return is on its way to the log. */
+  /** Static member replacements whose record is not committed yet. */
   readonly #replacing = new Set<StaticReplaced>();
 
   constructor(host: GroupHost, rebalance: ClassicRebalance) {
@@ -61,7 +61,7 @@ export class ClassicJoin {
     this.#rebalance = rebalance;
   }
 
-  /** Who waits for the return of a static member to be committed. */
+  /** Yields the JoinGroup requests that are waiting for a static member replacement to commit. */
   *waiting(): Generator<Requester> {
     for (const { to } of this.#replacing) yield to;
   }
@@ -152,7 +152,7 @@ export class ClassicJoin {
 
   #update(group: ClassicGroup, member: ClassicMember, { input, turn }: { input: JoinInput; turn: GroupTurn }): void {
     this.#take(group, member, input);
-    // A retry of a join that still waits: the one who asked before has given up.
+    // The client has retried a JoinGroup that is still pending, so fail the earlier request.
     if (member.awaitingJoin !== undefined) {
       turn.answer(member.awaitingJoin, joinError(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId));
     }
@@ -168,7 +168,7 @@ export class ClassicJoin {
     group.setProtocols(member, protocols);
   }
 
-  /** A static member is back under a new id; its former id is fenced from now on. */
+  /** Replaces a static member that rejoined without a member ID. Its previous member ID is fenced from now on. */
   #replaceStatic(
     group: ClassicGroup,
     { former, memberId, input }: { former: ClassicMember; memberId: string; input: JoinInput },
@@ -224,7 +224,7 @@ export class ClassicJoin {
     return member;
   }
 
-  /** The successor is in the log, or could not be written: then its former self is put back. */
+  /** Completes a static member replacement. If the record could not be written, restores the previous member. */
   replaced(token: StaticReplaced, error: ErrorCode, turn: GroupTurn): void {
     const { group, member, former, to, apiVersion, formerLeader } = token;
     this.#replacing.delete(token);
@@ -239,7 +239,7 @@ export class ClassicJoin {
       generationId: group.generationId,
       protocolType: group.protocolType,
       protocolName: group.protocolName,
-      // A leader that cannot be told to skip the assignment hears that somebody else leads: it would assign anew.
+      // Without SkipAssignment, name the old member ID as leader so that the client does not compute an assignment.
       leader: (isLeader && !skipAssignment ? formerLeader : group.leaderId) ?? '',
       skipAssignment,
       memberId: member.memberId,
@@ -263,7 +263,7 @@ export class ClassicJoin {
   }
 }
 
-/** Whether every text of a join that is kept can be written again. */
+/** Returns true if every string that the group stores from this request fits the protocol's length limit. */
 export function canBeWritten({ request, client }: JoinInput): boolean {
   const { memberId, groupInstanceId, protocolType, protocols } = request;
   const namesFit = fitsMemberId(groupInstanceId) && fitsMemberId(client.clientId) && fitsWire(memberId);
@@ -271,8 +271,8 @@ export function canBeWritten({ request, client }: JoinInput): boolean {
 }
 
 /**
- * What is kept of a request must not keep the chunk that it came in. A name that is said twice counts once: the group
- * counts supporters by name.
+ * Copies the protocols so that the group does not retain the request buffer. Drops duplicate names, because the group
+ * counts the members that support each name.
  */
 export function ownCopies(protocols: readonly ClassicProtocol[]): ClassicProtocol[] {
   const copies = new Map<string, ClassicProtocol>();

@@ -1,4 +1,4 @@
-/** SyncGroup, Heartbeat and LeaveGroup: what members of a classic group say between joins. */
+/** Handles SyncGroup, Heartbeat and LeaveGroup for classic groups. */
 import {
   ErrorCode,
   type Heartbeat,
@@ -20,7 +20,7 @@ export type LeaveRequest = RequestOf<typeof LeaveGroup>;
 export type LeaveResponse = ResponseInputOf<typeof LeaveGroup>;
 type Leaving = LeaveRequest['members'][number];
 
-/** What `settle` brings back when a leader's assignment was appended. */
+/** The `ctx.settle()` token for the record that stores the leader's assignment. */
 export interface AssignmentWritten {
   readonly type: 'assignmentWritten';
   readonly group: ClassicGroup;
@@ -28,7 +28,7 @@ export interface AssignmentWritten {
   readonly assignments: ReadonlyMap<string, Buffer>;
 }
 
-/** NONE, or why this member id (under this instance id) is not, or no longer, one of the group. */
+/** Validates a member ID and instance ID. Returns NONE, UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
 export function memberError(group: ClassicGroup, memberId: string, groupInstanceId: string | null): ErrorCode {
   if (groupInstanceId !== null) {
     const current = group.staticMembers.get(groupInstanceId);
@@ -79,7 +79,10 @@ export class ClassicMembership {
     turn.settle(token);
   }
 
-  /** The assignment is committed, or cannot be: then everybody joins again. A later rebalance makes it void. */
+  /**
+   * Called when the assignment record commits or fails. A failure starts a new rebalance. Does nothing if another
+   * rebalance has started in the meantime.
+   */
   assignmentWritten(written: AssignmentWritten, error: ErrorCode, turn: GroupTurn): void {
     const { group, generationId, assignments } = written;
     if (group.state !== 'CompletingRebalance' || group.generationId !== generationId) return;
@@ -117,7 +120,7 @@ export class ClassicMembership {
       this.#rebalance.removePending(group, memberId, turn);
       return ErrorCode.NONE;
     }
-    // An administrator names a static member by its instance id alone.
+    // An admin client identifies a static member by its instance ID only.
     const id = memberId === '' ? (group.staticMembers.get(groupInstanceId ?? '') ?? '') : memberId;
     const error = memberError(group, id, groupInstanceId);
     const member = group.members.get(id);

@@ -1,11 +1,11 @@
 /**
- * Seeded histories of the classic protocol: eager consumers, static ones among them, join, stall, crash, come back as
- * zombies or under their instance id, commit and leave, while the topic grows, appends fail and coordinators fail over.
- * What must hold:
+ * Randomized test of the classic protocol. Dynamic and static consumers with eager rebalancing join, stall, crash,
+ * return as zombies or with their instance ID, commit and leave. Meanwhile partitions are added, appends fail and the
+ * coordinator fails over. The invariants are:
  *
- *   at every step      a committed offset never goes back; a stable generation is not forgotten; fenced members cannot
- *                      commit; the log replays to the state there is
- *   after it is quiet  the group is stable and every partition has exactly one owner, by the consumers' own account
+ *    after every step  committed offsets never decrease; a stable generation is never lost; fenced members cannot
+ *                      commit; replaying the log reproduces the current state
+ *    at the end        the group is stable, and exactly one consumer believes that it owns each partition
  */
 import { modelSeeds } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -35,7 +35,7 @@ interface Consumer {
   readonly name: string;
   readonly instanceId: string | undefined;
   phase: 'joining' | 'syncing' | 'owning';
-  /** The next offset, by the partitions that it owns. */
+  /** The next offset to consume for each owned partition. */
   readonly positions: Map<number, number>;
 }
 
@@ -62,7 +62,7 @@ class History extends RandomGroupHistory<Consumer> {
     this.#enter(this.random.below(2) === 0 ? `i${this.random.below(2)}` : undefined);
   }
 
-  /** Mostly everybody does. */
+  /** Usually advances all consumers, and sometimes only the given one. */
   protected override speak(consumer: Consumer): void {
     if (this.random.below(46) < 36) this.#round(this.random.below(1000));
     else this.#advance(consumer);
@@ -86,7 +86,7 @@ class History extends RandomGroupHistory<Consumer> {
     this.consumers.delete(name);
   }
 
-  /** A static one is often back at once, under its instance id. */
+  /** Crashes a consumer. A static member restarts immediately with the same instance ID half of the time. */
   protected override crash(consumer: Consumer): void {
     const { name, instanceId } = consumer;
     this.consumers.delete(name);
@@ -94,7 +94,7 @@ class History extends RandomGroupHistory<Consumer> {
     if (instanceId !== undefined && this.random.below(2) === 0) this.#enter(instanceId);
   }
 
-  /** Rather one that has not been missed yet. */
+  /** Commits as a crashed consumer, preferably one whose session has not expired yet. */
   protected override haunt(): void {
     const group = this.harness.core.groups.get(groupId);
     const isIn = ({ name }: Consumer): boolean => {
@@ -105,7 +105,7 @@ class History extends RandomGroupHistory<Consumer> {
     if (zombie !== undefined) this.commit(zombie);
   }
 
-  /** Somebody notices, and asks for a rebalance. */
+  /** Makes one consumer detect the new partition and trigger a rebalance. */
   protected override onGrown(): void {
     const [consumer] = this.consumers.values();
     if (consumer?.phase === 'owning') this.#rejoin(consumer);
@@ -116,7 +116,7 @@ class History extends RandomGroupHistory<Consumer> {
     const follower = this.replayed();
     expect(offsetsOf(follower, groupId)).toEqual(offsetsOf(core, groupId));
     const group = core.groups.get(groupId);
-    // An empty group without offsets is forgotten after a while.
+    // An empty group without offsets is eventually deleted, which resets its generation.
     if (group === undefined) this.#stableGeneration = 0;
     if (group?.kind === 'classic' && group.state === 'Stable') {
       expect(group.generationId).toBeGreaterThanOrEqual(this.#stableGeneration);
@@ -126,14 +126,14 @@ class History extends RandomGroupHistory<Consumer> {
     this.checkOffsets();
   }
 
-  /** Everybody speaks until there is nothing to say any more. */
+  /** Runs all consumers without faults until the group is stable. */
   rest(): void {
     if (this.consumers.size === 0) this.#enter(undefined);
     const settle = (): void => {
       for (let i = 0; i < 300; i++) this.#round(500);
     };
     settle();
-    // Whoever led when the topic grew may not have seen it.
+    // Force a rebalance, because the leader may have missed the last added partition.
     for (const consumer of this.consumers.values()) if (consumer.phase === 'owning') this.#rejoin(consumer);
     settle();
   }
@@ -149,7 +149,7 @@ class History extends RandomGroupHistory<Consumer> {
     this.#askToJoin(consumer);
   }
 
-  /** Takes note of what it was told, and says the next thing. */
+  /** Processes the consumer's last response and sends its next request. */
   #advance(consumer: Consumer): void {
     const { members } = this;
     const { name, phase, instanceId } = consumer;
@@ -209,12 +209,12 @@ class History extends RandomGroupHistory<Consumer> {
   #askToJoin({ name, instanceId }: Consumer): void {
     const memberId = this.members.ids.get(name)?.memberId ?? '';
     const identity = { memberId, ...(instanceId !== undefined && { instanceId }) };
-    // A static member that is silent outlives rebalances: it is of an earlier generation then.
+    // With these timeouts, an unresponsive static member survives rebalances and keeps a stale generation.
     const timeouts = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 4000 };
     this.members.join(name, { ...identity, ...timeouts, apiVersion: 5 });
   }
 
-  /** Not in the group, or of another generation than the one that is stable. */
+  /** Returns true if the consumer is not a member, or if its generation is older than the last stable one. */
   #isFenced({ name }: Consumer): boolean {
     const group = this.harness.core.groups.get(groupId);
     if (group?.kind !== 'classic' || group.isEmpty) return false;
@@ -223,7 +223,7 @@ class History extends RandomGroupHistory<Consumer> {
   }
 }
 
-/** What is kept of a generation. */
+/** Returns the persisted fields of the group's current generation. */
 function generationOf(core: GroupCore): unknown {
   const group = core.groups.get(groupId);
   if (group?.kind !== 'classic') return undefined;
@@ -232,7 +232,7 @@ function generationOf(core: GroupCore): unknown {
   return { generationId, protocolName, leaderId, staticMembers, assignments };
 }
 
-test.each(modelSeeds(6))('a random history of the classic protocol keeps the invariants (seed %i)', (seed) => {
+test.each(modelSeeds(6))('classic group invariants hold under random operations (seed %i)', (seed) => {
   const history = new History(seed);
   for (let i = 0; i < 600; i++) {
     history.step();

@@ -1,7 +1,7 @@
 /**
- * The transitions of a classic group: when a rebalance begins, when its join phase ends, when it is called off, and
- * what becomes of members that are silent. `prepareRebalance`, `completeJoin`, `propagateAssignment` and
- * `becomeEmpty` are the only ways between states.
+ * The state transitions of a classic group: starting a rebalance, completing the join and sync phases, and removing
+ * members that time out. `prepareRebalance`, `completeJoin`, `propagateAssignment` and `becomeEmpty` are the only
+ * transitions.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import { newMemberJoinTimeoutMs } from '../group-config.ts';
@@ -12,8 +12,8 @@ import { classicGroupRecord, subscribedTopicsOf } from './classic-records.ts';
 import { currentGeneration, joinError, syncError, syncResponse } from './classic-responses.ts';
 
 /**
- * Of joining and of syncing, whatever the members say: static ones may all miss a rebalance and are waited for anew,
- * and with a timeout of 0 that would never end.
+ * The minimum timeout of the join and sync phases, regardless of the members' rebalance timeouts. The join phase
+ * restarts if no static member has rejoined, so a timeout of 0 would cause an endless loop.
  */
 const minPhaseMs = 1000;
 
@@ -24,7 +24,7 @@ export class ClassicRebalance {
     this.#host = host;
   }
 
-  /** A member came, left or changed its mind. */
+  /** Starts a rebalance, or tries to complete the current join phase, after a member joined, left or changed. */
   rebalanceOrCompleteJoin(group: ClassicGroup, turn: GroupTurn): void {
     if (group.state === 'PreparingRebalance') this.maybeCompleteJoin(group, turn);
     else if (group.state !== 'Dead') this.prepareRebalance(group, turn);
@@ -53,7 +53,7 @@ export class ClassicRebalance {
     if (mayComplete && group.allMembersJoined) this.completeJoin(group, turn);
   }
 
-  /** The join phase is over: a new generation begins with those who are there. */
+  /** Ends the join phase: removes dynamic members that did not rejoin and starts the next generation. */
   completeJoin(group: ClassicGroup, turn: GroupTurn): void {
     const { timers } = this.#host;
     timers.cancel(group.joinTimer);
@@ -79,7 +79,7 @@ export class ClassicRebalance {
     this.#armSync(group, turn);
   }
 
-  /** The leader's assignment is in the log: the generation is stable. */
+  /** Makes the group Stable and completes the pending SyncGroup requests, once the assignment is committed. */
   propagateAssignment(group: ClassicGroup, assignments: ReadonlyMap<string, Buffer>, turn: GroupTurn): void {
     group.isPersisted = true;
     for (const member of group.members.values()) member.assignment = assignments.get(member.memberId) ?? emptyBytes;
@@ -109,7 +109,7 @@ export class ClassicRebalance {
     this.armSession(group, member, turn);
   }
 
-  /** Takes a member out and tells whoever waits for it. */
+  /** Removes a member, fails its pending requests with UNKNOWN_MEMBER_ID and triggers a rebalance. */
   removeMember(group: ClassicGroup, member: ClassicMember, turn: GroupTurn): void {
     if (member.awaitingJoin !== undefined) {
       turn.answer(member.awaitingJoin, joinError(ErrorCode.UNKNOWN_MEMBER_ID, member.memberId));
@@ -138,7 +138,9 @@ export class ClassicRebalance {
     this.#host.timers.arm(member.session, turn.now + timeoutMs);
   }
 
-  /** A session has run out. Members that wait for the coordinator are not silent: it is not their turn to speak. */
+  /**
+   * Handles a session timeout. An existing member with a pending JoinGroup or SyncGroup cannot heartbeat, so it stays.
+   */
   expire(group: ClassicGroup, memberId: string, turn: GroupTurn): void {
     const member = group.members.get(memberId);
     if (member === undefined || group.state === 'Dead') return;
@@ -161,7 +163,9 @@ export class ClassicRebalance {
     turn.append(classicGroupRecord(group));
   }
 
-  /** The first members of a group wait for more, anew with each that comes, as long as none waits too long. */
+  /**
+   * Applies `group.initial.rebalance.delay.ms`, and extends it while new members arrive, up to the rebalance timeout.
+   */
   #delayInitial(group: ClassicGroup, wait: { delayMs: number; remainingMs: number }, turn: GroupTurn): void {
     const { timers, config } = this.#host;
     const { joinTimer } = group;
@@ -181,7 +185,7 @@ export class ClassicRebalance {
 
   readonly #onJoinDue = new WeakMap<ClassicGroup, (turn: GroupTurn) => void>();
 
-  /** The join phase has lasted as long as it may. */
+  /** Handles the timeout of the join phase. */
   joinDue(group: ClassicGroup, turn: GroupTurn): void {
     this.#onJoinDue.get(group)?.(turn);
   }
@@ -190,7 +194,7 @@ export class ClassicRebalance {
     this.#host.timers.arm(group.syncTimer, turn.now + Math.max(minPhaseMs, group.rebalanceTimeoutMs));
   }
 
-  /** Members that joined and never synced hold up the others: they go. */
+  /** Handles the timeout of the sync phase: removes members that did not send SyncGroup and starts a new rebalance. */
   syncDue(group: ClassicGroup, turn: GroupTurn): void {
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return;
     const silent = Array.from(group.pendingSyncs);

@@ -1,4 +1,4 @@
-/** What is kept of a classic group: its generation with members and assignments, and how it is read back. */
+/** Builds the log record of a classic group (generation, members, assignments) and parses member subscriptions. */
 import { Chunks } from '@tidelog/core';
 import { ConsumerProtocolSubscription, ProtocolError } from '@tidelog/protocol';
 import type { ClassicGroupValue, GroupRecord } from '../group-records.ts';
@@ -6,7 +6,7 @@ import { emptyBytes, metadataOf, type ClassicGroup } from './classic-group.ts';
 
 type MemberValue = ClassicGroupValue['members'][number];
 
-/** The group as a record, with these assignments (absent: the ones its members have). */
+/** Returns the group's log record. `assignments` defaults to the members' current assignments. */
 export function classicGroupRecord(
   group: ClassicGroup,
   assignments?: ReadonlyMap<string, Buffer>,
@@ -36,12 +36,12 @@ export function classicGroupRecord(
   return { type: 'classicGroup', groupId, value };
 }
 
-/** The topics its members subscribe to; undefined when that cannot be read: then nothing may be assumed. */
+/** Returns the topics that the members subscribe to, or undefined if any subscription cannot be parsed. */
 export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | undefined {
   if (!group.usesConsumerProtocol || group.protocolName === null) return undefined;
   const topics = new Set<string>();
   for (const member of group.members.values()) {
-    // Every version begins like version 0, which has the topics. Some clients announce version 1 and stop there.
+    // Parse as version 0, which has the topics. Some clients declare version 1 but omit its additional fields.
     const subscription = readSubscription(metadataOf(member, group.protocolName), 0);
     if (subscription === undefined) return undefined;
     for (const topic of subscription.topics) topics.add(topic);
@@ -49,7 +49,9 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
   return topics;
 }
 
-/** A subscription as consumers embed it: an int16 version, then the fields; newer versions read as `newest`. */
+/**
+ * Parses a ConsumerProtocolSubscription with its int16 version prefix. Versions above `newest` are parsed as `newest`.
+ */
 export function readSubscription(
   bytes: Buffer,
   newest = ConsumerProtocolSubscription.versions.max,

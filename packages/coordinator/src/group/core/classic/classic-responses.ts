@@ -1,4 +1,4 @@
-/** The responses of the classic protocol, as they are in the newest version; handlers fit them to older ones. */
+/** Builds JoinGroup and SyncGroup responses in the latest version. The request handlers convert them to older ones. */
 import { ErrorCode, type JoinGroup, type ResponseInputOf, type SyncGroup } from '@tidelog/protocol';
 import { emptyBytes, type ClassicGroup, type ClassicMember } from './classic-group.ts';
 
@@ -9,7 +9,7 @@ export function joinError(errorCode: ErrorCode, memberId: string): JoinResponse 
   return { errorCode, generationId: -1, protocolType: null, protocolName: null, leader: '', memberId, members: [] };
 }
 
-/** What each member is told of the current generation. Only the leader learns who the others are. */
+/** Returns a builder of JoinGroup responses for the current generation. Only the leader receives the member list. */
 export function currentGeneration(group: ClassicGroup): (member: ClassicMember) => JoinResponse {
   const { generationId, protocolType, protocolName, leaderId } = group;
   return ({ memberId }) => ({

@@ -7,7 +7,7 @@ function members(options: GroupHarnessOptions = {}): ClassicMembers {
   return new ClassicMembers(new GroupHarness(options));
 }
 
-/** A stable group of a and b, led by a. */
+/** Returns a stable group with members a and b, in which a is the leader. */
 function stablePair(options: GroupHarnessOptions = {}): ClassicMembers {
   const group = members(options);
   group.join('a');
@@ -20,7 +20,7 @@ function stablePair(options: GroupHarnessOptions = {}): ClassicMembers {
   return group;
 }
 
-test('the first members wait for more, then one of them leads', () => {
+test('a new group waits for the initial rebalance delay and then elects its first member as leader', () => {
   const group = members();
   expect(group.join('a')).toBe('waits');
   group.harness.wait(2999);
@@ -41,7 +41,7 @@ test('the initial delay is not extended beyond the rebalance timeout', () => {
   expect(group.told('m0')).toContain('generation 1');
 });
 
-test('everybody gets a part once the assignment of the leader is committed', () => {
+test("SyncGroup responses are sent only after the leader's assignment is committed", () => {
   const group = members({ config: { initialRebalanceDelayMs: 0 } });
   group.join('a');
   group.harness.wait(0);
@@ -56,7 +56,7 @@ test('everybody gets a part once the assignment of the leader is committed', () 
   expect([group.synced('a'), group.synced('b'), group.state]).toEqual(['gets zero', 'gets one', 'Stable']);
 });
 
-test('an assignment that cannot be written sends everybody back to join', () => {
+test('a failure to write the assignment fails SyncGroup and starts a new rebalance', () => {
   const group = stablePair();
   group.join('a', { metadata: 'other' });
   group.join('b');
@@ -70,7 +70,7 @@ test('an assignment that cannot be written sends everybody back to join', () => 
   expect(group.state).toBe('PreparingRebalance');
 });
 
-test('heartbeats are fine while the rebalance completes, and tell of one that is prepared', () => {
+test('Heartbeat returns REBALANCE_IN_PROGRESS in PreparingRebalance but not in CompletingRebalance', () => {
   const group = stablePair();
   expect(group.heartbeat('b')).toBe('NONE');
   group.join('c');
@@ -83,7 +83,7 @@ test('heartbeats are fine while the rebalance completes, and tell of one that is
   expect(group.heartbeat('b')).toBe('NONE');
 });
 
-test('zombies are rejected by member, generation and instance', () => {
+test('heartbeats and commits with an unknown member ID or a stale generation are rejected', () => {
   const group = stablePair();
   expect(group.commit('b', 5)).toBe('NONE');
   expect(group.heartbeat('nobody')).toBe('UNKNOWN_MEMBER_ID');
@@ -94,7 +94,7 @@ test('zombies are rejected by member, generation and instance', () => {
   expect(group.commit('nobody', 3)).toBe('UNKNOWN_MEMBER_ID');
 });
 
-test('commits wait while the rebalance completes', () => {
+test('offset commits are accepted in PreparingRebalance and rejected in CompletingRebalance', () => {
   const group = stablePair();
   group.join('c');
   expect(group.commit('a', 1)).toBe('NONE');
@@ -104,7 +104,7 @@ test('commits wait while the rebalance completes', () => {
   expect(group.commit('a', 1)).toBe('REBALANCE_IN_PROGRESS');
 });
 
-test('a silent member goes when its session has run out', () => {
+test('a member that stops sending heartbeats is removed after its session timeout', () => {
   const group = stablePair();
   group.harness.wait(9999);
   group.heartbeat('a');
@@ -114,7 +114,7 @@ test('a silent member goes when its session has run out', () => {
   expect(group.join('a')).toBe('generation 2 of range, leads a-1');
 });
 
-test('dynamic members that miss the rebalance are dropped when it ends', () => {
+test('a dynamic member that does not rejoin is removed after the rebalance timeout', () => {
   const group = stablePair();
   group.join('a', { metadata: 'new' });
   for (let i = 0; i < 7; i++) {
@@ -125,7 +125,7 @@ test('dynamic members that miss the rebalance are dropped when it ends', () => {
   expect(group.heartbeat('b')).toBe('UNKNOWN_MEMBER_ID');
 });
 
-test('a member that never syncs is dropped after the rebalance timeout', () => {
+test('a member that does not send SyncGroup is removed after the rebalance timeout', () => {
   const group = members({ config: { initialRebalanceDelayMs: 0 } });
   group.join('a', { rebalanceTimeoutMs: 8000 });
   group.harness.wait(0);
@@ -134,7 +134,7 @@ test('a member that never syncs is dropped after the rebalance timeout', () => {
   expect(group.heartbeat('a')).toBe('UNKNOWN_MEMBER_ID');
 });
 
-test('a new member first gets an id from v4 on', () => {
+test('JoinGroup v4 and later returns MEMBER_ID_REQUIRED to a new member', () => {
   const group = members();
   expect(group.join('a', { apiVersion: 4 })).toBe('MEMBER_ID_REQUIRED');
   expect(group.join('a', { apiVersion: 4 })).toBe('waits');
@@ -142,7 +142,7 @@ test('a new member first gets an id from v4 on', () => {
   expect(group.told('a')).toBe('generation 1 of range, leads a-1');
 });
 
-test('an id that is never used is forgotten, and does not hold up the others', () => {
+test('an unused pending member ID expires and stops blocking the rebalance', () => {
   const group = stablePair();
   group.join('c', { apiVersion: 4 });
   group.join('a', { metadata: 'new' });
@@ -152,7 +152,7 @@ test('an id that is never used is forgotten, and does not hold up the others', (
   expect(group.told('a')).toBe('generation 2 of range, leads a-1 b-2');
 });
 
-test('the protocol is the one that most prefer among those that all support', () => {
+test('the group selects the protocol with the most votes among those that all members support', () => {
   const group = members();
   group.join('a', { protocols: ['x', 'y', 'z'] });
   group.join('b', { protocols: ['z', 'y'] });
@@ -163,26 +163,26 @@ test('the protocol is the one that most prefer among those that all support', ()
   expect(group.told('a')).toContain('of y');
 });
 
-test('a follower that rejoins unchanged changes nothing; the leader always does', () => {
+test('rejoining with unchanged metadata triggers a rebalance only if the member is the leader', () => {
   const group = stablePair();
   expect(group.join('b')).toBe('generation 1 of range, after a-1');
   expect(group.join('a')).toBe('waits');
   expect(group.state).toBe('PreparingRebalance');
 });
 
-test('a group takes no more members than group.max.size', () => {
+test('JoinGroup is rejected when the group has reached group.max.size', () => {
   const group = stablePair({ config: { maxSize: 2 } });
   expect(group.join('c')).toBe('GROUP_MAX_SIZE_REACHED');
   expect(group.state).toBe('Stable');
 });
 
-test('session timeouts outside the limits are rejected', () => {
+test('JoinGroup is rejected if the session timeout is outside the configured range', () => {
   const group = members();
   expect(group.join('a', { sessionTimeoutMs: 5999 })).toBe('INVALID_SESSION_TIMEOUT');
   expect(group.join('a', { sessionTimeoutMs: 1_800_001 })).toBe('INVALID_SESSION_TIMEOUT');
 });
 
-test('members that leave make an empty group that remembers its generation', () => {
+test('a group becomes Empty when all members leave and keeps its generation after a failover', () => {
   const group = stablePair();
   expect(group.leave('b')).toBe('NONE');
   expect(group.leave('a')).toBe('NONE');
@@ -208,7 +208,7 @@ function staticPair(): ClassicMembers {
   return group;
 }
 
-test('a static member that comes back takes its place without a rebalance and fences its former self', () => {
+test('a static member rejoins without a rebalance and fences its previous member ID', () => {
   const group = staticPair();
   expect(group.join('b', { instanceId: 'B', memberId: '' })).toBe('generation 1 of range, after A-1');
   expect(group.idOf('b').memberId).toBe('B-3');
@@ -218,7 +218,7 @@ test('a static member that comes back takes its place without a rebalance and fe
   expect(group.state).toBe('Stable');
 });
 
-test('a static leader that comes back is told to skip the assignment, or that its former self leads', () => {
+test('a rejoining static leader gets SkipAssignment in v9, and its old member ID as leader before v9', () => {
   const group = staticPair();
   expect(group.join('a', { instanceId: 'A', memberId: '', apiVersion: 9 })).toBe(
     'generation 1 of range, leads B-2 A-3, skips',
@@ -226,7 +226,7 @@ test('a static leader that comes back is told to skip the assignment, or that it
   expect(group.join('a', { instanceId: 'A', memberId: '', apiVersion: 5 })).toBe('generation 1 of range, after A-3');
 });
 
-test('a static member whose return cannot be written is its former self again', () => {
+test('the previous static member is restored if its replacement cannot be written', () => {
   const group = staticPair();
   group.harness.holds = true;
   group.join('b', { instanceId: 'B', memberId: '' });
@@ -236,7 +236,7 @@ test('a static member whose return cannot be written is its former self again', 
   expect(group.heartbeat('b', 'B')).toBe('NONE');
 });
 
-test('static members that miss a rebalance stay', () => {
+test('static members that do not rejoin during a rebalance remain in the group', () => {
   const group = staticPair();
   group.join('c');
   for (let i = 0; i < 7; i++) {
@@ -247,7 +247,7 @@ test('static members that miss a rebalance stay', () => {
   expect(group.told('c')).toBe('generation 2 of range, leads A-1 B-2 c-3');
 });
 
-test('members and assignments survive the fail-over of the coordinator', () => {
+test('members and assignments survive a coordinator failover', () => {
   const group = stablePair();
   group.harness.failOver();
   expect([group.state, group.heartbeat('a'), group.heartbeat('b')]).toEqual(['Stable', 'NONE', 'NONE']);
@@ -256,14 +256,14 @@ test('members and assignments survive the fail-over of the coordinator', () => {
   expect(group.state).toBe('Empty');
 });
 
-test('whoever waits when the coordinator moves away hears so', () => {
+test('a pending JoinGroup fails with NOT_COORDINATOR when the coordinator moves', () => {
   const group = stablePair();
   group.join('c');
   group.harness.failOver();
   expect(group.told('c')).toBe('NOT_COORDINATOR');
 });
 
-test('a static member whose return is on its way when the coordinator moves away hears so', () => {
+test('an uncommitted static member replacement fails with NOT_COORDINATOR when the coordinator moves', () => {
   const group = staticPair();
   group.harness.holds = true;
   expect(group.join('b', { instanceId: 'B', memberId: '' })).toBe('waits');
@@ -271,7 +271,7 @@ test('a static member whose return is on its way when the coordinator moves away
   expect(group.told('b')).toBe('NOT_COORDINATOR');
 });
 
-test('a protocol that a member names twice counts once', () => {
+test('a protocol that a member lists twice is counted once', () => {
   const group = members();
   group.join('a', { protocols: ['range', 'range'] });
   group.join('b');
@@ -282,7 +282,7 @@ test('a protocol that a member names twice counts once', () => {
   expect(group.join('b')).toBe('generation 2 of range, leads b-2');
 });
 
-test('texts that cannot be written again are rejected', () => {
+test('JoinGroup is rejected if an ID or protocol name exceeds the maximum string length', () => {
   const group = members();
   const tooLong = '\u{fffd}'.repeat(20_000);
   expect(group.join(tooLong)).toBe('INVALID_REQUEST');
@@ -294,7 +294,7 @@ test('texts that cannot be written again are rejected', () => {
   expect(group.state).toBe('none');
 });
 
-test('whoever joined a group that was undone with a rejected append asks again', () => {
+test('a pending JoinGroup fails with a retriable error if the creation of its group is rolled back', () => {
   const group = members();
   group.harness.createTopic('t', 1);
   group.harness.holds = true;
@@ -309,7 +309,7 @@ test('whoever joined a group that was undone with a rejected append asks again',
   expect(group.told('a')).toBe('generation 1 of range, leads a-2');
 });
 
-test('a group whose deletion cannot be written is still there', () => {
+test('a group still exists if the write of its tombstone fails', () => {
   const group = stablePair();
   for (const name of ['a', 'b']) group.leave(name);
   group.harness.holds = true;
@@ -319,7 +319,7 @@ test('a group whose deletion cannot be written is still there', () => {
   expect(group.state).toBe('Empty');
 });
 
-test('of two that join under one instance id the later one stays', () => {
+test('when two members join with the same instance ID, the second one fences the first', () => {
   const group = members();
   group.join('a', { instanceId: 'A' });
   expect(group.join('b', { instanceId: 'A' })).toBe('waits');
@@ -328,7 +328,7 @@ test('of two that join under one instance id the later one stays', () => {
   expect(group.told('b')).toBe('generation 1 of range, leads A-2');
 });
 
-test('ten thousand that join at once make one generation, and the group beside them goes on', () => {
+test('10,000 concurrent joins produce one generation and do not affect another group', () => {
   const harness = new GroupHarness();
   harness.createTopic('t', 1);
   const beside = new ClassicMembers(harness, 'beside');
@@ -350,7 +350,7 @@ test('ten thousand that join at once make one generation, and the group beside t
   expect([beside.heartbeat('a'), beside.state]).toEqual(['NONE', 'Stable']);
 });
 
-test('static members that miss a rebalance are waited for in time, although they said that they need none', () => {
+test('a rebalance timeout of 0 does not cause a busy loop while static members are absent', () => {
   const group = members();
   for (const [name, instanceId] of Object.entries({ a: 'A', b: 'B' })) {
     group.join(name, { instanceId, rebalanceTimeoutMs: 0 });

@@ -1,19 +1,19 @@
 /**
- * Which partitions a member has, as immutable values: sets by topic id, and for what it owns now the epoch in which
- * each partition was given to it.
+ * Immutable partition assignments, keyed by topic ID. A member's current assignment also records the member epoch at
+ * which each partition was assigned.
  */
 import type { Uuid } from '@tidelog/core';
 
-/** Partitions by topic id; no empty sets. */
+/** Partition indexes by topic ID. It never contains an empty set. */
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>;
 
-/** Partitions by topic id, each with the member epoch at which it was assigned; no empty maps. */
+/** Maps topic ID and partition index to the member epoch at which the partition was assigned. No inner map is empty. */
 export type AssignedPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
 
 export const noAssignment: Assignment = new Map();
 export const nothingAssigned: AssignedPartitions = new Map();
 
-/** The partitions of a request, or of a record. */
+/** The partitions of one topic, in the form that requests and log records use. */
 export interface TopicPartitions {
   readonly topicId: Uuid;
   readonly partitions: readonly number[];
@@ -44,7 +44,7 @@ export function sameAssignment(a: Assignment | AssignedPartitions, b: Assignment
   return true;
 }
 
-/** Whether every partition of the request is among the assigned ones. */
+/** Returns true if every partition in `owned` is also in `assigned`. */
 export function isSubset(owned: readonly TopicPartitions[], assigned: AssignedPartitions): boolean {
   return owned.every(({ topicId, partitions }) => {
     const topic = assigned.get(topicId);
@@ -52,7 +52,7 @@ export function isSubset(owned: readonly TopicPartitions[], assigned: AssignedPa
   });
 }
 
-/** Whether the owner still names any of these partitions. */
+/** Returns true if `owned` contains at least one of `partitions`. */
 export function owns(owned: readonly TopicPartitions[], partitions: AssignedPartitions): boolean {
   return owned.some(({ topicId, partitions: named }) => {
     const topic = partitions.get(topicId);
@@ -60,7 +60,7 @@ export function owns(owned: readonly TopicPartitions[], partitions: AssignedPart
   });
 }
 
-/** Collects partitions and gives them as an immutable value without empty topics. */
+/** Builds an `AssignedPartitions` value one partition at a time. */
 export class PartitionsBuilder {
   readonly #topics = new Map<Uuid, Map<number, number>>();
 

@@ -6,16 +6,16 @@ export interface AssignorMember {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly rackId: string | null;
-  /** Ids of the subscribed topics that exist. */
+  /** The IDs of the existing topics that the member subscribes to. */
   readonly topics: ReadonlySet<Uuid>;
-  /** The target it had. */
+  /** The member's previous target assignment. */
   readonly previous: Assignment;
 }
 
 export interface AssignorTopic {
   readonly topicId: Uuid;
   readonly partitionCount: number;
-  /** Racks with a replica of the partition. */
+  /** Returns the racks that host a replica of the partition. */
   readonly racksOf: (partition: number) => ReadonlySet<string>;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Members that speak the classic protocol in a consumer group: while a group moves from one protocol to the other, both
- * kinds share it. Such a member follows its coordinator-made assignment by joining (each join is a step of its
- * reconciliation), syncing (what it has now) and beating (whether it should join again).
+ * Serves classic-protocol members of a consumer group during online migration (KIP-848). The coordinator computes their
+ * assignment. Each JoinGroup performs one reconciliation step, SyncGroup returns the current assignment, and Heartbeat
+ * signals when the member must rejoin.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { Requester } from '../../../runtime/core/turn.ts';
@@ -65,7 +65,7 @@ export class ClassicBridge {
       generationId: member.memberEpoch,
       protocolType,
       protocolName: request.protocols[0]?.name ?? '',
-      // Nobody leads: the coordinator assigns.
+      // There is no group leader, because the coordinator computes the assignment.
       leader: '',
       memberId,
       members: [],
@@ -121,7 +121,9 @@ export class ClassicBridge {
     });
   }
 
-  /** REBALANCE_IN_PROGRESS when joining would bring the member further. */
+  /**
+   * Handles a classic Heartbeat. Returns REBALANCE_IN_PROGRESS if the member must rejoin to continue reconciliation.
+   */
   heartbeat(group: ConsumerGroup, request: HeartbeatRequest, turn: GroupTurn): ErrorCode {
     const member = claimed(group, request);
     if (typeof member === 'number') return member;
@@ -154,7 +156,7 @@ export class ClassicBridge {
     return ErrorCode.NONE;
   }
 
-  /** Some partition of the member's target, which it lacks, is nobody's now. */
+  /** Returns true if a partition in the member's target assignment has been released and can now be assigned to it. */
   #isFree(group: ConsumerGroup, { memberId, assigned }: ConsumerMember): boolean {
     for (const [topicId, partitions] of group.targetOf(memberId)) {
       for (const partition of partitions) {
@@ -166,7 +168,7 @@ export class ClassicBridge {
   }
 }
 
-/** The classic member that speaks, or why it may not. */
+/** Validates a request's member ID, instance ID and generation. Returns the classic member or an error code. */
 function claimed(
   group: ConsumerGroup,
   { memberId, groupInstanceId, generationId }: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId' | 'generationId'>,
@@ -178,7 +180,7 @@ function claimed(
   return generationId === member.memberEpoch ? member : ErrorCode.ILLEGAL_GENERATION;
 }
 
-/** All classic members of a group must have a protocol in common: it may become a classic group again. */
+/** Returns true if the joining member shares a protocol with all other classic members, as a downgrade requires. */
 function supports(group: ConsumerGroup, { memberId, protocols }: JoinInput['request']): boolean {
   const others = Array.from(group.members.values()).filter(
     (other) => other.classic !== null && other.memberId !== memberId,

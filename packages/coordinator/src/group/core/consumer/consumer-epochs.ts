@@ -1,6 +1,7 @@
 /**
- * Moves the epochs of a group: bumps the group epoch when what it stands on changed, computes the target assignment for
- * it, and takes one member a step towards its target. All by records.
+ * Advances the epochs of a consumer group (KIP-848). It bumps the group epoch when subscriptions or topic metadata
+ * change, computes the target assignment for that epoch, and reconciles members toward it. Every change is written as a
+ * record.
  */
 import type { GroupHost } from '../group-host.ts';
 import type { TopicFilter } from '../group-inputs.ts';
@@ -19,7 +20,7 @@ export class ConsumerEpochs {
     this.#host = host;
   }
 
-  /** Writes what a member says of itself, if it is news; true when its subscription changed. */
+  /** Writes the member's metadata if it changed. Returns true if the member is new or its subscription changed. */
   updateMember(group: ConsumerGroup, member: ConsumerMember, turn: GroupTurn): boolean {
     const { groupId } = group;
     const before = group.members.get(member.memberId);
@@ -35,8 +36,8 @@ export class ConsumerEpochs {
   }
 
   /**
-   * Resolves a pattern that the group has not resolved, or not against this metadata; true when its topics changed. As
-   * in Kafka they are those that the member may know of whose turn it is.
+   * Resolves a subscription regex if it is unresolved or its resolution is stale. Returns true if the matching topics
+   * changed. As in Kafka, the result includes only topics that the heartbeating member is authorized to describe.
    */
   resolveRegex(group: ConsumerGroup, { regex, sees }: { regex: string; sees: TopicFilter }, turn: GroupTurn): boolean {
     const { patterns, config } = this.#host;
@@ -52,7 +53,7 @@ export class ConsumerEpochs {
     return !same;
   }
 
-  /** Forgets patterns that no member subscribes to. */
+  /** Deletes the resolved regexes that no member subscribes to. */
   dropRegexes(group: ConsumerGroup, turn: GroupTurn): void {
     if (group.regexes.size === 0) return;
     const used = new Set(Array.from(group.members.values(), (member) => member.subscribedTopicRegex));
@@ -62,8 +63,8 @@ export class ConsumerEpochs {
   }
 
   /**
-   * A new group epoch, if asked for or if the topics changed since the last one. Patterns wait for the heartbeat of a
-   * member that has a say in them: nobody else says what it `sees`.
+   * Bumps the group epoch if `forceBump` is set or the subscribed topics' metadata changed. Regexes are refreshed only
+   * if `canDescribe` is given, which requires a heartbeat from a member whose permissions can be checked.
    */
   advanceGroup(group: ConsumerGroup, isDue: boolean, turn: GroupTurn, sees?: TopicFilter): void {
     if (!isDue && !group.metadataIsStale) return;
@@ -80,7 +81,7 @@ export class ConsumerEpochs {
     this.#host.write({ type: 'groupEpoch', groupId: group.groupId, value }, turn);
   }
 
-  /** A new target for the group epoch, unless that of the members before is too young. */
+  /** Computes the target assignment for the group epoch, at most once per `group.consumer.assignment.interval.ms`. */
   advanceTarget(group: ConsumerGroup, turn: GroupTurn): void {
     if (group.groupEpoch <= group.assignmentEpoch) return;
     const { assignmentIntervalMs } = this.#host.timingsOf(group.groupId);
@@ -99,7 +100,7 @@ export class ConsumerEpochs {
     this.#host.write({ type: 'targetEpoch', groupId, value: { epoch: group.groupEpoch, timestamp: turn.wall } }, turn);
   }
 
-  /** The assignor that most members ask for; the broker's first where nobody does. */
+  /** Returns the assignor that most members request, or the first one in `group.consumer.assignors` if none does. */
   assignorOf(group: ConsumerGroup): string {
     const votes = new Map<string, number>();
     for (const { serverAssignor } of group.members.values()) {
@@ -109,7 +110,7 @@ export class ConsumerEpochs {
     return favourite?.[0] ?? this.#host.config.consumerAssignors[0] ?? 'uniform';
   }
 
-  /** One step of a member towards its target; returns it as it is then. */
+  /** Performs one reconciliation step toward the member's target assignment and returns the updated member. */
   advanceMember(
     group: ConsumerGroup,
     memberId: string,

@@ -1,12 +1,12 @@
 /**
- * A group of the consumer protocol (KIP-848), as its records say. Three epochs move one after the other:
+ * The state of a consumer group (KIP-848), built from its log records. Three epochs advance in this order:
  *
- *   group epoch       a member, a subscription or the metadata changed
- *   assignment epoch  the target assignment was computed for that group epoch
- *   member epoch      the member has given up what the target takes from it
+ *    group epoch       the membership, a subscription or the topic metadata changed
+ *    assignment epoch  the target assignment was computed for that group epoch
+ *    member epoch      the member has revoked the partitions that are not in its target assignment
  *
- * Invariant: `owners` has every partition that some member has or has yet to give up, with that member; so one
- * partition never has two owners. Everything here changes through the timeline, by replaying records.
+ * Invariant: `owners` maps every partition that is assigned or pending revocation to its member, so a partition never
+ * has two owners. All persistent fields change only by replaying records through the timeline.
  */
 import type { Uuid } from '@tidelog/core';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
@@ -18,13 +18,13 @@ import { joinEpoch, MemberState, newMember, type ConsumerMember, type MemberSubs
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
 
-/** Timers of a member: soft state, armed again when a shard was loaded or rolled back. */
+/** A member's timers. They are not persisted, and are re-armed after the shard is loaded or rolled back. */
 export interface MemberTimers {
   readonly session: SoftTimer<OnDue>;
   readonly rebalance: SoftTimer<OnDue>;
-  /** What `rebalance` waits for the member to give up. */
+  /** The partitions that the member must revoke before the `rebalance` timer fires. */
   revoking: AssignedPartitions;
-  /** Of a member that speaks the classic protocol: until when it has to join or to sync. */
+  /** The deadline for a classic-protocol member to send its next JoinGroup or SyncGroup. */
   readonly rejoin: SoftTimer<OnDue>;
 }
 
@@ -32,20 +32,20 @@ export class ConsumerGroup {
   readonly kind = 'consumer';
   readonly groupId: string;
   groupEpoch = 0;
-  /** Of the topics the members subscribe to; 0 before it was computed. */
+  /** A hash of the subscribed topics' metadata, or 0 if it has not been computed. */
   metadataHash = 0;
   assignmentEpoch = 0;
-  /** Milliseconds since 1970 when the target was computed. */
+  /** The time at which the target assignment was computed, in milliseconds since the Unix epoch. */
   assignmentTimestamp = 0;
   readonly members = new Map<string, ConsumerMember>();
-  /** Member ids by instance id. */
+  /** Maps each `group.instance.id` to its current member ID. */
   readonly staticMembers = new Map<string, string>();
   readonly targets = new Map<string, Assignment>();
   readonly regexes = new Map<string, ResolvedRegex>();
   readonly owners = new Map<Uuid, Map<number, string>>();
-  /** Soft: timers by member id. */
+  /** The timers of each member, by member ID. Not persisted. */
   readonly timers = new Map<string, MemberTimers>();
-  /** Soft: the metadata changed since the hash was computed. */
+  /** True if topic metadata may have changed since `metadataHash` was computed. Not persisted. */
   metadataIsStale = true;
   readonly #timeline: Timeline;
 
@@ -77,7 +77,7 @@ export class ConsumerGroup {
     return this.owners.get(topicId)?.get(partition);
   }
 
-  /** All topics that a member is subscribed to, by name and by pattern. */
+  /** Returns all topics that a member subscribes to, by name or by regex. */
   topicsOf(member: MemberSubscription): ReadonlySet<string> {
     const topics = new Set(member.subscribedTopicNames);
     const regex = member.subscribedTopicRegex;

@@ -1,4 +1,4 @@
-/** The consumer groups of a shard (KIP-848): how they come to be, are read back from the log, are described, and go. */
+/** Creates, replays, describes and deletes the consumer groups (KIP-848) of a shard. */
 import { ErrorCode, type ConsumerGroupDescribe, type ResponseInputOf } from '@tidelog/protocol';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { ClassicRebalance } from '../classic/classic-rebalance.ts';
@@ -27,7 +27,7 @@ export class ConsumerGroups {
   readonly #classic: ClassicGroups;
   readonly #heartbeat: ConsumerHeartbeat;
   readonly #migration: Migration;
-  /** For members that speak the classic protocol. */
+  /** Handles requests from members that use the classic protocol. */
   readonly bridge: ClassicBridge;
 
   constructor(host: GroupHost, classic: ClassicGroups, rebalance: ClassicRebalance) {
@@ -52,15 +52,17 @@ export class ConsumerGroups {
     if (isLeaving(request)) return this.#heartbeat.leave(group, input, turn);
     const isFull = !group.members.has(request.memberId) && group.members.size >= this.#host.config.consumerMaxSize;
     if (isFull && request.memberEpoch === joinEpoch) {
-      const message = `The group has reached its most members (group.consumer.max.size=${group.members.size}).`;
+      const message =
+        `The consumer group has reached its maximum capacity of ${group.members.size} members ` +
+        '(group.consumer.max.size).';
       return turn.answer(to, heartbeatError(ErrorCode.GROUP_MAX_SIZE_REACHED, message));
     }
     this.#heartbeat.beat(group, input, turn);
   }
 
   /**
-   * The group of a heartbeat; whoever joins may found it. A classic group without members makes room, also while one is
-   * expected that was given an id: it may join the new group.
+   * Returns the consumer group for a heartbeat. A joining member creates the group or upgrades a classic one. A classic
+   * group without members is replaced even if it has a pending member ID, since that client can join the new group.
    */
   #groupFor({ request }: ConsumerHeartbeatInput, turn: GroupTurn): ConsumerGroup | undefined {
     const { groupId, memberEpoch } = request;
@@ -90,7 +92,7 @@ export class ConsumerGroups {
     const existing = this.#host.groups.get(groupId);
     let group = existing?.kind === 'consumer' ? existing : undefined;
     if (group === undefined) {
-      // What is left to delete of a group that is gone.
+      // Ignore a leftover tombstone for a group that was already deleted.
       if (record.value === null) return;
       if (existing?.kind === 'classic') this.#classic.bury(existing);
       group = this.#create(groupId);
@@ -112,7 +114,7 @@ export class ConsumerGroups {
     }
   }
 
-  /** Takes out a group without members, and its records. */
+  /** Deletes an empty group by writing tombstones for all of its records. */
   delete(group: ConsumerGroup, turn: GroupTurn): void {
     const { groupId } = group;
     for (const memberId of Array.from(group.targets.keys())) {
@@ -125,7 +127,7 @@ export class ConsumerGroups {
     this.#host.write({ type: 'groupEpoch', groupId, value: null }, turn);
   }
 
-  /** The shard serves, or was rolled back: every member has its timers, and a session that runs is not begun anew. */
+  /** Arms all members' timers after the shard is loaded or rolled back. Running session timers are not extended. */
   armTimers(group: ConsumerGroup, turn: GroupTurn): void {
     for (const memberId of Array.from(group.timers.keys())) {
       if (!group.members.has(memberId)) this.members.cancelTimers(group, memberId);
@@ -138,13 +140,15 @@ export class ConsumerGroups {
     }
   }
 
-  /** Decisions were undone, and one of them may have been what the group made of new metadata. */
+  /**
+   * Handles a rollback. Marks the metadata as stale, since a rolled-back record may have reflected a metadata change.
+   */
   reverted(group: ConsumerGroup, turn: GroupTurn): void {
     group.metadataIsStale = true;
     this.armTimers(group, turn);
   }
 
-  /** Groups look at their topics again with the next heartbeat. */
+  /** Makes every consumer group recheck its subscribed topics on its next heartbeat. */
   onMetadata(changedTopics: ReadonlySet<string>): void {
     if (changedTopics.size === 0) return;
     for (const group of this.#host.groups.values()) if (group.kind === 'consumer') group.metadataIsStale = true;
@@ -193,7 +197,7 @@ export class ConsumerGroups {
     };
   }
 
-  /** Topics that are gone since have no name to show. */
+  /** Adds topic names to an assignment and omits topics that have been deleted. */
   #named(assignment: Assignment | AssignedPartitions): DescribedMember['assignment'] {
     const { topics } = this.#host.image();
     const topicPartitions = partitionsOf(assignment).flatMap(({ topicId, partitions }) => {

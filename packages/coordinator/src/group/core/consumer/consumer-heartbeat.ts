@@ -1,6 +1,6 @@
 /**
- * ConsumerGroupHeartbeat: everything a member of the consumer protocol says. Joining and leaving are heartbeats too,
- * with epochs 0, -1 and -2 (a static member that means to come back). A steady heartbeat writes nothing.
+ * Handles ConsumerGroupHeartbeat (KIP-848). A member joins with epoch 0 and leaves with epoch -1, or with -2 if it is a
+ * static member that will rejoin. A heartbeat that changes nothing writes no records.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';
@@ -33,7 +33,7 @@ export class ConsumerHeartbeat {
     this.#epochs = epochs;
   }
 
-  /** Of a group that exists, or was just made for the one who joins. */
+  /** Handles a join or a regular heartbeat. The caller has already looked up or created the group. */
   beat(group: ConsumerGroup, input: ConsumerHeartbeatInput, turn: GroupTurn): void {
     const { request, to, sees } = input;
     const found = this.#member(group, input, turn);
@@ -56,7 +56,7 @@ export class ConsumerHeartbeat {
       request.rebalanceTimeoutMs !== -1 &&
       (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) &&
       owned !== null;
-    // Who is behind has not heard what came with its epoch: that answer was lost, or was to a request that came late.
+    // A member with a stale epoch has missed a response, so resend its assignment.
     const isBehind = request.memberEpoch !== before.memberEpoch;
     const tellAssignment = isFull || isNew || isBehind || !sameAssignment(before.assigned, after.assigned);
     const heartbeatIntervalMs = this.#intervalOf(group, after, turn);
@@ -70,9 +70,18 @@ export class ConsumerHeartbeat {
     const fenced =
       instanceId !== null && group.staticMembers.has(instanceId) && group.staticMembers.get(instanceId) !== memberId;
     if (fenced)
-      return turn.answer(to, heartbeatError(ErrorCode.FENCED_INSTANCE_ID, `${instanceId} is another member now`));
+      return turn.answer(
+        to,
+        heartbeatError(
+          ErrorCode.FENCED_INSTANCE_ID,
+          `Static member ${memberId} was fenced: another member uses instance ID ${instanceId}.`,
+        ),
+      );
     if (member === undefined) {
-      return turn.answer(to, heartbeatError(ErrorCode.UNKNOWN_MEMBER_ID, `${memberId} is not a member of the group`));
+      return turn.answer(
+        to,
+        heartbeatError(ErrorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${group.groupId}.`),
+      );
     }
     if (memberEpoch === staticLeaveEpoch && member.instanceId !== null) {
       const { assigned, previousMemberEpoch, state } = member;
@@ -90,7 +99,7 @@ export class ConsumerHeartbeat {
     turn.reply(to, left(memberId, memberEpoch));
   }
 
-  /** The member that speaks, as it was; one that joins as it begins. */
+  /** Validates the request and returns the member's state before this heartbeat, or a new member if it is joining. */
   #member(group: ConsumerGroup, input: ConsumerHeartbeatInput, turn: GroupTurn): ConsumerMember | Rejection {
     const { request, uuid } = input;
     const { memberEpoch, instanceId } = request;
@@ -99,7 +108,7 @@ export class ConsumerHeartbeat {
     const member = group.members.get(memberId);
     if (member === undefined) {
       if (memberEpoch !== joinEpoch)
-        return rejection(ErrorCode.UNKNOWN_MEMBER_ID, `${memberId} is not a member of the group`);
+        return rejection(ErrorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${group.groupId}.`);
       return newMember(memberId);
     }
     return epochRejection(member, request) ?? member;
@@ -113,9 +122,12 @@ export class ConsumerHeartbeat {
     const former = group.members.get(group.staticMembers.get(instanceId) ?? '');
     if (request.memberEpoch !== joinEpoch) {
       if (former === undefined)
-        return rejection(ErrorCode.UNKNOWN_MEMBER_ID, `nobody has the instance id ${instanceId}`);
+        return rejection(ErrorCode.UNKNOWN_MEMBER_ID, `No member of the group has instance ID ${instanceId}.`);
       if (former.memberId !== memberId) {
-        return rejection(ErrorCode.FENCED_INSTANCE_ID, `${instanceId} is the member ${former.memberId} now`);
+        return rejection(
+          ErrorCode.FENCED_INSTANCE_ID,
+          `Static member ${memberId} was fenced: member ${former.memberId} now uses instance ID ${instanceId}.`,
+        );
       }
       return epochRejection(former, request) ?? former;
     }
@@ -123,14 +135,18 @@ export class ConsumerHeartbeat {
     if (former.memberId === memberId && former.memberEpoch !== staticLeaveEpoch) {
       return epochRejection(former, request) ?? former;
     }
-    // A classic one has no other way to make room, and does not leave when it ends.
+    // A classic static member does not leave the group when it shuts down, so it can always be replaced.
     if (former.memberEpoch !== staticLeaveEpoch && former.classic === null) {
-      return rejection(ErrorCode.UNRELEASED_INSTANCE_ID, `${instanceId} is in use by ${former.memberId}`);
+      return rejection(
+        ErrorCode.UNRELEASED_INSTANCE_ID,
+        `Instance ID ${instanceId} is still in use by member ${former.memberId}. Each consumer needs a unique ` +
+          'group.instance.id.',
+      );
     }
     return this.#members.succeed(group, former, memberId, turn);
   }
 
-  /** Settled groups beat as configured; while one settles, its members come back sooner to hear the news. */
+  /** Returns the configured heartbeat interval, or a shorter one during a rebalance so that members converge faster. */
   #intervalOf(group: ConsumerGroup, member: ConsumerMember, turn: GroupTurn): number {
     const { heartbeatIntervalMs } = this.#host.timingsOf(group.groupId);
     const age = turn.wall - group.assignmentTimestamp;
@@ -146,7 +162,7 @@ function rejection(error: ErrorCode, message: string): Rejection {
   return { error, message };
 }
 
-/** Members at another epoch are zombies, except one that begins anew and one whose last response was lost. */
+/** Fences a member whose epoch does not match, unless it is rejoining or retrying after a lost response. */
 function epochRejection(
   member: ConsumerMember,
   { memberEpoch, topicPartitions }: ConsumerHeartbeatRequest,
@@ -157,10 +173,14 @@ function epochRejection(
     memberEpoch === member.previousMemberEpoch &&
     isSubset(topicPartitions ?? [], member.assigned);
   if (isRetry) return undefined;
-  return rejection(ErrorCode.FENCED_MEMBER_EPOCH, `the member is at epoch ${member.memberEpoch}, not ${memberEpoch}`);
+  return rejection(
+    ErrorCode.FENCED_MEMBER_EPOCH,
+    `Member epoch ${memberEpoch} does not match the current epoch ${member.memberEpoch}. The member must abandon ` +
+      'its partitions and rejoin.',
+  );
 }
 
-/** What the request says of the member, over what it said before. */
+/** Returns the member updated with the request's fields. Fields that the request omits keep their previous values. */
 function withRequest(member: ConsumerMember, { request, client }: ConsumerHeartbeatInput): ConsumerMember {
   const { instanceId, rackId, rebalanceTimeoutMs, subscribedTopicNames, subscribedTopicRegex, serverAssignor } =
     request;
@@ -194,36 +214,41 @@ function withRequest(member: ConsumerMember, { request, client }: ConsumerHeartb
   };
 }
 
-/** What is wrong with a request as such, before any group is looked at. */
+/** Validates the request's fields without checking any group state. Returns undefined if the request is valid. */
 export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost): Rejection | undefined {
   const { request, apiVersion } = input;
   const { memberEpoch, memberId, instanceId, rebalanceTimeoutMs, topicPartitions } = request;
   const invalid = (message: string): Rejection => rejection(ErrorCode.INVALID_REQUEST, message);
-  if (!canBeWritten(input)) return invalid('A text is longer than 32767 bytes of UTF-8.');
-  if (instanceId === '') return invalid('InstanceId is empty.');
-  if (memberEpoch < staticLeaveEpoch) return invalid('MemberEpoch is less than -2.');
-  if (apiVersion >= 1 && memberId === '') return invalid('MemberId is empty.');
-  if (memberEpoch > joinEpoch && memberId === '') return invalid('MemberId is empty.');
-  if (memberEpoch === staticLeaveEpoch && instanceId === null) return invalid('InstanceId is missing.');
+  if (!canBeWritten(input)) return invalid('An ID or topic name is longer than 32767 bytes in UTF-8.');
+  if (instanceId === '') return invalid('InstanceId must not be empty.');
+  if (memberEpoch < staticLeaveEpoch) return invalid(`MemberEpoch is ${memberEpoch} but must be at least -2.`);
+  if (apiVersion >= 1 && memberId === '') return invalid('MemberId must not be empty.');
+  if (memberEpoch > joinEpoch && memberId === '') return invalid('MemberId must not be empty.');
+  if (memberEpoch === staticLeaveEpoch && instanceId === null)
+    return invalid('InstanceId is required when MemberEpoch is -2.');
   if (memberEpoch === joinEpoch) {
-    if (rebalanceTimeoutMs === -1) return invalid('RebalanceTimeoutMs is missing.');
-    if (topicPartitions === null || topicPartitions.length > 0) return invalid('TopicPartitions is not empty.');
+    if (rebalanceTimeoutMs === -1) return invalid('RebalanceTimeoutMs is required when joining a group.');
+    if (topicPartitions === null || topicPartitions.length > 0)
+      return invalid('TopicPartitions must be an empty list when joining a group.');
     if (request.subscribedTopicNames === null && request.subscribedTopicRegex === null) {
-      return invalid('Either SubscribedTopicNames or SubscribedTopicRegex is needed.');
+      return invalid('SubscribedTopicNames or SubscribedTopicRegex is required when joining a group.');
     }
   }
   const { serverAssignor, subscribedTopicRegex } = request;
   if (serverAssignor !== null && serverAssignor !== '' && !host.config.consumerAssignors.includes(serverAssignor)) {
     const known = host.config.consumerAssignors.join(', ');
-    return rejection(ErrorCode.UNSUPPORTED_ASSIGNOR, `${serverAssignor} is not one of the assignors ${known}`);
+    return rejection(
+      ErrorCode.UNSUPPORTED_ASSIGNOR,
+      `Assignor ${serverAssignor} is not supported. Supported assignors (group.consumer.assignors): ${known}.`,
+    );
   }
   if (subscribedTopicRegex === null || subscribedTopicRegex === '') return undefined;
   if (host.patterns.isValid(subscribedTopicRegex)) return undefined;
-  const message = 'The expression is not in RE2 syntax, or its repeats make it too large.';
+  const message = 'SubscribedTopicRegex is not a valid RE2 regular expression, or it is too long or repetitive.';
   return rejection(ErrorCode.INVALID_REGULAR_EXPRESSION, message);
 }
 
-/** Whether every text that is kept of the member can be written again. */
+/** Returns true if every string that the group stores from this request fits the protocol's length limit. */
 function canBeWritten({ request, client }: ConsumerHeartbeatInput): boolean {
   const { memberId, instanceId, rackId, subscribedTopicNames } = request;
   return [memberId, instanceId, rackId, client.clientId, ...(subscribedTopicNames ?? [])].every((text) =>
@@ -231,7 +256,7 @@ function canBeWritten({ request, client }: ConsumerHeartbeatInput): boolean {
   );
 }
 
-/** Whether the request is a goodbye. */
+/** Returns true if the member is leaving the group (member epoch -1 or -2). */
 export function isLeaving({ memberEpoch }: ConsumerHeartbeatRequest): boolean {
   return memberEpoch === leaveEpoch || memberEpoch === staticLeaveEpoch;
 }

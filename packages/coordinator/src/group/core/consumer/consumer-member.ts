@@ -1,19 +1,19 @@
-/** A member of a consumer group (KIP-848), immutable: what it subscribes to, and what it owns. */
+/** The immutable state of a consumer group member (KIP-848): its subscription and its current assignment. */
 import { nothingAssigned, type AssignedPartitions } from './assignment.ts';
 
-/** A member that speaks the classic protocol in a consumer group. */
+/** The additional metadata of a consumer group member that uses the classic protocol. */
 export interface ClassicMemberMetadata {
   readonly sessionTimeoutMs: number;
   readonly supportedProtocols: readonly { readonly name: string; readonly metadata: Buffer }[];
 }
 
-/** What a member says of itself. */
+/** The metadata and subscription that a member reports in its heartbeats. */
 export interface MemberSubscription {
   readonly instanceId: string | null;
   readonly rackId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
-  /** Sorted, without duplicates. */
+  /** The subscribed topic names, sorted and without duplicates. */
   readonly subscribedTopicNames: readonly string[];
   readonly subscribedTopicRegex: string | null;
   readonly rebalanceTimeoutMs: number;
@@ -21,7 +21,7 @@ export interface MemberSubscription {
   readonly classic: ClassicMemberMetadata | null;
 }
 
-/** As in Kafka's records. */
+/** A member's reconciliation state. The values match those in Kafka's log records. */
 export const MemberState = { STABLE: 0, UNREVOKED_PARTITIONS: 1, UNRELEASED_PARTITIONS: 2 } as const;
 export type MemberState = (typeof MemberState)[keyof typeof MemberState];
 
@@ -35,7 +35,7 @@ export interface ConsumerMember extends MemberSubscription {
   readonly previousMemberEpoch: number;
   readonly state: number;
   readonly assigned: AssignedPartitions;
-  /** What it has to give up before it may go on to the target epoch. */
+  /** The partitions that the member must revoke before it can advance to the assignment epoch. */
   readonly pendingRevocation: AssignedPartitions;
 }
 

@@ -1,4 +1,4 @@
-/** How members of a consumer group end: by leaving, by silence, or by a successor under their instance id. */
+/** Removes consumer group members that leave, time out or are replaced by a static member, and manages their timers. */
 import type { GroupHost } from '../group-host.ts';
 import type { GroupTurn } from '../group-timers.ts';
 import { nothingAssigned } from './assignment.ts';
@@ -9,7 +9,7 @@ import { MemberState, newMember, subscriptionOf, type ConsumerMember } from './c
 export class ConsumerMembers {
   readonly #host: GroupHost;
   readonly #epochs: ConsumerEpochs;
-  /** A group has lost a member: what else follows from that. */
+  /** Called after a member is removed, so that the group can be downgraded to the classic protocol. */
   readonly #onRemoved: (group: ConsumerGroup, turn: GroupTurn) => void;
 
   constructor(host: GroupHost, epochs: ConsumerEpochs, onRemoved: (group: ConsumerGroup, turn: GroupTurn) => void) {
@@ -18,22 +18,22 @@ export class ConsumerMembers {
     this.#onRemoved = onRemoved;
   }
 
-  /** Takes the member out; its partitions are free, and the group needs a new assignment. */
+  /** Removes a member, releases its partitions and bumps the group epoch. May downgrade the group. */
   remove(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
     this.takeOut(group, memberId, turn);
     this.#onRemoved(group, turn);
   }
 
-  /** The same for one of several: the group stays a consumer group, whoever is left. */
+  /** Removes a member without downgrading the group. Use it to remove several members in one request. */
   takeOut(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
     this.#erase(group, memberId, turn);
     this.#epochs.dropRegexes(group, turn);
     this.#epochs.advanceGroup(group, true, turn);
-    // Its time says since when nobody needs the group's offsets.
+    // Update the assignment timestamp, from which offset retention is counted for an empty group.
     if (group.isEmpty) this.#epochs.advanceTarget(group, turn);
   }
 
-  /** A static member is back under a new id and takes over what its former self had, at the group's epoch. */
+  /** Replaces a static member with a new member ID that inherits its assignment. The group epoch does not change. */
   succeed(group: ConsumerGroup, former: ConsumerMember, memberId: string, turn: GroupTurn): ConsumerMember {
     const { groupId } = group;
     const target = group.targetOf(former.memberId);
@@ -70,14 +70,14 @@ export class ConsumerMembers {
     }
   }
 
-  /** A classic member was asked to join or to sync: others may wait for it, and it has its rebalance timeout. */
+  /** Starts the rebalance timeout for a classic member that must send JoinGroup or SyncGroup, unless it is running. */
   expectClassic(group: ConsumerGroup, { memberId, rebalanceTimeoutMs }: ConsumerMember, turn: GroupTurn): void {
     const own = group.timers.get(memberId);
     if (own === undefined || own.rejoin.due !== Infinity) return;
     this.#host.timers.arm(own.rejoin, turn.now + Math.max(0, rebalanceTimeoutMs));
   }
 
-  /** It has done so. */
+  /** Cancels the rebalance timeout of a classic member after it has sent JoinGroup or SyncGroup. */
   heardClassic(group: ConsumerGroup, { memberId }: ConsumerMember): void {
     const own = group.timers.get(memberId);
     if (own !== undefined) this.#host.timers.cancel(own.rejoin);
@@ -104,7 +104,7 @@ export class ConsumerMembers {
     if (group.members.has(memberId)) this.remove(group, memberId, turn);
   }
 
-  /** It was asked to give partitions up and has not done so in its time: others wait for them. */
+  /** Removes a member that did not revoke its partitions within the rebalance timeout. */
   #rebalanceDue(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
     const member = group.members.get(memberId);
     if (member?.state === MemberState.UNREVOKED_PARTITIONS) this.remove(group, memberId, turn);

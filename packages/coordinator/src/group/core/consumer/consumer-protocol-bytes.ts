@@ -1,6 +1,6 @@
 /**
- * What classic consumers put into their join requests and get from the assignment: the embedded consumer protocol, read
- * into topics and partitions and written from them.
+ * Encodes and decodes the embedded consumer protocol: the subscription in a classic JoinGroup request and the
+ * assignment in a SyncGroup response.
  */
 import type { MetadataImage } from '@tidelog/metadata';
 import { Chunks } from '@tidelog/core';
@@ -22,7 +22,10 @@ export interface EmbeddedSubscription {
   readonly owned: readonly TopicPartitions[];
 }
 
-/** Of a member's preferred protocol; undefined when any of its protocols is not a consumer's, or cannot be written. */
+/**
+ * Returns the subscription of a member's preferred protocol. Returns undefined if any of its protocols has invalid
+ * consumer metadata, or if a topic name or the rack ID is too long to store.
+ */
 export function subscriptionIn(
   protocols: readonly ClassicProtocol[],
   image: MetadataImage,
@@ -38,7 +41,7 @@ export function subscriptionIn(
   };
 }
 
-/** An assignment as a classic member reads it, in the version that it speaks. */
+/** Encodes an assignment for a classic member in the given consumer protocol version. */
 export function assignmentBytes(assigned: AssignedPartitions, version: number, image: MetadataImage): Buffer {
   const assignedPartitions = partitionsOf(assigned).flatMap(({ topicId, partitions }) => {
     const topic = image.topics.getById(topicId)?.name;
@@ -53,7 +56,7 @@ export function assignmentBytes(assigned: AssignedPartitions, version: number, i
   ]);
 }
 
-/** What a classic member has been assigned; undefined when it cannot be read. Empty bytes are no partitions. */
+/** Decodes a classic member's assignment, or returns undefined if it is malformed. Empty bytes mean no partitions. */
 export function assignmentIn(bytes: Buffer, image: MetadataImage): Assignment | undefined {
   if (bytes.length < 2) return assignmentOf([]);
   const version = Math.min(bytes.readInt16BE(0), ConsumerProtocolAssignment.versions.max);

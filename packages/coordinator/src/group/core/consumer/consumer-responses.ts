@@ -1,4 +1,4 @@
-/** The response to a member's heartbeat. */
+/** Builds ConsumerGroupHeartbeat responses. */
 import { ErrorCode, type ConsumerGroupHeartbeat, type ResponseInputOf } from '@tidelog/protocol';
 import { partitionsOf } from './assignment.ts';
 import type { ConsumerMember } from './consumer-member.ts';

@@ -10,14 +10,14 @@ function members(partitions = 6, options: GroupHarnessOptions = {}): ConsumerMem
   return new ConsumerMembers(harness);
 }
 
-test('the first member gets everything at once', () => {
+test('the first member is assigned all partitions in its join response', () => {
   const group = members();
   expect(group.join('a')).toBe('epoch 1, has 6');
   expect(group.beat('a')).toBe('epoch 1');
   expect(group.state).toBe('Stable');
 });
 
-test('a second member gets its half when the first has given it up', () => {
+test('a second member receives half of the partitions after the first member revokes them', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
@@ -31,7 +31,7 @@ test('a second member gets its half when the first has given it up', () => {
   expect(group.state).toBe('Stable');
 });
 
-test('a new assignment is computed once an interval, for all who came meanwhile', () => {
+test('the target assignment is computed once per assignment interval for all new members', () => {
   const group = members(6, { timings: { assignmentIntervalMs: 1000 } });
   group.join('a');
   group.join('b');
@@ -44,7 +44,7 @@ test('a new assignment is computed once an interval, for all who came meanwhile'
   expect(group.counts()).toEqual({ a: 2, b: 2, c: 2 });
 });
 
-test('a member that leaves disturbs nobody else, at no moment', () => {
+test('the remaining members never lose a partition when another member leaves', () => {
   const group = members(9);
   for (const name of ['a', 'b', 'c']) group.join(name);
   group.settle();
@@ -59,14 +59,14 @@ test('a member that leaves disturbs nobody else, at no moment', () => {
   expect(group.owners().size).toBe(9);
 });
 
-test('epochs that are ahead or long gone are fenced; the previous one is a retry', () => {
+test('a heartbeat with a future epoch is fenced, and one with the previous epoch is accepted', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
   group.join('b');
   group.settle(3);
   const consumer = group.consumers.get('a');
-  if (consumer === undefined) throw new Error('a is gone');
+  if (consumer === undefined) throw new Error('member a does not exist');
   const at = (epoch: number): ErrorCode =>
     (group.send(consumer.at(epoch), { isFull: false }).response?.errorCode ?? -1) as ErrorCode;
   expect(at(consumer.epoch)).toBe(ErrorCode.NONE);
@@ -76,7 +76,7 @@ test('epochs that are ahead or long gone are fenced; the previous one is a retry
   expect(group.beat('nobody')).toBe('INVALID_REQUEST');
 });
 
-test('a silent member is fenced and its partitions go to the others', () => {
+test('a member whose session expires is removed and its partitions are reassigned', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
@@ -90,14 +90,14 @@ test('a silent member is fenced and its partitions go to the others', () => {
   expect(group.counts()['b']).toBe(6);
 });
 
-test('a member that does not give up what it must is fenced after its rebalance timeout', () => {
+test('a member that does not revoke its partitions is removed after its rebalance timeout', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
   group.join('b');
   group.beat('a');
   const consumer = group.consumers.get('a');
-  if (consumer === undefined) throw new Error('a is gone');
+  if (consumer === undefined) throw new Error('member a does not exist');
   const all = new Set(Array.from({ length: 6 }, (_, i) => `${idOf('t')}/${i}`));
   const stubborn = consumer.at(consumer.epoch, all);
   for (let i = 0; i < 31; i++) {
@@ -110,7 +110,7 @@ test('a member that does not give up what it must is fenced after its rebalance 
   expect(group.counts()['b']).toBe(6);
 });
 
-test('a member that has given up what it had to has its rebalance timeout anew for what it is asked next', () => {
+test('the rebalance timeout restarts for each new set of partitions to revoke', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
@@ -123,7 +123,7 @@ test('a member that has given up what it had to has its rebalance timeout anew f
   expect(group.beat('a')).toBe('epoch 3');
 });
 
-test('only members at their epoch commit, or those who had the partition before', () => {
+test('a commit with an older member epoch is accepted only for partitions owned since that epoch', () => {
   const group = members();
   group.join('a');
   const commit = (generationId: number, partition = 0): string =>
@@ -143,7 +143,7 @@ test('only members at their epoch commit, or those who had the partition before'
   expect(commitOffset(group.harness, old)).toBe('UNSUPPORTED_VERSION');
 });
 
-test('a static member takes its place again under a new id, if it said that it would', () => {
+test('a static member can rejoin with a new member ID only after leaving with epoch -2', () => {
   const group = members();
   group.join('a', { topics: ['t'], instanceId: 'A' });
   group.join('b2', { topics: ['t'], instanceId: 'B' });
@@ -151,7 +151,7 @@ test('a static member takes its place again under a new id, if it said that it w
   expect(group.join('c', { topics: ['t'], instanceId: 'B' })).toBe('UNRELEASED_INSTANCE_ID');
   group.consumers.delete('c');
   const epochBefore = group.harness.core.groups.get('g');
-  if (epochBefore?.kind !== 'consumer') throw new Error('no group');
+  if (epochBefore?.kind !== 'consumer') throw new Error('the consumer group does not exist');
   const { groupEpoch } = epochBefore;
   expect(group.leave('b2', -2)).toBe('NONE');
   expect(group.state).toBe('Reconciling');
@@ -162,7 +162,7 @@ test('a static member takes its place again under a new id, if it said that it w
   expect(group.owners().size).toBe(6);
 });
 
-test('patterns follow the topics that come and go', () => {
+test('a regex subscription picks up created topics and drops deleted ones', () => {
   const group = members(2);
   group.join('a', { regex: 't.*' });
   expect(group.counts()).toEqual({ a: 2 });
@@ -175,7 +175,7 @@ test('patterns follow the topics that come and go', () => {
   expect(group.join('b', { regex: 't[' })).toBe('INVALID_REGULAR_EXPRESSION');
 });
 
-test('a pattern finds no topics that its member may not know of', () => {
+test('a regex subscription excludes topics that the member is not authorized to describe', () => {
   const group = members(2);
   group.harness.createTopic('top-secret', 3);
   group.sees = (topic) => topic === 't';
@@ -185,7 +185,7 @@ test('a pattern finds no topics that its member may not know of', () => {
   expect(group.counts()).toEqual({ a: 2 });
 });
 
-test('assignors are voted for; range keeps co-partitioned topics together', () => {
+test('members can select the range assignor, which keeps co-partitioned topics on one member', () => {
   const group = members(4);
   group.harness.createTopic('u', 4);
   expect(group.join('a', { topics: ['t', 'u'], assignor: 'other' })).toBe('UNSUPPORTED_ASSIGNOR');
@@ -199,7 +199,7 @@ test('assignors are voted for; range keeps co-partitioned topics together', () =
   expect(group.counts()).toEqual({ a: 4, b: 4 });
 });
 
-test('what could not be written never was', () => {
+test('a join is rolled back if its records cannot be written', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
@@ -212,7 +212,7 @@ test('what could not be written never was', () => {
   expect(group.join('b')).toBe('epoch 2, has 0');
 });
 
-test('an empty group of either protocol makes room for the other', () => {
+test('an empty consumer group accepts a commit without a member ID and survives a failover', () => {
   const group = members();
   group.join('a');
   group.leave('a');
@@ -222,21 +222,21 @@ test('an empty group of either protocol makes room for the other', () => {
   expect(group.harness.core.groups.get('g')?.kind).toBe('consumer');
 });
 
-test('a group is the same after a fail-over', () => {
+test('members, target assignments and epochs are unchanged after a coordinator failover', () => {
   const group = members(7);
   for (const name of ['a', 'b', 'c']) group.join(name);
   group.settle(5);
   const before = group.harness.core.groups.get('g');
   group.harness.failOver();
   const after = group.harness.core.groups.get('g');
-  if (before?.kind !== 'consumer' || after?.kind !== 'consumer') throw new Error('no group');
+  if (before?.kind !== 'consumer' || after?.kind !== 'consumer') throw new Error('the consumer group does not exist');
   expect(after.members).toEqual(before.members);
   expect(after.targets).toEqual(before.targets);
   expect([after.groupEpoch, after.assignmentEpoch]).toEqual([before.groupEpoch, before.assignmentEpoch]);
   for (const name of ['a', 'b', 'c']) expect(group.beat(name)).toBe(`epoch ${after.groupEpoch}`);
 });
 
-test('texts that cannot be written again are rejected', () => {
+test('a heartbeat is rejected if an ID or topic name exceeds the maximum string length', () => {
   const group = members();
   const tooLong = '\u{fffd}'.repeat(20_000);
   expect(group.join(tooLong)).toBe('INVALID_REQUEST');
@@ -246,7 +246,7 @@ test('texts that cannot be written again are rejected', () => {
   expect(group.state).toBe('none');
 });
 
-test('new topics find their owner although the first attempt could not be written', () => {
+test('a new topic is assigned even if the first write of the new assignment fails', () => {
   const group = members(2);
   group.join('a', { regex: 't.*' });
   group.harness.wait(1000);
@@ -259,7 +259,7 @@ test('new topics find their owner although the first attempt could not be writte
   expect(group.counts()).toEqual({ a: 5 });
 });
 
-test('a member that begins anew is told what it has, whatever its epoch was', () => {
+test('a member that rejoins with epoch 0 receives its current assignment', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
@@ -272,7 +272,7 @@ test('a member that begins anew is told what it has, whatever its epoch was', ()
   expect(group.state).toBe('Stable');
 });
 
-test('a member is told what it has when an old request to join, which came late, has moved it to another epoch', () => {
+test('a member receives its assignment after a delayed join request has advanced its epoch', () => {
   const group = members();
   group.join('a');
   group.harness.wait(1000);
@@ -285,7 +285,7 @@ test('a member is told what it has when an old request to join, which came late,
   expect(group.send(a.at(2, null), { isFull: false }).response?.assignment).toBeNull();
 });
 
-test('a member under another instance id is no longer found under its former one', () => {
+test("changing a member's instance ID removes the mapping for the old instance ID", () => {
   const group = members();
   group.join('a', { topics: ['t'], instanceId: 'A' });
   group.join('a', { topics: ['t'], instanceId: 'B' });
@@ -295,7 +295,7 @@ test('a member under another instance id is no longer found under its former one
   expect(group.counts()).toEqual({ a: 6 });
 });
 
-test('a hostile pattern is rejected, and the group beside it goes on', () => {
+test('an invalid or oversized regex is rejected without affecting other groups', () => {
   const group = members();
   group.join('a');
   const hostile = new ConsumerMembers(group.harness, 'hostile');
@@ -306,7 +306,7 @@ test('a hostile pattern is rejected, and the group beside it goes on', () => {
   expect(group.beat('a')).toBe('epoch 1');
 });
 
-/** Beats as told until the time is over; whoever is told to own something else says at once that it does. */
+/** Runs all members for `ms` at their heartbeat intervals. A member acknowledges a new assignment immediately. */
 function runFor(group: ConsumerMembers, ms: number, due: Map<string, number>): void {
   for (const end = group.harness.now + ms; group.harness.now < end; group.harness.wait(10)) {
     for (const { name } of group.consumers.values()) {
@@ -317,7 +317,7 @@ function runFor(group: ConsumerMembers, ms: number, due: Map<string, number>): v
   }
 }
 
-test('a hundred consumers of 300 partitions are stable 1.5 s after the last has joined', () => {
+test('a group of 100 consumers and 300 partitions is stable 1.5 s after the last join', () => {
   const group = members(300);
   const due = new Map<string, number>();
   for (let i = 0; i < 100; i++) {
@@ -332,7 +332,7 @@ test('a hundred consumers of 300 partitions are stable 1.5 s after the last has 
   expect(group.consumers.get('m0')?.heartbeatIntervalMs).toBe(5000);
 });
 
-test('appends that are rejected for others do not keep a silent member in its group', () => {
+test("a rollback caused by another group does not extend a member's session", () => {
   const group = members();
   const { harness } = group;
   group.join('a');

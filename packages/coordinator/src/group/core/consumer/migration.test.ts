@@ -29,7 +29,7 @@ class Mixed {
   readonly classic: ClassicMembers;
   readonly consumer: ConsumerMembers;
 
-  /** Two classic members, stable, with three partitions each. */
+  /** Creates a stable classic group of two members with three partitions each. */
   constructor(options: GroupHarnessOptions = {}) {
     this.harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 }, ...options });
     this.harness.createTopic('t', 6);
@@ -42,7 +42,7 @@ class Mixed {
     this.classic.sync('b');
   }
 
-  /** What a classic member has now, by its sync. */
+  /** Sends SyncGroup for a classic member and returns its partitions, or the error name. */
   partitionsOf(name: string): number[] | string {
     const told = this.classic.sync(name);
     const response = this.classic.syncing.get(name)?.response;
@@ -56,7 +56,7 @@ class Mixed {
   }
 }
 
-test('a consumer of the new protocol takes its share from classic members, which never stop', () => {
+test('a consumer-protocol member upgrades a classic group and takes over partitions incrementally', () => {
   const group = new Mixed();
   group.classic.commit('a', 5);
   expect(group.consumer.join('n')).toBe('epoch 2, has 0');
@@ -83,7 +83,7 @@ test('a consumer of the new protocol takes its share from classic members, which
   expect(group.consumer.beat('n')).toBe('epoch 2');
 });
 
-test('the group is classic again when the last consumer of the new protocol is gone', () => {
+test('the group is downgraded to classic when the last consumer-protocol member leaves', () => {
   const group = new Mixed();
   group.consumer.join('n');
   expect(group.consumer.leave('n')).toBe('NONE');
@@ -96,7 +96,7 @@ test('the group is classic again when the last consumer of the new protocol is g
   expect(group.kind).toBe('classic');
 });
 
-test('the policy decides', () => {
+test('group.consumer.migration.policy controls whether a group is upgraded and downgraded', () => {
   const disabled = new Mixed({ config: { migrationPolicy: 'disabled' } });
   expect(disabled.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
   expect(disabled.classic.heartbeat('a')).toBe('NONE');
@@ -106,7 +106,7 @@ test('the policy decides', () => {
   expect(upgrade.kind).toBe('consumer');
 });
 
-test('a group whose members are no consumers stays what it is', () => {
+test('a classic group with a protocol type other than consumer is not upgraded', () => {
   const harness = new GroupHarness();
   harness.createTopic('t', 2);
   const workers = new ClassicMembers(harness);
@@ -118,7 +118,7 @@ test('a group whose members are no consumers stays what it is', () => {
   expect(workers.heartbeat('w')).toBe('NONE');
 });
 
-test('classic members join a consumer group by its rules', () => {
+test('a classic member can join a consumer group and receives a server-side assignment', () => {
   const harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 } });
   harness.createTopic('t', 6);
   const consumer = new ConsumerMembers(harness);
@@ -138,7 +138,7 @@ test('classic members join a consumer group by its rules', () => {
   expect(consumer.counts()).toEqual({ n: 6 });
 });
 
-test('a downgrade that cannot be written leaves nothing that acts on the group later', () => {
+test('a downgrade that is rolled back leaves no timers that later modify the group', () => {
   const group = new Mixed();
   group.consumer.join('n');
   const stays = new Map(group.consumer.consumers);
@@ -160,7 +160,7 @@ test('a downgrade that cannot be written leaves nothing that acts on the group l
   );
 });
 
-test('an upgrade that cannot be written leaves the classic group as it was', () => {
+test('an upgrade that is rolled back leaves the classic group unchanged', () => {
   const group = new Mixed();
   group.harness.holds = true;
   expect(group.consumer.join('n')).toBe('waits');
@@ -173,7 +173,7 @@ test('an upgrade that cannot be written leaves the classic group as it was', () 
   expect([group.classic.state, group.classic.heartbeat('b')]).toEqual(['PreparingRebalance', 'UNKNOWN_MEMBER_ID']);
 });
 
-test('a classic member that beats and never rejoins does not keep what others wait for', () => {
+test('a classic member that heartbeats but never rejoins is removed after its rebalance timeout', () => {
   const group = new Mixed();
   group.consumer.join('n');
   for (let i = 0; i < 7; i++) {
@@ -187,7 +187,7 @@ test('a classic member that beats and never rejoins does not keep what others wa
   expect(group.consumer.counts()).toEqual({ n: 6 });
 });
 
-test('a classic member has its rebalance timeout to sync, and then as long as it likes', () => {
+test('a classic member is removed if it does not send SyncGroup within its rebalance timeout', () => {
   const group = new Mixed();
   group.consumer.join('n');
   for (const name of ['a', 'b']) {
@@ -205,7 +205,7 @@ test('a classic member has its rebalance timeout to sync, and then as long as it
   expect(group.classic.heartbeat('a')).toBe('REBALANCE_IN_PROGRESS');
 });
 
-test('a static member that speaks the new protocol takes the place of its classic self at once', () => {
+test('a consumer-protocol member immediately replaces a classic member with the same instance ID', () => {
   const group = new Mixed();
   group.consumer.join('n');
   group.classic.join('s', { metadata: subscription(), instanceId: 'i' });
@@ -214,7 +214,7 @@ test('a static member that speaks the new protocol takes the place of its classi
   expect(group.consumer.join('another', { topics: ['t'], instanceId: 'i' })).toBe('UNRELEASED_INSTANCE_ID');
 });
 
-test('the group is classic again when the last consumer of the new protocol comes back as a classic one', () => {
+test('the group is downgraded when a classic member replaces the last consumer-protocol member', () => {
   const group = new Mixed();
   group.consumer.join('n', { topics: ['t'], instanceId: 'i' });
   expect(group.classic.join('s', { metadata: subscription(), instanceId: 'i' })).toBe('REBALANCE_IN_PROGRESS');
@@ -224,7 +224,7 @@ test('the group is classic again when the last consumer of the new protocol come
   expect(group.classic.told('a')).toMatch(/^generation/);
 });
 
-test('a group with more members than the other protocol may have stays what it is', () => {
+test('a group is not migrated if it exceeds the maximum size for the other protocol', () => {
   const small = new Mixed({ config: { consumerMaxSize: 1 } });
   expect(small.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
   const large = new Mixed({ config: { maxSize: 2 } });
@@ -234,7 +234,7 @@ test('a group with more members than the other protocol may have stays what it i
   expect(large.kind).toBe('consumer');
 });
 
-test('a classic member that was given an id and never joined keeps no consumer of the new protocol out', () => {
+test('a pending classic member ID does not prevent a consumer-protocol member from joining', () => {
   const bench = new GroupHarness();
   bench.createTopic('t', 6);
   const classic = new ClassicMembers(bench);
@@ -243,7 +243,7 @@ test('a classic member that was given an id and never joined keeps no consumer o
   expect(classic.join('a', { metadata: subscription(), apiVersion: 9 })).toBe('generation 1 of range, after ');
 });
 
-/** Two static classic members, stable, with three partitions each. */
+/** Creates a stable classic group of two static members with three partitions each. */
 function staticGroup(): { harness: GroupHarness; classic: ClassicMembers; consumer: ConsumerMembers } {
   const harness = new GroupHarness({ timings: { assignmentIntervalMs: 0 } });
   harness.createTopic('t', 6);
@@ -256,19 +256,19 @@ function staticGroup(): { harness: GroupHarness; classic: ClassicMembers; consum
   return { harness, classic, consumer: new ConsumerMembers(harness) };
 }
 
-test('a static member that upgrades a group at rest disturbs no other member', () => {
+test('a static member that upgrades a stable group does not trigger a rebalance', () => {
   const { classic, consumer } = staticGroup();
   expect(consumer.join('successor', { topics: ['t'], instanceId: 'a' })).toBe('epoch 1, has 3');
   expect(classic.heartbeat('b')).toBe('NONE');
 });
 
-test('partitions that the classic leader had not assigned yet get an owner when a static member upgrades', () => {
+test('partitions added since the last classic rebalance are assigned when a static member upgrades', () => {
   const { harness, consumer } = staticGroup();
   harness.growTopic('t', 8);
   expect(consumer.join('successor', { topics: ['t'], instanceId: 'a' })).toBe('epoch 2, has 4');
 });
 
-test('a member that waited for a rebalance gets its share when a static member upgrades', () => {
+test('a member with a pending JoinGroup is included in the assignment when a static member upgrades', () => {
   const { classic, consumer } = staticGroup();
   expect(classic.join('c', { metadata: subscription(), instanceId: 'c' })).toBe('waits');
   consumer.join('successor', { topics: ['t'], instanceId: 'a' });
@@ -276,7 +276,7 @@ test('a member that waited for a rebalance gets its share when a static member u
   expect(consumer.counts()).toEqual({ successor: 2 });
 });
 
-test.each(['topic', 'rack'])('a %s in a subscription that is too long as UTF-8 gets into no record', (where) => {
+test.each(['topic', 'rack'])('a subscription whose %s is too long in UTF-8 is never written to the log', (where) => {
   const text = 'x'.repeat(20_000);
   const said = where === 'topic' ? { topics: [text] } : { topics: ['t'], rackId: text };
   const body = ConsumerProtocolSubscription.encode(said, 3).toBuffer();
@@ -290,7 +290,7 @@ test.each(['topic', 'rack'])('a %s in a subscription that is too long as UTF-8 g
   expect(classic.consumer.join('n')).toBe('GROUP_ID_NOT_FOUND');
 });
 
-test('one request removes the last consumer of the new protocol, and classic members that it names behind it', () => {
+test('LeaveGroup removes the last consumer-protocol member and a classic member listed after it', () => {
   const group = new Mixed();
   group.consumer.join('n');
   const { memberId: classicId } = group.classic.idOf('a');

@@ -1,10 +1,11 @@
 /**
- * A group's way from one protocol to the other without stopping (KIP-848), where group.consumer.migration.policy
- * allows:
+ * Online migration of a group between the classic and the consumer protocol (KIP-848), if
+ * `group.consumer.migration.policy` allows it:
  *
- *   classic ──a member of the consumer protocol joins──▶ consumer, its classic members served by classic-bridge.ts
- *   consumer ──the last member of the consumer protocol is gone, or a classic one has taken its place──▶ classic, which
- *              rebalances at once
+ * - Upgrade: a consumer-protocol member joins a classic group. From then on, classic-bridge.ts serves the classic
+ *   members.
+ * - Downgrade: the last consumer-protocol member leaves or is replaced by a classic member. The resulting classic group
+ *   rebalances immediately.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { ClassicGroup } from '../classic/classic-group.ts';
@@ -37,7 +38,7 @@ export class Migration {
     this.#rebalance = rebalance;
   }
 
-  /** Makes a consumer group of a classic one with members; false when that cannot be. */
+  /** Converts a non-empty classic group to a consumer group. Returns false if the upgrade is not possible. */
   upgrade(group: ClassicGroup, turn: GroupTurn): boolean {
     const { migrationPolicy, consumerMaxSize } = this.#host.config;
     const allowed = migrationPolicy === 'upgrade' || migrationPolicy === 'bidirectional';
@@ -70,9 +71,9 @@ export class Migration {
   }
 
   /**
-   * The hash of the topics says that the target was made for them as they are. Where the classic group had a rebalance
-   * under way or ahead it is 0, so that the next heartbeat begins an epoch: a static member that only takes its own
-   * place begins none, and no leader watches the topics any more.
+   * Returns the metadata hash for an upgraded group. Returns 0 if the classic group was rebalancing or its assignment
+   * is out of date, which makes the next heartbeat bump the group epoch. Nothing else would: replacing a static member
+   * does not bump it, and there is no longer a group leader that watches the topics.
    */
   #hashOfAssigned(group: ClassicGroup, members: readonly Upgraded[]): number {
     if (group.state !== 'Stable') return 0;
@@ -85,7 +86,7 @@ export class Migration {
     return hashOfTopics(image, names);
   }
 
-  /** Undefined when a member's bytes are not those of a consumer, or two claim the same partition. */
+  /** Converts the members. Returns undefined if any consumer metadata is invalid or a partition is assigned twice. */
   #readMembers(group: ClassicGroup): Upgraded[] | undefined {
     const image = this.#host.image();
     const taken = new Set<string>();
@@ -118,7 +119,7 @@ export class Migration {
     return members;
   }
 
-  /** Makes a classic group of one whose members all speak the classic protocol; false when that may not be. */
+  /** Converts the group to a classic group if only classic members remain. Returns false if it was not converted. */
   maybeDowngrade(group: ConsumerGroup, turn: GroupTurn): boolean {
     const { migrationPolicy, maxSize } = this.#host.config;
     const allowed = migrationPolicy === 'downgrade' || migrationPolicy === 'bidirectional';

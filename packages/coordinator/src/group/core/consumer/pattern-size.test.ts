@@ -19,11 +19,11 @@ test.each([
   ['a{,5}', 5],
   ['a{b}', 4],
   ['(a{10}', 10],
-])('%s is %i when it is written out', (pattern, size) => {
+])('the expanded size of %s is %i', (pattern, size) => {
   expect(expandedSize(pattern)).toBe(size);
 });
 
-test('long lists are fine, and what multiplies beyond a thousand is not', () => {
+test('isSmallPattern accepts long alternations and rejects repetitions that expand beyond 1000', () => {
   expect(isSmallPattern(Array.from({ length: 300 }, (_, i) => `topic-${i}`).join('|'))).toBe(true);
   expect(isSmallPattern('[a-z]{1,249}\\.[a-z]{1,249}')).toBe(true);
   expect(isSmallPattern('(?:.{0,1000})'.repeat(100))).toBe(false);

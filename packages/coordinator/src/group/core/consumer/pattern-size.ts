@@ -1,18 +1,18 @@
 /**
- * How large a subscription's pattern becomes when its counted repeats are written out: nested ones multiply, and a few
- * characters can ask for a program that takes seconds to compile. Found by one pass over the text, before that.
+ * Estimates the size of a regex after its counted repetitions are expanded. Nested repetitions multiply, so a short
+ * pattern can take seconds to compile. The estimate takes one pass over the pattern and runs before compilation.
  */
 
-/** As many as RE2 allows one repeat. */
+/** The same as RE2's limit for a single repetition count. */
 const maxExpandedSize = 1000;
 const countedRepeat = /\{(\d+)(?:,(\d*))?\}/y;
 
-/** Whether a pattern is small enough to be compiled and matched. Without counted repeats its length says it all. */
+/** Returns true if a regex is small enough to compile. A regex without counted repetitions always passes. */
 export function isSmallPattern(pattern: string): boolean {
   return expandedSize(pattern) <= Math.max(pattern.length, maxExpandedSize);
 }
 
-/** In characters, classes and the like; at least what it is, for any text. */
+/** Returns an upper bound on the number of atoms (characters, escapes, classes) in the expanded pattern. */
 export function expandedSize(pattern: string): number {
   const outer: number[] = [];
   let sum = 0;
@@ -42,7 +42,7 @@ export function expandedSize(pattern: string): number {
   return sum + outer.reduce((all, size) => all + size, 0);
 }
 
-/** Behind the character, escape or class at a position. */
+/** Returns the index after the character, escape sequence or character class that starts at `at`. */
 function endOfAtom(pattern: string, at: number): number {
   if (pattern[at] === '\\') {
     const takesBraces = pattern[at + 2] === '{' && 'pPx'.includes(pattern[at + 1] ?? ' ');
@@ -50,7 +50,7 @@ function endOfAtom(pattern: string, at: number): number {
   }
   if (pattern[at] !== '[') return at + 1;
   let end = at + (pattern[at + 1] === '^' ? 2 : 1);
-  // A bracket that comes first is one of the class.
+  // A "]" at the start of a character class is a literal.
   if (pattern[end] === ']') end++;
   while (end < pattern.length && pattern[end] !== ']') {
     if (pattern[end] === '[' && pattern[end + 1] === ':') end = behind(pattern, ':]', end + 2);

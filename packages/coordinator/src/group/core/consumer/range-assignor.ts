@@ -1,4 +1,4 @@
-/** The `range` assignor: of each topic a consecutive range per subscribed member, static members in a stable order. */
+/** The `range` assignor. For each topic, it assigns a contiguous range of partitions to every subscribed member. */
 import type { Uuid } from '@tidelog/core';
 import type { AssignorInput, AssignorMember, TargetAssignment } from './assignor-types.ts';
 
@@ -19,7 +19,7 @@ export function assignRange({ members, topics }: AssignorInput): TargetAssignmen
   return targets;
 }
 
-/** A static member keeps its place over restarts: its instance id stays, its member id does not. */
+/** Orders members by instance ID if they have one, so that a static member keeps its range across restarts. */
 function byIdentity(a: AssignorMember, b: AssignorMember): number {
   const left = a.instanceId ?? a.memberId;
   const right = b.instanceId ?? b.memberId;

@@ -1,10 +1,11 @@
 /**
- * One member's way to its target assignment (KIP-848): it first gives up what the target takes from it, at its old
- * epoch, then moves to the target's epoch and gets what nobody else still has.
+ * Reconciles one member with its target assignment (KIP-848). The member first revokes the partitions that are not in
+ * its target, while staying at its old epoch. It then advances to the assignment epoch and receives each new partition
+ * once the previous owner has released it.
  *
- *              target takes something away                    shown as given up
- *   STABLE ────────────────────────────────▶ UNREVOKED ───────────────────────────▶ STABLE, or
- *      └───── target gives something that another still has ──▶ UNRELEASED ──freed──▶ STABLE
+ *               partitions must be revoked                  revocation acknowledged
+ *    STABLE ────────────────────────────────▶ UNREVOKED ───────────────────────────▶ STABLE or UNRELEASED
+ *       └───── another member still owns a target partition ──▶ UNRELEASED ──released──▶ STABLE
  */
 import { owns, PartitionsBuilder, sameAssignment, type Assignment, type TopicPartitions } from './assignment.ts';
 import { MemberState, type ConsumerMember } from './consumer-member.ts';
@@ -13,11 +14,11 @@ export interface ReconcileInput {
   readonly member: ConsumerMember;
   readonly targetEpoch: number;
   readonly target: Assignment;
-  /** What the member says it owns; null when it does not say. */
+  /** The partitions that the member reports as owned, or null if the request omits them. */
   readonly owned: readonly TopicPartitions[] | null;
-  /** Whether another member has the partition, or has yet to give it up. */
+  /** Returns true if the partition is assigned to another member or is pending revocation by one. */
   readonly isOwnedByOther: (topicId: string, partition: number) => boolean;
-  /** The member's subscription changed with this request. */
+  /** True if this request changed the member's subscription. */
   readonly subscriptionChanged: boolean;
 }
 
@@ -27,7 +28,7 @@ export function reconcile(input: ReconcileInput): ConsumerMember {
     case MemberState.STABLE:
       return member.memberEpoch === targetEpoch && !subscriptionChanged ? member : next(input);
     case MemberState.UNREVOKED_PARTITIONS:
-      // Until it says otherwise it has them still.
+      // The member owns the partitions until a heartbeat reports that it has revoked them.
       return owned === null || owns(owned, member.pendingRevocation) ? member : next(input);
     default:
       return next(input);

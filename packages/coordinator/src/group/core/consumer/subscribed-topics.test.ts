@@ -24,13 +24,13 @@ function imageOf(replicas: number[], racks: readonly (string | null)[]): Metadat
   return delta.apply({ offset: 1, epoch: 1 });
 }
 
-test('replicas in other racks are news', () => {
+test('the metadata hash changes when a replica moves to a different rack', () => {
   const racks = ['a', 'b', 'c'];
   expect(hashOfTopics(imageOf([0, 1], racks), names)).not.toBe(hashOfTopics(imageOf([0, 2], racks), names));
   expect(hashOfTopics(imageOf([0, 1], racks), names)).toBe(hashOfTopics(imageOf([1, 0], racks), names));
 });
 
-test('other replicas in the same racks, or in none, are not', () => {
+test('the metadata hash does not change when a replica moves within a rack or brokers have no racks', () => {
   const sameRack = ['a', 'b', 'b'];
   expect(hashOfTopics(imageOf([0, 1], sameRack), names)).toBe(hashOfTopics(imageOf([0, 2], sameRack), names));
   const none = [null, null, null];

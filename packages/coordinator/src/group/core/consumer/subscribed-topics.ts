@@ -1,10 +1,10 @@
-/** The topics of a group as the metadata has them: for the assignors, and as a hash that tells when they changed. */
+/** Derives the assignor input from the metadata of a group's subscribed topics, and a hash that detects changes. */
 import type { Uuid } from '@tidelog/core';
 import type { MetadataImage, TopicImage } from '@tidelog/metadata';
 import type { AssignorInput, AssignorMember, AssignorTopic } from './assignor-types.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 
-/** 53 bits over name, id, size and racks of every subscribed topic that exists; never 0. */
+/** Returns a nonzero 53-bit hash of the name, ID, partition count and racks of each existing subscribed topic. */
 export function hashOfTopics(image: MetadataImage, names: ReadonlySet<string>): number {
   let high = 0x811c9dc5;
   let low = 0x1000193;
@@ -23,7 +23,9 @@ export function hashOfTopics(image: MetadataImage, names: ReadonlySet<string>): 
   return (high & 0x1fffff) * 0x1_0000_0000 + (low >>> 0) || 1;
 }
 
-/** Members are assigned near replicas: those that moved to other racks are news. Where nobody has a rack, none are. */
+/**
+ * Adds each partition's replica racks to the hash, because assignment is rack-aware. Skips partitions without racks.
+ */
 function mixRacks({ partitions }: TopicImage, image: MetadataImage, mix: (value: number) => void): void {
   for (const [partition, { replicas }] of partitions) {
     const racks = new Set(replicas.flatMap((id) => image.cluster.broker(id)?.rack ?? []));
@@ -33,7 +35,7 @@ function mixRacks({ partitions }: TopicImage, image: MetadataImage, mix: (value:
   }
 }
 
-/** What an assignor needs to know of a group. */
+/** Builds the assignor input from the group's members and the topic metadata. */
 export function assignorInput(group: ConsumerGroup, image: MetadataImage): AssignorInput {
   const topics = new Map<Uuid, AssignorTopic>();
   const idsByNames = new Map<string, ReadonlySet<Uuid>>();

@@ -1,9 +1,10 @@
 /**
- * The server-side assignors of KIP-848: from members and topics to a target assignment. Pure and deterministic.
+ * The server-side assignors of KIP-848. Each one is a pure, deterministic function from members and topics to a target
+ * assignment.
  *
- *   uniform  every member gets as many partitions as any other, give or take one, and keeps what it has (the default)
- *   range    of each topic every member gets a consecutive range, the same for topics with as many partitions: joins
- *            of co-partitioned topics find both sides at one member
+ *    uniform  (default) balances partition counts to within one and keeps existing assignments where possible
+ *    range    assigns each member a contiguous range per topic. Topics with equal partition counts get the same
+ *             ranges, so one member sees both sides of a join on co-partitioned topics
  */
 import type { AssignorInput, TargetAssignment } from './assignor-types.ts';
 import { assignRange } from './range-assignor.ts';

@@ -1,9 +1,10 @@
 /**
- * The `uniform` assignor: balanced first, sticky second, near its replicas third.
+ * The `uniform` assignor. Its priorities are balance, then stickiness, then rack locality.
  *
- * Every member first keeps what it had, up to its fair share; what nobody has goes to the member with the fewest
- * partitions that wants it (and, among those, to one in a rack of the partition). Where members subscribe to different
- * topics the shares cannot all be equal: then partitions move from long to short lists until no single move helps.
+ * Each member first keeps its previous partitions, up to its fair share. Each unassigned partition then goes to the
+ * subscriber with the fewest partitions, preferring one in the same rack as a replica. If subscriptions differ, equal
+ * shares may be impossible, so partitions move from the most to the least loaded members until no single move improves
+ * the balance.
  */
 import type { Uuid } from '@tidelog/core';
 import type { AssignorInput, AssignorMember, AssignorTopic, TargetAssignment } from './assignor-types.ts';
@@ -46,7 +47,7 @@ function sharesOf(total: number, members: number): { share: number; extra: numbe
   return { share: Math.floor(total / Math.max(1, members)), extra: total % Math.max(1, members) };
 }
 
-/** Every member keeps what it had, up to the share; `extra` members may keep one more. */
+/** Lets each member keep up to `share` of its previous partitions. Up to `extra` members may keep one more. */
 function keep(
   loads: readonly Load[],
   topics: AssignorInput['topics'],
@@ -74,7 +75,7 @@ function keep(
   return taken;
 }
 
-/** All members want all topics: one pass over members that grow level by level. */
+/** Assigns each free partition to a least loaded member. Requires that all members have the same subscription. */
 function fill(loads: readonly Load[], free: readonly Free[]): void {
   if (loads.length === 0) return;
   const hasRacks = loads.some(({ member }) => member.rackId !== null);
@@ -89,7 +90,7 @@ function fill(loads: readonly Load[], free: readonly Free[]): void {
     }
     const load = queue[at] as Load;
     give(load, topic.topicId, partition);
-    // Keeps the queue ordered: it moves behind everybody who has as much or less.
+    // Keep the queue sorted by moving this member past all members with fewer partitions.
     let to = at;
     while (to + 1 < queue.length && (queue[to + 1] as Load).count < load.count) {
       queue[to] = queue[to + 1] as Load;
@@ -99,7 +100,7 @@ function fill(loads: readonly Load[], free: readonly Free[]): void {
   }
 }
 
-/** Topics that few want go first: their members are the least free to choose. */
+/** Assigns free partitions when subscriptions differ. Topics with the fewest subscribers are assigned first. */
 function fillByTopic(loads: readonly Load[], free: readonly Free[]): void {
   const subscribers = new Map<Uuid, Load[]>();
   for (const { topic } of free) {
@@ -119,7 +120,7 @@ function fillByTopic(loads: readonly Load[], free: readonly Free[]): void {
   }
 }
 
-/** Moves single partitions from members with more to members with fewer, until a move would only swap them. */
+/** Moves partitions from the most to the least loaded subscriber of each topic until they differ by at most one. */
 function level(loads: readonly Load[], topics: readonly AssignorTopic[]): void {
   for (let moved = true; moved;) {
     moved = false;

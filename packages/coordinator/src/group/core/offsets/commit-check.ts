@@ -1,4 +1,4 @@
-/** Whether a member may commit, and read, the offsets of its group: zombies may not. */
+/** Validates OffsetCommit and OffsetFetch requests against the group's membership, to fence zombie members. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { ClassicGroup } from '../classic/classic-group.ts';
 import { memberError } from '../classic/classic-membership.ts';
@@ -6,14 +6,14 @@ import type { ConsumerGroup } from '../consumer/consumer-group.ts';
 import type { Group } from '../group-host.ts';
 import type { CommitInput, FetchInput } from '../group-inputs.ts';
 
-/** The version from which members of the consumer protocol may commit. */
+/** The first OffsetCommit version that members of the consumer protocol may use. */
 const consumerProtocolSince = 9;
 
-/** NONE, or why nothing of the request is committed; a partition may still be rejected by `staleAt`. */
+/** Returns the error for the whole commit, or NONE. `isStaleAt` can still reject individual partitions. */
 export function commitError(group: Group | undefined, input: CommitInput): ErrorCode {
   const { generationIdOrMemberEpoch: epoch, apiVersion, producer } = input;
   if (group === undefined) {
-    // Nobody has joined: offsets may be stored without a group.
+    // A client that does not use group membership may commit offsets without an existing group.
     if (epoch < 0) return ErrorCode.NONE;
     if (producer !== undefined) return ErrorCode.ILLEGAL_GENERATION;
     return apiVersion >= consumerProtocolSince ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION;
@@ -33,7 +33,7 @@ function classicError(group: ClassicGroup, input: CommitInput): ErrorCode {
   } else if (producer === undefined) {
     return ErrorCode.UNKNOWN_MEMBER_ID;
   }
-  // In a transaction the producer vouches for what it has read: it commits what it read before the rebalance.
+  // A transactional producer may commit during a rebalance, because its offsets were consumed before it.
   const isRebalancing = group.state === 'CompletingRebalance' && producer === undefined;
   return isRebalancing ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }
@@ -54,8 +54,8 @@ function consumerError(group: ConsumerGroup, input: CommitInput): ErrorCode {
 }
 
 /**
- * Whether a member that has not heard of its newest epoch may still commit a partition: only if the partition was its
- * own already at the epoch it knows.
+ * Returns true if a member that commits with an older member epoch must be rejected for this partition. The commit is
+ * allowed only if the partition was already assigned to the member at that epoch.
  */
 export function isStaleAt(
   group: Group | undefined,
@@ -71,7 +71,7 @@ export function isStaleAt(
   return assignedAt === undefined || epoch < assignedAt;
 }
 
-/** NONE, or why a member may not read its group's offsets (v9: it says who it is). */
+/** Validates the member ID and epoch of an OffsetFetch request (v9 and later). Returns NONE or the error. */
 export function fetchError(group: Group | undefined, { memberId, memberEpoch }: FetchInput): ErrorCode {
   if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
   if (group === undefined) return memberEpoch < 0 ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND;

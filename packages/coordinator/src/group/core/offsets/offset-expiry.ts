@@ -1,9 +1,9 @@
 /**
- * Which offsets are kept no longer: counted from when a group became empty, or from the commit for topics that a stable
- * group does not read and for groups that never had members; and those of topics that are gone, whose deletion this
- * shard missed. Offsets of open transactions hold everything back.
+ * Deletes expired offsets. Retention starts when the group becomes empty. For simple groups, and for topics that a
+ * stable group does not subscribe to, it starts at the commit time. Offsets of deleted topics are also removed, in case
+ * this shard missed the deletion. A group with pending transactional offsets is skipped.
  *
- * A round goes over all groups in slices, so that a million offsets hold up nobody.
+ * Each pass over all groups runs in slices, so that a million offsets do not block the event loop.
  */
 import { zeroUuid } from '@tidelog/core';
 import type { Group, GroupHost } from '../group-host.ts';
@@ -12,10 +12,10 @@ import type { GroupTurn } from '../group-timers.ts';
 
 type ExpiresFrom = (topic: string, offset: CommittedOffset) => number | undefined;
 
-/** Looked at in one slice: a few milliseconds. */
+/** The number of offsets to check in one slice, which takes a few milliseconds. */
 const offsetsPerSlice = 2000;
 
-/** From when the retention of an offset counts; undefined while it does not. */
+/** Returns a function that gives the start of an offset's retention period, or undefined if it has not started. */
 function expiresFrom(group: Group | undefined): ExpiresFrom {
   if (group === undefined || (group.kind === 'classic' && group.isSimple)) return (_, offset) => offset.commitTimestamp;
   if (group.kind === 'consumer') {
@@ -34,9 +34,9 @@ function expiresFrom(group: Group | undefined): ExpiresFrom {
 
 export class OffsetExpiry {
   readonly #host: GroupHost;
-  /** All offsets of a group were looked at. */
+  /** Called after all offsets of a group have been checked. */
   readonly #onPassed: (groupId: string, turn: GroupTurn) => void;
-  /** What the round has yet to come to. */
+  /** The groups that the current pass has not checked yet, or undefined between passes. */
   #groups: string[] | undefined;
   #groupId: string | undefined;
   #topics: string[] = [];
@@ -46,7 +46,7 @@ export class OffsetExpiry {
     this.#onPassed = onPassed;
   }
 
-  /** One slice of a round, the first of a new one where none is under way; true when the round is over. */
+  /** Runs one slice, starting a new pass if none is in progress. Returns true when the pass is complete. */
   advance(turn: GroupTurn): boolean {
     const { groups, offsets } = this.#host;
     const left = (this.#groups ??= [
@@ -73,7 +73,7 @@ export class OffsetExpiry {
     return false;
   }
 
-  /** Deletes what has expired of one topic; returns how many offsets it looked at. */
+  /** Deletes a group's expired offsets for one topic. Returns the number of offsets checked. */
   #expire({ groupId, topic, from }: { groupId: string; topic: string; from: ExpiresFrom }, turn: GroupTurn): number {
     const { offsets, config } = this.#host;
     const current = this.#host.image().topics.get(topic);

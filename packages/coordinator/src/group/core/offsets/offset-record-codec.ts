@@ -1,10 +1,10 @@
 /**
- * Reads offset commit records (types 0 and 1) by hand: a coordinator that takes over has a million of them to read
- * before it serves. Names that repeat from one record to the next are decoded once.
+ * A hand-written decoder for offset commit records (types 0 and 1), because a new coordinator may have to load a
+ * million of them before it can serve requests. A name that repeats in consecutive records is decoded only once.
  *
- *   key    type i16 = 0|1 | group i16+bytes | topic i16+bytes | partition i32
- *   value  version i16 | offset i64 | leaderEpoch i32 (v3) | metadata | commitTimestamp i64 | expireTimestamp i64 (v1)
- *          metadata is i16+bytes, from v4 uvarint(n+1)+bytes, and v4 ends in tagged fields: 0 is the topic id
+ *    key    type i16 = 0|1 | group i16+bytes | topic i16+bytes | partition i32
+ *    value  version i16 | offset i64 | leaderEpoch i32 (v3) | metadata | commitTimestamp i64 | expireTimestamp i64 (v1)
+ *           metadata is i16+bytes, or uvarint(n+1)+bytes from v4. v4 ends in tagged fields; tag 0 is the topic ID
  */
 import { Chunks, zeroUuid } from '@tidelog/core';
 import { OffsetCommitKey, OffsetCommitValue } from '@tidelog/protocol';
@@ -18,7 +18,7 @@ export class OffsetRecordReader {
   readonly #metadata = new RecentText();
   readonly #topicId = new RecentUuid();
 
-  /** A record whose key begins with one of `offsetRecordTypes`. Throws ProtocolError or RangeError when malformed. */
+  /** Decodes a record of one of the `offsetRecordTypes`. Throws ProtocolError or RangeError if it is malformed. */
   read(key: Buffer, value: Buffer | null): OffsetRecord {
     const groupLength = key.readInt16BE(2);
     const topicAt = 4 + groupLength + 2;
@@ -40,7 +40,7 @@ export class OffsetRecordReader {
     const timestampAt = 15 + metadataLength;
     const tagsAt = timestampAt + 8;
     if (metadataLength < 0 || tagsAt >= value.length) return slowValue(value);
-    // One tag, number 0, of 16 bytes: what this coordinator and Kafka's write. Anything else takes the long way.
+    // The fast path handles no tags, or only the 16-byte topic ID (tag 0) that Tidelog and Kafka write.
     const tags = value[tagsAt] as number;
     const hasId = tags === 1 && value[tagsAt + 1] === 0 && value[tagsAt + 2] === 16 && value.length >= tagsAt + 19;
     if (tags !== 0 && !hasId) return slowValue(value);
@@ -55,7 +55,7 @@ export class OffsetRecordReader {
   }
 }
 
-/** Saturates as the codecs do: they cannot write a number beyond 2^53. */
+/** Reads an int64 and clamps it to the safe integer range, as the protocol codecs do. */
 function int64(bytes: Buffer, at: number): number {
   const value = bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
@@ -72,14 +72,14 @@ function slowValue(value: Buffer): CommittedOffset {
   return { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId };
 }
 
-/** Whether the bytes at a position are those. For a few bytes a loop is faster than Buffer.compare. */
+/** Returns true if `wanted` occurs at position `at`. For short inputs, a loop is faster than Buffer.compare. */
 function isAt(bytes: Buffer, at: number, wanted: Buffer, length: number): boolean {
   if (wanted.length !== length || at + length > bytes.length) return false;
   for (let i = length - 1; i >= 0; i--) if (bytes[at + i] !== wanted[i]) return false;
   return true;
 }
 
-/** The last text, as bytes and as a string. */
+/** Decodes UTF-8 strings and caches the most recent one. */
 class RecentText {
   #bytes: Buffer = Buffer.alloc(0);
   #text = '';
@@ -87,7 +87,7 @@ class RecentText {
   read(bytes: Buffer, at: number, length: number): string {
     if (isAt(bytes, at, this.#bytes, length)) return this.#text;
     this.#text = bytes.toString('utf8', at, at + length);
-    // Copied: the text must not keep a whole batch in memory.
+    // Copy the bytes so that the cache does not keep the whole record batch in memory.
     this.#bytes = Buffer.from(bytes.subarray(at, at + length));
     return this.#text;
   }

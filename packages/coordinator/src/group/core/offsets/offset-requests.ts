@@ -1,6 +1,7 @@
 /**
- * OffsetCommit, OffsetFetch and OffsetDelete. Commits are checked against the group's members before anything is
- * written; reads wait for the commits before them, so that nobody sees an offset that a fail-over could take back.
+ * Handles OffsetCommit, OffsetFetch and OffsetDelete. A commit is validated against the group's membership before it is
+ * written. A fetch waits until earlier commits are replicated, so that a client never sees an offset that a failover
+ * could lose.
  */
 import { zeroUuid } from '@tidelog/core';
 import {
@@ -22,7 +23,7 @@ export type CommitResponse = ResponseInputOf<typeof OffsetCommit>;
 type WireGroup = NonNullable<ResponseInputOf<typeof OffsetFetch>['groups']>[number];
 type WireTopic = WireGroup['topics'][number];
 
-/** A group's offsets, under the names and the ids of their topics. */
+/** One group's part of an OffsetFetch response, with both the name and the ID of each topic. */
 export interface FetchResponseGroup {
   readonly groupId: string;
   readonly errorCode: ErrorCode;
@@ -37,7 +38,7 @@ export type OffsetDeleteResponse = ResponseInputOf<typeof OffsetDelete>;
 type CommitPartition = CommitTopic['partitions'][number];
 type FetchedPartition = FetchResponseGroup['topics'][number]['partitions'][number];
 
-/** The response when every partition fares alike. */
+/** Builds an OffsetCommit response with the same error code for every partition. */
 export function commitFailure(topics: readonly CommitTopic[], errorCode: ErrorCode): CommitResponse {
   return {
     topics: topics.map(({ name, topicId, partitions }) => ({
@@ -50,7 +51,7 @@ export function commitFailure(topics: readonly CommitTopic[], errorCode: ErrorCo
 
 export class OffsetRequests {
   readonly #host: GroupHost;
-  /** A classic member is alive: its session begins anew. */
+  /** Called when a classic member commits, which resets its session timeout like a heartbeat. */
   readonly #onCommitted: (group: ClassicGroup, memberId: string, turn: GroupTurn) => void;
 
   constructor(host: GroupHost, onCommitted: (group: ClassicGroup, memberId: string, turn: GroupTurn) => void) {
@@ -62,7 +63,7 @@ export class OffsetRequests {
     const error = commitError(group, input);
     if (error !== ErrorCode.NONE) return turn.answer(input.to, commitFailure(input.topics, error));
     if (group?.kind === 'classic') this.#onCommitted(group, input.memberId, turn);
-    // The last mention of a partition counts. It costs a request 14 bytes, and as a record up to 32 KiB.
+    // Keep only the last entry per partition. A duplicate takes 14 bytes in a request but up to 32 KiB as a record.
     const records = new Map<string, OffsetRecord>();
     const topics = input.topics.map((topic) => ({
       name: topic.name,
@@ -82,7 +83,7 @@ export class OffsetRequests {
     turn.reply(input.to, { topics });
   }
 
-  /** What commits one partition, or why it is rejected. */
+  /** Returns the offset commit record for one partition, or the error code if the commit is rejected. */
   #recordOf(
     group: Group | undefined,
     { input, topic, partition }: { input: CommitInput; topic: CommitTopic; partition: CommitPartition },
@@ -145,7 +146,7 @@ export class OffsetRequests {
       return { ...none, errorCode: ErrorCode.UNSTABLE_OFFSET_COMMIT };
     }
     const found = offsets.get(groupId, name, index);
-    // An offset of a topic that was deleted and created again says nothing about the new one.
+    // Ignore an offset that belongs to a deleted topic with the same name.
     const isOther =
       found !== undefined && found.topicId !== zeroUuid && topicId !== zeroUuid && found.topicId !== topicId;
     if (found === undefined || isOther) return { ...none, errorCode: ErrorCode.NONE };
@@ -179,7 +180,7 @@ export class OffsetRequests {
     return { errorCode: ErrorCode.NONE, topics: results };
   }
 
-  /** Every offset of a group goes with it, also what a transaction has yet to commit. */
+  /** Deletes all offsets of a group, including pending transactional offsets. */
   deleteAll(groupId: string, turn: GroupTurn): void {
     const { offsets } = this.#host;
     for (const topics of [offsets.ofGroup(groupId), ...offsets.pendingOf(groupId)]) {
@@ -191,7 +192,7 @@ export class OffsetRequests {
     }
   }
 
-  /** Offsets of topics that are gone, by id; those committed without an id go by name. */
+  /** Deletes the offsets of deleted topics. Matches by topic ID, or by name if the offset has no topic ID. */
   deleteTopics(deleted: ReadonlyMap<string, string>, turn: GroupTurn): void {
     const names = new Set(deleted.values());
     for (const [groupId, topics] of this.#host.offsets.groups()) {
@@ -207,7 +208,7 @@ export class OffsetRequests {
 
 const noTopics: ReadonlySet<string> = new Set();
 
-/** The topics that a group's members read; undefined when they cannot be known. */
+/** Returns the topics that the group's members subscribe to, or undefined if they cannot be determined. */
 function subscribedOf(group: Group): ReadonlySet<string> | undefined {
   if (group.kind === 'consumer') return group.subscribedTopics();
   if (group.state === 'Empty' || group.state === 'Dead') return noTopics;

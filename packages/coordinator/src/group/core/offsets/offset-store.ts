@@ -1,6 +1,6 @@
 /**
- * Committed offsets of all groups of a shard, and those that open transactions have not committed yet. Offsets are
- * immutable values in nested maps, small enough that a million of them is tens of megabytes.
+ * Stores the committed offsets of all groups in a shard, and the pending offsets of open transactions. Offsets are
+ * immutable values in nested maps. A million of them take tens of megabytes.
  */
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
@@ -10,24 +10,24 @@ export type GroupOffsets = ReadonlyMap<string, TopicOffsets>;
 
 type Topics<Offset = CommittedOffset> = Map<string, Map<number, Offset>>;
 
-/** Of an open transaction. */
+/** An offset written by a transaction that is still open. */
 interface PendingOffset {
   readonly value: CommittedOffset;
-  /** The later one in the log has the higher number. */
+  /** A sequence number that increases in log order. */
   readonly order: number;
 }
 
 export class OffsetStore {
   readonly #timeline: Timeline;
   readonly #groups = new Map<string, Topics>();
-  /** By producer id, then group. */
+  /** The pending transactional offsets, by producer ID and then group ID. */
   readonly #pending = new Map<number, Map<string, Topics<PendingOffset>>>();
   #order = 0;
-  /** The offsets there are, in all groups. */
+  /** The total number of committed offsets in all groups. */
   size = 0;
-  /** Offsets that were committed, by group, for who watches how groups get on. */
+  /** The number of offset commits per group, for monitoring. */
   readonly #commits = new Map<string, number>();
-  /** The last group of a replay: most records belong to the same group as the one before. */
+  /** Caches the last group lookup, because consecutive records usually belong to the same group. */
   #recent: { groupId: string; topics: Topics } | undefined;
 
   constructor(timeline: Timeline) {
@@ -38,7 +38,7 @@ export class OffsetStore {
     return this.#groups.get(groupId)?.get(topic)?.get(partition);
   }
 
-  /** Topics may have no partition left. */
+  /** Returns the group's offsets by topic and partition. A topic's map can be empty. */
   ofGroup(groupId: string): GroupOffsets | undefined {
     return this.#groups.get(groupId);
   }
@@ -48,7 +48,7 @@ export class OffsetStore {
     return false;
   }
 
-  /** How many offsets of the group were committed since the shard began to load. */
+  /** Returns the number of offsets that the group has committed, including those replayed while the shard loaded. */
   commitsOf(groupId: string): number {
     return this.#commits.get(groupId) ?? 0;
   }
@@ -57,7 +57,7 @@ export class OffsetStore {
     return this.#groups;
   }
 
-  /** Of the groups with offsets, committed or not; some more than once. */
+  /** Yields the IDs of groups with committed or pending offsets. An ID can appear more than once. */
   *groupIds(): Generator<string> {
     for (const groupId of this.#groups.keys()) if (this.hasAny(groupId)) yield groupId;
     for (const groups of this.#pending.values()) yield* groups.keys();
@@ -68,7 +68,7 @@ export class OffsetStore {
     this.#put(record, Infinity);
   }
 
-  /** Whether an open transaction has an offset for the partition: a stable read must wait for its end. */
+  /** Returns true if an open transaction has a pending offset for the partition (see UNSTABLE_OFFSET_COMMIT). */
   isUnstable(groupId: string, topic: string, partition: number): boolean {
     for (const groups of this.#pending.values()) {
       if (groups.get(groupId)?.get(topic)?.has(partition) === true) return true;
@@ -81,12 +81,12 @@ export class OffsetStore {
     return false;
   }
 
-  /** By topic and partition, what open transactions have yet to commit for the group. */
+  /** Returns the group's pending offsets by topic and partition, with one map per open transaction. */
   pendingOf(groupId: string): ReadonlyMap<string, ReadonlyMap<number, unknown>>[] {
     return Array.from(this.#pending.values()).flatMap((groups) => groups.get(groupId) ?? []);
   }
 
-  /** The transaction ended in this partition of the log: its offsets count from now on, or never did. */
+  /** Applies a transaction marker: the producer's pending offsets are committed or discarded. */
   endTransaction(producerId: number, isCommit: boolean): void {
     const groups = this.#pending.get(producerId);
     if (groups === undefined) return;
@@ -99,7 +99,7 @@ export class OffsetStore {
     }
   }
 
-  /** Forgets a group's topics without offsets, and the group with the last: what goes leaves nothing behind. */
+  /** Frees the group's empty topic maps, and the group's own entry once it has no topics left. */
   forget(groupId: string): void {
     const topics = this.#groups.get(groupId);
     if (topics === undefined) return;
@@ -111,7 +111,7 @@ export class OffsetStore {
     this.#recent = undefined;
   }
 
-  /** Of two offsets the one counts that came later, even if the transaction with the other one commits after it. */
+  /** Stores or deletes an offset and drops older pending ones, so that log order wins over transaction commit order. */
   #put({ groupId, topic, partition, value }: Omit<OffsetRecord, 'type'>, order: number): void {
     for (const groups of this.#pending.values()) {
       const pending = groups.get(groupId)?.get(topic);

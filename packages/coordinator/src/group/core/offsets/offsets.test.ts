@@ -17,7 +17,7 @@ function harness(): GroupHarness {
   return made;
 }
 
-test('offsets without a group are kept, listed and found after a fail-over', () => {
+test('offsets committed without group membership survive a failover and the group is listed', () => {
   const groups = harness();
   expect(commitOffset(groups, { ...simple, offset: 5 })).toBe('NONE');
   groups.failOver();
@@ -27,7 +27,7 @@ test('offsets without a group are kept, listed and found after a fail-over', () 
   expect(listed?.map(({ groupId }) => groupId)).toEqual(['s']);
 });
 
-test('a read waits for the commit before it, and never sees one that failed', () => {
+test('OffsetFetch waits for an in-flight commit and never returns an offset whose write failed', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.holds = true;
@@ -38,20 +38,20 @@ test('a read waits for the commit before it, and never sees one that failed', ()
   expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
 });
 
-test('a generation nobody has heard of is an error that depends on the version', () => {
+test('a commit to an unknown group fails with ILLEGAL_GENERATION, or GROUP_ID_NOT_FOUND from v9', () => {
   const groups = harness();
   const member = { groupId: 'g', memberId: 'm', generationId: 3, offset: 1 };
   expect(commitOffset(groups, { ...member, apiVersion: 8 })).toBe('ILLEGAL_GENERATION');
   expect(commitOffset(groups, { ...member, apiVersion: 9 })).toBe('GROUP_ID_NOT_FOUND');
 });
 
-test('metadata beyond offset.metadata.max.bytes is rejected, in bytes', () => {
+test('a commit is rejected if its metadata exceeds offset.metadata.max.bytes in UTF-8', () => {
   const groups = harness();
   expect(commitOffset(groups, { ...simple, offset: 1, metadata: 'x'.repeat(4096) })).toBe('NONE');
   expect(commitOffset(groups, { ...simple, offset: 1, metadata: 'é'.repeat(2049) })).toBe('OFFSET_METADATA_TOO_LARGE');
 });
 
-test('offsets go with their topic, and a new topic of the name begins without any', () => {
+test('offsets are deleted with their topic, so a recreated topic has none', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.deleteTopic(idOf('t'));
@@ -61,7 +61,7 @@ test('offsets go with their topic, and a new topic of the name begins without an
   expect(fetchOffset(groups, { groupId: 's' })).toBe(1);
 });
 
-test('a late offset of a deleted topic does not count for its successor', () => {
+test('a delayed commit for a deleted topic does not apply to the recreated topic', () => {
   const groups = harness();
   groups.deleteTopic(idOf('t'));
   groups.createTopic('t', 2, idOf('t-again'));
@@ -69,7 +69,7 @@ test('a late offset of a deleted topic does not count for its successor', () => 
   expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
 });
 
-test('offsets of simple groups expire after the retention, and the group with them', () => {
+test('a simple group and its offsets are deleted after the retention period', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.wait(7 * dayMs - 1000);
@@ -80,7 +80,7 @@ test('offsets of simple groups expire after the retention, and the group with th
   expect(groups.replayed().offsets.size).toBe(0);
 });
 
-test('a wall clock that has jumped ahead by days makes no offset expire', () => {
+test('offsets do not expire when the wall clock jumps forward by days', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.clockLeadMs = 8 * dayMs;
@@ -91,7 +91,7 @@ test('a wall clock that has jumped ahead by days makes no offset expire', () => 
   expect(groups.core.offsets.size).toBe(0);
 });
 
-test('offsets of a topic that went while the shard was loading, or whose deletion was rejected, go later', () => {
+test('offsets of a deleted topic are removed by expiration if the first deletion failed', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.holds = true;
@@ -107,7 +107,7 @@ test('offsets of a topic that went while the shard was loading, or whose deletio
   expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(7);
 });
 
-test('a round of expiry takes many small steps, and ends', () => {
+test('offset expiration runs in bounded slices until all expired offsets are deleted', () => {
   const groups = new GroupHarness({ config: { offsetsRetentionMs: 60_000 } });
   groups.createTopic('t', 1);
   for (let i = 0; i < 10_000; i++) commitOffset(groups, { ...simple, groupId: `s${i}`, offset: 5 });
@@ -126,7 +126,7 @@ test('a round of expiry takes many small steps, and ends', () => {
   expect(groups.core.nextDeadline() - groups.now).toBeGreaterThan(500_000);
 });
 
-test('the retention of a group with members begins when the last one leaves', () => {
+test('offset retention of a classic group starts when its last member leaves', () => {
   const groups = harness();
   const group = new ClassicMembers(groups);
   group.join('a', { sessionTimeoutMs: 1_800_000 });
@@ -149,7 +149,7 @@ test('the retention of a group with members begins when the last one leaves', ()
   expect(groups.core.groups.size).toBe(0);
 });
 
-test('so does that of a group of the consumer protocol, also after a fail-over', () => {
+test('offset retention of a consumer group starts when its last member leaves, even across a failover', () => {
   const groups = harness();
   const group = new ConsumerMembers(groups);
   group.join('a');
@@ -167,7 +167,7 @@ test('so does that of a group of the consumer protocol, also after a fail-over',
   expect(groups.core.groups.size).toBe(0);
 });
 
-test('groups are deleted when they are empty, for good', () => {
+test('DeleteGroups deletes only an empty group, and the deletion survives a failover', () => {
   const groups = harness();
   const group = new ClassicMembers(groups);
   group.join('a');
@@ -186,12 +186,12 @@ test('groups are deleted when they are empty, for good', () => {
   expect(fetchOffset(groups, { groupId: 'g' })).toBe(-1);
 });
 
-test('offsets of topics that a group does not read go also when members announce more than they send', () => {
+test("OffsetDelete recognizes subscribed topics even if a member's subscription is truncated", () => {
   const groups = harness();
   groups.createTopic('former', 1);
   const group = new ClassicMembers(groups);
   const version = Buffer.from([0, 1]);
-  // A subscription of version 1 that ends before the owned partitions, which version 1 has.
+  // This subscription declares version 1 but omits that version's ownedPartitions field.
   const metadata = Buffer.concat([version, ConsumerProtocolSubscription.encode({ topics: ['t'] }, 0).toBuffer()]);
   group.join('a', { metadata });
   groups.wait(3000);
@@ -211,7 +211,7 @@ test('offsets of topics that a group does not read go also when members announce
 
 const producer = { producerId: 7, producerEpoch: 0 };
 
-test('offsets of an open transaction hold up stable reads, and count when it commits', () => {
+test('transactional offsets are unstable while the transaction is open and visible after it commits', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   commitOffset(groups, { ...simple, offset: 8, producer });
@@ -222,14 +222,14 @@ test('offsets of an open transaction hold up stable reads, and count when it com
   commitOffset(groups, { ...simple, offset: 8, producer });
   groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: false });
   expect(groups.core.offsets.isUnstable('s', 't', 0)).toBe(false);
-  // A plain commit that comes later counts, whenever the transaction ends: so it is in the log after a compaction.
+  // A later non-transactional commit wins even if the transaction ends after it, as it would after compaction.
   commitOffset(groups, { ...simple, offset: 8, producer });
   commitOffset(groups, { ...simple, offset: 20 });
   groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(fetchOffset(groups, { groupId: 's' })).toBe(20);
 });
 
-test('of two transactions the offset counts that was written last, not that whose transaction ended last', () => {
+test('of two transactional offsets, the one written last wins regardless of commit order', () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 8, producer });
   commitOffset(groups, { ...simple, offset: 20, producer: { producerId: 9, producerEpoch: 0 } });
@@ -238,7 +238,7 @@ test('of two transactions the offset counts that was written last, not that whos
   expect(fetchOffset(groups, { groupId: 's' })).toBe(20);
 });
 
-test('what a transaction has yet to commit goes with the group, and with a deleted offset', () => {
+test('DeleteGroups and OffsetDelete also delete pending transactional offsets', () => {
   const groups = harness();
   const commitPending = (): void => {
     commitOffset(groups, { ...simple, offset: 5 });
@@ -255,7 +255,7 @@ test('what a transaction has yet to commit goes with the group, and with a delet
   expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(-1);
 });
 
-test('an empty group is kept for the offsets of an open transaction (KAFKA-19163)', () => {
+test('an empty group does not expire while it has pending transactional offsets (KAFKA-19163)', () => {
   const groups = harness();
   const group = new ClassicMembers(groups);
   group.join('a');
@@ -270,7 +270,7 @@ test('an empty group is kept for the offsets of an open transaction (KAFKA-19163
   expect(groups.core.groups.size).toBe(0);
 });
 
-test('a rebalance that completes holds up commits, but not those of a transaction', () => {
+test('in CompletingRebalance, OffsetCommit is rejected but TxnOffsetCommit is accepted', () => {
   const groups = harness();
   const group = new ClassicMembers(groups);
   group.join('a');
@@ -281,13 +281,13 @@ test('a rebalance that completes holds up commits, but not those of a transactio
   expect(commitOffset(groups, { groupId: 'g', memberId, generationId, offset: 4, producer })).toBe('NONE');
 });
 
-test('a transaction commits for a consumer group without naming a member (KAFKA-18060)', () => {
+test('TxnOffsetCommit without a member ID is accepted for a consumer group (KAFKA-18060)', () => {
   const groups = harness();
   new ConsumerMembers(groups).join('a');
   expect(commitOffset(groups, { ...simple, groupId: 'g', offset: 4, producer })).toBe('NONE');
 });
 
-test('records read by hand are those that the codec reads', () => {
+test('OffsetRecordReader decodes the same values as the generated codec', () => {
   const reader = new OffsetRecordReader();
   const value = { offset: 2 ** 40, leaderEpoch: 3, metadata: '', commitTimestamp: 1.7e12, topicId: idOf('t') };
   const variants = [
@@ -313,7 +313,7 @@ test('records read by hand are those that the codec reads', () => {
 });
 
 test.each([Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER])(
-  'the offset %d is the same after a fail-over',
+  'the committed offset %d is unchanged after a failover',
   (offset) => {
     const groups = harness();
     commitOffset(groups, { ...simple, offset });
@@ -322,7 +322,7 @@ test.each([Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER])(
   },
 );
 
-test('a partition that a commit names again and again is one record, with the last offset', () => {
+test('a commit that lists a partition repeatedly writes one record with the last offset', () => {
   const groups = harness();
   const partitions = Array.from({ length: 100 }, (_, committedOffset) => {
     return { partitionIndex: 0, committedOffset, committedLeaderEpoch: -1, committedMetadata: null };
@@ -335,7 +335,7 @@ test('a partition that a commit names again and again is one record, with the la
   expect(fetchOffset(groups, { groupId: 's' })).toBe(99);
 });
 
-test('a group that only ever stored offsets is described after a fail-over as before', () => {
+test('DescribeGroups returns the same result for a simple group before and after a failover', () => {
   const groups = harness();
   const described = (): unknown => groups.ask((to) => ({ type: 'describeClassic', groupId: 's', to })).response;
   commitOffset(groups, { ...simple, offset: 5 });
@@ -344,7 +344,7 @@ test('a group that only ever stored offsets is described after a fail-over as be
   expect(described()).toEqual(before);
 });
 
-test('a group that was loaded with nothing but offsets of an open transaction can be deleted', () => {
+test('a group that is loaded with only pending transactional offsets can be deleted', () => {
   const former = harness();
   commitOffset(former, { ...simple, offset: 8, producer });
   const groups = harness();
@@ -355,7 +355,7 @@ test('a group that was loaded with nothing but offsets of an open transaction ca
   expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
 });
 
-test('a join under a forgotten id does not cut short the retention of an empty consumer group', () => {
+test("JoinGroup with an unknown member ID does not shorten an empty consumer group's offset retention", () => {
   const groups = new GroupHarness({ config: { offsetsRetentionMs: 30_000, offsetsRetentionCheckIntervalMs: 1000 } });
   groups.createTopic('t', 2);
   const group = new ConsumerMembers(groups);
@@ -368,7 +368,7 @@ test('a join under a forgotten id does not cut short the retention of an empty c
   expect(fetchOffset(groups, { groupId: 'g' })).toBe(4);
 });
 
-test('nothing is left of deleted groups and topics, also in a shard that always has a commit on its way', () => {
+test('memory of deleted groups and topics is freed even while a commit is in flight', () => {
   const groups = harness();
   groups.createTopic('former', 1);
   commitOffset(groups, { ...simple, groupId: 'deleted', offset: 5 });
@@ -383,7 +383,7 @@ test('nothing is left of deleted groups and topics, also in a shard that always 
   expect(kept).toEqual([['s', 't']]);
 });
 
-test('a group that was forgotten has its offsets again when its deletion is rejected', () => {
+test("a group's offsets are restored if its deletion is rolled back after an expiration pass", () => {
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.holds = true;
