@@ -7,7 +7,7 @@ import {
   defaultConsumerGroupTimings,
   defaultGroupConfig,
   GroupCore,
-  Turn,
+  StepContext,
   type EncodedRecord,
   type GroupInput,
   type GroupRecord,
@@ -32,9 +32,9 @@ function newCore(): GroupCore {
 /** Steps and, as the shell would, encodes and commits. */
 function step(core: GroupCore, input: GroupInput): EncodedRecord[] {
   const now = performance.now();
-  const turn = new Turn<GroupRecord>(now, Date.now());
-  core.step(input, turn);
-  const records = turn.effects.flatMap((effect) => (effect.type === 'append' ? core.encode(effect.record) : []));
+  const ctx = new StepContext<GroupRecord>(now, Date.now());
+  core.step(input, ctx);
+  const records = ctx.effects.flatMap((effect) => (effect.type === 'append' ? core.encode(effect.record) : []));
   core.timeline.commitTo(core.timeline.position);
   return records;
 }

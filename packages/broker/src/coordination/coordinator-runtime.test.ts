@@ -89,7 +89,7 @@ interface Commit {
 async function commit(coordinator: GroupCoordinator, offset: number, how: Commit = {}): Promise<string> {
   const { groupId = 'g', metadata: committedMetadata = '', inputGroup = groupId, producer } = how;
   const partitions = [{ partitionIndex: 0, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata }];
-  const response = await coordinator.ask<CommitResponse>(groupId, {
+  const response = await coordinator.call<CommitResponse>(groupId, {
     input: (to) => ({
       type: 'commitOffsets',
       to,
@@ -117,7 +117,7 @@ async function fetch(coordinator: GroupCoordinator, groupId = 'g'): Promise<numb
     topics,
     requireStable: false,
   } as const;
-  const response = await coordinator.ask<FetchResponseGroup>(groupId, {
+  const response = await coordinator.call<FetchResponseGroup>(groupId, {
     input: (to) => ({ ...input, to }),
     failed: (errorCode) => ({ groupId, topics: [], errorCode }),
   });
@@ -142,7 +142,7 @@ async function join(coordinator: GroupCoordinator, groupId: string, memberId = '
     reason: null,
   };
   const input = { type: 'join', request, client, apiVersion: 3, uuid: 'u' } as const;
-  return coordinator.ask<JoinResponse>(groupId, {
+  return coordinator.call<JoinResponse>(groupId, {
     input: (to) => ({ ...input, to }),
     failed: (errorCode) => joinError(errorCode, memberId),
   });
@@ -155,7 +155,7 @@ async function sync(
   const { memberId, generationId = -1 } = joined;
   const protocol = { protocolType: null, protocolName: null, groupInstanceId: null };
   const request = { groupId, memberId, generationId, ...protocol, assignments: [{ memberId, assignment }] };
-  const response = await coordinator.ask<SyncResponse>(groupId, {
+  const response = await coordinator.call<SyncResponse>(groupId, {
     input: (to) => ({ type: 'sync', request, to }),
     failed: syncError,
   });
@@ -176,8 +176,15 @@ async function subscribe(coordinator: GroupCoordinator, groupId: string, topics:
     serverAssignor: null,
     topicPartitions: [],
   };
-  const input = { type: 'consumerHeartbeat', request, client, apiVersion: 1, sees: () => true, uuid: 'u' } as const;
-  const response = await coordinator.ask<ConsumerHeartbeatResponse>(groupId, {
+  const input = {
+    type: 'consumerHeartbeat',
+    request,
+    client,
+    apiVersion: 1,
+    canDescribe: () => true,
+    uuid: 'u',
+  } as const;
+  const response = await coordinator.call<ConsumerHeartbeatResponse>(groupId, {
     input: (to) => ({ ...input, to }),
     failed: (errorCode) => heartbeatError(errorCode, null),
   });

@@ -53,7 +53,7 @@ function jobOf({ isCancelled, onWritten }: Pick<MarkerJob, 'isCancelled' | 'onWr
     status: 'PrepareCommit',
     partitions: new Map([['t', [0]]]),
     startedAt: 1,
-    lateAt: Infinity,
+    timeoutAt: Infinity,
     updatedAt: 1,
     clientVersion: 2,
   } as const;

@@ -39,7 +39,7 @@ test('what may wait is written with what comes next, or when its time is over', 
   });
   const committed = (): Promise<void> => {
     return new Promise((resolve) =>
-      writer.add({ ...decision, waiters: [{ isPatient: true, settle: () => resolve() }] }),
+      writer.add({ ...decision, waiters: [{ ignoresTimeout: true, settle: () => resolve() }] }),
     );
   };
   writer.add({ ...decision, mayWait: true });

@@ -9,7 +9,7 @@ import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode, type Codec } from '@tidelog/protocol';
 import { offsetsTopic } from '../coordinator-topics.ts';
 import { CoordinatorRuntime, type ShardCall } from '../runtime/coordinator-runtime.ts';
-import type { Requester } from '../runtime/core/turn.ts';
+import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
 import type { ConsumerGroupTimings, GroupConfig } from './core/group-config.ts';
 import { GroupCore } from './core/group-core.ts';
@@ -92,7 +92,7 @@ export class GroupCoordinator {
   }
 
   /** Sends a request to the shard that coordinates the group and resolves with its response. */
-  ask<Response>(groupId: string, call: ShardCall<GroupInput, Response>): Promise<Response> {
+  call<Response>(groupId: string, call: ShardCall<GroupInput, Response>): Promise<Response> {
     if (groupId === '' || !fitsWire(groupId)) return Promise.resolve(call.failed(ErrorCode.INVALID_GROUP_ID));
     return this.#runtime.call(groupId, call);
   }
@@ -135,7 +135,7 @@ export class GroupCoordinator {
 
   /** Called when a transaction marker is appended to a partition of __consumer_offsets that this broker leads. */
   transactionEnded(partition: number, ended: { readonly producerId: number; readonly isCommit: boolean }): void {
-    this.#runtime.learn(partition, { type: 'transactionEnded', ...ended });
+    this.#runtime.submitLogged(partition, { type: 'transactionEnded', ...ended });
   }
 
   /** Applies a metadata change. Call it after the replicas have applied it, so that newly elected shards see it. */

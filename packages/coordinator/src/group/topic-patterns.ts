@@ -7,43 +7,43 @@ import type { RE2JS } from 're2js';
 import { compilePattern } from '../pattern.ts';
 import type { TopicNames, TopicPatterns } from './core/group-host.ts';
 
-interface Known {
+interface CachedPattern {
   readonly compiled: RE2JS;
   /** The cached result: `names` are the matches among the topics in `of`. Undefined before the first match. */
   found: { readonly of: readonly string[]; readonly names: readonly string[] } | undefined;
 }
 
 /** The maximum number of cached regexes. It is small because a compiled regex can take megabytes. */
-const maxKnown = 32;
+const maxCachedPatterns = 32;
 
 export class Re2TopicPatterns implements TopicPatterns {
-  readonly #known = new Map<string, Known>();
+  readonly #cache = new Map<string, CachedPattern>();
   #source: TopicNames | undefined;
   #names: readonly string[] = [];
 
   isValid(pattern: string): boolean {
-    return this.#knownOf(pattern) !== undefined;
+    return this.#lookUp(pattern) !== undefined;
   }
 
   match(pattern: string, topics: TopicNames): readonly string[] {
-    const known = this.#knownOf(pattern);
-    if (known === undefined) return [];
+    const cached = this.#lookUp(pattern);
+    if (cached === undefined) return [];
     const of = this.#namesOf(topics);
-    if (known.found?.of !== of) {
-      known.found = { of, names: of.filter((name) => known.compiled.matches(name)).sort() };
+    if (cached.found?.of !== of) {
+      cached.found = { of, names: of.filter((name) => cached.compiled.matches(name)).sort() };
     }
-    return known.found.names;
+    return cached.found.names;
   }
 
-  #knownOf(pattern: string): Known | undefined {
-    const known = this.#known.get(pattern) ?? knownFrom(compilePattern(pattern));
-    if (known === undefined) return undefined;
+  #lookUp(pattern: string): CachedPattern | undefined {
+    const cached = this.#cache.get(pattern) ?? newCacheEntry(compilePattern(pattern));
+    if (cached === undefined) return undefined;
     // Move the entry to the end of the map, so that the least recently used one is evicted first.
-    this.#known.delete(pattern);
-    this.#known.set(pattern, known);
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > maxKnown && oldest !== undefined) this.#known.delete(oldest);
-    return known;
+    this.#cache.delete(pattern);
+    this.#cache.set(pattern, cached);
+    const [oldest] = this.#cache.keys();
+    if (this.#cache.size > maxCachedPatterns && oldest !== undefined) this.#cache.delete(oldest);
+    return cached;
   }
 
   /** Returns all topic names, reusing the previous array if they are unchanged. Most changes affect only partitions. */
@@ -57,6 +57,6 @@ export class Re2TopicPatterns implements TopicPatterns {
   }
 }
 
-function knownFrom(compiled: RE2JS | undefined): Known | undefined {
+function newCacheEntry(compiled: RE2JS | undefined): CachedPattern | undefined {
   return compiled === undefined ? undefined : { compiled, found: undefined };
 }

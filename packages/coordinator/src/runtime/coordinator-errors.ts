@@ -8,7 +8,7 @@ const notAvailable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.REQUEST_TIMED_OUT,
 ]);
 
-const elsewhere: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+const notCoordinator: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.KAFKA_STORAGE_ERROR,
   ErrorCode.FENCED_LEADER_EPOCH,
@@ -22,6 +22,6 @@ const tooLarge: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 
 export function clientError(error: ErrorCode): ErrorCode {
   if (notAvailable.has(error)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-  if (elsewhere.has(error)) return ErrorCode.NOT_COORDINATOR;
+  if (notCoordinator.has(error)) return ErrorCode.NOT_COORDINATOR;
   return tooLarge.has(error) ? ErrorCode.UNKNOWN_SERVER_ERROR : error;
 }

@@ -6,7 +6,7 @@
 import { coordinatorPartition, Deadlines, type Logger, type World } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { ShardCore } from './core/shard-core.ts';
-import type { Requester } from './core/turn.ts';
+import type { Requester } from './core/step-context.ts';
 import type { LeadershipListener, LedPartition } from './leadership-listener.ts';
 import type { LocalReplicas } from './local-replicas.ts';
 import { Shard, type ShardRequest, type ShardTimings } from './shard.ts';
@@ -89,7 +89,7 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
   }
 
   /** Submits an input that needs no response to the partition's shard, if that shard is active. */
-  tell(partition: number, input: Input): void {
+  submit(partition: number, input: Input): void {
     const shard = this.#shards.get(partition);
     if (shard?.error === ErrorCode.NONE) shard.submit(input);
   }
@@ -97,9 +97,9 @@ export class CoordinatorRuntime<Input, Rec, State extends ShardCore<Input, Rec>>
   /**
    * Notifies the partition's shard, if active, of a record that another writer appended, such as a transaction marker.
    */
-  learn(partition: number, input: Input): void {
+  submitLogged(partition: number, input: Input): void {
     const shard = this.#shards.get(partition);
-    if (shard?.error === ErrorCode.NONE) shard.learn(input);
+    if (shard?.error === ErrorCode.NONE) shard.submitLogged(input);
   }
 
   /** Submits an input to every active shard. */

@@ -67,8 +67,8 @@ export async function loadShard(options: LoadOptions): Promise<Loaded | undefine
 
 function dataOf(outcome: ReadOutcome, replica: LocalReplica): Extract<ReadOutcome, { kind: 'data' }>['records'] {
   if (outcome.kind === 'data') return outcome.records;
-  const why = outcome.kind === 'error' ? outcome.detail : 'the offset is out of range';
-  throw new Error(`cannot read partition ${replica.topic}-${replica.partition}: ${why}`);
+  const reason = outcome.kind === 'error' ? outcome.detail : 'the offset is out of range';
+  throw new Error(`cannot read partition ${replica.topic}-${replica.partition}: ${reason}`);
 }
 
 function loadBatch(core: Loadable, { header, bytes }: BatchSlice): number {

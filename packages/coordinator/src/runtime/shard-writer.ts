@@ -11,10 +11,10 @@
 import { Chunks, type Deadline, type Deadlines, type Millis, type World } from '@tidelog/core';
 import { defaultLogConfig } from '@tidelog/log';
 import { buildBatch, ErrorCode, maxSizeOfRecord, type Codec } from '@tidelog/protocol';
-import type { LocalReplica, LocalReplicaWatcher } from './local-replicas.ts';
 import type { EncodedRecord } from './core/shard-core.ts';
+import type { TransactionalProducer } from './core/step-context.ts';
 import type { Timeline } from './core/timeline.ts';
-import type { TransactionalProducer } from './core/turn.ts';
+import type { LocalReplica, LocalReplicaWatcher } from './local-replicas.ts';
 
 /** The result of one state machine step: the records to append and the waiters to notify when they commit. */
 export interface Decision {
@@ -32,7 +32,7 @@ export interface DecisionWaiter {
   /** Called once, with NONE if the records committed. After REQUEST_TIMED_OUT, the records may still commit. */
   settle(error: ErrorCode): void;
   /** True for the state machine's own waiters, which never time out. */
-  readonly isPatient: boolean;
+  readonly ignoresTimeout: boolean;
 }
 
 export interface ShardWriterDeps {
@@ -59,7 +59,7 @@ interface InFlight {
 
 const batchOverhead = 61;
 /** How long a lazy write waits for another write. Most producers start their next transaction within this time. */
-const waitMs: Millis = 10;
+const lazyWriteDelayMs: Millis = 10;
 
 export class ShardWriter {
   readonly #deps: ShardWriterDeps;
@@ -75,7 +75,7 @@ export class ShardWriter {
   }
 
   /** Returns true if each record fits in a batch. One step's records can span several batches. */
-  canTake(records: readonly EncodedRecord[]): boolean {
+  fitsBatchLimit(records: readonly EncodedRecord[]): boolean {
     const limit = this.#batchLimit;
     return records.every((record) => maxSizeOfRecord(record) <= limit);
   }
@@ -159,7 +159,7 @@ export class ShardWriter {
   #flushLater(): void {
     if (this.#waits) return;
     this.#waits = true;
-    this.#deps.world.timers.after(waitMs, () => {
+    this.#deps.world.timers.after(lazyWriteDelayMs, () => {
       this.#waits = false;
       this.flush();
     });
@@ -264,8 +264,8 @@ export class ShardWriter {
 
   #failRequests(batch: InFlight, error: ErrorCode): void {
     const { waiters } = batch;
-    batch.waiters = waiters.filter((waiter) => waiter.isPatient);
-    for (const waiter of waiters) if (!waiter.isPatient) waiter.settle(error);
+    batch.waiters = waiters.filter((waiter) => waiter.ignoresTimeout);
+    for (const waiter of waiters) if (!waiter.ignoresTimeout) waiter.settle(error);
   }
 
   #forget(batch: InFlight): void {

@@ -10,15 +10,15 @@
  */
 import type { Deadlines, Logger, Timer, World } from '@tidelog/core';
 import { ErrorCode, errorName, type Codec } from '@tidelog/protocol';
-import type { LocalReplica } from './local-replicas.ts';
 import { clientError } from './coordinator-errors.ts';
 import type { EncodedRecord, ShardCore } from './core/shard-core.ts';
-import { Turn, type Requester, type TransactionalProducer } from './core/turn.ts';
+import { StepContext, type Requester, type TransactionalProducer } from './core/step-context.ts';
+import type { LocalReplica } from './local-replicas.ts';
 import { loadShard } from './shard-loader.ts';
 import { ShardWriter, type DecisionWaiter } from './shard-writer.ts';
 
 /** Logged when a state machine throws. It indicates a bug, so the simulator checks for this message. */
-export const shardBroke = 'unexpected error in a coordinator shard; reloading the shard from its log';
+export const shardFailureMessage = 'unexpected error in a coordinator shard; reloading the shard from its log';
 
 export interface ShardTimings {
   /** offsets.commit.timeout.ms: how long a request waits for its records to be committed. */
@@ -73,7 +73,7 @@ export class Shard<Input, Rec> {
       timeline: core.timeline,
       codec: timings.codec,
       commitTimeoutMs: timings.commitTimeoutMs,
-      onReverted: () => this.#run((turn) => this.core.reverted(turn)),
+      onReverted: () => this.#run((ctx) => this.core.reverted(ctx)),
       onLost: (error) => this.#onLost(error),
     });
   }
@@ -99,7 +99,7 @@ export class Shard<Input, Rec> {
       this.#state = 'active';
       this.wasLoaded = true;
       this.#writer.awaitCommitted(loaded.end);
-      this.#run((turn) => core.loaded(turn));
+      this.#run((ctx) => core.loaded(ctx));
       const tookMs = Math.round(world.clock.monotonic() - start);
       logger.debug({ topic, partition, records, tookMs, leaderEpoch: this.leaderEpoch }, 'coordinator shard loaded');
     } catch (cause) {
@@ -114,14 +114,14 @@ export class Shard<Input, Rec> {
    * Applies an input if the shard is active. If the state machine throws, `request` fails with UNKNOWN_SERVER_ERROR.
    */
   submit(input: Input, request?: ShardRequest): void {
-    this.#run((turn) => this.core.step(input, turn), request);
+    this.#run((ctx) => this.core.step(input, ctx), request);
   }
 
   /**
    * Applies an input for a record that is already in the log. Pending writes are flushed first, so that their rollback
    * cannot undo it. Later responses wait until the record is committed.
    */
-  learn(input: Input): void {
+  submitLogged(input: Input): void {
     this.#writer.flush();
     this.submit(input);
     const { log, logEndOffset } = this.#deps.replica;
@@ -137,22 +137,22 @@ export class Shard<Input, Rec> {
     for (const requester of this.core.unload()) (requester as ShardRequest).fail(ErrorCode.NOT_COORDINATOR);
   }
 
-  #run(step: (turn: Turn<Rec>) => void, request?: ShardRequest): void {
+  #run(step: (ctx: StepContext<Rec>) => void, request?: ShardRequest): void {
     if (this.#state !== 'active') return;
     const { clock } = this.#deps.world;
-    const turn = new Turn<Rec>(clock.monotonic(), clock.wall());
+    const ctx = new StepContext<Rec>(clock.monotonic(), clock.wall());
     const from = this.core.timeline.position;
     try {
-      step(turn);
-      this.#perform(turn, from);
+      step(ctx);
+      this.#perform(ctx, from);
       this.#arm();
     } catch (cause) {
-      this.#onBroken(cause, turn, request);
+      this.#onUnexpectedError(cause, ctx, request);
     }
   }
 
-  #perform(turn: Turn<Rec>, from: number): void {
-    const { effects } = turn;
+  #perform(ctx: StepContext<Rec>, from: number): void {
+    const { effects } = ctx;
     if (effects.length === 0) return;
     const records: EncodedRecord[] = [];
     let producer: TransactionalProducer | undefined;
@@ -165,12 +165,12 @@ export class Shard<Input, Rec> {
     }
     const waiters: DecisionWaiter[] = [];
     for (const effect of effects) {
-      if (effect.type === 'answer') (effect.to as ShardRequest).respond(effect.response);
+      if (effect.type === 'replyNow') (effect.to as ShardRequest).respond(effect.response);
       else if (effect.type === 'reply') waiters.push(new Reply(effect.to as ShardRequest, effect.response));
       else if (effect.type === 'settle') waiters.push(this.#settler(effect.token));
     }
     if (records.length === 0 && waiters.length === 0) return;
-    if (this.#writer.canTake(records)) {
+    if (this.#writer.fitsBatchLimit(records)) {
       const to = this.core.timeline.position;
       return this.#writer.add({ records, producer, waiters, from, to, mayWait: mayWait && waiters.length === 0 });
     }
@@ -184,13 +184,13 @@ export class Shard<Input, Rec> {
    * Handles an exception from the state machine by reloading the shard, since its state is now unknown. Also fails the
    * requests that this step had responded to, because the state machine no longer tracks them.
    */
-  #onBroken(cause: unknown, { effects }: Turn<Rec>, request: ShardRequest | undefined): void {
+  #onUnexpectedError(cause: unknown, { effects }: StepContext<Rec>, request: ShardRequest | undefined): void {
     const { topic, partition } = this.#deps.replica;
-    const why = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
-    this.#deps.logger.error({ topic, partition, cause: why }, shardBroke);
+    const reason = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
+    this.#deps.logger.error({ topic, partition, cause: reason }, shardFailureMessage);
     request?.fail(ErrorCode.UNKNOWN_SERVER_ERROR);
     for (const effect of effects) {
-      if (effect.type === 'reply' || effect.type === 'answer') {
+      if (effect.type === 'reply' || effect.type === 'replyNow') {
         (effect.to as ShardRequest).fail(ErrorCode.NOT_COORDINATOR);
       }
     }
@@ -200,8 +200,8 @@ export class Shard<Input, Rec> {
 
   #settler(token: unknown): DecisionWaiter {
     return {
-      isPatient: true,
-      settle: (error) => this.#run((turn) => this.core.appended(token, clientError(error), turn)),
+      ignoresTimeout: true,
+      settle: (error) => this.#run((ctx) => this.core.appended(token, clientError(error), ctx)),
     };
   }
 
@@ -215,7 +215,7 @@ export class Shard<Input, Rec> {
     const { timers, clock } = this.#deps.world;
     this.#timer = timers.after(Math.max(0, at - clock.monotonic()), () => {
       this.#timerAt = Infinity;
-      this.#run((turn) => this.core.tick(turn));
+      this.#run((ctx) => this.core.tick(ctx));
       // A change without records has no commit of its own. Discard its undo entries, which retain deleted state.
       if (this.#writer.isIdle) this.core.timeline.commitTo(this.core.timeline.position);
     });
@@ -234,7 +234,7 @@ export class Shard<Input, Rec> {
 }
 
 class Reply implements DecisionWaiter {
-  readonly isPatient = false;
+  readonly ignoresTimeout = false;
   readonly #to: ShardRequest;
   readonly #response: unknown;
 

@@ -1,8 +1,8 @@
 /** Simulates named classic-protocol consumers in tests and summarizes their responses as strings. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { JoinResponse, SyncResponse } from '../group/core/classic/classic-responses.ts';
-import type { TransactionalProducer } from '../runtime/core/turn.ts';
-import { codeOf, type Asked, type GroupHarness } from './group-harness.ts';
+import type { TransactionalProducer } from '../runtime/core/step-context.ts';
+import { codeOf, type GroupHarness, type TestRequest } from './group-harness.ts';
 
 export interface JoinOptions {
   readonly memberId?: string;
@@ -20,8 +20,8 @@ export class ClassicMembers {
   readonly groupId: string;
   /** The member ID and generation of each consumer, by name. */
   readonly ids = new Map<string, { memberId: string; generationId: number }>();
-  readonly joining = new Map<string, Asked<JoinResponse>>();
-  readonly syncing = new Map<string, Asked<SyncResponse>>();
+  readonly joining = new Map<string, TestRequest<JoinResponse>>();
+  readonly syncing = new Map<string, TestRequest<SyncResponse>>();
   #uuids = 0;
 
   constructor(harness: GroupHarness, groupId = 'g') {
@@ -44,23 +44,23 @@ export class ClassicMembers {
     };
     const client = { clientId: name, clientHost: '/h' };
     const uuid = String(++this.#uuids);
-    const asked = this.harness.ask<JoinResponse>((to) => ({ type: 'join', request, client, apiVersion, uuid, to }));
-    this.joining.set(name, asked);
-    return this.told(name);
+    const sent = this.harness.request<JoinResponse>((to) => ({ type: 'join', request, client, apiVersion, uuid, to }));
+    this.joining.set(name, sent);
+    return this.joinResult(name);
   }
 
   /** Summarizes the response to a member's last JoinGroup, and stores the member ID and generation from it. */
-  told(name: string): string {
+  joinResult(name: string): string {
     const response = this.joining.get(name)?.response;
-    if (response === undefined) return 'waits';
+    if (response === undefined) return 'pending';
     const { memberId, generationId = -1, leader, members } = response;
     if (response.errorCode === ErrorCode.NONE) this.ids.set(name, { memberId, generationId });
     if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.ids.set(name, { memberId, generationId });
     if (response.errorCode !== ErrorCode.NONE) return codeOf(response);
-    const who =
+    const role =
       leader === memberId ? `leads ${members.map((member) => member.memberId).join(' ')}` : `follows ${leader}`;
     const skips = response.skipAssignment === true ? ', skips' : '';
-    return `generation ${generationId} of ${response.protocolName}, ${who}${skips}`;
+    return `generation ${generationId} of ${response.protocolName}, ${role}${skips}`;
   }
 
   sync(name: string, assignments: Readonly<Record<string, string | Buffer>> = {}): string {
@@ -79,37 +79,37 @@ export class ClassicMembers {
     };
     this.syncing.set(
       name,
-      this.harness.ask((to) => ({ type: 'sync', request, to })),
+      this.harness.request((to) => ({ type: 'sync', request, to })),
     );
-    return this.synced(name);
+    return this.syncResult(name);
   }
 
-  synced(name: string): string {
+  syncResult(name: string): string {
     const response = this.syncing.get(name)?.response;
-    if (response === undefined) return 'waits';
+    if (response === undefined) return 'pending';
     return response.errorCode === ErrorCode.NONE ? `gets ${response.assignment.toString()}` : codeOf(response);
   }
 
   heartbeat(name: string, instanceId: string | null = null): string {
     const request = { groupId: this.groupId, ...this.idOf(name), groupInstanceId: instanceId };
-    return codeOf(this.harness.ask<{ errorCode: number }>((to) => ({ type: 'heartbeat', request, to })).response);
+    return codeOf(this.harness.request<{ errorCode: number }>((to) => ({ type: 'heartbeat', request, to })).response);
   }
 
   leave(name: string): string {
     const members = [{ memberId: this.idOf(name).memberId, groupInstanceId: null, reason: null }];
     const { groupId } = this;
-    const asked = this.harness.ask<{ members: { errorCode: number }[] }>((to) => ({
+    const sent = this.harness.request<{ members: { errorCode: number }[] }>((to) => ({
       type: 'leave',
       groupId,
       members,
       to,
     }));
-    return codeOf(asked.response?.members[0]);
+    return codeOf(sent.response?.members[0]);
   }
 
   commit(name: string | undefined, offset: number, apiVersion = 8): string {
-    const who = name === undefined ? { memberId: '', generationId: -1 } : this.idOf(name);
-    return commitOffset(this.harness, { groupId: this.groupId, ...who, offset, apiVersion });
+    const member = name === undefined ? { memberId: '', generationId: -1 } : this.idOf(name);
+    return commitOffset(this.harness, { groupId: this.groupId, ...member, offset, apiVersion });
   }
 
   get state(): string {
@@ -145,7 +145,7 @@ export function commitOffset(harness: GroupHarness, spec: CommitSpec): string {
   const topicId = spec.topicId ?? harness.image.topics.get(name)?.id ?? 'AAAAAAAAAAAAAAAAAAAAAA';
   const committedMetadata = spec.metadata ?? '';
   const partitions = [{ partitionIndex, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata }];
-  const asked = harness.ask<{ topics: { partitions: { errorCode: number }[] }[] }>((to) => ({
+  const sent = harness.request<{ topics: { partitions: { errorCode: number }[] }[] }>((to) => ({
     type: 'commitOffsets',
     to,
     apiVersion: spec.apiVersion ?? 9,
@@ -157,7 +157,7 @@ export function commitOffset(harness: GroupHarness, spec: CommitSpec): string {
     topics: [{ name, topicId, partitions }],
     ...(spec.producer !== undefined && { producer: spec.producer }),
   }));
-  const { response } = asked;
+  const { response } = sent;
   if (response !== undefined && 'errorCode' in response) return codeOf(response as never);
   return codeOf(response?.topics[0]?.partitions[0]);
 }
@@ -166,9 +166,9 @@ export function commitOffset(harness: GroupHarness, spec: CommitSpec): string {
 export function fetchOffset(
   harness: GroupHarness,
   { groupId, topic: name = 't', partition = 0 }: { groupId: string; topic?: string; partition?: number },
-): number | 'waits' {
+): number | 'pending' {
   const topicId = harness.image.topics.get(name)?.id ?? 'AAAAAAAAAAAAAAAAAAAAAA';
-  const asked = harness.ask<{ topics: { partitions: { committedOffset: number }[] }[] }>((to) => ({
+  const sent = harness.request<{ topics: { partitions: { committedOffset: number }[] }[] }>((to) => ({
     type: 'fetchOffsets',
     to,
     groupId,
@@ -177,5 +177,5 @@ export function fetchOffset(
     topics: [{ name, topicId, partitions: [partition] }],
     requireStable: false,
   }));
-  return asked.response === undefined ? 'waits' : (asked.response.topics[0]?.partitions[0]?.committedOffset ?? -1);
+  return sent.response === undefined ? 'pending' : (sent.response.topics[0]?.partitions[0]?.committedOffset ?? -1);
 }

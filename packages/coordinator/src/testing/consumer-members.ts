@@ -1,7 +1,7 @@
 /** Simulates named KIP-848 consumers in tests. Each accepts its assignment and reports it in its next heartbeat. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { ConsumerHeartbeatResponse } from '../group/core/consumer/consumer-responses.ts';
-import { codeOf, type Asked, type GroupHarness } from './group-harness.ts';
+import { codeOf, type TestRequest, type GroupHarness } from './group-harness.ts';
 
 export interface Subscription {
   readonly topics?: readonly string[];
@@ -28,14 +28,14 @@ export class TestConsumer {
   }
 
   /** Returns this consumer's heartbeat fields with a different epoch or different owned partitions. */
-  at(epoch: number, owned: Spoken['owned'] = this.owned): Spoken {
+  at(epoch: number, owned: HeartbeatState['owned'] = this.owned): HeartbeatState {
     const { memberId, subscription } = this;
     return { memberId, epoch, owned, subscription };
   }
 }
 
 /** The consumer state from which a heartbeat request is built. */
-interface Spoken extends Pick<TestConsumer, 'memberId' | 'epoch' | 'subscription'> {
+interface HeartbeatState extends Pick<TestConsumer, 'memberId' | 'epoch' | 'subscription'> {
   /** The owned partitions, or null to omit them from the request. */
   readonly owned: ReadonlySet<string> | null;
 }
@@ -45,7 +45,7 @@ export class ConsumerMembers {
   readonly groupId: string;
   readonly consumers = new Map<string, TestConsumer>();
   /** Returns true if the consumers are authorized to describe the topic. */
-  sees = (_topic: string): boolean => true;
+  canDescribe = (_topic: string): boolean => true;
 
   constructor(harness: GroupHarness, groupId = 'g') {
     this.harness = harness;
@@ -58,16 +58,16 @@ export class ConsumerMembers {
     consumer.epoch = 0;
     consumer.owned = new Set();
     this.consumers.set(name, consumer);
-    return this.#told(consumer, this.send(consumer, { isFull: true }));
+    return this.#applyResponse(consumer, this.send(consumer, { isFull: true }));
   }
 
   /**
    * Sends a heartbeat with the owned partitions and applies the assignment in the response. A full heartbeat, as sent
    * after a lost response, includes all fields and always receives the assignment.
    */
-  beat(name: string, { isFull = false }: { isFull?: boolean } = {}): string {
+  heartbeat(name: string, { isFull = false }: { isFull?: boolean } = {}): string {
     const consumer = this.#consumer(name);
-    return this.#told(consumer, this.send(consumer, { isFull }));
+    return this.#applyResponse(consumer, this.send(consumer, { isFull }));
   }
 
   leave(name: string, epoch = -1): string {
@@ -81,11 +81,11 @@ export class ConsumerMembers {
   settle(rounds = 20): void {
     for (let i = 0; i < rounds; i++) {
       this.harness.wait(1000);
-      for (const name of this.consumers.keys()) this.beat(name);
+      for (const name of this.consumers.keys()) this.heartbeat(name);
     }
   }
 
-  send(consumer: Spoken, { isFull }: { isFull: boolean }): Asked<ConsumerHeartbeatResponse> {
+  send(consumer: HeartbeatState, { isFull }: { isFull: boolean }): TestRequest<ConsumerHeartbeatResponse> {
     const { memberId, epoch, owned, subscription } = consumer;
     const { topics, regex, assignor, instanceId, rackId } = subscription;
     const byTopic = new Map<string, number[]>();
@@ -107,14 +107,14 @@ export class ConsumerMembers {
         owned === null ? null : Array.from(byTopic, ([topicId, partitions]) => ({ topicId, partitions })),
     };
     const client = { clientId: 'c', clientHost: '/h' };
-    const { sees } = this;
-    return this.harness.ask((to) => ({
+    const { canDescribe } = this;
+    return this.harness.request((to) => ({
       type: 'consumerHeartbeat',
       to,
       request,
       apiVersion: 1,
       client,
-      sees,
+      canDescribe,
       uuid: 'u',
     }));
   }
@@ -136,7 +136,7 @@ export class ConsumerMembers {
     return this.harness.core.groups.get(this.groupId)?.state ?? 'none';
   }
 
-  #told(consumer: TestConsumer, { response }: Asked<ConsumerHeartbeatResponse>): string {
+  #applyResponse(consumer: TestConsumer, { response }: TestRequest<ConsumerHeartbeatResponse>): string {
     if (response === undefined || response.errorCode !== ErrorCode.NONE) return codeOf(response);
     consumer.epoch = response.memberEpoch;
     consumer.heartbeatIntervalMs = response.heartbeatIntervalMs;

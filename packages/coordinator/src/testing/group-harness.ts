@@ -21,7 +21,7 @@ import type { GroupInput } from '../group/core/group-inputs.ts';
 import type { GroupRecord } from '../group/core/group-records.ts';
 import { Re2TopicPatterns } from '../group/topic-patterns.ts';
 import type { EncodedRecord } from '../runtime/core/shard-core.ts';
-import { Turn, type Requester, type ShardEffect } from '../runtime/core/turn.ts';
+import { StepContext, type Requester, type ShardEffect } from '../runtime/core/step-context.ts';
 
 export interface GroupHarnessOptions {
   readonly config?: Partial<GroupConfig>;
@@ -35,7 +35,7 @@ interface Held {
 }
 
 /** A test request. `response` is undefined until the coordinator responds. */
-export class Asked<Response = never> implements Requester {
+export class TestRequest<Response = never> implements Requester {
   readonly id: number;
   response: Response | undefined;
 
@@ -55,23 +55,23 @@ export class GroupHarness {
   holds = false;
   readonly #options: GroupHarnessOptions;
   #held: Held[] = [];
-  #asked = 0;
+  #requestCount = 0;
 
   constructor(options: GroupHarnessOptions = {}) {
     this.#options = options;
     this.core = this.#newCore();
-    this.#run((turn) => this.core.loaded(turn));
+    this.#run((ctx) => this.core.loaded(ctx));
   }
 
   /** Submits a request and returns its handle, which has no response yet if the request is pending. */
-  ask<Response>(input: (to: Requester) => GroupInput): Asked<Response> {
-    const asked = new Asked<Response>(++this.#asked);
-    this.#run((turn) => this.core.step(input(asked), turn));
-    return asked;
+  request<Response>(input: (to: Requester) => GroupInput): TestRequest<Response> {
+    const sent = new TestRequest<Response>(++this.#requestCount);
+    this.#run((ctx) => this.core.step(input(sent), ctx));
+    return sent;
   }
 
-  tell(input: GroupInput): void {
-    this.#run((turn) => this.core.step(input, turn));
+  submit(input: GroupInput): void {
+    this.#run((ctx) => this.core.step(input, ctx));
   }
 
   /** Advances the clock by `ms` and fires each timer at its deadline. */
@@ -79,7 +79,7 @@ export class GroupHarness {
     const end = this.now + ms;
     while (this.core.nextDeadline() <= end) {
       this.now = Math.max(this.now, this.core.nextDeadline());
-      this.#run((turn) => this.core.tick(turn));
+      this.#run((ctx) => this.core.tick(ctx));
     }
     this.now = end;
   }
@@ -96,11 +96,11 @@ export class GroupHarness {
     const held = this.#held;
     this.#held = [];
     this.core.timeline.revertTo(held[0]?.from ?? this.core.timeline.position);
-    this.#run((turn) => this.core.reverted(turn));
+    this.#run((ctx) => this.core.reverted(ctx));
     for (const { effects } of held) {
       for (const effect of effects) {
-        if (effect.type === 'reply') answer(effect.to, { errorCode: error });
-        if (effect.type === 'settle') this.#run((turn) => this.core.appended(effect.token, error, turn));
+        if (effect.type === 'reply') respond(effect.to, { errorCode: error });
+        if (effect.type === 'settle') this.#run((ctx) => this.core.appended(effect.token, error, ctx));
       }
     }
   }
@@ -108,13 +108,13 @@ export class GroupHarness {
   /** Simulates a failover: fails pending requests with NOT_COORDINATOR and rebuilds the state from the log. */
   failOver(): void {
     const notCoordinator = { errorCode: ErrorCode.NOT_COORDINATOR };
-    for (const waiting of this.core.unload()) answer(waiting, notCoordinator);
+    for (const waiting of this.core.unload()) respond(waiting, notCoordinator);
     for (const { effects } of this.#held) {
-      for (const effect of effects) if (effect.type === 'reply') answer(effect.to, notCoordinator);
+      for (const effect of effects) if (effect.type === 'reply') respond(effect.to, notCoordinator);
     }
     this.#held = [];
     this.core = this.replayed();
-    this.#run((turn) => this.core.loaded(turn));
+    this.#run((ctx) => this.core.loaded(ctx));
   }
 
   /** Returns a new `GroupCore` built by replaying the log. */
@@ -146,7 +146,7 @@ export class GroupHarness {
     const { deleted, changed } = delta.changes.topics;
     const deletedTopics = new Map(Array.from(deleted.values(), ({ id, name }) => [id, name] as const));
     const changedTopics = new Set([...deletedTopics.values(), ...Array.from(changed.values(), ({ name }) => name)]);
-    this.tell({ type: 'metadataChanged', image: this.image, deletedTopics, changedTopics });
+    this.submit({ type: 'metadataChanged', image: this.image, deletedTopics, changedTopics });
   }
 
   #newCore(): GroupCore {
@@ -160,12 +160,12 @@ export class GroupHarness {
     });
   }
 
-  #run(step: (turn: Turn<GroupRecord>) => void): void {
-    const turn = new Turn<GroupRecord>(this.now, 1_000_000 + this.now);
+  #run(step: (ctx: StepContext<GroupRecord>) => void): void {
+    const ctx = new StepContext<GroupRecord>(this.now, 1_000_000 + this.now);
     const from = this.core.timeline.position;
-    step(turn);
-    const { effects } = turn;
-    for (const effect of effects) if (effect.type === 'answer') answer(effect.to, effect.response);
+    step(ctx);
+    const { effects } = ctx;
+    for (const effect of effects) if (effect.type === 'replyNow') respond(effect.to, effect.response);
     const decision = { effects, from, to: this.core.timeline.position };
     const appends = effects.some(({ type }) => type === 'append');
     if (this.holds && (appends || this.#held.length > 0)) this.#held.push(decision);
@@ -176,8 +176,8 @@ export class GroupHarness {
     for (const effect of effects) if (effect.type === 'append') this.log.push(this.core.encode(effect.record));
     this.core.timeline.commitTo(to);
     for (const effect of effects) {
-      if (effect.type === 'reply') answer(effect.to, effect.response);
-      if (effect.type === 'settle') this.#run((turn) => this.core.appended(effect.token, ErrorCode.NONE, turn));
+      if (effect.type === 'reply') respond(effect.to, effect.response);
+      if (effect.type === 'settle') this.#run((ctx) => this.core.appended(effect.token, ErrorCode.NONE, ctx));
     }
   }
 }
@@ -186,8 +186,8 @@ function newPartitions(topicId: string, from: number, to: number): AnyMetadataRe
   return Array.from({ length: to - from }, (_, i) => newPartition({ topicId, partitionId: from + i, replicas: [1] }));
 }
 
-function answer(to: Requester, response: unknown): void {
-  (to as Asked<unknown>).response = response;
+function respond(to: Requester, response: unknown): void {
+  (to as TestRequest<unknown>).response = response;
 }
 
 /** Derives a topic ID from a topic name. */
@@ -196,5 +196,5 @@ export function idOf(name: string): string {
 }
 
 export function codeOf(response: { readonly errorCode: number } | undefined): string {
-  return response === undefined ? 'waits' : errorName(response.errorCode);
+  return response === undefined ? 'pending' : errorName(response.errorCode);
 }

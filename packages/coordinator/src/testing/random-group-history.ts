@@ -13,13 +13,13 @@ import type { GroupHarness } from './group-harness.ts';
 export interface Weights {
   readonly join: number;
   /** A consumer sends its next protocol request. */
-  readonly speak: number;
+  readonly sendNext: number;
   readonly commit: number;
   readonly leave: number;
   /** A consumer stops sending requests but keeps its member ID and assignment. */
   readonly crash: number;
   /** A crashed consumer commits an offset with its old identity. */
-  readonly haunt: number;
+  readonly zombieCommit: number;
   readonly pause: number;
   readonly failOver: number;
   readonly failAppends: number;
@@ -32,8 +32,8 @@ export interface RandomGroupOptions {
   readonly weights: Weights;
   readonly groupId: string;
   readonly partitions: number;
-  readonly mostPartitions: number;
-  readonly mostConsumers: number;
+  readonly maxPartitions: number;
+  readonly maxConsumers: number;
   readonly longestPauseMs: number;
   /** The error names that a fenced member may receive for a commit. */
   readonly rejections: readonly string[];
@@ -44,28 +44,28 @@ export abstract class RandomGroupHistory<Consumer> {
   readonly committed: number[] = [];
   partitions: number;
   readonly #options: RandomGroupOptions;
-  readonly #happenings: readonly (readonly [weight: number, happen: () => void])[];
+  readonly #actions: readonly (readonly [weight: number, action: () => void])[];
   readonly #follower: GroupCore;
   #followed = 0;
 
   constructor(options: RandomGroupOptions) {
-    const { harness, seed, weights, partitions, mostConsumers, longestPauseMs } = options;
+    const { harness, seed, weights, partitions, maxConsumers, longestPauseMs } = options;
     this.#options = options;
     this.random = new SeededRandom(seed);
     this.partitions = partitions;
     harness.createTopic('t', partitions);
     this.#follower = harness.replayed();
-    const toOne = (happen: (consumer: Consumer) => void) => (): void => {
+    const toOne = (action: (consumer: Consumer) => void) => (): void => {
       const consumer = this.pick(this.all());
-      if (consumer !== undefined) happen(consumer);
+      if (consumer !== undefined) action(consumer);
     };
-    this.#happenings = [
-      [weights.join, () => this.all().length < mostConsumers && this.join()],
-      [weights.speak, toOne((consumer) => this.speak(consumer))],
+    this.#actions = [
+      [weights.join, () => this.all().length < maxConsumers && this.join()],
+      [weights.sendNext, toOne((consumer) => this.sendNext(consumer))],
       [weights.commit, toOne((consumer) => this.commit(consumer))],
       [weights.leave, toOne((consumer) => this.leave(consumer))],
       [weights.crash, toOne((consumer) => this.crash(consumer))],
-      [weights.haunt, () => this.haunt()],
+      [weights.zombieCommit, () => this.zombieCommit()],
       [weights.pause, () => harness.wait(this.random.below(longestPauseMs))],
       [weights.failOver, () => harness.failOver()],
       [weights.failAppends, () => this.#failAppends()],
@@ -74,22 +74,22 @@ export abstract class RandomGroupHistory<Consumer> {
   }
 
   step(): void {
-    let dice = this.random.below(this.#happenings.reduce((sum, [weight]) => sum + weight, 0));
-    for (const [weight, happen] of this.#happenings) {
-      if (dice < weight) return happen();
+    let dice = this.random.below(this.#actions.reduce((sum, [weight]) => sum + weight, 0));
+    for (const [weight, action] of this.#actions) {
+      if (dice < weight) return action();
       dice -= weight;
     }
   }
 
   protected abstract all(): Consumer[];
   protected abstract join(): void;
-  protected abstract speak(consumer: Consumer): void;
+  protected abstract sendNext(consumer: Consumer): void;
   protected abstract commit(consumer: Consumer): void;
   protected abstract leave(consumer: Consumer): void;
   protected abstract crash(consumer: Consumer): void;
-  protected abstract haunt(): void;
+  protected abstract zombieCommit(): void;
   /** Like `sendNext`, but called while appends are blocked, so the response may be lost. */
-  protected abstract speakInVain(consumer: Consumer): void;
+  protected abstract sendNextWhileBlocked(consumer: Consumer): void;
   protected abstract onGrown(): void;
 
   protected pick<T>(from: readonly T[]): T | undefined {
@@ -97,26 +97,29 @@ export abstract class RandomGroupHistory<Consumer> {
   }
 
   /** Returns an offset a few records after `position`. */
-  protected furtherOn(position: number | undefined): number {
+  protected offsetAfter(position: number | undefined): number {
     return (position ?? 0) + 1 + this.random.below(5);
   }
 
   /** Commits an offset and returns true if it was accepted. Asserts that it is rejected if `expectRejection` is set. */
-  protected tryToCommit(spec: CommitSpec & { readonly partition: number }, { mayNot }: { mayNot: boolean }): boolean {
+  protected tryToCommit(
+    spec: CommitSpec & { readonly partition: number },
+    { expectRejection }: { expectRejection: boolean },
+  ): boolean {
     const { memberId, partition, offset } = spec;
-    const told = commitOffset(this.#options.harness, spec);
-    if (mayNot) this.mustBeRejected(spec, told);
-    if (told !== 'NONE') return false;
+    const result = commitOffset(this.#options.harness, spec);
+    if (expectRejection) this.mustBeRejected(spec, result);
+    if (result !== 'NONE') return false;
     const before = this.committed[partition] ?? -1;
     assert(offset > before, () => `${memberId} moved partition ${partition} back from offset ${before} to ${offset}`);
     this.committed[partition] = offset;
     return true;
   }
 
-  protected mustBeRejected({ memberId, partition }: CommitSpec, told: string): void {
+  protected mustBeRejected({ memberId, partition }: CommitSpec, result: string): void {
     assert(
-      this.#options.rejections.includes(told),
-      () => `commit by fenced member ${memberId} for partition ${partition} returned ${told}`,
+      this.#options.rejections.includes(result),
+      () => `commit by fenced member ${memberId} for partition ${partition} returned ${result}`,
     );
   }
 
@@ -147,15 +150,15 @@ export abstract class RandomGroupHistory<Consumer> {
   #failAppends(): void {
     const { harness } = this.#options;
     harness.holds = true;
-    for (const consumer of this.all().slice(0, 1 + this.random.below(3))) this.speakInVain(consumer);
+    for (const consumer of this.all().slice(0, 1 + this.random.below(3))) this.sendNextWhileBlocked(consumer);
     if (this.random.below(2) === 0) harness.commit();
     else harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
     harness.holds = false;
   }
 
   #grow(): void {
-    const { harness, mostPartitions } = this.#options;
-    if (this.partitions >= mostPartitions) return;
+    const { harness, maxPartitions } = this.#options;
+    if (this.partitions >= maxPartitions) return;
     harness.growTopic('t', ++this.partitions);
     this.onGrown();
   }

@@ -4,7 +4,7 @@
  * markers queued for it. A marker is retried until it is written, its topic is deleted or another coordinator takes
  * over.
  */
-import type { Logger, Millis, Timers, World } from '@tidelog/core';
+import type { Logger, Millis, Timers, TopicPartition, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import {
@@ -15,8 +15,8 @@ import {
   type RequestInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import type { Ending } from './core/transaction-inputs.ts';
-import type { PartitionMarkers, PartitionPlace, TransactionMarker } from './partition-markers.ts';
+import type { PreparedTransaction } from './core/transaction-inputs.ts';
+import type { PartitionMarkers, TransactionMarker } from './partition-markers.ts';
 
 export interface MarkerWriterDeps {
   readonly world: World;
@@ -28,14 +28,14 @@ export interface MarkerWriterDeps {
   readonly timeoutMs: Millis;
 }
 
-export interface MarkerJob extends Ending {
+export interface MarkerJob extends PreparedTransaction {
   /** The leader epoch of the __transaction_state partition. Partition leaders use it to fence older coordinators. */
   readonly coordinatorEpoch: number;
   readonly isCancelled: () => boolean;
   readonly onWritten: () => void;
 }
 
-interface Marker extends PartitionPlace {
+interface Marker extends TopicPartition {
   readonly job: MarkerJob;
   /** The number of the job's markers that are not written yet. All of its markers share this object. */
   readonly left: { count: number };
@@ -46,7 +46,7 @@ interface Outbox {
   waiting: Marker[];
   isSending: boolean;
   /** The markers of the request that is waiting for a response. */
-  underWay: readonly Marker[];
+  inFlight: readonly Marker[];
 }
 
 type Request = RequestInputOf<typeof WriteTxnMarkers>;
@@ -67,7 +67,7 @@ export class MarkerWriter {
 
   write(job: MarkerJob): void {
     this.#decided.push(job);
-    if (this.#decided.length === 1) void this.#writeAfterAnswers();
+    if (this.#decided.length === 1) void this.#writeAfterResponses();
   }
 
   /**
@@ -80,11 +80,11 @@ export class MarkerWriter {
     const outbox = this.#outboxes.get(brokerId);
     if (outbox === undefined) return;
     const { image, timeoutMs } = this.#deps;
-    const { connection, underWay, waiting } = outbox;
+    const { connection, inFlight, waiting } = outbox;
     const isFenced = image().cluster.broker(brokerId)?.fenced ?? true;
     if (isFenced) this.#routeLater(waiting.splice(0));
-    if (isFenced && underWay.every(({ job }) => job.ending.clientVersion >= 2)) connection.close();
-    else if (underWay.length > 0) connection.send(ApiVersions, {}, { version: 0, timeoutMs }).catch(() => undefined);
+    if (isFenced && inFlight.every(({ job }) => job.ending.clientVersion >= 2)) connection.close();
+    else if (inFlight.length > 0) connection.send(ApiVersions, {}, { version: 0, timeoutMs }).catch(() => undefined);
   }
 
   close(): void {
@@ -93,7 +93,7 @@ export class MarkerWriter {
   }
 
   /** Routes the queued markers after two end-of-iteration passes, so that the EndTxn responses are sent first. */
-  async #writeAfterAnswers(): Promise<void> {
+  async #writeAfterResponses(): Promise<void> {
     const { timers } = this.#deps.world;
     await endOfTurn(timers);
     await endOfTurn(timers);
@@ -134,9 +134,9 @@ export class MarkerWriter {
   }
 
   #writeHere(job: MarkerJob, markers: readonly Marker[]): void {
-    const answers = this.#deps.here.markers.write(markerOf(job), markers);
+    const results = this.#deps.here.markers.write(markerOf(job), markers);
     for (const [index, marker] of markers.entries()) {
-      void answers[index]?.then((error) => !this.#isOver(marker, error) && this.#routeLater([marker]));
+      void results[index]?.then((error) => !this.#handleResult(marker, error) && this.#routeLater([marker]));
     }
   }
 
@@ -144,7 +144,7 @@ export class MarkerWriter {
     let outbox = this.#outboxes.get(leader);
     if (outbox === undefined) {
       const connection = this.#deps.peers.open(leader, 'transaction-markers');
-      outbox = { connection, waiting: [], underWay: [], isSending: false };
+      outbox = { connection, waiting: [], inFlight: [], isSending: false };
       this.#outboxes.set(leader, outbox);
     }
     outbox.waiting.push(marker);
@@ -158,21 +158,21 @@ export class MarkerWriter {
     while (outbox.waiting.length > 0 && !this.#isClosed) {
       const markers = outbox.waiting.splice(0, markersPerRequest).filter(({ job }) => !job.isCancelled());
       if (markers.length === 0) continue;
-      outbox.underWay = markers;
+      outbox.inFlight = markers;
       try {
         const { timeoutMs } = this.#deps;
         const response = await outbox.connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs });
-        this.#onAnswered(markers, response);
+        this.#onResponse(markers, response);
       } catch (error) {
         this.#deps.logger.debug({ error: String(error), markers: markers.length }, 'WriteTxnMarkers failed; retrying');
         this.#routeLater(markers);
       }
     }
-    outbox.underWay = [];
+    outbox.inFlight = [];
     outbox.isSending = false;
   }
 
-  #onAnswered(markers: readonly Marker[], response: ResponseOf<typeof WriteTxnMarkers>): void {
+  #onResponse(markers: readonly Marker[], response: ResponseOf<typeof WriteTxnMarkers>): void {
     const errors = new Map<string, ErrorCode>();
     for (const { producerId, topics } of response.markers) {
       for (const { name, partitions } of topics) {
@@ -184,11 +184,11 @@ export class MarkerWriter {
     const errorOf = ({ job, topic, partition }: Marker): ErrorCode => {
       return errors.get(`${job.ending.producerId} ${partition} ${topic}`) ?? ErrorCode.UNKNOWN_SERVER_ERROR;
     };
-    this.#routeLater(markers.filter((marker) => !this.#isOver(marker, errorOf(marker))));
+    this.#routeLater(markers.filter((marker) => !this.#handleResult(marker, errorOf(marker))));
   }
 
   /** Handles the result of writing one marker. Returns false if the marker must be retried. */
-  #isOver(marker: Marker, error: ErrorCode): boolean {
+  #handleResult(marker: Marker, error: ErrorCode): boolean {
     if (error === ErrorCode.NONE) {
       this.#written(marker);
       return true;

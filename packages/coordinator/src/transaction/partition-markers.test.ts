@@ -23,8 +23,8 @@ test('each partition gets its own copy of the marker, unaffected by appends to o
   });
   const producer = { producerId: 7, producerEpoch: 1, coordinatorEpoch: 0 };
   const marker = { ...producer, transactionResult: true, transactionVersion: 2 };
-  const places = [0, 1, 2].map((partition) => ({ topic: 't', partition }));
-  expect(await Promise.all(markers.write(marker, places))).toEqual([0, 0, 0]);
+  const partitions = [0, 1, 2].map((partition) => ({ topic: 't', partition }));
+  expect(await Promise.all(markers.write(marker, partitions))).toEqual([0, 0, 0]);
   expect(given).toEqual([given[0], given[0], given[0]]);
   expect(given[0]).not.toMatch(/^f+$/);
 });
@@ -54,10 +54,10 @@ test("a duplicate marker that commits late does not commit the next transaction'
     transactionResult: true,
     transactionVersion: 2,
   };
-  const places = [{ topic: '__consumer_offsets', partition: 0 }];
+  const partitions = [{ topic: '__consumer_offsets', partition: 0 }];
   commit(5);
-  const [first] = markers.write(marker, places);
-  const [repeated] = markers.write(marker, places);
+  const [first] = markers.write(marker, partitions);
+  const [repeated] = markers.write(marker, partitions);
   commits[0]?.(ErrorCode.NONE);
   await first;
   commit(9);

@@ -2,7 +2,7 @@
  * Appends transaction markers to the partitions that this broker leads. A marker is complete once it is replicated and,
  * for __consumer_offsets, applied by the group coordinator.
  */
-import { Chunks, type Millis, type World } from '@tidelog/core';
+import { Chunks, type Millis, type TopicPartition, type World } from '@tidelog/core';
 import { buildEndTxnMarker, ErrorCode, type RequestOf, type WriteTxnMarkers } from '@tidelog/protocol';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
 import { offsetsTopic } from '../coordinator-topics.ts';
@@ -19,11 +19,6 @@ export interface PartitionMarkersDeps {
 /** A transaction marker, with the fields that it has in a WriteTxnMarkers request. */
 export type TransactionMarker = Omit<RequestOf<typeof WriteTxnMarkers>['markers'][number], 'topics'>;
 
-export interface PartitionPlace {
-  readonly topic: string;
-  readonly partition: number;
-}
-
 export class PartitionMarkers {
   readonly #deps: PartitionMarkersDeps;
 
@@ -32,15 +27,15 @@ export class PartitionMarkers {
   }
 
   /** Appends the marker to each partition. Returns one result per partition, in the same order. */
-  write(marker: TransactionMarker, places: readonly PartitionPlace[]): Promise<ErrorCode>[] {
+  write(marker: TransactionMarker, partitions: readonly TopicPartition[]): Promise<ErrorCode>[] {
     const { producerId, producerEpoch, coordinatorEpoch, transactionResult: committed } = marker;
     const timestamp = this.#deps.world.clock.wall();
     const batch = buildEndTxnMarker({ producerId, producerEpoch, coordinatorEpoch, committed, timestamp });
     // Copy the batch for each log, which overwrites its offset and possibly its timestamp in place.
-    return places.map((place) => this.#append(marker, place, Buffer.from(batch)));
+    return partitions.map((partition) => this.#append(marker, partition, Buffer.from(batch)));
   }
 
-  async #append(marker: TransactionMarker, { topic, partition }: PartitionPlace, batch: Buffer): Promise<ErrorCode> {
+  async #append(marker: TransactionMarker, { topic, partition }: TopicPartition, batch: Buffer): Promise<ErrorCode> {
     const { replicas, groups, timeoutMs } = this.#deps;
     const isOffsets = topic === offsetsTopic;
     // A shard that is still loading has not replayed all the offsets that this marker applies to.

@@ -9,8 +9,8 @@ test('an overlapping producer ID block is rejected, so no ID is issued twice (KA
     send: async <A extends Api>(api: A): Promise<ResponseOf<A>> => {
       await Promise.resolve();
       expect(api).toBe(AllocateProducerIds);
-      const answer = { errorCode: ErrorCode.NONE, producerIdStart: blocks.shift() ?? -1, producerIdLen: 10 };
-      return answer as unknown as ResponseOf<A>;
+      const result = { errorCode: ErrorCode.NONE, producerIdStart: blocks.shift() ?? -1, producerIdLen: 10 };
+      return result as unknown as ResponseOf<A>;
     },
   };
   const world = createNodeWorld();

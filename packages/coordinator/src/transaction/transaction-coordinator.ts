@@ -7,15 +7,15 @@ import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import { transactionTopic } from '../coordinator-topics.ts';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
-import type { Requester } from '../runtime/core/turn.ts';
+import type { Requester } from '../runtime/core/step-context.ts';
 import type { LocalReplicas } from '../runtime/local-replicas.ts';
 import type {
   AddPartitionsInput,
   EndInput,
   InitInput,
   ListedTransaction,
-  ProducerAnswer,
   ProducerIdentity,
+  ProducerResult,
   TransactionInput,
 } from './core/transaction-inputs.ts';
 import type { TransactionRecord } from './core/transaction-record-codec.ts';
@@ -48,7 +48,7 @@ export interface TransactionCoordinatorDeps extends Pick<MarkerWriterDeps, 'here
   readonly clockLeadMs: () => Millis;
 }
 
-type Asked<Input> = Omit<Input, 'type' | 'to' | 'freshProducerId'>;
+type RequestFields<Input> = Omit<Input, 'type' | 'to' | 'freshProducerId'>;
 
 /** How long to wait for a producer ID block: enough for a controller failover, within a client's request timeout. */
 const producerIdWaitMs: Millis = 5000;
@@ -81,21 +81,21 @@ export class TransactionCoordinator {
     return this.#runtime.serves(partition);
   }
 
-  init(asked: Asked<InitInput>): Promise<ProducerAnswer> {
-    return this.#withProducerId(asked.transactionalId, (to, freshProducerId) => {
-      return { ...asked, type: 'init', to, freshProducerId };
+  init(request: RequestFields<InitInput>): Promise<ProducerResult> {
+    return this.#withProducerId(request.transactionalId, (to, freshProducerId) => {
+      return { ...request, type: 'init', to, freshProducerId };
     });
   }
 
-  end(asked: Asked<EndInput>): Promise<ProducerAnswer> {
-    return this.#withProducerId(asked.transactionalId, (to, freshProducerId) => {
-      return { ...asked, type: 'end', to, freshProducerId };
+  end(request: RequestFields<EndInput>): Promise<ProducerResult> {
+    return this.#withProducerId(request.transactionalId, (to, freshProducerId) => {
+      return { ...request, type: 'end', to, freshProducerId };
     });
   }
 
-  addPartitions(asked: Asked<AddPartitionsInput>): Promise<ErrorCode> {
-    return this.#runtime.call<ErrorCode>(asked.transactionalId, {
-      input: (to) => ({ ...asked, type: 'addPartitions', to }),
+  addPartitions(request: RequestFields<AddPartitionsInput>): Promise<ErrorCode> {
+    return this.#runtime.call<ErrorCode>(request.transactionalId, {
+      input: (to) => ({ ...request, type: 'addPartitions', to }),
       failed: (errorCode) => errorCode,
     });
   }
@@ -159,7 +159,7 @@ export class TransactionCoordinator {
           coordinatorEpoch,
           isCancelled: () => !this.#runtime.isServedBy(partition, core),
           onWritten: () =>
-            this.#runtime.tell(partition, { type: 'markersWritten', transactionalId, ending: transaction }),
+            this.#runtime.submit(partition, { type: 'markersWritten', transactionalId, ending: transaction }),
         });
       },
     });
@@ -170,16 +170,16 @@ export class TransactionCoordinator {
   async #withProducerId(
     transactionalId: string,
     input: (to: Requester, freshProducerId: number | undefined) => TransactionInput,
-  ): Promise<ProducerAnswer> {
-    const ask = (freshProducerId: number | undefined): Promise<ProducerAnswer> =>
-      this.#runtime.call<ProducerAnswer>(transactionalId, {
+  ): Promise<ProducerResult> {
+    const submit = (freshProducerId: number | undefined): Promise<ProducerResult> =>
+      this.#runtime.call<ProducerResult>(transactionalId, {
         input: (to) => input(to, freshProducerId),
         failed: (errorCode) => ({ errorCode, producerId: -1, producerEpoch: -1 }),
       });
-    const answer = await ask(undefined);
-    if (answer.needsProducerId !== true) return answer;
+    const result = await submit(undefined);
+    if (result.needsProducerId !== true) return result;
     const freshProducerId = await this.#deps.producerIds.generate(producerIdWaitMs);
-    if (freshProducerId !== undefined) return await ask(freshProducerId);
+    if (freshProducerId !== undefined) return await submit(freshProducerId);
     return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, producerId: -1, producerEpoch: -1 };
   }
 }

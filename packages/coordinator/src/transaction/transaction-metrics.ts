@@ -16,7 +16,7 @@ export interface TransactionMetricsDeps {
   readonly maxTimeoutMs: Millis;
 }
 
-const named = 10;
+const maxReported = 10;
 /** As in Kafka, a transaction counts as late once it exceeds `transaction.max.timeout.ms` by this margin. */
 const lateMs: Millis = 5 * 60_000;
 
@@ -24,25 +24,25 @@ type Aged = readonly [labels: Labels, sinceWall: number];
 
 /** A summary of the producer state of this broker's replicas. */
 interface Producers {
-  readonly heldBack: readonly Aged[];
+  readonly blocking: readonly Aged[];
   readonly count: number;
 }
 
 /** How long the producer summary is cached, so that one scrape scans the replicas (possibly 10,000) only once. */
-const keptMs: Millis = 250;
+const cacheMs: Millis = 250;
 
 export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeoutMs }: TransactionMetricsDeps): void {
   let known: Producers | undefined;
   let knownAt = -Infinity;
   const producers = (): Producers => {
     const now = clock.monotonic();
-    if (known === undefined || now - knownAt > keptMs) [known, knownAt] = [producersOf(replicas.all()), now];
+    if (known === undefined || now - knownAt > cacheMs) [known, knownAt] = [producersOf(replicas.all()), now];
     return known;
   };
   const ages = (all: Iterable<Aged>): (readonly [Labels, number])[] => {
     const oldest = Array.from(all).sort(([, one], [, other]) => one - other);
     const now = clock.wall();
-    return oldest.slice(0, named).map(([labels, since]) => [labels, Math.max(0, now - since) / 1000]);
+    return oldest.slice(0, maxReported).map(([labels, since]) => [labels, Math.max(0, now - since) / 1000]);
   };
   metrics.gaugeOf(
     { name: 'tidelog_transactions_open', help: 'Number of open transactions coordinated by this broker.' },
@@ -55,7 +55,7 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
   metrics.gaugeOf(
     {
       name: 'tidelog_transaction_open_seconds',
-      help: `Age of each of the ${named} oldest open transactions.`,
+      help: `Age of each of the ${maxReported} oldest open transactions.`,
       labels: ['transactional_id', 'producer_id'],
     },
     () => ages(openTransactions(cores())),
@@ -63,10 +63,10 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
   metrics.gaugeOf(
     {
       name: 'tidelog_last_stable_offset_held_seconds',
-      help: `Time since the last write of a producer whose open transaction blocks the last stable offset (top ${named}).`,
+      help: `Idle time of a producer whose open transaction blocks the last stable offset (top ${maxReported}).`,
       labels: ['topic', 'partition', 'producer_id'],
     },
-    () => ages(producers().heldBack),
+    () => ages(producers().blocking),
   );
   metrics.gaugeOf(
     {
@@ -75,7 +75,7 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
     },
     () => {
       const before = clock.wall() - maxTimeoutMs - lateMs;
-      return producers().heldBack.filter(([, since]) => since < before).length;
+      return producers().blocking.filter(([, since]) => since < before).length;
     },
   );
   metrics.gaugeOf(
@@ -93,7 +93,7 @@ function* openTransactions(cores: Iterable<TransactionsCore>): Generator<Aged> {
 }
 
 function producersOf(replicas: Iterable<LocalReplica>): Producers {
-  const heldBack: Aged[] = [];
+  const blocking: Aged[] = [];
   let count = 0;
   for (const { log, role, topic, partition } of replicas) {
     if (log === undefined) continue;
@@ -101,7 +101,7 @@ function producersOf(replicas: Iterable<LocalReplica>): Producers {
     const by = role === 'leader' ? log.oldestOpenTransaction : undefined;
     if (by === undefined) continue;
     const labels = { topic, partition: String(partition), producer_id: String(by.producerId) };
-    heldBack.push([labels, by.lastTimestamp]);
+    blocking.push([labels, by.lastTimestamp]);
   }
-  return { heldBack, count };
+  return { blocking, count };
 }

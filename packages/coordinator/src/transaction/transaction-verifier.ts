@@ -30,10 +30,10 @@ export interface TransactionVerifierDeps {
 interface Peer {
   readonly connection: PeerConnection;
   /** The IDs of topics that are confirmed to be in that broker's metadata. */
-  readonly heardOf: Set<Uuid>;
+  readonly knownTopicIds: Set<Uuid>;
 }
 
-const passing: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+const retriable: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.CONCURRENT_TRANSACTIONS,
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -55,8 +55,8 @@ export class TransactionVerifier {
     const { clock, timers } = world;
     const until = clock.monotonic() + retryMaxMs;
     for (;;) {
-      const error = await this.#ask(admission);
-      if (!passing.has(error) || clock.monotonic() >= until) return error;
+      const error = await this.#send(admission);
+      if (!retriable.has(error) || clock.monotonic() >= until) return error;
       await new Promise<void>((resolve) => void timers.after(retryMs, resolve));
     }
   }
@@ -71,22 +71,23 @@ export class TransactionVerifier {
     for (const { connection } of this.#peers.values()) connection.close();
   }
 
-  #ask(admission: Admission): Promise<ErrorCode> | ErrorCode {
+  #send(admission: Admission): Promise<ErrorCode> | ErrorCode {
     const { image, here } = this.#deps;
     const nodeId = coordinatorOf(image(), transactionTopic, admission.transactionalId);
     if (nodeId === undefined) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    return nodeId === here.nodeId ? here.coordinator.admit(admission) : this.#askPeer(nodeId, admission);
+    return nodeId === here.nodeId ? here.coordinator.admit(admission) : this.#sendToPeer(nodeId, admission);
   }
 
-  async #askPeer(nodeId: number, { topics, ...producer }: Admission): Promise<ErrorCode> {
+  async #sendToPeer(nodeId: number, { topics, ...producer }: Admission): Promise<ErrorCode> {
     const peer = this.#peerOf(nodeId);
     const transaction = {
       ...producer,
       topics: topics.map(({ name, partitions }) => ({ name, partitions: [...partitions] })),
     };
     try {
-      const unsure = this.#unsureOf(peer, topics);
-      if (unsure.length > 0 && !(await this.#hasHeardOf(peer, unsure))) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+      const unconfirmed = this.#unconfirmedTopics(peer, topics);
+      if (unconfirmed.length > 0 && !(await this.#knowsTopics(peer, unconfirmed)))
+        return ErrorCode.COORDINATOR_NOT_AVAILABLE;
       const request = { transactions: [transaction] };
       const response = await peer.connection.send(AddPartitionsToTxn, request, { timeoutMs: this.#deps.timeoutMs });
       if (response.errorCode !== ErrorCode.NONE) return response.errorCode as ErrorCode;
@@ -101,9 +102,9 @@ export class TransactionVerifier {
     }
   }
 
-  #unsureOf({ heardOf }: Peer, topics: Admission['topics']): Uuid[] {
+  #unconfirmedTopics({ knownTopicIds }: Peer, topics: Admission['topics']): Uuid[] {
     const known = this.#deps.image().topics;
-    return topics.flatMap(({ name }) => known.get(name)?.id ?? []).filter((id) => !heardOf.has(id));
+    return topics.flatMap(({ name }) => known.get(name)?.id ?? []).filter((id) => !knownTopicIds.has(id));
   }
 
   /**
@@ -111,22 +112,22 @@ export class TransactionVerifier {
    * only. A coordinator that still has a deleted topic of the same name would add the partition, then apply the
    * deletion and write no marker.
    */
-  async #hasHeardOf({ connection, heardOf }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
+  async #knowsTopics({ connection, knownTopicIds }: Peer, topicIds: readonly Uuid[]): Promise<boolean> {
     const { image, timeoutMs } = this.#deps;
     const request = { topics: topicIds.map((topicId) => ({ topicId, name: null })), allowAutoTopicCreation: false };
     const { topics } = await connection.send(Metadata, request, { timeoutMs });
     // An authorization error also proves that the coordinator knows the topic.
     if (topics.some(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_ID)) return false;
     // Clear the cache so that the IDs of deleted topics do not accumulate.
-    if (heardOf.size > image().topics.size) heardOf.clear();
-    for (const topicId of topicIds) heardOf.add(topicId);
+    if (knownTopicIds.size > image().topics.size) knownTopicIds.clear();
+    for (const topicId of topicIds) knownTopicIds.add(topicId);
     return true;
   }
 
   #peerOf(nodeId: number): Peer {
     let peer = this.#peers.get(nodeId);
     if (peer === undefined) {
-      peer = { connection: this.#deps.peers.open(nodeId, 'transactions'), heardOf: new Set() };
+      peer = { connection: this.#deps.peers.open(nodeId, 'transactions'), knownTopicIds: new Set() };
       this.#peers.set(nodeId, peer);
     }
     return peer;

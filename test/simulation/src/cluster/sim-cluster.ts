@@ -2,7 +2,7 @@
  * A whole cluster under virtual time: machines, network, the log lines of all nodes, and the one place where a broken
  * promise is reported. The first violation ends the run.
  */
-import { shardBroke } from '@tidelog/coordinator';
+import { shardFailureMessage } from '@tidelog/coordinator';
 import type { LogFields, SeededRandom } from '@tidelog/core';
 import { LossBudget } from '../faults/loss-budget.ts';
 import { DeletedRecords } from '../oracle/deleted-records.ts';
@@ -146,7 +146,7 @@ export class SimCluster {
 
   #line(line: Omit<LogLine, 'time'>): void {
     this.#onLine({ ...line, time: this.scheduler.now });
-    if (line.message === shardBroke) this.#onBrokenShard(line);
+    if (line.message === shardFailureMessage) this.#onBrokenShard(line);
     const { log, reason, logStartOffset } = line.fields;
     if (reason === 'retention.bytes') this.deletedRecords.onAsked(String(log), Number(logStartOffset));
     if (reason === 'retention.ms') this.deletedRecords.onAged(String(log), Number(logStartOffset));

@@ -2,7 +2,7 @@
  * Bugs of a group coordinator, put in on purpose by wrapping methods of production classes, and the invariants that
  * they break.
  */
-import { GroupCore, Turn, type GroupInput } from '@tidelog/coordinator';
+import { GroupCore, StepContext, type GroupInput } from '@tidelog/coordinator';
 import { faultsNamed, wrap, type Mutation } from '../mutating.ts';
 import type { GroupKind } from './group-settings.ts';
 
@@ -87,9 +87,9 @@ const answersEarly = groupMutation({
   breaks: ['a committed offset went back'],
   kind: 'consumer',
   apply: () =>
-    wrap(Turn.prototype, 'reply', () => {
-      return function reply(this: Turn<unknown>, to, response): void {
-        this.answer(to, response);
+    wrap(StepContext.prototype, 'reply', () => {
+      return function reply(this: StepContext<unknown>, to, response): void {
+        this.replyNow(to, response);
       };
     }),
 });

@@ -62,7 +62,7 @@ async function writeStates({ kafka, random }: Application, ids: readonly string[
       status: 'Empty',
       partitions: new Map(),
       startedAt: -1,
-      lateAt: Infinity,
+      timeoutAt: Infinity,
       updatedAt: wall,
       clientVersion: 0,
     } as const;

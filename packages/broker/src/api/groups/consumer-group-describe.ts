@@ -15,7 +15,7 @@ export const consumerGroupDescribe = handler(
         if (!mayOnGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
           return failed(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED);
         }
-        const described = await coordinator.ask<DescribedConsumerGroup>(groupId, {
+        const described = await coordinator.call<DescribedConsumerGroup>(groupId, {
           input: (to) => ({ type: 'describeConsumer', groupId, to }),
           failed: (error) => failed(groupId, error),
         });

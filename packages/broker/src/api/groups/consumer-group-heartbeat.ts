@@ -28,12 +28,12 @@ export const consumerGroupHeartbeat = handler(
       (topic) => !mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic }),
     );
     if (hidden === true) return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-    const sees = (topic: string): boolean =>
+    const canDescribe = (topic: string): boolean =>
       mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
-    const input = { type: 'consumerHeartbeat', request, apiVersion: context.apiVersion, sees } as const;
+    const input = { type: 'consumerHeartbeat', request, apiVersion: context.apiVersion, canDescribe } as const;
     // Randomness costs as much as all the rest of a steady heartbeat.
     const uuid = request.memberId === '' ? coordinator.newUuid() : '';
-    return coordinator.ask<ConsumerHeartbeatResponse>(groupId, {
+    return coordinator.call<ConsumerHeartbeatResponse>(groupId, {
       input: (to) => ({ ...input, client: clientOf(context), uuid, to }),
       failed,
     });

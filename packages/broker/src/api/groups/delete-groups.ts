@@ -12,7 +12,7 @@ export const deleteGroups = handler(
       [...new Set(request.groupsNames)].map(async (groupId) => {
         const allowed = mayOnGroup(authorizer, context, { operation: 'DELETE', groupId });
         const errorCode = allowed
-          ? await coordinator.ask<ErrorCode>(groupId, {
+          ? await coordinator.call<ErrorCode>(groupId, {
               input: (to) => ({ type: 'deleteGroup', groupId, to }),
               failed: (error) => error,
             })

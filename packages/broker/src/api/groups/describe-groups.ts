@@ -17,7 +17,7 @@ export const describeGroups = handler(
         if (!mayOnGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
           return failed(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED);
         }
-        const described = await coordinator.ask<DescribedGroup>(groupId, {
+        const described = await coordinator.call<DescribedGroup>(groupId, {
           input: (to) => ({ type: 'describeClassic', groupId, to }),
           failed: (error) => failed(groupId, error),
         });

@@ -12,7 +12,7 @@ export const heartbeat = handler(
     if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
       return { errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED };
     }
-    return coordinator.ask<{ errorCode: ErrorCode }>(groupId, {
+    return coordinator.call<{ errorCode: ErrorCode }>(groupId, {
       input: (to) => ({ type: 'heartbeat', request, to }),
       // A shard that is loading has nothing against the member: it beats again, and does not rejoin.
       failed: (errorCode) => ({

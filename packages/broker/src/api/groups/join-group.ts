@@ -25,7 +25,7 @@ export const joinGroup = handler(
       return fitted(failed(ErrorCode.UNSUPPORTED_VERSION), apiVersion);
     }
     const client = clientOf(context);
-    const response = await coordinator.ask<JoinResponse>(groupId, {
+    const response = await coordinator.call<JoinResponse>(groupId, {
       input: (to) => ({ type: 'join', request, client, apiVersion, uuid: coordinator.newUuid(), to }),
       failed,
     });

@@ -18,7 +18,7 @@ export const leaveGroup = handler(
     }
     const isOne = context.apiVersion < manySince;
     const members = isOne ? [{ memberId, groupInstanceId: null, reason: null }] : request.members;
-    const response = await coordinator.ask<LeaveResponse>(groupId, {
+    const response = await coordinator.call<LeaveResponse>(groupId, {
       input: (to) => ({ type: 'leave', groupId, members, to }),
       failed,
     });

@@ -29,7 +29,7 @@ export const offsetCommit = handler(
     const response =
       topics.length === 0 && rejected.length > 0
         ? { topics: [] }
-        : await coordinator.ask<CommitResponse>(groupId, {
+        : await coordinator.call<CommitResponse>(groupId, {
             input: (to) => ({ type: 'commitOffsets', ...member, groupId, to, apiVersion, topics }),
             failed,
           });

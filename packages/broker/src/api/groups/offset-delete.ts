@@ -16,7 +16,7 @@ export const offsetDelete = handler(
     }
     const may = (topic: string): boolean => mayOnTopic(authorizer, context, { operation: 'READ', topic });
     const allowed = { groupId, topics: request.topics.filter(({ name }) => may(name)) };
-    const response = await coordinator.ask<OffsetDeleteResponse>(groupId, {
+    const response = await coordinator.call<OffsetDeleteResponse>(groupId, {
       input: (to) => ({ type: 'deleteOffsets', request: allowed, to }),
       failed,
     });

@@ -56,7 +56,7 @@ async function fetchGroup(deps: GroupDeps, { group, requireStable, context }: Gr
   }
   const asked = group.topics === null ? undefined : resolveTopics(deps, group.topics, context);
   const input = { type: 'fetchOffsets', groupId, memberId, memberEpoch, requireStable } as const;
-  const response = await coordinator.ask<FetchResponseGroup>(groupId, {
+  const response = await coordinator.call<FetchResponseGroup>(groupId, {
     input: (to) => ({ ...input, to, topics: asked?.topics ?? null }) satisfies FetchInput,
     failed,
   });

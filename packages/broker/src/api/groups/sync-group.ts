@@ -13,7 +13,7 @@ export const syncGroup = handler(
     if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
       return syncError(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
-    return coordinator.ask<SyncResponse>(groupId, {
+    return coordinator.call<SyncResponse>(groupId, {
       input: (to) => ({ type: 'sync', request, to }),
       failed: syncError,
     });

@@ -42,7 +42,7 @@ export const txnOffsetCommit = handler(
       return { topics: [...commitFailure(topics, admitted.error).topics, ...rejected] };
     }
     const { verificationGuard } = admitted;
-    const response = await groups.ask<CommitResponse>(groupId, {
+    const response = await groups.call<CommitResponse>(groupId, {
       input: (to) => ({
         type: 'commitOffsets',
         to,

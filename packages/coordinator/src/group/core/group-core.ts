@@ -10,10 +10,10 @@ import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
 import { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';
+import type { Requester } from '../../runtime/core/step-context.ts';
 import { Timeline } from '../../runtime/core/timeline.ts';
-import type { Requester } from '../../runtime/core/turn.ts';
 import { ClassicGroups } from './classic/classic-groups.ts';
-import { canBeWritten, ClassicJoin, type JoinInput, type StaticReplaced } from './classic/classic-join.ts';
+import { ClassicJoin, fitsStringLimits, type JoinInput, type StaticReplaced } from './classic/classic-join.ts';
 import { ClassicMembership, type AssignmentWritten } from './classic/classic-membership.ts';
 import { ClassicRebalance } from './classic/classic-rebalance.ts';
 import { joinError, syncError } from './classic/classic-responses.ts';
@@ -23,7 +23,7 @@ import type { Group, GroupHost, TopicPatterns } from './group-host.ts';
 import type { GroupInput } from './group-inputs.ts';
 import { decodeGroupRecord, encodeGroupRecord } from './group-record-codec.ts';
 import type { GroupRecord } from './group-records.ts';
-import type { GroupTurn, OnDue } from './group-timers.ts';
+import type { GroupContext, OnDue } from './group-timers.ts';
 import { describedClassic, listedGroup } from './group-views.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetRecordReader, offsetRecordTypes } from './offsets/offset-record-codec.ts';
@@ -61,7 +61,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly #offsetRequests: OffsetRequests;
   readonly #reader = new OffsetRecordReader();
   readonly #expiry: OffsetExpiry;
-  readonly #expiryTimer = this.#timers.timer((turn: GroupTurn) => this.#expire(turn));
+  readonly #expiryTimer = this.#timers.timer((ctx: GroupContext) => this.#expire(ctx));
   readonly #newestImage: () => MetadataImage;
   #image: MetadataImage;
 
@@ -79,50 +79,50 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       offsets: this.offsets,
       image: () => this.#image,
       clockLeadMs,
-      write: (record, turn) => this.#write(record, turn),
+      write: (record, ctx) => this.#write(record, ctx),
     };
     this.#rebalance = new ClassicRebalance(host);
     this.#classic = new ClassicGroups(host, this.#rebalance);
     this.#joins = new ClassicJoin(host, this.#rebalance);
     this.#membership = new ClassicMembership(this.#rebalance);
     this.#consumer = new ConsumerGroups(host, this.#classic, this.#rebalance);
-    this.#expiry = new OffsetExpiry(host, (groupId, turn) => this.#forget(groupId, turn));
-    this.#offsetRequests = new OffsetRequests(host, (group, memberId, turn) => {
+    this.#expiry = new OffsetExpiry(host, (groupId, ctx) => this.#deleteIfUnused(groupId, ctx));
+    this.#offsetRequests = new OffsetRequests(host, (group, memberId, ctx) => {
       const member = group.members.get(memberId);
-      if (member !== undefined) this.#rebalance.armSession(group, member, turn);
+      if (member !== undefined) this.#rebalance.armSession(group, member, ctx);
     });
   }
 
-  step(input: GroupInput, turn: GroupTurn): void {
+  step(input: GroupInput, ctx: GroupContext): void {
     switch (input.type) {
       case 'join':
-        return this.#join(input, turn);
+        return this.#join(input, ctx);
       case 'sync': {
         const group = this.groups.get(input.request.groupId);
-        if (group?.kind === 'classic') return this.#membership.sync(group, input, turn);
-        if (group?.kind === 'consumer') return this.#consumer.bridge.sync(group, input, turn);
-        return turn.answer(input.to, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
+        if (group?.kind === 'classic') return this.#membership.sync(group, input, ctx);
+        if (group?.kind === 'consumer') return this.#consumer.bridge.sync(group, input, ctx);
+        return ctx.replyNow(input.to, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
       }
       case 'heartbeat':
-        return turn.answer(input.to, { errorCode: this.#heartbeat(input.request, turn) });
+        return ctx.replyNow(input.to, { errorCode: this.#heartbeat(input.request, ctx) });
       case 'leave': {
         const group = this.groups.get(input.groupId);
         if (group?.kind === 'consumer')
-          return turn.reply(input.to, this.#consumer.bridge.leave(group, input.members, turn));
-        return turn.reply(input.to, this.#membership.leave(group, input.members, turn));
+          return ctx.reply(input.to, this.#consumer.bridge.leave(group, input.members, ctx));
+        return ctx.reply(input.to, this.#membership.leave(group, input.members, ctx));
       }
       case 'commitOffsets':
-        return this.#commit(input, turn);
+        return this.#commit(input, ctx);
       case 'fetchOffsets':
-        return this.#offsetRequests.fetch(this.groups.get(input.groupId), input, turn);
+        return this.#offsetRequests.fetch(this.groups.get(input.groupId), input, ctx);
       case 'consumerHeartbeat':
-        return this.#consumer.heartbeat(input, turn);
+        return this.#consumer.heartbeat(input, ctx);
       case 'metadataChanged':
-        return this.#onMetadata(input, turn);
+        return this.#onMetadata(input, ctx);
       case 'transactionEnded':
         return this.offsets.endTransaction(input.producerId, input.isCommit);
       default:
-        return this.#administer(input, turn);
+        return this.#administer(input, ctx);
     }
   }
 
@@ -131,29 +131,29 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       GroupInput,
       { type: 'deleteOffsets' | 'deleteGroup' | 'describeClassic' | 'describeConsumer' | 'list' }
     >,
-    turn: GroupTurn,
+    ctx: GroupContext,
   ): void {
     const { to } = input;
     switch (input.type) {
       case 'deleteOffsets': {
         const group = this.groups.get(input.request.groupId);
-        return turn.reply(to, this.#offsetRequests.delete(group, input.request, turn));
+        return ctx.reply(to, this.#offsetRequests.delete(group, input.request, ctx));
       }
       case 'deleteGroup':
-        return turn.reply(to, this.#deleteGroup(input.groupId, turn));
+        return ctx.reply(to, this.#deleteGroup(input.groupId, ctx));
       case 'describeClassic':
-        return turn.reply(to, describedClassic(input.groupId, this.groups.get(input.groupId)));
+        return ctx.reply(to, describedClassic(input.groupId, this.groups.get(input.groupId)));
       case 'describeConsumer':
-        return turn.reply(to, this.#consumer.describe(input.groupId));
+        return ctx.reply(to, this.#consumer.describe(input.groupId));
       case 'list':
-        return turn.reply(to, this.#list());
+        return ctx.reply(to, this.#list());
     }
   }
 
-  appended(token: unknown, error: ErrorCode, turn: GroupTurn): void {
+  appended(token: unknown, error: ErrorCode, ctx: GroupContext): void {
     const settled = token as Settled;
-    if (settled.type === 'staticReplaced') this.#joins.replaced(settled, error, turn);
-    else this.#membership.assignmentWritten(settled, error, turn);
+    if (settled.type === 'staticReplaced') this.#joins.replaced(settled, error, ctx);
+    else this.#membership.assignmentWritten(settled, error, ctx);
   }
 
   /** Returns the selected protocol of a classic group, or the server-side assignor of a consumer group. */
@@ -161,8 +161,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     return group.kind === 'classic' ? (group.protocolName ?? '') : this.#consumer.epochs.assignorOf(group);
   }
 
-  tick(turn: GroupTurn): void {
-    for (let due = this.#timers.popDue(turn.now); due !== undefined; due = this.#timers.popDue(turn.now)) due(turn);
+  tick(ctx: GroupContext): void {
+    for (let due = this.#timers.popDue(ctx.now); due !== undefined; due = this.#timers.popDue(ctx.now)) due(ctx);
   }
 
   nextDeadline(): Millis {
@@ -187,22 +187,22 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.offsets.endTransaction(producerId, isCommit);
   }
 
-  loaded(turn: GroupTurn): void {
+  loaded(ctx: GroupContext): void {
     this.#image = this.#newestImage();
     // A group that only stores offsets has no record of its own.
     for (const groupId of this.offsets.groupIds()) if (!this.groups.has(groupId)) this.#classic.create(groupId);
     for (const group of this.groups.values()) {
-      if (group.kind === 'classic') this.#classic.loaded(group, turn);
-      else this.#consumer.armTimers(group, turn);
+      if (group.kind === 'classic') this.#classic.loaded(group, ctx);
+      else this.#consumer.armTimers(group, ctx);
     }
     // Check for expired offsets soon, because topics may have been deleted while this shard had no coordinator.
     const delayMs = Math.min(firstExpiryMs, this.#config.offsetsRetentionCheckIntervalMs);
-    this.#timers.arm(this.#expiryTimer, turn.now + delayMs);
+    this.#timers.arm(this.#expiryTimer, ctx.now + delayMs);
   }
 
-  reverted(turn: GroupTurn): void {
-    this.#classic.reverted(turn);
-    for (const group of this.groups.values()) if (group.kind === 'consumer') this.#consumer.reverted(group, turn);
+  reverted(ctx: GroupContext): void {
+    this.#classic.reverted(ctx);
+    for (const group of this.groups.values()) if (group.kind === 'consumer') this.#consumer.reverted(group, ctx);
   }
 
   *unload(): Generator<Requester> {
@@ -214,53 +214,53 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     }
   }
 
-  #join(input: { readonly type: 'join' } & JoinInput, turn: GroupTurn): void {
+  #join(input: { readonly type: 'join' } & JoinInput, ctx: GroupContext): void {
     const { request, to } = input;
     const { sessionTimeoutMs, memberId, groupId } = request;
-    if (!canBeWritten(input)) return turn.answer(to, joinError(ErrorCode.INVALID_REQUEST, ''));
+    if (!fitsStringLimits(input)) return ctx.replyNow(to, joinError(ErrorCode.INVALID_REQUEST, ''));
     if (sessionTimeoutMs < this.#config.minSessionTimeoutMs || sessionTimeoutMs > this.#config.maxSessionTimeoutMs) {
-      return turn.answer(to, joinError(ErrorCode.INVALID_SESSION_TIMEOUT, memberId));
+      return ctx.replyNow(to, joinError(ErrorCode.INVALID_SESSION_TIMEOUT, memberId));
     }
     let group = this.groups.get(groupId);
     if (group?.kind === 'consumer') {
-      if (!group.isEmpty) return this.#consumer.bridge.join(group, input, turn);
+      if (!group.isEmpty) return this.#consumer.bridge.join(group, input, ctx);
       // Replace the empty consumer group only for a new member. A request with a member ID is rejected below.
-      if (memberId === '') this.#consumer.delete(group, turn);
+      if (memberId === '') this.#consumer.delete(group, ctx);
       group = undefined;
     }
     if (group === undefined && memberId !== '')
-      return turn.answer(to, joinError(ErrorCode.UNKNOWN_MEMBER_ID, memberId));
-    this.#joins.join(group ?? this.#classic.create(groupId), input, turn);
+      return ctx.replyNow(to, joinError(ErrorCode.UNKNOWN_MEMBER_ID, memberId));
+    this.#joins.join(group ?? this.#classic.create(groupId), input, ctx);
   }
 
-  #heartbeat(request: Extract<GroupInput, { type: 'heartbeat' }>['request'], turn: GroupTurn): ErrorCode {
+  #heartbeat(request: Extract<GroupInput, { type: 'heartbeat' }>['request'], ctx: GroupContext): ErrorCode {
     const group = this.groups.get(request.groupId);
     if (group === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    if (group.kind === 'consumer') return this.#consumer.bridge.heartbeat(group, request, turn);
-    return this.#membership.heartbeat(group, request, turn);
+    if (group.kind === 'consumer') return this.#consumer.bridge.heartbeat(group, request, ctx);
+    return this.#membership.heartbeat(group, request, ctx);
   }
 
-  #commit(input: Extract<GroupInput, { type: 'commitOffsets' }>, turn: GroupTurn): void {
+  #commit(input: Extract<GroupInput, { type: 'commitOffsets' }>, ctx: GroupContext): void {
     const { groupId, generationIdOrMemberEpoch } = input;
     let group = this.groups.get(groupId);
     // Create a simple group for a commit without membership, so that ListGroups shows it.
     if (group === undefined && generationIdOrMemberEpoch < 0) group = this.#classic.create(groupId);
-    this.#offsetRequests.commit(group, input, turn);
+    this.#offsetRequests.commit(group, input, ctx);
   }
 
-  #deleteGroup(groupId: string, turn: GroupTurn): ErrorCode {
+  #deleteGroup(groupId: string, ctx: GroupContext): ErrorCode {
     const group = this.groups.get(groupId);
     if (group === undefined && !this.offsets.hasAny(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
     if (group !== undefined && !group.isEmpty) return ErrorCode.NON_EMPTY_GROUP;
-    this.#offsetRequests.deleteAll(groupId, turn);
-    if (group !== undefined) this.#removeGroup(group, turn);
+    this.#offsetRequests.deleteAll(groupId, ctx);
+    if (group !== undefined) this.#removeGroup(group, ctx);
     return ErrorCode.NONE;
   }
 
-  #removeGroup(group: Group, turn: GroupTurn): void {
-    if (group.kind === 'consumer') return this.#consumer.delete(group, turn);
-    if (group.isPersisted) turn.append({ type: 'classicGroup', groupId: group.groupId, value: null });
-    this.#classic.bury(group);
+  #removeGroup(group: Group, ctx: GroupContext): void {
+    if (group.kind === 'consumer') return this.#consumer.delete(group, ctx);
+    if (group.isPersisted) ctx.append({ type: 'classicGroup', groupId: group.groupId, value: null });
+    this.#classic.markDead(group);
   }
 
   #list(): unknown {
@@ -272,30 +272,30 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     return listed;
   }
 
-  #onMetadata(input: Extract<GroupInput, { type: 'metadataChanged' }>, turn: GroupTurn): void {
+  #onMetadata(input: Extract<GroupInput, { type: 'metadataChanged' }>, ctx: GroupContext): void {
     this.#image = input.image;
-    if (input.deletedTopics.size > 0) this.#offsetRequests.deleteTopics(input.deletedTopics, turn);
+    if (input.deletedTopics.size > 0) this.#offsetRequests.deleteTopics(input.deletedTopics, ctx);
     this.#consumer.onMetadata(input.changedTopics);
   }
 
   /** Runs one slice of offset expiration and schedules the next slice or pass. */
-  #expire(turn: GroupTurn): void {
-    const isOver = this.#expiry.advance(turn);
+  #expire(ctx: GroupContext): void {
+    const isOver = this.#expiry.advance(ctx);
     const delayMs = isOver ? this.#config.offsetsRetentionCheckIntervalMs : nextSliceMs;
-    this.#timers.arm(this.#expiryTimer, turn.now + delayMs);
+    this.#timers.arm(this.#expiryTimer, ctx.now + delayMs);
   }
 
   /** Deletes a group after offset expiration if it has no members and no committed or pending offsets. */
-  #forget(groupId: string, turn: GroupTurn): void {
+  #deleteIfUnused(groupId: string, ctx: GroupContext): void {
     this.offsets.forget(groupId);
     if (this.offsets.hasAny(groupId) || this.offsets.hasPending(groupId)) return;
     const group = this.groups.get(groupId);
-    if (group?.isEmpty === true) this.#removeGroup(group, turn);
+    if (group?.isEmpty === true) this.#removeGroup(group, ctx);
   }
 
-  #write(record: GroupRecord, turn: GroupTurn): void {
+  #write(record: GroupRecord, ctx: GroupContext): void {
     this.#replay(record);
-    turn.append(record);
+    ctx.append(record);
   }
 
   #replay(record: GroupRecord): void {

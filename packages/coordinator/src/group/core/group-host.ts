@@ -9,7 +9,7 @@ import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { ConsumerGroupTimings, GroupConfig } from './group-config.ts';
 import type { GroupRecord } from './group-records.ts';
-import type { GroupTurn, OnDue } from './group-timers.ts';
+import type { GroupContext, OnDue } from './group-timers.ts';
 import type { OffsetStore } from './offsets/offset-store.ts';
 
 export type Group = ClassicGroup | ConsumerGroup;
@@ -39,5 +39,5 @@ export interface GroupHost {
   /** Returns how far the wall clock has jumped forward. Offset expiration subtracts this amount. */
   clockLeadMs(): number;
   /** Applies a record to the in-memory state and appends it to the log. */
-  write(record: GroupRecord, turn: GroupTurn): void;
+  write(record: GroupRecord, ctx: GroupContext): void;
 }

@@ -1,7 +1,7 @@
 /** The inputs of the group coordinator's state machine: decoded requests and cluster metadata changes. */
 import type { MetadataImage } from '@tidelog/metadata';
 import type { ConsumerGroupHeartbeat, OffsetCommit, OffsetDelete, OffsetFetch, RequestOf } from '@tidelog/protocol';
-import type { Requester, TransactionalProducer } from '../../runtime/core/turn.ts';
+import type { Requester, TransactionalProducer } from '../../runtime/core/step-context.ts';
 import type { ClientIdentity, JoinInput } from './classic/classic-join.ts';
 import type { HeartbeatRequest, LeaveRequest, SyncRequest } from './classic/classic-membership.ts';
 
@@ -53,7 +53,7 @@ export interface ConsumerHeartbeatInput {
   readonly apiVersion: number;
   readonly client: ClientIdentity;
   /** Returns true if the member may describe the topic. Its subscription regex matches only such topics. */
-  readonly sees: TopicFilter;
+  readonly canDescribe: TopicFilter;
   /** A random UUID, used as the member ID if the request has none. */
   readonly uuid: string;
 }

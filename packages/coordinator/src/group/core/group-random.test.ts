@@ -17,17 +17,17 @@ import type { GroupCore } from './group-core.ts';
 const groupId = 'g';
 const weights = {
   join: 10,
-  speak: 50,
+  sendNext: 50,
   commit: 17,
   leave: 3,
   crash: 4,
-  haunt: 5,
+  zombieCommit: 5,
   pause: 4,
   failOver: 2,
   failAppends: 2,
   grow: 1,
 };
-const limits = { partitions: 6, mostPartitions: 12, mostConsumers: 6, longestPauseMs: 20_000 };
+const limits = { partitions: 6, maxPartitions: 12, maxConsumers: 6, longestPauseMs: 20_000 };
 const rejections = ['UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID', 'STALE_MEMBER_EPOCH'];
 const rejoins = ['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH', 'GROUP_ID_NOT_FOUND'];
 
@@ -40,7 +40,7 @@ class History extends RandomGroupHistory<TestConsumer> {
   /** Each consumer's next offset to consume, by owned partition. */
   readonly #positions = new Map<TestConsumer, Map<string, number>>();
   /** The consumers that lost the response to their last heartbeat. */
-  readonly #unheard = new Set<string>();
+  readonly #lostResponses = new Set<string>();
   #names = 0;
 
   constructor(seed: number) {
@@ -69,11 +69,13 @@ class History extends RandomGroupHistory<TestConsumer> {
   }
 
   /** Sends a heartbeat, or retries a rejected join. A fenced consumer rejoins under a new name. */
-  protected override speak({ name, epoch, subscription }: TestConsumer): void {
+  protected override sendNext({ name, epoch, subscription }: TestConsumer): void {
     const { group } = this;
-    const told =
-      epoch === 0 ? group.join(name, subscription) : group.beat(name, { isFull: this.#unheard.delete(name) });
-    if (rejoins.includes(told) || told === 'FENCED_INSTANCE_ID') {
+    const result =
+      epoch === 0
+        ? group.join(name, subscription)
+        : group.heartbeat(name, { isFull: this.#lostResponses.delete(name) });
+    if (rejoins.includes(result) || result === 'FENCED_INSTANCE_ID') {
       this.#forget(name);
       this.join();
     } else {
@@ -82,8 +84,8 @@ class History extends RandomGroupHistory<TestConsumer> {
   }
 
   /** Sends a heartbeat whose response is lost if it waits for an append, whether or not that append succeeds. */
-  protected override speakInVain({ name }: TestConsumer): void {
-    if (this.group.beat(name) === 'waits') this.#unheard.add(name);
+  protected override sendNextWhileBlocked({ name }: TestConsumer): void {
+    if (this.group.heartbeat(name) === 'pending') this.#lostResponses.add(name);
     // The heartbeat needed no append, so its response arrived and may contain an assignment.
     else this.#seek(name);
   }
@@ -105,15 +107,15 @@ class History extends RandomGroupHistory<TestConsumer> {
     const { memberId, epoch: generationId, subscription } = consumer;
     const partition = Number(entry.split('/')[1]);
     const positions = this.#positions.get(consumer);
-    const offset = this.furtherOn(positions?.get(entry));
+    const offset = this.offsetAfter(positions?.get(entry));
     const instanceId = subscription.instanceId ?? null;
-    const mayNot = this.#isFenced(consumer);
+    const expectRejection = this.#isFenced(consumer);
     const spec = { groupId, memberId, generationId, instanceId, offset, partition };
     if (this.random.below(4) === 0) return void this.late.push(spec);
-    if (this.tryToCommit(spec, { mayNot })) positions?.set(entry, offset);
+    if (this.tryToCommit(spec, { expectRejection })) positions?.set(entry, offset);
   }
 
-  protected override haunt(): void {
+  protected override zombieCommit(): void {
     const zombie = this.pick(this.zombies);
     if (zombie !== undefined) this.commit(zombie);
   }
@@ -142,18 +144,18 @@ class History extends RandomGroupHistory<TestConsumer> {
 
   check(): void {
     const { core } = this.harness;
-    checkBooks(core);
+    checkOwnership(core);
     expect(stateOf(this.replayed())).toEqual(stateOf(core));
     this.checkOffsets();
   }
 
   /** Runs all consumers without faults until the group is stable. */
-  rest(): void {
+  stabilize(): void {
     const { group, harness } = this;
     if (group.consumers.size === 0) this.join();
     for (let round = 0; round < 80; round++) {
       harness.wait(1000);
-      for (const consumer of this.all()) this.speak(consumer);
+      for (const consumer of this.all()) this.sendNext(consumer);
     }
   }
 
@@ -171,7 +173,7 @@ class History extends RandomGroupHistory<TestConsumer> {
 
   #forget(name: string): void {
     this.group.consumers.delete(name);
-    this.#unheard.delete(name);
+    this.#lostResponses.delete(name);
   }
 
   #isFenced({ memberId }: TestConsumer): boolean {
@@ -181,7 +183,7 @@ class History extends RandomGroupHistory<TestConsumer> {
 }
 
 /** Asserts that no partition has two owners and that the owner index matches the members' assignments. */
-function checkBooks(core: GroupCore): void {
+function checkOwnership(core: GroupCore): void {
   const group = core.groups.get(groupId);
   if (group?.kind !== 'consumer') return;
   const owners = new Map<string, string>();
@@ -217,7 +219,7 @@ test.each(modelSeeds(6))('consumer group invariants hold under random operations
     history.step();
     history.check();
   }
-  history.rest();
+  history.stabilize();
   const { group, partitions } = history;
   expect(group.state).toBe('Stable');
   const owners = group.owners();

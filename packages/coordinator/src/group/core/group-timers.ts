@@ -1,8 +1,8 @@
 /** The step context and timer callback types of the group coordinator. */
-import type { Turn } from '../../runtime/core/turn.ts';
+import type { StepContext } from '../../runtime/core/step-context.ts';
 import type { GroupRecord } from './group-records.ts';
 
 /** A callback that runs when a timer expires. */
-export type OnDue = (turn: GroupTurn) => void;
+export type OnDue = (ctx: GroupContext) => void;
 
-export type GroupTurn = Turn<GroupRecord>;
+export type GroupContext = StepContext<GroupRecord>;

@@ -8,8 +8,8 @@ const maxTextBytes = 0x7fff;
 const memberIdSuffixBytes = 37;
 
 /** Returns true if the string fits in a protocol string field with `reservedBytes` to spare. */
-export function fitsWire(text: string | null, roomFor = 0): boolean {
-  const limit = maxTextBytes - roomFor;
+export function fitsWire(text: string | null, reservedBytes = 0): boolean {
+  const limit = maxTextBytes - reservedBytes;
   return text === null || text.length * 3 <= limit || Buffer.byteLength(text) <= limit;
 }
 

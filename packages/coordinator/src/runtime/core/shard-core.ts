@@ -5,8 +5,8 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { ErrorCode } from '@tidelog/protocol';
+import type { StepContext } from './step-context.ts';
 import type { Timeline } from './timeline.ts';
-import type { Turn } from './turn.ts';
 
 export interface EncodedRecord {
   readonly key: Buffer;
@@ -24,13 +24,13 @@ export interface LoadedRecord {
 export interface ShardCore<Input, Rec> {
   /** Tracks every state change that must be rolled back if its append is rejected. */
   readonly timeline: Timeline;
-  step(input: Input, turn: Turn<Rec>): void;
+  step(input: Input, ctx: StepContext<Rec>): void;
   /**
    * Called when the records before `ctx.settle(token)` commit or fail. On failure, the state is already rolled back.
    */
-  appended(token: unknown, error: ErrorCode, turn: Turn<Rec>): void;
+  appended(token: unknown, error: ErrorCode, ctx: StepContext<Rec>): void;
   /** Called when the time returned by `nextDeadline()` has passed. */
-  tick(turn: Turn<Rec>): void;
+  tick(ctx: StepContext<Rec>): void;
   nextDeadline(): Millis;
   encode(record: Rec): EncodedRecord;
   /** Replays one log record while the shard loads. Unknown record types are skipped. */
@@ -38,9 +38,9 @@ export interface ShardCore<Input, Rec> {
   /** Replays a transaction marker while the shard loads. */
   loadMarker(marker: { readonly producerId: number; readonly isCommit: boolean }): void;
   /** Called when the whole log has been replayed and the shard starts serving requests. */
-  loaded(turn: Turn<Rec>): void;
+  loaded(ctx: StepContext<Rec>): void;
   /** Called after a rollback, so that the state machine can re-arm the timers of the restored state. */
-  reverted(turn: Turn<Rec>): void;
+  reverted(ctx: StepContext<Rec>): void;
   /** Called when the shard closes. Returns the pending requests, which the runtime fails with NOT_COORDINATOR. */
   unload(): Iterable<{ readonly id: number }>;
 }

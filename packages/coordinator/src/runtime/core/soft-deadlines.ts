@@ -5,7 +5,7 @@
 import { DeadlineQueue, type DeadlineEntry, type Millis } from '@tidelog/core';
 
 export interface SoftTimer<T> {
-  readonly what: T;
+  readonly payload: T;
   /** The monotonic time at which the timer fires, or Infinity if it is not armed. */
   due: Millis;
   entry: DeadlineEntry<SoftTimer<T>> | undefined;
@@ -14,8 +14,8 @@ export interface SoftTimer<T> {
 export class SoftDeadlines<T> {
   readonly #queue = new DeadlineQueue<SoftTimer<T>>();
 
-  timer(what: T): SoftTimer<T> {
-    return { what, due: Infinity, entry: undefined };
+  timer(payload: T): SoftTimer<T> {
+    return { payload, due: Infinity, entry: undefined };
   }
 
   arm(timer: SoftTimer<T>, due: Millis): void {
@@ -44,7 +44,7 @@ export class SoftDeadlines<T> {
       timer.entry = undefined;
       if (timer.due <= now) {
         timer.due = Infinity;
-        return timer.what;
+        return timer.payload;
       }
       if (timer.due !== Infinity) timer.entry = this.#queue.add(timer, timer.due);
     }

@@ -1,7 +1,7 @@
 /** The inputs of the transaction coordinator's state machine: requests and marker completions. */
 import type { Millis } from '@tidelog/core';
 import type { ErrorCode } from '@tidelog/protocol';
-import type { Requester } from '../../runtime/core/turn.ts';
+import type { Requester } from '../../runtime/core/step-context.ts';
 import type { Transaction, TransactionPartitions } from './transaction.ts';
 
 /** Identifies the transactional producer that sent a request. */
@@ -51,7 +51,7 @@ export type TransactionInput =
   | { readonly type: 'list'; readonly to: Requester };
 
 /** The result of InitProducerId or EndTxn: the producer ID and epoch that the client must use next. */
-export interface ProducerAnswer {
+export interface ProducerResult {
   readonly errorCode: ErrorCode;
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -64,7 +64,7 @@ export interface ListedTransaction {
 }
 
 /** A transaction in PrepareCommit or PrepareAbort, whose markers must be written to all of its partitions. */
-export interface Ending {
+export interface PreparedTransaction {
   readonly transactionalId: string;
   readonly ending: Transaction;
   readonly isCommit: boolean;

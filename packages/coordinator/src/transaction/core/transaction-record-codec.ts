@@ -39,7 +39,7 @@ export function decodeTransaction(key: Buffer, value: Buffer | null): Transactio
       status: transactionStatuses[state.transactionStatus] ?? 'Dead',
       partitions,
       startedAt: state.transactionStartTimestampMs,
-      lateAt: Infinity,
+      timeoutAt: Infinity,
       updatedAt: state.transactionLastUpdateTimestampMs,
       clientVersion: state.clientTransactionVersion,
     },

@@ -47,7 +47,7 @@ export interface Transaction {
    * The monotonic time at which the open transaction times out, or Infinity if none is open. It is not persisted. The
    * wall clock is not used because it can jump and differs between coordinators.
    */
-  readonly lateAt: Millis;
+  readonly timeoutAt: Millis;
   readonly updatedAt: number;
   /** The transaction version: 2 if the producer epoch is bumped for every transaction (KIP-890). */
   readonly clientVersion: number;
@@ -61,7 +61,7 @@ export function isExhausted({ producerEpoch }: Transaction): boolean {
 }
 
 /** Returns true if the transaction is in PrepareCommit or PrepareAbort, waiting for its markers to be written. */
-export function isEnding({ status }: Transaction): boolean {
+export function isPrepared({ status }: Transaction): boolean {
   return status === 'PrepareCommit' || status === 'PrepareAbort';
 }
 
@@ -75,7 +75,7 @@ export function fenced(known: Transaction): Transaction {
 }
 
 /** Bumps the epoch for the current producer, which may retry with its old epoch if it misses the response. */
-export function raised(known: Transaction): Transaction {
+export function bumped(known: Transaction): Transaction {
   return { ...fenced(known), previousProducerId: known.producerId };
 }
 
@@ -98,19 +98,19 @@ export function withPartitions(
   return after;
 }
 
-type AskingProducer = Pick<Transaction, 'producerId' | 'producerEpoch'>;
+type ProducerIdAndEpoch = Pick<Transaction, 'producerId' | 'producerEpoch'>;
 
-export function holdsEpoch(known: Transaction, { producerEpoch }: AskingProducer): boolean {
+export function holdsEpoch(known: Transaction, { producerEpoch }: ProducerIdAndEpoch): boolean {
   return producerEpoch === known.producerEpoch && producerEpoch <= lastClientEpoch;
 }
 
 /** Returns true if InitProducerId comes from a new producer or has the current producer ID and epoch (KIP-360). */
-export function isHolder(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
+export function isHolder(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
   return producerId === -1 || (producerId === known.producerId && producerEpoch === known.producerEpoch);
 }
 
 /** Returns true if the request is a retry from a producer that missed the response with its new epoch or ID. */
-export function isAskingAgain(known: Transaction, { producerId, producerEpoch }: AskingProducer): boolean {
+export function isRetry(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
   if (producerId === -1 || producerId !== known.previousProducerId) return false;
   if (producerId === known.producerId) return producerEpoch === known.producerEpoch - 1;
   return producerEpoch === lastClientEpoch && known.producerEpoch === 0;

@@ -13,7 +13,7 @@
  */
 import { must } from '@tidelog/core';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
-import type { Requester } from '../../../runtime/core/turn.ts';
+import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { OnDue } from '../group-timers.ts';
 
 export type ClassicState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';

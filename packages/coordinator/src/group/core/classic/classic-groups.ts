@@ -1,9 +1,9 @@
 /** Creates, replays and deletes the classic groups of a shard. */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Requester } from '../../../runtime/core/turn.ts';
+import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { ClassicGroupValue } from '../group-records.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import { ClassicGroup, type ClassicMember } from './classic-group.ts';
 import type { ClassicRebalance } from './classic-rebalance.ts';
 import { subscribedTopicsOf } from './classic-records.ts';
@@ -25,8 +25,8 @@ export class ClassicGroups {
   create(groupId: string): ClassicGroup {
     const { timers, groups, timeline } = this.#host;
     const group: ClassicGroup = new ClassicGroup(groupId, {
-      join: timers.timer((turn: GroupTurn) => this.#rebalance.joinDue(group, turn)),
-      sync: timers.timer((turn: GroupTurn) => this.#rebalance.syncDue(group, turn)),
+      join: timers.timer((ctx: GroupContext) => this.#rebalance.onJoinTimeout(group, ctx)),
+      sync: timers.timer((ctx: GroupContext) => this.#rebalance.onSyncTimeout(group, ctx)),
     });
     timeline.onRevert(() => void this.#undone.push(group));
     timeline.set(groups, groupId, group);
@@ -37,7 +37,7 @@ export class ClassicGroups {
   replay(groupId: string, value: ClassicGroupValue | null): void {
     const { groups } = this.#host;
     const before = groups.get(groupId);
-    if (before?.kind === 'classic') this.bury(before);
+    if (before?.kind === 'classic') this.markDead(before);
     if (value === null) return;
     const group = this.create(groupId);
     group.protocolType = value.protocolType === '' ? null : value.protocolType;
@@ -72,33 +72,33 @@ export class ClassicGroups {
       awaitingJoin: undefined,
       awaitingSync: undefined,
       isNew: false,
-      session: this.#host.timers.timer((turn) => this.#rebalance.expire(group, memberId, turn)),
+      session: this.#host.timers.timer((ctx) => this.#rebalance.expire(group, memberId, ctx)),
     };
   }
 
   /** Starts the members' session timers once the shard has finished loading. */
-  loaded(group: ClassicGroup, turn: GroupTurn): void {
-    for (const member of group.members.values()) this.#rebalance.armSession(group, member, turn);
+  loaded(group: ClassicGroup, ctx: GroupContext): void {
+    for (const member of group.members.values()) this.#rebalance.armSession(group, member, ctx);
   }
 
   /**
    * Marks a group as Dead and removes it from the shard. The caller writes the tombstone, if one is needed. The group's
    * timers stay armed and fire without effect, so that a rollback restores the group unchanged.
    */
-  bury(group: ClassicGroup): void {
+  markDead(group: ClassicGroup): void {
     const { groups, timeline } = this.#host;
     timeline.assign(group, 'state', 'Dead');
     timeline.delete(groups, group.groupId);
   }
 
   /** After a rollback, fails the pending requests of groups whose creation was undone, so that the clients retry. */
-  reverted(turn: GroupTurn): void {
+  reverted(ctx: GroupContext): void {
     const undone = this.#undone;
     this.#undone = [];
     for (const group of undone) {
       for (const { memberId, awaitingJoin, awaitingSync } of group.members.values()) {
-        if (awaitingJoin !== undefined) turn.answer(awaitingJoin, joinError(notAvailable, memberId));
-        if (awaitingSync !== undefined) turn.answer(awaitingSync, syncError(notAvailable));
+        if (awaitingJoin !== undefined) ctx.replyNow(awaitingJoin, joinError(notAvailable, memberId));
+        if (awaitingSync !== undefined) ctx.replyNow(awaitingSync, syncError(notAvailable));
       }
       group.state = 'Dead';
     }

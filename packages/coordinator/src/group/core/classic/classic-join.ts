@@ -4,9 +4,9 @@
  * Responses are delayed until the join phase ends.
  */
 import { ErrorCode, type JoinGroup, type RequestOf } from '@tidelog/protocol';
-import type { Requester } from '../../../runtime/core/turn.ts';
+import type { Requester } from '../../../runtime/core/step-context.ts';
 import type { GroupHost } from '../group-host.ts';
-import type { GroupTurn, OnDue } from '../group-timers.ts';
+import type { GroupContext, OnDue } from '../group-timers.ts';
 import { fitsMemberId, fitsWire } from '../text-limit.ts';
 import {
   emptyBytes,
@@ -66,24 +66,27 @@ export class ClassicJoin {
     for (const { to } of this.#replacing) yield to;
   }
 
-  join(group: ClassicGroup, asked: JoinInput, turn: GroupTurn): void {
-    const input = { ...asked, request: { ...asked.request, protocols: ownCopies(asked.request.protocols) } };
+  join(group: ClassicGroup, received: JoinInput, ctx: GroupContext): void {
+    const input = {
+      ...received,
+      request: { ...received.request, protocols: copyProtocols(received.request.protocols) },
+    };
     const { request, to } = input;
     const error = this.#check(group, request);
     if (error !== ErrorCode.NONE)
-      turn.answer(to, joinError(error, error === ErrorCode.GROUP_MAX_SIZE_REACHED ? '' : request.memberId));
-    else if (request.memberId === '') this.#joinNew(group, input, turn);
-    else this.#joinKnown(group, input, turn);
+      ctx.replyNow(to, joinError(error, error === ErrorCode.GROUP_MAX_SIZE_REACHED ? '' : request.memberId));
+    else if (request.memberId === '') this.#joinNew(group, input, ctx);
+    else this.#joinKnown(group, input, ctx);
   }
 
   #check(group: ClassicGroup, { memberId, protocolType, protocols }: JoinRequest): ErrorCode {
     if (group.state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    if (!this.#hasRoom(group, memberId)) return ErrorCode.GROUP_MAX_SIZE_REACHED;
+    if (!this.#hasCapacity(group, memberId)) return ErrorCode.GROUP_MAX_SIZE_REACHED;
     if (!group.supportsProtocols(protocolType, protocols)) return ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
     return ErrorCode.NONE;
   }
 
-  #hasRoom(group: ClassicGroup, memberId: string): boolean {
+  #hasCapacity(group: ClassicGroup, memberId: string): boolean {
     const { maxSize } = this.#host.config;
     const member = group.members.get(memberId);
     if (group.state === 'Empty') return true;
@@ -91,45 +94,45 @@ export class ClassicJoin {
     return member !== undefined || group.members.size < maxSize;
   }
 
-  #joinNew(group: ClassicGroup, input: JoinInput, turn: GroupTurn): void {
+  #joinNew(group: ClassicGroup, input: JoinInput, ctx: GroupContext): void {
     const { request, client, uuid, apiVersion, to } = input;
     const { groupInstanceId, sessionTimeoutMs } = request;
     const memberId = `${groupInstanceId ?? client.clientId}-${uuid}`;
     if (groupInstanceId !== null) {
       const former = group.members.get(group.staticMembers.get(groupInstanceId) ?? '');
-      if (former === undefined) this.#add(group, memberId, { input, turn });
-      else this.#replaceStatic(group, { former, memberId, input }, turn);
+      if (former === undefined) this.#add(group, memberId, { input, ctx });
+      else this.#replaceStatic(group, { former, memberId, input }, ctx);
     } else if (apiVersion >= memberIdRequiredSince) {
-      this.#rebalance.addPending(group, memberId, { timeoutMs: sessionTimeoutMs, turn });
-      turn.answer(to, joinError(ErrorCode.MEMBER_ID_REQUIRED, memberId));
+      this.#rebalance.addPending(group, memberId, { timeoutMs: sessionTimeoutMs, ctx });
+      ctx.replyNow(to, joinError(ErrorCode.MEMBER_ID_REQUIRED, memberId));
     } else {
-      this.#add(group, memberId, { input, turn });
+      this.#add(group, memberId, { input, ctx });
     }
   }
 
-  #joinKnown(group: ClassicGroup, input: JoinInput, turn: GroupTurn): void {
+  #joinKnown(group: ClassicGroup, input: JoinInput, ctx: GroupContext): void {
     const { request, to } = input;
     const { memberId, groupInstanceId, protocols } = request;
     const pending = group.pendingJoins.get(memberId);
     if (pending !== undefined && groupInstanceId === null) {
       this.#host.timers.cancel(pending);
-      return this.#add(group, memberId, { input, turn });
+      return this.#add(group, memberId, { input, ctx });
     }
     const error = memberError(group, memberId, groupInstanceId);
     const member = group.members.get(memberId);
-    if (member === undefined || error !== ErrorCode.NONE) return turn.answer(to, joinError(error, memberId));
+    if (member === undefined || error !== ErrorCode.NONE) return ctx.replyNow(to, joinError(error, memberId));
     const unchanged = sameProtocols(member.protocols, protocols);
     const isSettled =
       unchanged && (group.state === 'CompletingRebalance' || (group.state === 'Stable' && !group.isLeader(memberId)));
-    if (!isSettled) return this.#update(group, member, { input, turn });
-    this.#rebalance.armSession(group, member, turn);
-    turn.reply(to, currentGeneration(group)(member));
+    if (!isSettled) return this.#update(group, member, { input, ctx });
+    this.#rebalance.armSession(group, member, ctx);
+    ctx.reply(to, currentGeneration(group)(member));
   }
 
-  #add(group: ClassicGroup, memberId: string, { input, turn }: { input: JoinInput; turn: GroupTurn }): void {
+  #add(group: ClassicGroup, memberId: string, { input, ctx }: { input: JoinInput; ctx: GroupContext }): void {
     const { request, client, to } = input;
     const { groupInstanceId, rebalanceTimeoutMs, sessionTimeoutMs, protocols, protocolType } = request;
-    const onDue: OnDue = (late) => this.#rebalance.expire(group, memberId, late);
+    const onDue: OnDue = (timerCtx) => this.#rebalance.expire(group, memberId, timerCtx);
     const member: ClassicMember = {
       memberId,
       groupInstanceId,
@@ -146,22 +149,22 @@ export class ClassicJoin {
     group.protocolType = protocolType;
     if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') group.newMemberAdded = true;
     group.add(member);
-    this.#rebalance.armSession(group, member, turn);
-    this.#rebalance.rebalanceOrCompleteJoin(group, turn);
+    this.#rebalance.armSession(group, member, ctx);
+    this.#rebalance.rebalanceOrCompleteJoin(group, ctx);
   }
 
-  #update(group: ClassicGroup, member: ClassicMember, { input, turn }: { input: JoinInput; turn: GroupTurn }): void {
-    this.#take(group, member, input);
+  #update(group: ClassicGroup, member: ClassicMember, { input, ctx }: { input: JoinInput; ctx: GroupContext }): void {
+    this.#applyRequest(group, member, input);
     // The client has retried a JoinGroup that is still pending, so fail the earlier request.
     if (member.awaitingJoin !== undefined) {
-      turn.answer(member.awaitingJoin, joinError(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId));
+      ctx.replyNow(member.awaitingJoin, joinError(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId));
     }
     group.awaitJoin(member, input.to);
-    this.#rebalance.armSession(group, member, turn);
-    this.#rebalance.rebalanceOrCompleteJoin(group, turn);
+    this.#rebalance.armSession(group, member, ctx);
+    this.#rebalance.rebalanceOrCompleteJoin(group, ctx);
   }
 
-  #take(group: ClassicGroup, member: ClassicMember, { request }: JoinInput): void {
+  #applyRequest(group: ClassicGroup, member: ClassicMember, { request }: JoinInput): void {
     const { rebalanceTimeoutMs, sessionTimeoutMs, protocols } = request;
     member.rebalanceTimeoutMs = rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs;
     member.sessionTimeoutMs = sessionTimeoutMs;
@@ -172,35 +175,35 @@ export class ClassicJoin {
   #replaceStatic(
     group: ClassicGroup,
     { former, memberId, input }: { former: ClassicMember; memberId: string; input: JoinInput },
-    turn: GroupTurn,
+    ctx: GroupContext,
   ): void {
     const { client, to, apiVersion } = input;
     const formerLeader = group.leaderId;
-    const member = this.#succeed(group, former, { ...client, memberId }, turn);
-    this.#take(group, member, input);
-    this.#rebalance.armSession(group, member, turn);
+    const member = this.#swapMember(group, former, { ...client, memberId }, ctx);
+    this.#applyRequest(group, member, input);
+    this.#rebalance.armSession(group, member, ctx);
     if (group.state === 'Stable' && group.selectProtocol() === group.protocolName) {
-      turn.append(classicGroupRecord(group));
+      ctx.append(classicGroupRecord(group));
       const token: StaticReplaced = { type: 'staticReplaced', group, member, former, to, apiVersion, formerLeader };
       this.#replacing.add(token);
-      return turn.settle(token);
+      return ctx.settle(token);
     }
     group.awaitJoin(member, to);
-    this.#rebalance.rebalanceOrCompleteJoin(group, turn);
+    this.#rebalance.rebalanceOrCompleteJoin(group, ctx);
   }
 
-  #succeed(
+  #swapMember(
     group: ClassicGroup,
     former: ClassicMember,
     identity: ClientIdentity & { readonly memberId: string },
-    turn: GroupTurn,
+    ctx: GroupContext,
   ): ClassicMember {
     const { timers } = this.#host;
     if (former.awaitingJoin !== undefined) {
-      turn.answer(former.awaitingJoin, joinError(ErrorCode.FENCED_INSTANCE_ID, former.memberId));
+      ctx.replyNow(former.awaitingJoin, joinError(ErrorCode.FENCED_INSTANCE_ID, former.memberId));
     }
     if (former.awaitingSync !== undefined) {
-      turn.answer(former.awaitingSync, {
+      ctx.replyNow(former.awaitingSync, {
         errorCode: ErrorCode.FENCED_INSTANCE_ID,
         protocolType: null,
         protocolName: null,
@@ -216,7 +219,7 @@ export class ClassicJoin {
       ...identity,
       awaitingJoin: undefined,
       awaitingSync: undefined,
-      session: timers.timer((late) => this.#rebalance.expire(group, identity.memberId, late)),
+      session: timers.timer((timerCtx) => this.#rebalance.expire(group, identity.memberId, timerCtx)),
     };
     group.add(member);
     if (wasLeader) group.leaderId = member.memberId;
@@ -225,16 +228,16 @@ export class ClassicJoin {
   }
 
   /** Completes a static member replacement. If the record could not be written, restores the previous member. */
-  replaced(token: StaticReplaced, error: ErrorCode, turn: GroupTurn): void {
+  replaced(token: StaticReplaced, error: ErrorCode, ctx: GroupContext): void {
     const { group, member, former, to, apiVersion, formerLeader } = token;
     this.#replacing.delete(token);
     if (error !== ErrorCode.NONE) {
-      if (group.members.get(member.memberId) === member) this.#restore(group, { member, former }, turn);
-      return turn.answer(to, joinError(error, member.memberId));
+      if (group.members.get(member.memberId) === member) this.#restore(group, { member, former }, ctx);
+      return ctx.replyNow(to, joinError(error, member.memberId));
     }
     const isLeader = group.isLeader(member.memberId);
     const skipAssignment = isLeader && apiVersion >= skipAssignmentSince;
-    turn.answer(to, {
+    ctx.replyNow(to, {
       errorCode: ErrorCode.NONE,
       generationId: group.generationId,
       protocolType: group.protocolType,
@@ -250,7 +253,7 @@ export class ClassicJoin {
   #restore(
     group: ClassicGroup,
     { member, former }: { member: ClassicMember; former: ClassicMember },
-    turn: GroupTurn,
+    ctx: GroupContext,
   ): void {
     const wasLeader = group.isLeader(member.memberId);
     this.#host.timers.cancel(member.session);
@@ -259,12 +262,12 @@ export class ClassicJoin {
     former.awaitingSync = undefined;
     group.add(former);
     if (wasLeader) group.leaderId = former.memberId;
-    this.#rebalance.armSession(group, former, turn);
+    this.#rebalance.armSession(group, former, ctx);
   }
 }
 
 /** Returns true if every string that the group stores from this request fits the protocol's length limit. */
-export function canBeWritten({ request, client }: JoinInput): boolean {
+export function fitsStringLimits({ request, client }: JoinInput): boolean {
   const { memberId, groupInstanceId, protocolType, protocols } = request;
   const namesFit = fitsMemberId(groupInstanceId) && fitsMemberId(client.clientId) && fitsWire(memberId);
   return namesFit && fitsWire(protocolType) && protocols.every(({ name }) => fitsWire(name));
@@ -274,7 +277,7 @@ export function canBeWritten({ request, client }: JoinInput): boolean {
  * Copies the protocols so that the group does not retain the request buffer. Drops duplicate names, because the group
  * counts the members that support each name.
  */
-export function ownCopies(protocols: readonly ClassicProtocol[]): ClassicProtocol[] {
+export function copyProtocols(protocols: readonly ClassicProtocol[]): ClassicProtocol[] {
   const copies = new Map<string, ClassicProtocol>();
   for (const { name, metadata } of protocols) {
     if (!copies.has(name)) copies.set(name, { name, metadata: Buffer.from(metadata) });

@@ -7,8 +7,8 @@ import {
   type ResponseInputOf,
   type SyncGroup,
 } from '@tidelog/protocol';
-import type { Requester } from '../../../runtime/core/turn.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { Requester } from '../../../runtime/core/step-context.ts';
+import type { GroupContext } from '../group-timers.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import type { ClassicRebalance } from './classic-rebalance.ts';
 import { classicGroupRecord } from './classic-records.ts';
@@ -58,53 +58,54 @@ export class ClassicMembership {
     this.#rebalance = rebalance;
   }
 
-  sync(group: ClassicGroup, { request, to }: { request: SyncRequest; to: Requester }, turn: GroupTurn): void {
+  sync(group: ClassicGroup, { request, to }: { request: SyncRequest; to: Requester }, ctx: GroupContext): void {
     const error = syncRejection(group, request);
     const member = group.members.get(request.memberId);
-    if (error !== ErrorCode.NONE || member === undefined) return turn.answer(to, syncError(error));
+    if (error !== ErrorCode.NONE || member === undefined) return ctx.replyNow(to, syncError(error));
     if (group.state === 'Stable') {
-      this.#rebalance.synced(group, member, turn);
-      return turn.reply(to, syncResponse(group, member.assignment));
+      this.#rebalance.synced(group, member, ctx);
+      return ctx.reply(to, syncResponse(group, member.assignment));
     }
-    if (member.awaitingSync !== undefined) turn.answer(member.awaitingSync, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
+    if (member.awaitingSync !== undefined)
+      ctx.replyNow(member.awaitingSync, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
     member.awaitingSync = to;
-    this.#rebalance.synced(group, member, turn);
+    this.#rebalance.synced(group, member, ctx);
     if (!group.isLeader(member.memberId)) return;
     const assignments = new Map(
       request.assignments.map(({ memberId, assignment }) => [memberId, Buffer.from(assignment)]),
     );
-    turn.append(classicGroupRecord(group, assignments));
+    ctx.append(classicGroupRecord(group, assignments));
     const { generationId } = group;
     const token: AssignmentWritten = { type: 'assignmentWritten', group, generationId, assignments };
-    turn.settle(token);
+    ctx.settle(token);
   }
 
   /**
    * Called when the assignment record commits or fails. A failure starts a new rebalance. Does nothing if another
    * rebalance has started in the meantime.
    */
-  assignmentWritten(written: AssignmentWritten, error: ErrorCode, turn: GroupTurn): void {
+  assignmentWritten(written: AssignmentWritten, error: ErrorCode, ctx: GroupContext): void {
     const { group, generationId, assignments } = written;
     if (group.state !== 'CompletingRebalance' || group.generationId !== generationId) return;
-    if (error === ErrorCode.NONE) return this.#rebalance.propagateAssignment(group, assignments, turn);
-    this.#rebalance.failSyncs(group, error, turn);
-    this.#rebalance.prepareRebalance(group, turn);
+    if (error === ErrorCode.NONE) return this.#rebalance.propagateAssignment(group, assignments, ctx);
+    this.#rebalance.failSyncs(group, error, ctx);
+    this.#rebalance.prepareRebalance(group, ctx);
   }
 
-  heartbeat(group: ClassicGroup, request: HeartbeatRequest, turn: GroupTurn): ErrorCode {
+  heartbeat(group: ClassicGroup, request: HeartbeatRequest, ctx: GroupContext): ErrorCode {
     const error = claimError(group, request);
     const member = group.members.get(request.memberId);
     if (error !== ErrorCode.NONE || member === undefined) return error;
     if (group.state === 'Empty') return ErrorCode.UNKNOWN_MEMBER_ID;
-    this.#rebalance.armSession(group, member, turn);
+    this.#rebalance.armSession(group, member, ctx);
     return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   }
 
-  leave(group: ClassicGroup | undefined, members: readonly Leaving[], turn: GroupTurn): LeaveResponse {
+  leave(group: ClassicGroup | undefined, members: readonly Leaving[], ctx: GroupContext): LeaveResponse {
     const results = members.map(({ memberId, groupInstanceId }) => {
       const isKnown = group !== undefined && group.state !== 'Dead';
       const errorCode = isKnown
-        ? this.#leaveOne(group, { memberId, groupInstanceId }, turn)
+        ? this.#leaveOne(group, { memberId, groupInstanceId }, ctx)
         : ErrorCode.UNKNOWN_MEMBER_ID;
       return { memberId, groupInstanceId, errorCode };
     });
@@ -114,10 +115,10 @@ export class ClassicMembership {
   #leaveOne(
     group: ClassicGroup,
     { memberId, groupInstanceId }: { memberId: string; groupInstanceId: string | null },
-    turn: GroupTurn,
+    ctx: GroupContext,
   ): ErrorCode {
     if (groupInstanceId === null && group.pendingJoins.has(memberId)) {
-      this.#rebalance.removePending(group, memberId, turn);
+      this.#rebalance.removePending(group, memberId, ctx);
       return ErrorCode.NONE;
     }
     // An admin client identifies a static member by its instance ID only.
@@ -125,7 +126,7 @@ export class ClassicMembership {
     const error = memberError(group, id, groupInstanceId);
     const member = group.members.get(id);
     if (error !== ErrorCode.NONE || member === undefined) return error;
-    this.#rebalance.removeMember(group, member, turn);
+    this.#rebalance.removeMember(group, member, ctx);
     return ErrorCode.NONE;
   }
 }

@@ -18,17 +18,17 @@ import type { GroupCore } from '../group-core.ts';
 const groupId = 'g';
 const weights = {
   join: 4,
-  speak: 46,
+  sendNext: 46,
   commit: 34,
   leave: 1,
   crash: 2,
-  haunt: 5,
+  zombieCommit: 5,
   pause: 2,
   failOver: 2,
   failAppends: 3,
   grow: 1,
 };
-const limits = { partitions: 3, mostPartitions: 8, mostConsumers: 5, longestPauseMs: 12_000 };
+const limits = { partitions: 3, maxPartitions: 8, maxConsumers: 5, longestPauseMs: 12_000 };
 const rejections = ['UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID', 'ILLEGAL_GENERATION'];
 
 interface Consumer {
@@ -63,12 +63,12 @@ class History extends RandomGroupHistory<Consumer> {
   }
 
   /** Usually advances all consumers, and sometimes only the given one. */
-  protected override speak(consumer: Consumer): void {
+  protected override sendNext(consumer: Consumer): void {
     if (this.random.below(46) < 36) this.#round(this.random.below(1000));
     else this.#advance(consumer);
   }
 
-  protected override speakInVain(consumer: Consumer): void {
+  protected override sendNextWhileBlocked(consumer: Consumer): void {
     this.#advance(consumer);
   }
 
@@ -76,9 +76,9 @@ class History extends RandomGroupHistory<Consumer> {
     const { positions, name, instanceId = null } = consumer;
     const partition = this.pick([...positions.keys()]);
     if (partition === undefined) return;
-    const offset = this.furtherOn(positions.get(partition));
+    const offset = this.offsetAfter(positions.get(partition));
     const spec = { groupId, ...this.members.idOf(name), instanceId, offset, partition };
-    if (this.tryToCommit(spec, { mayNot: this.#isFenced(consumer) })) positions.set(partition, offset);
+    if (this.tryToCommit(spec, { expectRejection: this.#isFenced(consumer) })) positions.set(partition, offset);
   }
 
   protected override leave({ name }: Consumer): void {
@@ -95,13 +95,13 @@ class History extends RandomGroupHistory<Consumer> {
   }
 
   /** Commits as a crashed consumer, preferably one whose session has not expired yet. */
-  protected override haunt(): void {
+  protected override zombieCommit(): void {
     const group = this.harness.core.groups.get(groupId);
     const isIn = ({ name }: Consumer): boolean => {
       return group?.kind === 'classic' && group.members.has(this.members.idOf(name).memberId);
     };
-    const unmissed = this.#zombies.filter(isIn);
-    const zombie = this.pick(unmissed.length > 0 ? unmissed : this.#zombies);
+    const unexpired = this.#zombies.filter(isIn);
+    const zombie = this.pick(unexpired.length > 0 ? unexpired : this.#zombies);
     if (zombie !== undefined) this.commit(zombie);
   }
 
@@ -127,7 +127,7 @@ class History extends RandomGroupHistory<Consumer> {
   }
 
   /** Runs all consumers without faults until the group is stable. */
-  rest(): void {
+  stabilize(): void {
     if (this.consumers.size === 0) this.#enter(undefined);
     const settle = (): void => {
       for (let i = 0; i < 300; i++) this.#round(500);
@@ -146,26 +146,26 @@ class History extends RandomGroupHistory<Consumer> {
   #enter(instanceId: string | undefined): void {
     const consumer: Consumer = { name: `m${++this.#names}`, instanceId, phase: 'joining', positions: new Map() };
     this.consumers.set(consumer.name, consumer);
-    this.#askToJoin(consumer);
+    this.#sendJoin(consumer);
   }
 
   /** Processes the consumer's last response and sends its next request. */
   #advance(consumer: Consumer): void {
     const { members } = this;
     const { name, phase, instanceId } = consumer;
-    if (phase === 'joining') this.#onJoined(consumer, members.told(name));
+    if (phase === 'joining') this.#onJoined(consumer, members.joinResult(name));
     else if (phase === 'syncing') this.#onSynced(consumer);
-    else this.#onTold(consumer, members.heartbeat(name, instanceId ?? null));
+    else this.#onResult(consumer, members.heartbeat(name, instanceId ?? null));
   }
 
-  #onJoined(consumer: Consumer, told: string): void {
+  #onJoined(consumer: Consumer, result: string): void {
     const { members, harness } = this;
     const { name } = consumer;
     const response = members.joining.get(name)?.response;
-    if (told === 'waits' || response === undefined) return;
-    if (told === 'FENCED_INSTANCE_ID') return void this.consumers.delete(name);
-    if (told === 'UNKNOWN_MEMBER_ID') members.ids.delete(name);
-    if (response.errorCode !== ErrorCode.NONE) return this.#askToJoin(consumer);
+    if (result === 'pending' || response === undefined) return;
+    if (result === 'FENCED_INSTANCE_ID') return void this.consumers.delete(name);
+    if (result === 'UNKNOWN_MEMBER_ID') members.ids.delete(name);
+    if (response.errorCode !== ErrorCode.NONE) return this.#sendJoin(consumer);
     const { generationId = -1, memberId, leader } = response;
     const ids = leader === memberId ? response.members.map((member) => member.memberId) : [];
     const partitions = Array.from({ length: harness.image.topics.get('t')?.partitions.size ?? 0 }, (_, i) => i);
@@ -177,7 +177,7 @@ class History extends RandomGroupHistory<Consumer> {
     const request = { ...identity, protocolType: null, protocolName: null, assignments };
     members.syncing.set(
       name,
-      harness.ask((to) => ({ type: 'sync', request, to })),
+      harness.request((to) => ({ type: 'sync', request, to })),
     );
     consumer.phase = 'syncing';
   }
@@ -185,7 +185,7 @@ class History extends RandomGroupHistory<Consumer> {
   #onSynced(consumer: Consumer): void {
     const response = this.members.syncing.get(consumer.name)?.response;
     if (response === undefined) return;
-    if (response.errorCode !== ErrorCode.NONE) return this.#onTold(consumer, codeOf(response));
+    if (response.errorCode !== ErrorCode.NONE) return this.#onResult(consumer, codeOf(response));
     const text = response.assignment.toString();
     for (const partition of text === '' ? [] : text.split(',').map(Number)) {
       consumer.positions.set(partition, this.committedOffset(partition));
@@ -193,20 +193,20 @@ class History extends RandomGroupHistory<Consumer> {
     consumer.phase = 'owning';
   }
 
-  #onTold(consumer: Consumer, told: string): void {
-    if (told === 'NONE') return;
-    if (told === 'FENCED_INSTANCE_ID') return void this.consumers.delete(consumer.name);
-    if (told === 'UNKNOWN_MEMBER_ID') this.members.ids.delete(consumer.name);
+  #onResult(consumer: Consumer, result: string): void {
+    if (result === 'NONE') return;
+    if (result === 'FENCED_INSTANCE_ID') return void this.consumers.delete(consumer.name);
+    if (result === 'UNKNOWN_MEMBER_ID') this.members.ids.delete(consumer.name);
     this.#rejoin(consumer);
   }
 
   #rejoin(consumer: Consumer): void {
     consumer.positions.clear();
     consumer.phase = 'joining';
-    this.#askToJoin(consumer);
+    this.#sendJoin(consumer);
   }
 
-  #askToJoin({ name, instanceId }: Consumer): void {
+  #sendJoin({ name, instanceId }: Consumer): void {
     const memberId = this.members.ids.get(name)?.memberId ?? '';
     const identity = { memberId, ...(instanceId !== undefined && { instanceId }) };
     // With these timeouts, an unresponsive static member survives rebalances and keeps a stale generation.
@@ -238,7 +238,7 @@ test.each(modelSeeds(6))('classic group invariants hold under random operations 
     history.step();
     history.check();
   }
-  history.rest();
+  history.stabilize();
   history.check();
   expect(history.members.state).toBe('Stable');
   const owners = new Array<number>(history.partitions).fill(0);

@@ -6,7 +6,7 @@
 import { ErrorCode } from '@tidelog/protocol';
 import { newMemberJoinTimeoutMs } from '../group-config.ts';
 import type { GroupHost } from '../group-host.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import { emptyBytes, type ClassicGroup, type ClassicMember } from './classic-group.ts';
 import { classicGroupRecord, subscribedTopicsOf } from './classic-records.ts';
 import { currentGeneration, joinError, syncError, syncResponse } from './classic-responses.ts';
@@ -25,128 +25,132 @@ export class ClassicRebalance {
   }
 
   /** Starts a rebalance, or tries to complete the current join phase, after a member joined, left or changed. */
-  rebalanceOrCompleteJoin(group: ClassicGroup, turn: GroupTurn): void {
-    if (group.state === 'PreparingRebalance') this.maybeCompleteJoin(group, turn);
-    else if (group.state !== 'Dead') this.prepareRebalance(group, turn);
+  rebalanceOrCompleteJoin(group: ClassicGroup, ctx: GroupContext): void {
+    if (group.state === 'PreparingRebalance') this.maybeCompleteJoin(group, ctx);
+    else if (group.state !== 'Dead') this.prepareRebalance(group, ctx);
   }
 
-  prepareRebalance(group: ClassicGroup, turn: GroupTurn): void {
+  prepareRebalance(group: ClassicGroup, ctx: GroupContext): void {
     const { timers, config } = this.#host;
-    if (group.state === 'CompletingRebalance') this.failSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS, turn);
+    if (group.state === 'CompletingRebalance') this.failSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS, ctx);
     group.pendingSyncs.clear();
     timers.cancel(group.syncTimer);
     const isInitial = group.state === 'Empty';
-    group.become('PreparingRebalance', turn.wall);
+    group.become('PreparingRebalance', ctx.wall);
     if (isInitial) {
       group.newMemberAdded = false;
       const delayMs = Math.min(config.initialRebalanceDelayMs, group.rebalanceTimeoutMs);
-      this.#delayInitial(group, { delayMs, remainingMs: group.rebalanceTimeoutMs - delayMs }, turn);
+      this.#delayInitial(group, { delayMs, remainingMs: group.rebalanceTimeoutMs - delayMs }, ctx);
     } else if (group.allMembersJoined) {
-      this.completeJoin(group, turn);
+      this.completeJoin(group, ctx);
     } else {
-      this.#armJoin(group, turn);
+      this.#armJoin(group, ctx);
     }
   }
 
-  maybeCompleteJoin(group: ClassicGroup, turn: GroupTurn): void {
+  maybeCompleteJoin(group: ClassicGroup, ctx: GroupContext): void {
     const mayComplete = group.state === 'PreparingRebalance' && group.previousState !== 'Empty';
-    if (mayComplete && group.allMembersJoined) this.completeJoin(group, turn);
+    if (mayComplete && group.allMembersJoined) this.completeJoin(group, ctx);
   }
 
   /** Ends the join phase: removes dynamic members that did not rejoin and starts the next generation. */
-  completeJoin(group: ClassicGroup, turn: GroupTurn): void {
+  completeJoin(group: ClassicGroup, ctx: GroupContext): void {
     const { timers } = this.#host;
     timers.cancel(group.joinTimer);
     if (group.state !== 'PreparingRebalance') return;
     for (const member of Array.from(group.members.values())) {
       if (member.awaitingJoin === undefined && member.groupInstanceId === null) this.#drop(group, member);
     }
-    if (group.members.size > 0 && !group.electLeader()) return this.#armJoin(group, turn);
+    if (group.members.size > 0 && !group.electLeader()) return this.#armJoin(group, ctx);
     group.generationId++;
-    if (group.members.size === 0) return this.#becomeEmpty(group, turn);
+    if (group.members.size === 0) return this.#becomeEmpty(group, ctx);
     group.protocolName = group.selectProtocol();
     group.subscribedTopics = subscribedTopicsOf(group);
-    group.become('CompletingRebalance', turn.wall);
+    group.become('CompletingRebalance', ctx.wall);
     const joined = currentGeneration(group);
     for (const member of group.members.values()) {
       group.pendingSyncs.add(member.memberId);
       const to = member.awaitingJoin;
-      if (to !== undefined) turn.reply(to, joined(member));
+      if (to !== undefined) ctx.reply(to, joined(member));
       group.awaitJoin(member, undefined);
       member.isNew = false;
-      this.armSession(group, member, turn);
+      this.armSession(group, member, ctx);
     }
-    this.#armSync(group, turn);
+    this.#armSync(group, ctx);
   }
 
   /** Makes the group Stable and completes the pending SyncGroup requests, once the assignment is committed. */
-  propagateAssignment(group: ClassicGroup, assignments: ReadonlyMap<string, Buffer>, turn: GroupTurn): void {
+  propagateAssignment(group: ClassicGroup, assignments: ReadonlyMap<string, Buffer>, ctx: GroupContext): void {
     group.isPersisted = true;
     for (const member of group.members.values()) member.assignment = assignments.get(member.memberId) ?? emptyBytes;
-    group.become('Stable', turn.wall);
+    group.become('Stable', ctx.wall);
     for (const member of group.members.values()) {
       const to = member.awaitingSync;
       if (to === undefined) continue;
       member.awaitingSync = undefined;
-      turn.answer(to, syncResponse(group, member.assignment));
-      this.synced(group, member, turn);
+      ctx.replyNow(to, syncResponse(group, member.assignment));
+      this.synced(group, member, ctx);
     }
   }
 
-  failSyncs(group: ClassicGroup, error: ErrorCode, turn: GroupTurn): void {
+  failSyncs(group: ClassicGroup, error: ErrorCode, ctx: GroupContext): void {
     for (const member of group.members.values()) {
       member.assignment = emptyBytes;
       if (member.awaitingSync === undefined) continue;
-      turn.answer(member.awaitingSync, syncError(error));
+      ctx.replyNow(member.awaitingSync, syncError(error));
       member.awaitingSync = undefined;
-      this.armSession(group, member, turn);
+      this.armSession(group, member, ctx);
     }
   }
 
-  synced(group: ClassicGroup, member: ClassicMember, turn: GroupTurn): void {
+  synced(group: ClassicGroup, member: ClassicMember, ctx: GroupContext): void {
     group.pendingSyncs.delete(member.memberId);
     if (group.pendingSyncs.size === 0) this.#host.timers.cancel(group.syncTimer);
-    this.armSession(group, member, turn);
+    this.armSession(group, member, ctx);
   }
 
   /** Removes a member, fails its pending requests with UNKNOWN_MEMBER_ID and triggers a rebalance. */
-  removeMember(group: ClassicGroup, member: ClassicMember, turn: GroupTurn): void {
+  removeMember(group: ClassicGroup, member: ClassicMember, ctx: GroupContext): void {
     if (member.awaitingJoin !== undefined) {
-      turn.answer(member.awaitingJoin, joinError(ErrorCode.UNKNOWN_MEMBER_ID, member.memberId));
+      ctx.replyNow(member.awaitingJoin, joinError(ErrorCode.UNKNOWN_MEMBER_ID, member.memberId));
     }
-    if (member.awaitingSync !== undefined) turn.answer(member.awaitingSync, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
+    if (member.awaitingSync !== undefined) ctx.replyNow(member.awaitingSync, syncError(ErrorCode.UNKNOWN_MEMBER_ID));
     this.#drop(group, member);
-    this.rebalanceOrCompleteJoin(group, turn);
+    this.rebalanceOrCompleteJoin(group, ctx);
   }
 
-  removePending(group: ClassicGroup, memberId: string, turn: GroupTurn): void {
+  removePending(group: ClassicGroup, memberId: string, ctx: GroupContext): void {
     const timer = group.pendingJoins.get(memberId);
     if (timer !== undefined) this.#host.timers.cancel(timer);
     group.pendingJoins.delete(memberId);
-    this.maybeCompleteJoin(group, turn);
+    this.maybeCompleteJoin(group, ctx);
   }
 
-  addPending(group: ClassicGroup, memberId: string, { timeoutMs, turn }: { timeoutMs: number; turn: GroupTurn }): void {
+  addPending(
+    group: ClassicGroup,
+    memberId: string,
+    { timeoutMs, ctx }: { timeoutMs: number; ctx: GroupContext },
+  ): void {
     const { timers } = this.#host;
-    const timer = timers.timer((late: GroupTurn) => this.removePending(group, memberId, late));
+    const timer = timers.timer((timerCtx: GroupContext) => this.removePending(group, memberId, timerCtx));
     group.pendingJoins.set(memberId, timer);
-    timers.arm(timer, turn.now + timeoutMs);
+    timers.arm(timer, ctx.now + timeoutMs);
   }
 
-  armSession(_group: ClassicGroup, member: ClassicMember, turn: GroupTurn): void {
+  armSession(_group: ClassicGroup, member: ClassicMember, ctx: GroupContext): void {
     const timeoutMs = member.isNew ? newMemberJoinTimeoutMs : member.sessionTimeoutMs;
-    this.#host.timers.arm(member.session, turn.now + timeoutMs);
+    this.#host.timers.arm(member.session, ctx.now + timeoutMs);
   }
 
   /**
    * Handles a session timeout. An existing member with a pending JoinGroup or SyncGroup cannot heartbeat, so it stays.
    */
-  expire(group: ClassicGroup, memberId: string, turn: GroupTurn): void {
+  expire(group: ClassicGroup, memberId: string, ctx: GroupContext): void {
     const member = group.members.get(memberId);
     if (member === undefined || group.state === 'Dead') return;
     const waits = member.awaitingJoin !== undefined || member.awaitingSync !== undefined;
-    if (waits && !member.isNew) this.armSession(group, member, turn);
-    else this.removeMember(group, member, turn);
+    if (waits && !member.isNew) this.armSession(group, member, ctx);
+    else this.removeMember(group, member, ctx);
   }
 
   #drop(group: ClassicGroup, member: ClassicMember): void {
@@ -154,56 +158,56 @@ export class ClassicRebalance {
     group.remove(member);
   }
 
-  #becomeEmpty(group: ClassicGroup, turn: GroupTurn): void {
+  #becomeEmpty(group: ClassicGroup, ctx: GroupContext): void {
     group.protocolName = null;
     group.leaderId = null;
     group.subscribedTopics = undefined;
-    group.become('Empty', turn.wall);
+    group.become('Empty', ctx.wall);
     group.isPersisted = true;
-    turn.append(classicGroupRecord(group));
+    ctx.append(classicGroupRecord(group));
   }
 
   /**
    * Applies `group.initial.rebalance.delay.ms`, and extends it while new members arrive, up to the rebalance timeout.
    */
-  #delayInitial(group: ClassicGroup, wait: { delayMs: number; remainingMs: number }, turn: GroupTurn): void {
+  #delayInitial(group: ClassicGroup, wait: { delayMs: number; remainingMs: number }, ctx: GroupContext): void {
     const { timers, config } = this.#host;
     const { joinTimer } = group;
-    this.#onJoinDue.set(group, (late) => {
-      if (!group.newMemberAdded || wait.remainingMs <= 0) return this.completeJoin(group, late);
+    this.#onJoinDue.set(group, (timerCtx) => {
+      if (!group.newMemberAdded || wait.remainingMs <= 0) return this.completeJoin(group, timerCtx);
       group.newMemberAdded = false;
       const delayMs = Math.min(config.initialRebalanceDelayMs, wait.remainingMs);
-      this.#delayInitial(group, { delayMs, remainingMs: wait.remainingMs - delayMs }, late);
+      this.#delayInitial(group, { delayMs, remainingMs: wait.remainingMs - delayMs }, timerCtx);
     });
-    timers.arm(joinTimer, turn.now + wait.delayMs);
+    timers.arm(joinTimer, ctx.now + wait.delayMs);
   }
 
-  #armJoin(group: ClassicGroup, turn: GroupTurn): void {
-    this.#onJoinDue.set(group, (late) => this.completeJoin(group, late));
-    this.#host.timers.arm(group.joinTimer, turn.now + Math.max(minPhaseMs, group.rebalanceTimeoutMs));
+  #armJoin(group: ClassicGroup, ctx: GroupContext): void {
+    this.#onJoinDue.set(group, (timerCtx) => this.completeJoin(group, timerCtx));
+    this.#host.timers.arm(group.joinTimer, ctx.now + Math.max(minPhaseMs, group.rebalanceTimeoutMs));
   }
 
-  readonly #onJoinDue = new WeakMap<ClassicGroup, (turn: GroupTurn) => void>();
+  readonly #onJoinDue = new WeakMap<ClassicGroup, (ctx: GroupContext) => void>();
 
   /** Handles the timeout of the join phase. */
-  joinDue(group: ClassicGroup, turn: GroupTurn): void {
-    this.#onJoinDue.get(group)?.(turn);
+  onJoinTimeout(group: ClassicGroup, ctx: GroupContext): void {
+    this.#onJoinDue.get(group)?.(ctx);
   }
 
-  #armSync(group: ClassicGroup, turn: GroupTurn): void {
-    this.#host.timers.arm(group.syncTimer, turn.now + Math.max(minPhaseMs, group.rebalanceTimeoutMs));
+  #armSync(group: ClassicGroup, ctx: GroupContext): void {
+    this.#host.timers.arm(group.syncTimer, ctx.now + Math.max(minPhaseMs, group.rebalanceTimeoutMs));
   }
 
   /** Handles the timeout of the sync phase: removes members that did not send SyncGroup and starts a new rebalance. */
-  syncDue(group: ClassicGroup, turn: GroupTurn): void {
+  onSyncTimeout(group: ClassicGroup, ctx: GroupContext): void {
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return;
-    const silent = Array.from(group.pendingSyncs);
-    if (silent.length === 0) return;
-    for (const memberId of silent) {
+    const unsynced = Array.from(group.pendingSyncs);
+    if (unsynced.length === 0) return;
+    for (const memberId of unsynced) {
       const member = group.members.get(memberId);
       if (member !== undefined) this.#drop(group, member);
     }
     group.pendingSyncs.clear();
-    this.prepareRebalance(group, turn);
+    this.prepareRebalance(group, ctx);
   }
 }

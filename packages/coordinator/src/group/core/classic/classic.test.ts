@@ -13,8 +13,8 @@ function stablePair(options: GroupHarnessOptions = {}): ClassicMembers {
   group.join('a');
   group.join('b');
   group.harness.wait(6000);
-  group.told('a');
-  group.told('b');
+  group.joinResult('a');
+  group.joinResult('b');
   group.sync('a', { a: '0', b: '1' });
   group.sync('b');
   return group;
@@ -22,14 +22,14 @@ function stablePair(options: GroupHarnessOptions = {}): ClassicMembers {
 
 test('a new group waits for the initial rebalance delay and then elects its first member as leader', () => {
   const group = members();
-  expect(group.join('a')).toBe('waits');
+  expect(group.join('a')).toBe('pending');
   group.harness.wait(2999);
-  expect(group.join('b')).toBe('waits');
+  expect(group.join('b')).toBe('pending');
   group.harness.wait(1);
-  expect(group.told('a')).toBe('waits');
+  expect(group.joinResult('a')).toBe('pending');
   group.harness.wait(3000);
-  expect(group.told('a')).toBe('generation 1 of range, leads a-1 b-2');
-  expect(group.told('b')).toBe('generation 1 of range, after a-1');
+  expect(group.joinResult('a')).toBe('generation 1 of range, leads a-1 b-2');
+  expect(group.joinResult('b')).toBe('generation 1 of range, follows a-1');
 });
 
 test('the initial delay is not extended beyond the rebalance timeout', () => {
@@ -38,35 +38,38 @@ test('the initial delay is not extended beyond the rebalance timeout', () => {
     group.join(`m${i}`, { rebalanceTimeoutMs: 7000 });
     group.harness.wait(1000);
   }
-  expect(group.told('m0')).toContain('generation 1');
+  expect(group.joinResult('m0')).toContain('generation 1');
 });
 
 test("SyncGroup responses are sent only after the leader's assignment is committed", () => {
   const group = members({ config: { initialRebalanceDelayMs: 0 } });
   group.join('a');
   group.harness.wait(0);
-  group.told('a');
+  group.joinResult('a');
   group.join('b');
   expect(group.join('a')).toBe('generation 2 of range, leads a-1 b-2');
-  expect(group.told('b')).toBe('generation 2 of range, after a-1');
+  expect(group.joinResult('b')).toBe('generation 2 of range, follows a-1');
   group.harness.holds = true;
-  expect(group.sync('b')).toBe('waits');
-  expect(group.sync('a', { a: 'zero', b: 'one' })).toBe('waits');
+  expect(group.sync('b')).toBe('pending');
+  expect(group.sync('a', { a: 'zero', b: 'one' })).toBe('pending');
   group.harness.commit();
-  expect([group.synced('a'), group.synced('b'), group.state]).toEqual(['gets zero', 'gets one', 'Stable']);
+  expect([group.syncResult('a'), group.syncResult('b'), group.state]).toEqual(['gets zero', 'gets one', 'Stable']);
 });
 
 test('a failure to write the assignment fails SyncGroup and starts a new rebalance', () => {
   const group = stablePair();
   group.join('a', { metadata: 'other' });
   group.join('b');
-  group.told('a');
-  group.told('b');
+  group.joinResult('a');
+  group.joinResult('b');
   group.harness.holds = true;
   group.sync('b');
   group.sync('a', { a: '0' });
   group.harness.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-  expect([group.synced('a'), group.synced('b')]).toEqual(['COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_NOT_AVAILABLE']);
+  expect([group.syncResult('a'), group.syncResult('b')]).toEqual([
+    'COORDINATOR_NOT_AVAILABLE',
+    'COORDINATOR_NOT_AVAILABLE',
+  ]);
   expect(group.state).toBe('PreparingRebalance');
 });
 
@@ -78,7 +81,7 @@ test('Heartbeat returns REBALANCE_IN_PROGRESS in PreparingRebalance but not in C
   expect(group.heartbeat('b')).toBe('REBALANCE_IN_PROGRESS');
   group.join('a');
   group.join('b');
-  group.told('b');
+  group.joinResult('b');
   expect(group.state).toBe('CompletingRebalance');
   expect(group.heartbeat('b')).toBe('NONE');
 });
@@ -86,12 +89,12 @@ test('Heartbeat returns REBALANCE_IN_PROGRESS in PreparingRebalance but not in C
 test('heartbeats and commits with an unknown member ID or a stale generation are rejected', () => {
   const group = stablePair();
   expect(group.commit('b', 5)).toBe('NONE');
-  expect(group.heartbeat('nobody')).toBe('UNKNOWN_MEMBER_ID');
+  expect(group.heartbeat('unknown')).toBe('UNKNOWN_MEMBER_ID');
   group.ids.set('late', { memberId: 'b-2', generationId: 0 });
   expect(group.heartbeat('late')).toBe('ILLEGAL_GENERATION');
   expect(group.commit('late', 3)).toBe('ILLEGAL_GENERATION');
   expect(group.commit(undefined, 3)).toBe('UNKNOWN_MEMBER_ID');
-  expect(group.commit('nobody', 3)).toBe('UNKNOWN_MEMBER_ID');
+  expect(group.commit('unknown', 3)).toBe('UNKNOWN_MEMBER_ID');
 });
 
 test('offset commits are accepted in PreparingRebalance and rejected in CompletingRebalance', () => {
@@ -100,7 +103,7 @@ test('offset commits are accepted in PreparingRebalance and rejected in Completi
   expect(group.commit('a', 1)).toBe('NONE');
   group.join('a');
   group.join('b');
-  group.told('a');
+  group.joinResult('a');
   expect(group.commit('a', 1)).toBe('REBALANCE_IN_PROGRESS');
 });
 
@@ -121,7 +124,7 @@ test('a dynamic member that does not rejoin is removed after the rebalance timeo
     expect(group.heartbeat('b')).toBe('REBALANCE_IN_PROGRESS');
     group.harness.wait(9000);
   }
-  expect(group.told('a')).toBe('generation 2 of range, leads a-1');
+  expect(group.joinResult('a')).toBe('generation 2 of range, leads a-1');
   expect(group.heartbeat('b')).toBe('UNKNOWN_MEMBER_ID');
 });
 
@@ -129,7 +132,7 @@ test('a member that does not send SyncGroup is removed after the rebalance timeo
   const group = members({ config: { initialRebalanceDelayMs: 0 } });
   group.join('a', { rebalanceTimeoutMs: 8000 });
   group.harness.wait(0);
-  group.told('a');
+  group.joinResult('a');
   group.harness.wait(8000);
   expect(group.heartbeat('a')).toBe('UNKNOWN_MEMBER_ID');
 });
@@ -137,9 +140,9 @@ test('a member that does not send SyncGroup is removed after the rebalance timeo
 test('JoinGroup v4 and later returns MEMBER_ID_REQUIRED to a new member', () => {
   const group = members();
   expect(group.join('a', { apiVersion: 4 })).toBe('MEMBER_ID_REQUIRED');
-  expect(group.join('a', { apiVersion: 4 })).toBe('waits');
+  expect(group.join('a', { apiVersion: 4 })).toBe('pending');
   group.harness.wait(3000);
-  expect(group.told('a')).toBe('generation 1 of range, leads a-1');
+  expect(group.joinResult('a')).toBe('generation 1 of range, leads a-1');
 });
 
 test('an unused pending member ID expires and stops blocking the rebalance', () => {
@@ -147,9 +150,9 @@ test('an unused pending member ID expires and stops blocking the rebalance', () 
   group.join('c', { apiVersion: 4 });
   group.join('a', { metadata: 'new' });
   group.join('b');
-  expect(group.told('a')).toBe('waits');
+  expect(group.joinResult('a')).toBe('pending');
   group.harness.wait(10_000);
-  expect(group.told('a')).toBe('generation 2 of range, leads a-1 b-2');
+  expect(group.joinResult('a')).toBe('generation 2 of range, leads a-1 b-2');
 });
 
 test('the group selects the protocol with the most votes among those that all members support', () => {
@@ -160,13 +163,13 @@ test('the group selects the protocol with the most votes among those that all me
   expect(group.join('d', { protocols: ['x'] })).toBe('INCONSISTENT_GROUP_PROTOCOL');
   expect(group.join('e', { protocolType: 'connect' })).toBe('INCONSISTENT_GROUP_PROTOCOL');
   group.harness.wait(10_000);
-  expect(group.told('a')).toContain('of y');
+  expect(group.joinResult('a')).toContain('of y');
 });
 
 test('rejoining with unchanged metadata triggers a rebalance only if the member is the leader', () => {
   const group = stablePair();
-  expect(group.join('b')).toBe('generation 1 of range, after a-1');
-  expect(group.join('a')).toBe('waits');
+  expect(group.join('b')).toBe('generation 1 of range, follows a-1');
+  expect(group.join('a')).toBe('pending');
   expect(group.state).toBe('PreparingRebalance');
 });
 
@@ -193,7 +196,7 @@ test('a group becomes Empty when all members leave and keeps its generation afte
   group.ids.clear();
   group.join('c');
   group.harness.wait(6000);
-  expect(group.told('c')).toContain('generation 3');
+  expect(group.joinResult('c')).toContain('generation 3');
 });
 
 function staticPair(): ClassicMembers {
@@ -201,8 +204,8 @@ function staticPair(): ClassicMembers {
   group.join('a', { instanceId: 'A' });
   group.join('b', { instanceId: 'B' });
   group.harness.wait(6000);
-  group.told('a');
-  group.told('b');
+  group.joinResult('a');
+  group.joinResult('b');
   group.sync('a', { a: '0', b: '1' });
   group.sync('b');
   return group;
@@ -210,7 +213,7 @@ function staticPair(): ClassicMembers {
 
 test('a static member rejoins without a rebalance and fences its previous member ID', () => {
   const group = staticPair();
-  expect(group.join('b', { instanceId: 'B', memberId: '' })).toBe('generation 1 of range, after A-1');
+  expect(group.join('b', { instanceId: 'B', memberId: '' })).toBe('generation 1 of range, follows A-1');
   expect(group.idOf('b').memberId).toBe('B-3');
   expect(group.sync('b')).toBe('gets 1');
   group.ids.set('zombie', { memberId: 'B-2', generationId: 1 });
@@ -223,7 +226,7 @@ test('a rejoining static leader gets SkipAssignment in v9, and its old member ID
   expect(group.join('a', { instanceId: 'A', memberId: '', apiVersion: 9 })).toBe(
     'generation 1 of range, leads B-2 A-3, skips',
   );
-  expect(group.join('a', { instanceId: 'A', memberId: '', apiVersion: 5 })).toBe('generation 1 of range, after A-3');
+  expect(group.join('a', { instanceId: 'A', memberId: '', apiVersion: 5 })).toBe('generation 1 of range, follows A-3');
 });
 
 test('the previous static member is restored if its replacement cannot be written', () => {
@@ -231,7 +234,7 @@ test('the previous static member is restored if its replacement cannot be writte
   group.harness.holds = true;
   group.join('b', { instanceId: 'B', memberId: '' });
   group.harness.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-  expect(group.told('b')).toBe('COORDINATOR_NOT_AVAILABLE');
+  expect(group.joinResult('b')).toBe('COORDINATOR_NOT_AVAILABLE');
   group.ids.set('b', { memberId: 'B-2', generationId: 1 });
   expect(group.heartbeat('b', 'B')).toBe('NONE');
 });
@@ -244,7 +247,7 @@ test('static members that do not rejoin during a rebalance remain in the group',
     group.heartbeat('b', 'B');
     group.harness.wait(9000);
   }
-  expect(group.told('c')).toBe('generation 2 of range, leads A-1 B-2 c-3');
+  expect(group.joinResult('c')).toBe('generation 2 of range, leads A-1 B-2 c-3');
 });
 
 test('members and assignments survive a coordinator failover', () => {
@@ -260,15 +263,15 @@ test('a pending JoinGroup fails with NOT_COORDINATOR when the coordinator moves'
   const group = stablePair();
   group.join('c');
   group.harness.failOver();
-  expect(group.told('c')).toBe('NOT_COORDINATOR');
+  expect(group.joinResult('c')).toBe('NOT_COORDINATOR');
 });
 
 test('an uncommitted static member replacement fails with NOT_COORDINATOR when the coordinator moves', () => {
   const group = staticPair();
   group.harness.holds = true;
-  expect(group.join('b', { instanceId: 'B', memberId: '' })).toBe('waits');
+  expect(group.join('b', { instanceId: 'B', memberId: '' })).toBe('pending');
   group.harness.failOver();
-  expect(group.told('b')).toBe('NOT_COORDINATOR');
+  expect(group.joinResult('b')).toBe('NOT_COORDINATOR');
 });
 
 test('a protocol that a member lists twice is counted once', () => {
@@ -276,8 +279,8 @@ test('a protocol that a member lists twice is counted once', () => {
   group.join('a', { protocols: ['range', 'range'] });
   group.join('b');
   group.harness.wait(6000);
-  expect(group.told('a')).toBe('generation 1 of range, leads a-1 b-2');
-  group.told('b');
+  expect(group.joinResult('a')).toBe('generation 1 of range, leads a-1 b-2');
+  group.joinResult('b');
   group.leave('a');
   expect(group.join('b')).toBe('generation 2 of range, leads b-2');
 });
@@ -299,21 +302,21 @@ test('a pending JoinGroup fails with a retriable error if the creation of its gr
   group.harness.createTopic('t', 1);
   group.harness.holds = true;
   commitOffset(group.harness, { groupId: 'other', memberId: '', generationId: -1, offset: 1 });
-  expect(group.join('a')).toBe('waits');
+  expect(group.join('a')).toBe('pending');
   group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
   group.harness.holds = false;
-  expect(group.told('a')).toBe('COORDINATOR_NOT_AVAILABLE');
+  expect(group.joinResult('a')).toBe('COORDINATOR_NOT_AVAILABLE');
   expect(group.state).toBe('none');
-  expect(group.join('a')).toBe('waits');
+  expect(group.join('a')).toBe('pending');
   group.harness.wait(3000);
-  expect(group.told('a')).toBe('generation 1 of range, leads a-2');
+  expect(group.joinResult('a')).toBe('generation 1 of range, leads a-2');
 });
 
 test('a group still exists if the write of its tombstone fails', () => {
   const group = stablePair();
   for (const name of ['a', 'b']) group.leave(name);
   group.harness.holds = true;
-  group.harness.ask((to) => ({ type: 'deleteGroup', groupId: 'g', to }));
+  group.harness.request((to) => ({ type: 'deleteGroup', groupId: 'g', to }));
   group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
   group.harness.holds = false;
   expect(group.state).toBe('Empty');
@@ -322,10 +325,10 @@ test('a group still exists if the write of its tombstone fails', () => {
 test('when two members join with the same instance ID, the second one fences the first', () => {
   const group = members();
   group.join('a', { instanceId: 'A' });
-  expect(group.join('b', { instanceId: 'A' })).toBe('waits');
-  expect(group.told('a')).toBe('FENCED_INSTANCE_ID');
+  expect(group.join('b', { instanceId: 'A' })).toBe('pending');
+  expect(group.joinResult('a')).toBe('FENCED_INSTANCE_ID');
   group.harness.wait(6000);
-  expect(group.told('b')).toBe('generation 1 of range, leads A-2');
+  expect(group.joinResult('b')).toBe('generation 1 of range, leads A-2');
 });
 
 test('10,000 concurrent joins produce one generation and do not affect another group', () => {
@@ -334,19 +337,19 @@ test('10,000 concurrent joins produce one generation and do not affect another g
   const beside = new ClassicMembers(harness, 'beside');
   beside.join('a');
   harness.wait(3000);
-  beside.told('a');
+  beside.joinResult('a');
   beside.sync('a', { a: '0' });
   const crowd = new ClassicMembers(harness);
   const before = process.memoryUsage().heapUsed;
   for (let i = 0; i < 10_000; i++) {
     expect(crowd.join(`m${i}`, { apiVersion: 9 })).toBe('MEMBER_ID_REQUIRED');
-    expect(crowd.join(`m${i}`, { apiVersion: 9 })).toBe('waits');
+    expect(crowd.join(`m${i}`, { apiVersion: 9 })).toBe('pending');
     if (i % 1000 === 0) expect([beside.heartbeat('a'), beside.commit('a', i)]).toEqual(['NONE', 'NONE']);
   }
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(200e6);
   harness.wait(6000);
-  expect(crowd.told('m0')).toMatch(/^generation 1 of range, leads/);
-  expect(crowd.told('m9999')).toBe('generation 1 of range, after m0-1');
+  expect(crowd.joinResult('m0')).toMatch(/^generation 1 of range, leads/);
+  expect(crowd.joinResult('m9999')).toBe('generation 1 of range, follows m0-1');
   expect([beside.heartbeat('a'), beside.state]).toEqual(['NONE', 'Stable']);
 });
 
@@ -356,7 +359,7 @@ test('a rebalance timeout of 0 does not cause a busy loop while static members a
     group.join(name, { instanceId, rebalanceTimeoutMs: 0 });
   }
   group.harness.wait(0);
-  for (const name of ['a', 'b']) group.told(name);
+  for (const name of ['a', 'b']) group.joinResult(name);
   group.sync('a', { a: '0', b: '1' });
   group.sync('b');
   expect([group.leave('b'), group.state]).toEqual(['NONE', 'PreparingRebalance']);

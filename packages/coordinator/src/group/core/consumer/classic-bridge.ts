@@ -4,12 +4,12 @@
  * signals when the member must rejoin.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Requester } from '../../../runtime/core/turn.ts';
-import { ownCopies, type JoinInput } from '../classic/classic-join.ts';
+import type { Requester } from '../../../runtime/core/step-context.ts';
+import { copyProtocols, type JoinInput } from '../classic/classic-join.ts';
 import type { HeartbeatRequest, LeaveRequest, LeaveResponse, SyncRequest } from '../classic/classic-membership.ts';
 import { joinError, syncError } from '../classic/classic-responses.ts';
 import type { GroupHost } from '../group-host.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { MemberState, newMember, type ConsumerMember } from './consumer-member.ts';
@@ -37,13 +37,14 @@ export class ClassicBridge {
     this.#migration = migration;
   }
 
-  join(group: ConsumerGroup, input: JoinInput, turn: GroupTurn): void {
+  join(group: ConsumerGroup, input: JoinInput, ctx: GroupContext): void {
     const { request, to, uuid, client, apiVersion } = input;
     const { groupInstanceId } = request;
-    const reject = (error: ErrorCode, memberId = request.memberId): void => turn.answer(to, joinError(error, memberId));
-    const said =
+    const reject = (error: ErrorCode, memberId = request.memberId): void =>
+      ctx.replyNow(to, joinError(error, memberId));
+    const embedded =
       request.protocolType === protocolType ? subscriptionIn(request.protocols, this.#host.image()) : undefined;
-    if (said === undefined || !supports(group, request)) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    if (embedded === undefined || !supports(group, request)) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     const isKnown = group.members.has(request.memberId);
     if (!isKnown && group.members.size >= this.#host.config.consumerMaxSize)
       return reject(ErrorCode.GROUP_MAX_SIZE_REACHED);
@@ -55,12 +56,12 @@ export class ClassicBridge {
       groupInstanceId === null ? undefined : group.members.get(group.staticMembers.get(groupInstanceId) ?? '');
     if (former !== undefined && former.memberId !== memberId) {
       if (request.memberId !== '') return reject(ErrorCode.FENCED_INSTANCE_ID);
-      this.#members.succeed(group, former, memberId, turn);
+      this.#members.replaceStaticMember(group, former, memberId, ctx);
     }
-    const member = this.#update(group, memberId, { input, said }, turn);
-    const isLastReplaced = former?.classic === null && this.#migration.maybeDowngrade(group, turn);
+    const member = this.#update(group, memberId, { input, embedded }, ctx);
+    const isLastReplaced = former?.classic === null && this.#migration.maybeDowngrade(group, ctx);
     if (isLastReplaced) return reject(ErrorCode.REBALANCE_IN_PROGRESS);
-    turn.reply(to, {
+    ctx.reply(to, {
       errorCode: ErrorCode.NONE,
       generationId: member.memberEpoch,
       protocolType,
@@ -75,8 +76,8 @@ export class ClassicBridge {
   #update(
     group: ConsumerGroup,
     memberId: string,
-    { input, said }: { input: JoinInput; said: EmbeddedSubscription },
-    turn: GroupTurn,
+    { input, embedded }: { input: JoinInput; embedded: EmbeddedSubscription },
+    ctx: GroupContext,
   ): ConsumerMember {
     const { request, client } = input;
     const { sessionTimeoutMs, rebalanceTimeoutMs, protocols, groupInstanceId } = request;
@@ -85,35 +86,35 @@ export class ClassicBridge {
       ...(before ?? newMember(memberId)),
       ...client,
       instanceId: groupInstanceId,
-      rackId: said.rackId,
-      subscribedTopicNames: said.topics,
+      rackId: embedded.rackId,
+      subscribedTopicNames: embedded.topics,
       subscribedTopicRegex: null,
       rebalanceTimeoutMs: rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs,
-      classic: { sessionTimeoutMs, supportedProtocols: ownCopies(protocols) },
+      classic: { sessionTimeoutMs, supportedProtocols: copyProtocols(protocols) },
     };
-    const isDue = this.#epochs.updateMember(group, member, turn);
-    this.#epochs.advanceGroup(group, isDue, turn);
-    this.#epochs.advanceTarget(group, turn);
-    const reconciled = { owned: said.owned, subscriptionChanged: isDue && before !== undefined };
-    const after = this.#epochs.advanceMember(group, memberId, reconciled, turn) ?? member;
-    this.#members.armTimers(group, after, turn);
-    this.#members.heardClassic(group, after);
-    this.#members.expectClassic(group, after, turn);
+    const needsEpochBump = this.#epochs.updateMember(group, member, ctx);
+    this.#epochs.advanceGroup(group, needsEpochBump, ctx);
+    this.#epochs.advanceTarget(group, ctx);
+    const reconciled = { owned: embedded.owned, subscriptionChanged: needsEpochBump && before !== undefined };
+    const after = this.#epochs.advanceMember(group, memberId, reconciled, ctx) ?? member;
+    this.#members.armTimers(group, after, ctx);
+    this.#members.cancelRejoinTimeout(group, after);
+    this.#members.armRejoinTimeout(group, after, ctx);
     return after;
   }
 
-  sync(group: ConsumerGroup, { request, to }: { request: SyncRequest; to: Requester }, turn: GroupTurn): void {
-    const member = claimed(group, request);
-    if (typeof member === 'number') return turn.answer(to, syncError(member));
+  sync(group: ConsumerGroup, { request, to }: { request: SyncRequest; to: Requester }, ctx: GroupContext): void {
+    const member = validateMember(group, request);
+    if (typeof member === 'number') return ctx.replyNow(to, syncError(member));
     const mustRejoin = group.groupEpoch > member.memberEpoch && member.state !== MemberState.UNREVOKED_PARTITIONS;
     if (mustRejoin && group.assignmentEpoch > member.memberEpoch) {
-      return turn.answer(to, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
+      return ctx.replyNow(to, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
     }
-    this.#members.armTimers(group, member, turn);
-    this.#members.heardClassic(group, member);
+    this.#members.armTimers(group, member, ctx);
+    this.#members.cancelRejoinTimeout(group, member);
     const [protocol] = member.classic?.supportedProtocols ?? [];
     const version = protocol === undefined ? 0 : protocol.metadata.readInt16BE(0);
-    turn.reply(to, {
+    ctx.reply(to, {
       errorCode: ErrorCode.NONE,
       protocolType,
       protocolName: protocol?.name ?? '',
@@ -124,40 +125,40 @@ export class ClassicBridge {
   /**
    * Handles a classic Heartbeat. Returns REBALANCE_IN_PROGRESS if the member must rejoin to continue reconciliation.
    */
-  heartbeat(group: ConsumerGroup, request: HeartbeatRequest, turn: GroupTurn): ErrorCode {
-    const member = claimed(group, request);
+  heartbeat(group: ConsumerGroup, request: HeartbeatRequest, ctx: GroupContext): ErrorCode {
+    const member = validateMember(group, request);
     if (typeof member === 'number') return member;
-    this.#members.armTimers(group, member, turn);
-    this.#epochs.advanceGroup(group, false, turn);
-    this.#epochs.advanceTarget(group, turn);
-    const isBehind = member.memberEpoch < group.assignmentEpoch;
+    this.#members.armTimers(group, member, ctx);
+    this.#epochs.advanceGroup(group, false, ctx);
+    this.#epochs.advanceTarget(group, ctx);
+    const hasStaleEpoch = member.memberEpoch < group.assignmentEpoch;
     const mustRevoke = member.state === MemberState.UNREVOKED_PARTITIONS;
-    const canTake = member.state === MemberState.UNRELEASED_PARTITIONS && this.#isFree(group, member);
-    if (!isBehind && !mustRevoke && !canTake) return ErrorCode.NONE;
-    this.#members.expectClassic(group, member, turn);
+    const canTake = member.state === MemberState.UNRELEASED_PARTITIONS && this.#hasReleasedPartition(group, member);
+    if (!hasStaleEpoch && !mustRevoke && !canTake) return ErrorCode.NONE;
+    this.#members.armRejoinTimeout(group, member, ctx);
     return ErrorCode.REBALANCE_IN_PROGRESS;
   }
 
-  leave(group: ConsumerGroup, members: LeaveRequest['members'], turn: GroupTurn): LeaveResponse {
+  leave(group: ConsumerGroup, members: LeaveRequest['members'], ctx: GroupContext): LeaveResponse {
     const results = members.map(({ memberId, groupInstanceId }) => {
       const owner = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId);
       const id = memberId === '' ? (owner ?? '') : memberId;
       const isFenced = groupInstanceId !== null && owner !== undefined && owner !== id;
-      const errorCode = isFenced ? ErrorCode.FENCED_INSTANCE_ID : this.#leaveOne(group, id, turn);
+      const errorCode = isFenced ? ErrorCode.FENCED_INSTANCE_ID : this.#leaveOne(group, id, ctx);
       return { memberId, groupInstanceId, errorCode };
     });
-    if (results.some(({ errorCode }) => errorCode === ErrorCode.NONE)) this.#migration.maybeDowngrade(group, turn);
+    if (results.some(({ errorCode }) => errorCode === ErrorCode.NONE)) this.#migration.maybeDowngrade(group, ctx);
     return { errorCode: ErrorCode.NONE, members: results };
   }
 
-  #leaveOne(group: ConsumerGroup, memberId: string, turn: GroupTurn): ErrorCode {
+  #leaveOne(group: ConsumerGroup, memberId: string, ctx: GroupContext): ErrorCode {
     if (!group.members.has(memberId)) return ErrorCode.UNKNOWN_MEMBER_ID;
-    this.#members.takeOut(group, memberId, turn);
+    this.#members.removeWithoutDowngrade(group, memberId, ctx);
     return ErrorCode.NONE;
   }
 
   /** Returns true if a partition in the member's target assignment has been released and can now be assigned to it. */
-  #isFree(group: ConsumerGroup, { memberId, assigned }: ConsumerMember): boolean {
+  #hasReleasedPartition(group: ConsumerGroup, { memberId, assigned }: ConsumerMember): boolean {
     for (const [topicId, partitions] of group.targetOf(memberId)) {
       for (const partition of partitions) {
         if (assigned.get(topicId)?.has(partition) !== true && group.ownerOf(topicId, partition) === undefined)
@@ -169,7 +170,7 @@ export class ClassicBridge {
 }
 
 /** Validates a request's member ID, instance ID and generation. Returns the classic member or an error code. */
-function claimed(
+function validateMember(
   group: ConsumerGroup,
   { memberId, groupInstanceId, generationId }: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId' | 'generationId'>,
 ): ConsumerMember | ErrorCode {

@@ -5,7 +5,7 @@
  */
 import type { GroupHost } from '../group-host.ts';
 import type { TopicFilter } from '../group-inputs.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import { sameAssignment } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { sameSubscription, subscriptionOf, type ConsumerMember } from './consumer-member.ts';
@@ -21,12 +21,12 @@ export class ConsumerEpochs {
   }
 
   /** Writes the member's metadata if it changed. Returns true if the member is new or its subscription changed. */
-  updateMember(group: ConsumerGroup, member: ConsumerMember, turn: GroupTurn): boolean {
+  updateMember(group: ConsumerGroup, member: ConsumerMember, ctx: GroupContext): boolean {
     const { groupId } = group;
     const before = group.members.get(member.memberId);
     if (before !== undefined && sameSubscription(before, member)) return false;
     const value = subscriptionOf(member);
-    this.#host.write({ type: 'member', groupId, memberId: member.memberId, value }, turn);
+    this.#host.write({ type: 'member', groupId, memberId: member.memberId, value }, ctx);
     const wasSubscribed = before ?? { subscribedTopicNames: [], subscribedTopicRegex: null };
     return (
       before === undefined ||
@@ -39,26 +39,30 @@ export class ConsumerEpochs {
    * Resolves a subscription regex if it is unresolved or its resolution is stale. Returns true if the matching topics
    * changed. As in Kafka, the result includes only topics that the heartbeating member is authorized to describe.
    */
-  resolveRegex(group: ConsumerGroup, { regex, sees }: { regex: string; sees: TopicFilter }, turn: GroupTurn): boolean {
+  resolveRegex(
+    group: ConsumerGroup,
+    { regex, canDescribe }: { regex: string; canDescribe: TopicFilter },
+    ctx: GroupContext,
+  ): boolean {
     const { patterns, config } = this.#host;
     const image = this.#host.image();
     const before = group.regexes.get(regex);
-    const isFresh = before !== undefined && turn.wall - before.timestamp < config.regexRefreshIntervalMs;
+    const isFresh = before !== undefined && ctx.wall - before.timestamp < config.regexRefreshIntervalMs;
     if (isFresh && (!group.metadataIsStale || before.version >= image.offset)) return false;
-    const topics = patterns.match(regex, image.topics.byName).filter(sees);
+    const topics = patterns.match(regex, image.topics.byName).filter(canDescribe);
     const same = before?.topics.length === topics.length && topics.every((topic, i) => topic === before.topics[i]);
     if (same && isFresh) return false;
-    const value = { topics, version: image.offset, timestamp: turn.wall };
-    this.#host.write({ type: 'regex', groupId: group.groupId, regex, value }, turn);
+    const value = { topics, version: image.offset, timestamp: ctx.wall };
+    this.#host.write({ type: 'regex', groupId: group.groupId, regex, value }, ctx);
     return !same;
   }
 
   /** Deletes the resolved regexes that no member subscribes to. */
-  dropRegexes(group: ConsumerGroup, turn: GroupTurn): void {
+  dropRegexes(group: ConsumerGroup, ctx: GroupContext): void {
     if (group.regexes.size === 0) return;
     const used = new Set(Array.from(group.members.values(), (member) => member.subscribedTopicRegex));
     for (const regex of Array.from(group.regexes.keys())) {
-      if (!used.has(regex)) this.#host.write({ type: 'regex', groupId: group.groupId, regex, value: null }, turn);
+      if (!used.has(regex)) this.#host.write({ type: 'regex', groupId: group.groupId, regex, value: null }, ctx);
     }
   }
 
@@ -66,38 +70,38 @@ export class ConsumerEpochs {
    * Bumps the group epoch if `forceBump` is set or the subscribed topics' metadata changed. Regexes are refreshed only
    * if `canDescribe` is given, which requires a heartbeat from a member whose permissions can be checked.
    */
-  advanceGroup(group: ConsumerGroup, isDue: boolean, turn: GroupTurn, sees?: TopicFilter): void {
-    if (!isDue && !group.metadataIsStale) return;
+  advanceGroup(group: ConsumerGroup, forceBump: boolean, ctx: GroupContext, canDescribe?: TopicFilter): void {
+    if (!forceBump && !group.metadataIsStale) return;
     let topicsChanged = false;
-    if (group.metadataIsStale && sees !== undefined) {
+    if (group.metadataIsStale && canDescribe !== undefined) {
       for (const regex of Array.from(group.regexes.keys())) {
-        if (this.resolveRegex(group, { regex, sees }, turn)) topicsChanged = true;
+        if (this.resolveRegex(group, { regex, canDescribe }, ctx)) topicsChanged = true;
       }
     }
     const hash = hashOfTopics(this.#host.image(), group.subscribedTopics());
-    group.metadataIsStale &&= sees === undefined && group.regexes.size > 0;
-    if (!isDue && !topicsChanged && hash === group.metadataHash) return;
+    group.metadataIsStale &&= canDescribe === undefined && group.regexes.size > 0;
+    if (!forceBump && !topicsChanged && hash === group.metadataHash) return;
     const value = { epoch: group.groupEpoch + 1, metadataHash: hash };
-    this.#host.write({ type: 'groupEpoch', groupId: group.groupId, value }, turn);
+    this.#host.write({ type: 'groupEpoch', groupId: group.groupId, value }, ctx);
   }
 
   /** Computes the target assignment for the group epoch, at most once per `group.consumer.assignment.interval.ms`. */
-  advanceTarget(group: ConsumerGroup, turn: GroupTurn): void {
+  advanceTarget(group: ConsumerGroup, ctx: GroupContext): void {
     if (group.groupEpoch <= group.assignmentEpoch) return;
     const { assignmentIntervalMs } = this.#host.timingsOf(group.groupId);
-    const age = turn.wall - group.assignmentTimestamp;
+    const age = ctx.wall - group.assignmentTimestamp;
     if (group.targets.size > 0 && age >= 0 && age < assignmentIntervalMs) return;
     const { groupId } = group;
     const target = assign(this.assignorOf(group), assignorInput(group, this.#host.image()));
     for (const [memberId, assignment] of target) {
       const before = group.targets.get(memberId);
       if (before !== undefined && sameAssignment(before, assignment)) continue;
-      this.#host.write({ type: 'targetMember', groupId, memberId, value: assignment }, turn);
+      this.#host.write({ type: 'targetMember', groupId, memberId, value: assignment }, ctx);
     }
     for (const memberId of Array.from(group.targets.keys())) {
-      if (!target.has(memberId)) this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, turn);
+      if (!target.has(memberId)) this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, ctx);
     }
-    this.#host.write({ type: 'targetEpoch', groupId, value: { epoch: group.groupEpoch, timestamp: turn.wall } }, turn);
+    this.#host.write({ type: 'targetEpoch', groupId, value: { epoch: group.groupEpoch, timestamp: ctx.wall } }, ctx);
   }
 
   /** Returns the assignor that most members request, or the first one in `group.consumer.assignors` if none does. */
@@ -106,21 +110,21 @@ export class ConsumerEpochs {
     for (const { serverAssignor } of group.members.values()) {
       if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1);
     }
-    const [favourite] = Array.from(votes).sort(([, a], [, b]) => b - a);
-    return favourite?.[0] ?? this.#host.config.consumerAssignors[0] ?? 'uniform';
+    const [mostRequested] = Array.from(votes).sort(([, a], [, b]) => b - a);
+    return mostRequested?.[0] ?? this.#host.config.consumerAssignors[0] ?? 'uniform';
   }
 
   /** Performs one reconciliation step toward the member's target assignment and returns the updated member. */
   advanceMember(
     group: ConsumerGroup,
     memberId: string,
-    said: Pick<ReconcileInput, 'owned' | 'subscriptionChanged'>,
-    turn: GroupTurn,
+    reported: Pick<ReconcileInput, 'owned' | 'subscriptionChanged'>,
+    ctx: GroupContext,
   ): ConsumerMember | undefined {
     const member = group.members.get(memberId);
     if (member === undefined) return undefined;
     const after = reconcile({
-      ...said,
+      ...reported,
       member,
       targetEpoch: group.assignmentEpoch,
       target: group.targetOf(memberId),
@@ -132,7 +136,7 @@ export class ConsumerEpochs {
     if (after === member) return member;
     const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = after;
     const value = { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
-    this.#host.write({ type: 'current', groupId: group.groupId, memberId, value }, turn);
+    this.#host.write({ type: 'current', groupId: group.groupId, memberId, value }, ctx);
     return group.members.get(memberId);
   }
 }

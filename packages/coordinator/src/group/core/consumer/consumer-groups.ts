@@ -5,7 +5,7 @@ import type { ClassicRebalance } from '../classic/classic-rebalance.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { ConsumerHeartbeatInput } from '../group-inputs.ts';
 import type { GroupRecord } from '../group-records.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import { partitionsOf, type AssignedPartitions, type Assignment } from './assignment.ts';
 import { ClassicBridge } from './classic-bridge.ts';
 import { ConsumerEpochs } from './consumer-epochs.ts';
@@ -35,46 +35,46 @@ export class ConsumerGroups {
     this.#classic = classic;
     this.epochs = new ConsumerEpochs(host);
     this.#migration = new Migration(host, { classic, rebalance });
-    this.members = new ConsumerMembers(host, this.epochs, (group, turn) => this.#migration.maybeDowngrade(group, turn));
+    this.members = new ConsumerMembers(host, this.epochs, (group, ctx) => this.#migration.maybeDowngrade(group, ctx));
     this.bridge = new ClassicBridge(host, this, this.#migration);
     this.#heartbeat = new ConsumerHeartbeat(host, this.members, this.epochs);
   }
 
-  heartbeat(input: ConsumerHeartbeatInput, turn: GroupTurn): void {
+  heartbeat(input: ConsumerHeartbeatInput, ctx: GroupContext): void {
     const { request, to } = input;
     const rejection = requestRejection(input, this.#host);
-    if (rejection !== undefined) return turn.answer(to, heartbeatError(rejection.error, rejection.message));
-    const group = this.#groupFor(input, turn);
+    if (rejection !== undefined) return ctx.replyNow(to, heartbeatError(rejection.error, rejection.message));
+    const group = this.#groupFor(input, ctx);
     if (group === undefined) {
       const message = `Group ${request.groupId} is not a consumer group.`;
-      return turn.answer(to, heartbeatError(ErrorCode.GROUP_ID_NOT_FOUND, message));
+      return ctx.replyNow(to, heartbeatError(ErrorCode.GROUP_ID_NOT_FOUND, message));
     }
-    if (isLeaving(request)) return this.#heartbeat.leave(group, input, turn);
+    if (isLeaving(request)) return this.#heartbeat.leave(group, input, ctx);
     const isFull = !group.members.has(request.memberId) && group.members.size >= this.#host.config.consumerMaxSize;
     if (isFull && request.memberEpoch === joinEpoch) {
       const message =
         `The consumer group has reached its maximum capacity of ${group.members.size} members ` +
         '(group.consumer.max.size).';
-      return turn.answer(to, heartbeatError(ErrorCode.GROUP_MAX_SIZE_REACHED, message));
+      return ctx.replyNow(to, heartbeatError(ErrorCode.GROUP_MAX_SIZE_REACHED, message));
     }
-    this.#heartbeat.beat(group, input, turn);
+    this.#heartbeat.heartbeat(group, input, ctx);
   }
 
   /**
    * Returns the consumer group for a heartbeat. A joining member creates the group or upgrades a classic one. A classic
    * group without members is replaced even if it has a pending member ID, since that client can join the new group.
    */
-  #groupFor({ request }: ConsumerHeartbeatInput, turn: GroupTurn): ConsumerGroup | undefined {
+  #groupFor({ request }: ConsumerHeartbeatInput, ctx: GroupContext): ConsumerGroup | undefined {
     const { groupId, memberEpoch } = request;
     const group = this.#host.groups.get(groupId);
     if (group?.kind === 'consumer') return group;
     if (memberEpoch !== joinEpoch) return undefined;
     if (group !== undefined) {
-      if (group.members.size === 0) this.#host.write({ type: 'classicGroup', groupId, value: null }, turn);
-      else if (!this.#migration.upgrade(group, turn)) return undefined;
+      if (group.members.size === 0) this.#host.write({ type: 'classicGroup', groupId, value: null }, ctx);
+      else if (!this.#migration.upgrade(group, ctx)) return undefined;
       const upgraded = this.#host.groups.get(groupId);
       if (upgraded?.kind === 'consumer') {
-        this.armTimers(upgraded, turn);
+        this.armTimers(upgraded, ctx);
         return upgraded;
       }
     }
@@ -94,7 +94,7 @@ export class ConsumerGroups {
     if (group === undefined) {
       // Ignore a leftover tombstone for a group that was already deleted.
       if (record.value === null) return;
-      if (existing?.kind === 'classic') this.#classic.bury(existing);
+      if (existing?.kind === 'classic') this.#classic.markDead(existing);
       group = this.#create(groupId);
     }
     switch (record.type) {
@@ -115,27 +115,27 @@ export class ConsumerGroups {
   }
 
   /** Deletes an empty group by writing tombstones for all of its records. */
-  delete(group: ConsumerGroup, turn: GroupTurn): void {
+  delete(group: ConsumerGroup, ctx: GroupContext): void {
     const { groupId } = group;
     for (const memberId of Array.from(group.targets.keys())) {
-      this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, turn);
+      this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, ctx);
     }
     for (const regex of Array.from(group.regexes.keys())) {
-      this.#host.write({ type: 'regex', groupId, regex, value: null }, turn);
+      this.#host.write({ type: 'regex', groupId, regex, value: null }, ctx);
     }
-    this.#host.write({ type: 'targetEpoch', groupId, value: null }, turn);
-    this.#host.write({ type: 'groupEpoch', groupId, value: null }, turn);
+    this.#host.write({ type: 'targetEpoch', groupId, value: null }, ctx);
+    this.#host.write({ type: 'groupEpoch', groupId, value: null }, ctx);
   }
 
   /** Arms all members' timers after the shard is loaded or rolled back. Running session timers are not extended. */
-  armTimers(group: ConsumerGroup, turn: GroupTurn): void {
+  armTimers(group: ConsumerGroup, ctx: GroupContext): void {
     for (const memberId of Array.from(group.timers.keys())) {
       if (!group.members.has(memberId)) this.members.cancelTimers(group, memberId);
     }
     for (const member of group.members.values()) {
       const session = group.timers.get(member.memberId)?.session;
       const due = session?.due ?? Infinity;
-      this.members.armTimers(group, member, turn);
+      this.members.armTimers(group, member, ctx);
       if (session !== undefined && due < session.due) this.#host.timers.arm(session, due);
     }
   }
@@ -143,9 +143,9 @@ export class ConsumerGroups {
   /**
    * Handles a rollback. Marks the metadata as stale, since a rolled-back record may have reflected a metadata change.
    */
-  reverted(group: ConsumerGroup, turn: GroupTurn): void {
+  reverted(group: ConsumerGroup, ctx: GroupContext): void {
     group.metadataIsStale = true;
-    this.armTimers(group, turn);
+    this.armTimers(group, ctx);
   }
 
   /** Makes every consumer group recheck its subscribed topics on its next heartbeat. */

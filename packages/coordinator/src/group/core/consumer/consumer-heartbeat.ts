@@ -5,14 +5,14 @@
 import { ErrorCode } from '@tidelog/protocol';
 import type { GroupHost } from '../group-host.ts';
 import type { ConsumerHeartbeatInput, ConsumerHeartbeatRequest } from '../group-inputs.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import { fitsWire } from '../text-limit.ts';
 import { isSubset, sameAssignment } from './assignment.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { joinEpoch, leaveEpoch, newMember, staticLeaveEpoch, type ConsumerMember } from './consumer-member.ts';
 import type { ConsumerMembers } from './consumer-members.ts';
-import { heartbeatError, heartbeatResponse, left } from './consumer-responses.ts';
+import { heartbeatError, heartbeatResponse, leaveResponse } from './consumer-responses.ts';
 
 export interface Rejection {
   readonly error: ErrorCode;
@@ -34,43 +34,43 @@ export class ConsumerHeartbeat {
   }
 
   /** Handles a join or a regular heartbeat. The caller has already looked up or created the group. */
-  beat(group: ConsumerGroup, input: ConsumerHeartbeatInput, turn: GroupTurn): void {
-    const { request, to, sees } = input;
-    const found = this.#member(group, input, turn);
-    if ('error' in found) return turn.answer(to, heartbeatError(found.error, found.message));
+  heartbeat(group: ConsumerGroup, input: ConsumerHeartbeatInput, ctx: GroupContext): void {
+    const { request, to, canDescribe } = input;
+    const found = this.#member(group, input, ctx);
+    if ('error' in found) return ctx.replyNow(to, heartbeatError(found.error, found.message));
     const before = found;
     const { memberId } = before;
-    const said = withRequest(before, input);
+    const updated = withRequest(before, input);
     const isNew = !group.members.has(memberId);
-    let isDue = this.#epochs.updateMember(group, said, turn);
-    const regex = said.subscribedTopicRegex;
-    if (regex !== null && this.#epochs.resolveRegex(group, { regex, sees }, turn)) isDue = true;
-    if (regex !== before.subscribedTopicRegex) this.#epochs.dropRegexes(group, turn);
-    this.#epochs.advanceGroup(group, isDue, turn, sees);
-    this.#epochs.advanceTarget(group, turn);
+    let needsEpochBump = this.#epochs.updateMember(group, updated, ctx);
+    const regex = updated.subscribedTopicRegex;
+    if (regex !== null && this.#epochs.resolveRegex(group, { regex, canDescribe }, ctx)) needsEpochBump = true;
+    if (regex !== before.subscribedTopicRegex) this.#epochs.dropRegexes(group, ctx);
+    this.#epochs.advanceGroup(group, needsEpochBump, ctx, canDescribe);
+    this.#epochs.advanceTarget(group, ctx);
     const owned = request.topicPartitions;
-    const subscriptionChanged = isDue && !isNew;
-    const after = this.#epochs.advanceMember(group, memberId, { owned, subscriptionChanged }, turn) ?? said;
-    this.#members.armTimers(group, after, turn);
+    const subscriptionChanged = needsEpochBump && !isNew;
+    const after = this.#epochs.advanceMember(group, memberId, { owned, subscriptionChanged }, ctx) ?? updated;
+    this.#members.armTimers(group, after, ctx);
     const isFull =
       request.rebalanceTimeoutMs !== -1 &&
       (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) &&
       owned !== null;
     // A member with a stale epoch has missed a response, so resend its assignment.
-    const isBehind = request.memberEpoch !== before.memberEpoch;
-    const tellAssignment = isFull || isNew || isBehind || !sameAssignment(before.assigned, after.assigned);
-    const heartbeatIntervalMs = this.#intervalOf(group, after, turn);
-    turn.reply(to, heartbeatResponse(after, { heartbeatIntervalMs, tellAssignment }));
+    const hasStaleEpoch = request.memberEpoch !== before.memberEpoch;
+    const includeAssignment = isFull || isNew || hasStaleEpoch || !sameAssignment(before.assigned, after.assigned);
+    const heartbeatIntervalMs = this.#intervalOf(group, after, ctx);
+    ctx.reply(to, heartbeatResponse(after, { heartbeatIntervalMs, includeAssignment }));
   }
 
-  leave(group: ConsumerGroup, input: ConsumerHeartbeatInput, turn: GroupTurn): void {
+  leave(group: ConsumerGroup, input: ConsumerHeartbeatInput, ctx: GroupContext): void {
     const { request, to } = input;
     const { memberId, memberEpoch, instanceId } = request;
     const member = group.members.get(memberId);
     const fenced =
       instanceId !== null && group.staticMembers.has(instanceId) && group.staticMembers.get(instanceId) !== memberId;
     if (fenced)
-      return turn.answer(
+      return ctx.replyNow(
         to,
         heartbeatError(
           ErrorCode.FENCED_INSTANCE_ID,
@@ -78,7 +78,7 @@ export class ConsumerHeartbeat {
         ),
       );
     if (member === undefined) {
-      return turn.answer(
+      return ctx.replyNow(
         to,
         heartbeatError(ErrorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${group.groupId}.`),
       );
@@ -92,19 +92,19 @@ export class ConsumerHeartbeat {
         assigned,
         pendingRevocation: new Map(),
       };
-      this.#host.write({ type: 'current', groupId: group.groupId, memberId, value }, turn);
+      this.#host.write({ type: 'current', groupId: group.groupId, memberId, value }, ctx);
     } else {
-      this.#members.remove(group, memberId, turn);
+      this.#members.remove(group, memberId, ctx);
     }
-    turn.reply(to, left(memberId, memberEpoch));
+    ctx.reply(to, leaveResponse(memberId, memberEpoch));
   }
 
   /** Validates the request and returns the member's state before this heartbeat, or a new member if it is joining. */
-  #member(group: ConsumerGroup, input: ConsumerHeartbeatInput, turn: GroupTurn): ConsumerMember | Rejection {
+  #member(group: ConsumerGroup, input: ConsumerHeartbeatInput, ctx: GroupContext): ConsumerMember | Rejection {
     const { request, uuid } = input;
     const { memberEpoch, instanceId } = request;
     const memberId = request.memberId === '' ? uuid : request.memberId;
-    if (instanceId !== null) return this.#staticMember(group, { request, memberId, instanceId }, turn);
+    if (instanceId !== null) return this.#staticMember(group, { request, memberId, instanceId }, ctx);
     const member = group.members.get(memberId);
     if (member === undefined) {
       if (memberEpoch !== joinEpoch)
@@ -117,7 +117,7 @@ export class ConsumerHeartbeat {
   #staticMember(
     group: ConsumerGroup,
     { request, memberId, instanceId }: { request: ConsumerHeartbeatRequest; memberId: string; instanceId: string },
-    turn: GroupTurn,
+    ctx: GroupContext,
   ): ConsumerMember | Rejection {
     const former = group.members.get(group.staticMembers.get(instanceId) ?? '');
     if (request.memberEpoch !== joinEpoch) {
@@ -143,13 +143,13 @@ export class ConsumerHeartbeat {
           'group.instance.id.',
       );
     }
-    return this.#members.succeed(group, former, memberId, turn);
+    return this.#members.replaceStaticMember(group, former, memberId, ctx);
   }
 
   /** Returns the configured heartbeat interval, or a shorter one during a rebalance so that members converge faster. */
-  #intervalOf(group: ConsumerGroup, member: ConsumerMember, turn: GroupTurn): number {
+  #intervalOf(group: ConsumerGroup, member: ConsumerMember, ctx: GroupContext): number {
     const { heartbeatIntervalMs } = this.#host.timingsOf(group.groupId);
-    const age = turn.wall - group.assignmentTimestamp;
+    const age = ctx.wall - group.assignmentTimestamp;
     const isSettled =
       group.groupEpoch === group.assignmentEpoch && group.isReconciled(member) && age >= 2 * heartbeatIntervalMs;
     if (isSettled) return heartbeatIntervalMs;
@@ -219,7 +219,7 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
   const { request, apiVersion } = input;
   const { memberEpoch, memberId, instanceId, rebalanceTimeoutMs, topicPartitions } = request;
   const invalid = (message: string): Rejection => rejection(ErrorCode.INVALID_REQUEST, message);
-  if (!canBeWritten(input)) return invalid('An ID or topic name is longer than 32767 bytes in UTF-8.');
+  if (!fitsStringLimits(input)) return invalid('An ID or topic name is longer than 32767 bytes in UTF-8.');
   if (instanceId === '') return invalid('InstanceId must not be empty.');
   if (memberEpoch < staticLeaveEpoch) return invalid(`MemberEpoch is ${memberEpoch} but must be at least -2.`);
   if (apiVersion >= 1 && memberId === '') return invalid('MemberId must not be empty.');
@@ -249,7 +249,7 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
 }
 
 /** Returns true if every string that the group stores from this request fits the protocol's length limit. */
-function canBeWritten({ request, client }: ConsumerHeartbeatInput): boolean {
+function fitsStringLimits({ request, client }: ConsumerHeartbeatInput): boolean {
   const { memberId, instanceId, rackId, subscribedTopicNames } = request;
   return [memberId, instanceId, rackId, client.clientId, ...(subscribedTopicNames ?? [])].every((text) =>
     fitsWire(text),

@@ -1,6 +1,6 @@
 /** Removes consumer group members that leave, time out or are replaced by a static member, and manages their timers. */
 import type { GroupHost } from '../group-host.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import { nothingAssigned } from './assignment.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
@@ -10,75 +10,80 @@ export class ConsumerMembers {
   readonly #host: GroupHost;
   readonly #epochs: ConsumerEpochs;
   /** Called after a member is removed, so that the group can be downgraded to the classic protocol. */
-  readonly #onRemoved: (group: ConsumerGroup, turn: GroupTurn) => void;
+  readonly #onRemoved: (group: ConsumerGroup, ctx: GroupContext) => void;
 
-  constructor(host: GroupHost, epochs: ConsumerEpochs, onRemoved: (group: ConsumerGroup, turn: GroupTurn) => void) {
+  constructor(host: GroupHost, epochs: ConsumerEpochs, onRemoved: (group: ConsumerGroup, ctx: GroupContext) => void) {
     this.#host = host;
     this.#epochs = epochs;
     this.#onRemoved = onRemoved;
   }
 
   /** Removes a member, releases its partitions and bumps the group epoch. May downgrade the group. */
-  remove(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
-    this.takeOut(group, memberId, turn);
-    this.#onRemoved(group, turn);
+  remove(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
+    this.removeWithoutDowngrade(group, memberId, ctx);
+    this.#onRemoved(group, ctx);
   }
 
   /** Removes a member without downgrading the group. Use it to remove several members in one request. */
-  takeOut(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
-    this.#erase(group, memberId, turn);
-    this.#epochs.dropRegexes(group, turn);
-    this.#epochs.advanceGroup(group, true, turn);
+  removeWithoutDowngrade(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
+    this.#erase(group, memberId, ctx);
+    this.#epochs.dropRegexes(group, ctx);
+    this.#epochs.advanceGroup(group, true, ctx);
     // Update the assignment timestamp, from which offset retention is counted for an empty group.
-    if (group.isEmpty) this.#epochs.advanceTarget(group, turn);
+    if (group.isEmpty) this.#epochs.advanceTarget(group, ctx);
   }
 
   /** Replaces a static member with a new member ID that inherits its assignment. The group epoch does not change. */
-  succeed(group: ConsumerGroup, former: ConsumerMember, memberId: string, turn: GroupTurn): ConsumerMember {
+  replaceStaticMember(
+    group: ConsumerGroup,
+    former: ConsumerMember,
+    memberId: string,
+    ctx: GroupContext,
+  ): ConsumerMember {
     const { groupId } = group;
     const target = group.targetOf(former.memberId);
-    this.#erase(group, former.memberId, turn);
+    this.#erase(group, former.memberId, ctx);
     const member = newMember(memberId, subscriptionOf(former));
-    this.#host.write({ type: 'member', groupId, memberId, value: subscriptionOf(former) }, turn);
-    this.#host.write({ type: 'targetMember', groupId, memberId, value: target }, turn);
+    this.#host.write({ type: 'member', groupId, memberId, value: subscriptionOf(former) }, ctx);
+    this.#host.write({ type: 'targetMember', groupId, memberId, value: target }, ctx);
     const { assigned, state } = former;
     const value = { memberEpoch: 0, previousMemberEpoch: 0, state, assigned, pendingRevocation: nothingAssigned };
-    this.#host.write({ type: 'current', groupId, memberId, value }, turn);
+    this.#host.write({ type: 'current', groupId, memberId, value }, ctx);
     return group.members.get(memberId) ?? member;
   }
 
-  armTimers(group: ConsumerGroup, member: ConsumerMember, turn: GroupTurn): void {
+  armTimers(group: ConsumerGroup, member: ConsumerMember, ctx: GroupContext): void {
     const { timers } = this.#host;
     const { memberId } = member;
     let own = group.timers.get(memberId);
     if (own === undefined) {
       own = {
-        session: timers.timer((late: GroupTurn) => this.#expire(group, memberId, late)),
-        rebalance: timers.timer((late: GroupTurn) => this.#rebalanceDue(group, memberId, late)),
+        session: timers.timer((timerCtx: GroupContext) => this.#expire(group, memberId, timerCtx)),
+        rebalance: timers.timer((timerCtx: GroupContext) => this.#onRebalanceTimeout(group, memberId, timerCtx)),
         revoking: nothingAssigned,
-        rejoin: timers.timer((late: GroupTurn) => this.#expire(group, memberId, late)),
+        rejoin: timers.timer((timerCtx: GroupContext) => this.#expire(group, memberId, timerCtx)),
       };
       group.timers.set(memberId, own);
     }
     const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? this.#host.timingsOf(group.groupId).sessionTimeoutMs;
-    timers.arm(own.session, turn.now + sessionTimeoutMs);
+    timers.arm(own.session, ctx.now + sessionTimeoutMs);
     if (member.classic === null) timers.cancel(own.rejoin);
     if (member.state !== MemberState.UNREVOKED_PARTITIONS) timers.cancel(own.rebalance);
     else if (own.rebalance.due === Infinity || own.revoking !== member.pendingRevocation) {
       own.revoking = member.pendingRevocation;
-      timers.arm(own.rebalance, turn.now + Math.max(0, member.rebalanceTimeoutMs));
+      timers.arm(own.rebalance, ctx.now + Math.max(0, member.rebalanceTimeoutMs));
     }
   }
 
   /** Starts the rebalance timeout for a classic member that must send JoinGroup or SyncGroup, unless it is running. */
-  expectClassic(group: ConsumerGroup, { memberId, rebalanceTimeoutMs }: ConsumerMember, turn: GroupTurn): void {
+  armRejoinTimeout(group: ConsumerGroup, { memberId, rebalanceTimeoutMs }: ConsumerMember, ctx: GroupContext): void {
     const own = group.timers.get(memberId);
     if (own === undefined || own.rejoin.due !== Infinity) return;
-    this.#host.timers.arm(own.rejoin, turn.now + Math.max(0, rebalanceTimeoutMs));
+    this.#host.timers.arm(own.rejoin, ctx.now + Math.max(0, rebalanceTimeoutMs));
   }
 
   /** Cancels the rebalance timeout of a classic member after it has sent JoinGroup or SyncGroup. */
-  heardClassic(group: ConsumerGroup, { memberId }: ConsumerMember): void {
+  cancelRejoinTimeout(group: ConsumerGroup, { memberId }: ConsumerMember): void {
     const own = group.timers.get(memberId);
     if (own !== undefined) this.#host.timers.cancel(own.rejoin);
   }
@@ -92,21 +97,21 @@ export class ConsumerMembers {
     group.timers.delete(memberId);
   }
 
-  #erase(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
+  #erase(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
     const { groupId } = group;
     this.cancelTimers(group, memberId);
-    this.#host.write({ type: 'current', groupId, memberId, value: null }, turn);
-    this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, turn);
-    this.#host.write({ type: 'member', groupId, memberId, value: null }, turn);
+    this.#host.write({ type: 'current', groupId, memberId, value: null }, ctx);
+    this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, ctx);
+    this.#host.write({ type: 'member', groupId, memberId, value: null }, ctx);
   }
 
-  #expire(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
-    if (group.members.has(memberId)) this.remove(group, memberId, turn);
+  #expire(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
+    if (group.members.has(memberId)) this.remove(group, memberId, ctx);
   }
 
   /** Removes a member that did not revoke its partitions within the rebalance timeout. */
-  #rebalanceDue(group: ConsumerGroup, memberId: string, turn: GroupTurn): void {
+  #onRebalanceTimeout(group: ConsumerGroup, memberId: string, ctx: GroupContext): void {
     const member = group.members.get(memberId);
-    if (member?.state === MemberState.UNREVOKED_PARTITIONS) this.remove(group, memberId, turn);
+    if (member?.state === MemberState.UNREVOKED_PARTITIONS) this.remove(group, memberId, ctx);
   }
 }

@@ -9,7 +9,7 @@ export function heartbeatError(errorCode: ErrorCode, errorMessage: string | null
   return { errorCode, errorMessage, memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null };
 }
 
-export function left(memberId: string, memberEpoch: number): ConsumerHeartbeatResponse {
+export function leaveResponse(memberId: string, memberEpoch: number): ConsumerHeartbeatResponse {
   return {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
@@ -22,9 +22,9 @@ export function left(memberId: string, memberEpoch: number): ConsumerHeartbeatRe
 
 export function heartbeatResponse(
   member: ConsumerMember,
-  { heartbeatIntervalMs, tellAssignment }: { heartbeatIntervalMs: number; tellAssignment: boolean },
+  { heartbeatIntervalMs, includeAssignment }: { heartbeatIntervalMs: number; includeAssignment: boolean },
 ): ConsumerHeartbeatResponse {
-  const topicPartitions = tellAssignment
+  const topicPartitions = includeAssignment
     ? partitionsOf(member.assigned).map(({ topicId, partitions }) => ({ topicId, partitions: [...partitions] }))
     : [];
   return {
@@ -33,6 +33,6 @@ export function heartbeatResponse(
     memberId: member.memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs,
-    assignment: tellAssignment ? { topicPartitions } : null,
+    assignment: includeAssignment ? { topicPartitions } : null,
   };
 }

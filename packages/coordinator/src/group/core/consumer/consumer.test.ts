@@ -13,7 +13,7 @@ function members(partitions = 6, options: GroupHarnessOptions = {}): ConsumerMem
 test('the first member is assigned all partitions in its join response', () => {
   const group = members();
   expect(group.join('a')).toBe('epoch 1, has 6');
-  expect(group.beat('a')).toBe('epoch 1');
+  expect(group.heartbeat('a')).toBe('epoch 1');
   expect(group.state).toBe('Stable');
 });
 
@@ -23,11 +23,11 @@ test('a second member receives half of the partitions after the first member rev
   group.harness.wait(1000);
   expect(group.join('b')).toBe('epoch 2, has 0');
   expect(group.state).toBe('Reconciling');
-  expect(group.beat('b')).toBe('epoch 2');
-  expect(group.beat('a')).toBe('epoch 1, has 3');
-  expect(group.beat('b')).toBe('epoch 2');
-  expect(group.beat('a')).toBe('epoch 2');
-  expect(group.beat('b')).toBe('epoch 2, has 3');
+  expect(group.heartbeat('b')).toBe('epoch 2');
+  expect(group.heartbeat('a')).toBe('epoch 1, has 3');
+  expect(group.heartbeat('b')).toBe('epoch 2');
+  expect(group.heartbeat('a')).toBe('epoch 2');
+  expect(group.heartbeat('b')).toBe('epoch 2, has 3');
   expect(group.state).toBe('Stable');
 });
 
@@ -37,9 +37,9 @@ test('the target assignment is computed once per assignment interval for all new
   group.join('b');
   group.join('c');
   expect(group.state).toBe('Assigning');
-  expect(group.beat('a')).toBe('epoch 1');
+  expect(group.heartbeat('a')).toBe('epoch 1');
   group.harness.wait(1000);
-  expect(group.beat('a')).toBe('epoch 1, has 2');
+  expect(group.heartbeat('a')).toBe('epoch 1, has 2');
   group.settle(3);
   expect(group.counts()).toEqual({ a: 2, b: 2, c: 2 });
 });
@@ -73,7 +73,7 @@ test('a heartbeat with a future epoch is fenced, and one with the previous epoch
   expect(at(consumer.epoch - 1)).toBe(ErrorCode.NONE);
   expect(at(consumer.epoch + 1)).toBe(ErrorCode.FENCED_MEMBER_EPOCH);
   expect(at(-3)).toBe(ErrorCode.INVALID_REQUEST);
-  expect(group.beat('nobody')).toBe('INVALID_REQUEST');
+  expect(group.heartbeat('unknown')).toBe('INVALID_REQUEST');
 });
 
 test('a member whose session expires is removed and its partitions are reassigned', () => {
@@ -84,9 +84,9 @@ test('a member whose session expires is removed and its partitions are reassigne
   group.settle(3);
   for (let i = 0; i < 46; i++) {
     group.harness.wait(1000);
-    group.beat('b');
+    group.heartbeat('b');
   }
-  expect(group.beat('a')).toBe('UNKNOWN_MEMBER_ID');
+  expect(group.heartbeat('a')).toBe('UNKNOWN_MEMBER_ID');
   expect(group.counts()['b']).toBe(6);
 });
 
@@ -95,7 +95,7 @@ test('a member that does not revoke its partitions is removed after its rebalanc
   group.join('a');
   group.harness.wait(1000);
   group.join('b');
-  group.beat('a');
+  group.heartbeat('a');
   const consumer = group.consumers.get('a');
   if (consumer === undefined) throw new Error('member a does not exist');
   const all = new Set(Array.from({ length: 6 }, (_, i) => `${idOf('t')}/${i}`));
@@ -103,9 +103,9 @@ test('a member that does not revoke its partitions is removed after its rebalanc
   for (let i = 0; i < 31; i++) {
     group.harness.wait(1000);
     group.send(stubborn, { isFull: false });
-    group.beat('b');
+    group.heartbeat('b');
   }
-  expect(group.beat('a')).toBe('UNKNOWN_MEMBER_ID');
+  expect(group.heartbeat('a')).toBe('UNKNOWN_MEMBER_ID');
   group.settle(3);
   expect(group.counts()['b']).toBe(6);
 });
@@ -115,12 +115,12 @@ test('the rebalance timeout restarts for each new set of partitions to revoke', 
   group.join('a');
   group.harness.wait(1000);
   group.join('b');
-  expect(group.beat('a')).toBe('epoch 1, has 3');
+  expect(group.heartbeat('a')).toBe('epoch 1, has 3');
   group.harness.wait(20_000);
   group.join('c');
-  expect(group.beat('a')).toBe('epoch 1, has 2');
+  expect(group.heartbeat('a')).toBe('epoch 1, has 2');
   group.harness.wait(20_000);
-  expect(group.beat('a')).toBe('epoch 3');
+  expect(group.heartbeat('a')).toBe('epoch 3');
 });
 
 test('a commit with an older member epoch is accepted only for partitions owned since that epoch', () => {
@@ -178,9 +178,9 @@ test('a regex subscription picks up created topics and drops deleted ones', () =
 test('a regex subscription excludes topics that the member is not authorized to describe', () => {
   const group = members(2);
   group.harness.createTopic('top-secret', 3);
-  group.sees = (topic) => topic === 't';
+  group.canDescribe = (topic) => topic === 't';
   group.join('a', { regex: 't.*' });
-  group.harness.createTopic('told-nobody', 3);
+  group.harness.createTopic('top-hidden', 3);
   group.settle(2);
   expect(group.counts()).toEqual({ a: 2 });
 });
@@ -204,10 +204,10 @@ test('a join is rolled back if its records cannot be written', () => {
   group.join('a');
   group.harness.wait(1000);
   group.harness.holds = true;
-  expect(group.join('b')).toBe('waits');
+  expect(group.join('b')).toBe('pending');
   group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
   group.harness.holds = false;
-  expect(group.beat('a')).toBe('epoch 1');
+  expect(group.heartbeat('a')).toBe('epoch 1');
   expect(group.state).toBe('Stable');
   expect(group.join('b')).toBe('epoch 2, has 0');
 });
@@ -233,7 +233,7 @@ test('members, target assignments and epochs are unchanged after a coordinator f
   expect(after.members).toEqual(before.members);
   expect(after.targets).toEqual(before.targets);
   expect([after.groupEpoch, after.assignmentEpoch]).toEqual([before.groupEpoch, before.assignmentEpoch]);
-  for (const name of ['a', 'b', 'c']) expect(group.beat(name)).toBe(`epoch ${after.groupEpoch}`);
+  for (const name of ['a', 'b', 'c']) expect(group.heartbeat(name)).toBe(`epoch ${after.groupEpoch}`);
 });
 
 test('a heartbeat is rejected if an ID or topic name exceeds the maximum string length', () => {
@@ -252,7 +252,7 @@ test('a new topic is assigned even if the first write of the new assignment fail
   group.harness.wait(1000);
   group.harness.createTopic('t2', 3);
   group.harness.holds = true;
-  expect(group.beat('a')).toBe('waits');
+  expect(group.heartbeat('a')).toBe('pending');
   group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
   group.harness.holds = false;
   group.settle(2);
@@ -303,7 +303,7 @@ test('an invalid or oversized regex is rejected without affecting other groups',
     expect(hostile.join('h', { regex })).toBe('INVALID_REGULAR_EXPRESSION');
   }
   expect(hostile.state).toBe('none');
-  expect(group.beat('a')).toBe('epoch 1');
+  expect(group.heartbeat('a')).toBe('epoch 1');
 });
 
 /** Runs all members for `ms` at their heartbeat intervals. A member acknowledges a new assignment immediately. */
@@ -311,7 +311,7 @@ function runFor(group: ConsumerMembers, ms: number, due: Map<string, number>): v
   for (const end = group.harness.now + ms; group.harness.now < end; group.harness.wait(10)) {
     for (const { name } of group.consumers.values()) {
       if ((due.get(name) ?? 0) > group.harness.now) continue;
-      const changed = group.beat(name).includes('has');
+      const changed = group.heartbeat(name).includes('has');
       due.set(name, group.harness.now + (changed ? 10 : (group.consumers.get(name)?.heartbeatIntervalMs ?? 0)));
     }
   }

@@ -37,16 +37,16 @@ class Mixed {
     this.consumer = new ConsumerMembers(this.harness);
     for (const name of ['a', 'b']) this.classic.join(name, { metadata: subscription() });
     this.harness.wait(6000);
-    for (const name of ['a', 'b']) this.classic.told(name);
+    for (const name of ['a', 'b']) this.classic.joinResult(name);
     this.classic.sync('a', { a: assignment(0, 1, 2), b: assignment(3, 4, 5) });
     this.classic.sync('b');
   }
 
   /** Sends SyncGroup for a classic member and returns its partitions, or the error name. */
   partitionsOf(name: string): number[] | string {
-    const told = this.classic.sync(name);
+    const result = this.classic.sync(name);
     const response = this.classic.syncing.get(name)?.response;
-    if (response === undefined || response.errorCode !== 0) return told;
+    if (response === undefined || response.errorCode !== 0) return result;
     const decoded = ConsumerProtocolAssignment.decode(Chunks.of(response.assignment), 1, 2);
     return decoded.assignedPartitions.flatMap(({ partitions }) => partitions);
   }
@@ -74,13 +74,13 @@ test('a consumer-protocol member upgrades a classic group and takes over partiti
     expect(group.partitionsOf(name)).toEqual(kept);
     expect(group.classic.heartbeat(name)).toBe('NONE');
   }
-  expect(group.consumer.beat('n')).toBe('epoch 2, has 2');
+  expect(group.consumer.heartbeat('n')).toBe('epoch 2, has 2');
   expect(group.consumer.state).toBe('Stable');
   expect(group.classic.commit('a', 6)).toBe('NONE');
   expect(fetchOffset(group.harness, { groupId: 'g' })).toBe(6);
   group.harness.failOver();
   expect(group.classic.heartbeat('a')).toBe('NONE');
-  expect(group.consumer.beat('n')).toBe('epoch 2');
+  expect(group.consumer.heartbeat('n')).toBe('epoch 2');
 });
 
 test('the group is downgraded to classic when the last consumer-protocol member leaves', () => {
@@ -91,7 +91,7 @@ test('the group is downgraded to classic when the last consumer-protocol member 
   expect(group.classic.state).toBe('PreparingRebalance');
   group.classic.join('a', { metadata: subscription() });
   group.classic.join('b', { metadata: subscription() });
-  expect(group.classic.told('a')).toMatch(/^generation 4 of range/);
+  expect(group.classic.joinResult('a')).toMatch(/^generation 4 of range/);
   group.harness.failOver();
   expect(group.kind).toBe('classic');
 });
@@ -112,7 +112,7 @@ test('a classic group with a protocol type other than consumer is not upgraded',
   const workers = new ClassicMembers(harness);
   workers.join('w', { protocolType: 'connect' });
   harness.wait(3000);
-  workers.told('w');
+  workers.joinResult('w');
   workers.sync('w');
   expect(new ConsumerMembers(harness).join('n')).toBe('GROUP_ID_NOT_FOUND');
   expect(workers.heartbeat('w')).toBe('NONE');
@@ -127,8 +127,8 @@ test('a classic member can join a consumer group and receives a server-side assi
   expect(classic.join('c', { metadata: 'nonsense' })).toBe('INCONSISTENT_GROUP_PROTOCOL');
   expect(classic.join('c', { metadata: subscription(), apiVersion: 5 })).toBe('MEMBER_ID_REQUIRED');
   expect(classic.join('c', { metadata: subscription(), apiVersion: 5 })).toMatch(/^generation 2/);
-  consumer.beat('n');
-  consumer.beat('n');
+  consumer.heartbeat('n');
+  consumer.heartbeat('n');
   expect(classic.heartbeat('c')).toBe('REBALANCE_IN_PROGRESS');
   classic.join('c', { metadata: subscription() });
   expect(classic.sync('c')).toContain('gets');
@@ -143,7 +143,7 @@ test('a downgrade that is rolled back leaves no timers that later modify the gro
   group.consumer.join('n');
   const stays = new Map(group.consumer.consumers);
   group.harness.holds = true;
-  expect(group.consumer.leave('n')).toBe('waits');
+  expect(group.consumer.leave('n')).toBe('pending');
   group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
   group.harness.holds = false;
   expect(group.kind).toBe('consumer');
@@ -151,7 +151,7 @@ test('a downgrade that is rolled back leaves no timers that later modify the gro
   const { length } = group.harness.log;
   for (let i = 0; i < 8; i++) {
     for (const name of ['a', 'b']) group.classic.heartbeat(name);
-    group.consumer.beat('n');
+    group.consumer.heartbeat('n');
     group.harness.wait(9000);
   }
   expect(group.kind).toBe('consumer');
@@ -163,7 +163,7 @@ test('a downgrade that is rolled back leaves no timers that later modify the gro
 test('an upgrade that is rolled back leaves the classic group unchanged', () => {
   const group = new Mixed();
   group.harness.holds = true;
-  expect(group.consumer.join('n')).toBe('waits');
+  expect(group.consumer.join('n')).toBe('pending');
   group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
   group.harness.holds = false;
   expect([group.kind, group.classic.state, group.classic.heartbeat('a')]).toEqual(['classic', 'Stable', 'NONE']);
@@ -179,7 +179,7 @@ test('a classic member that heartbeats but never rejoins is removed after its re
   for (let i = 0; i < 7; i++) {
     expect(group.classic.heartbeat('a')).toBe('REBALANCE_IN_PROGRESS');
     group.classic.heartbeat('b');
-    group.consumer.beat('n');
+    group.consumer.heartbeat('n');
     group.harness.wait(9000);
   }
   expect(group.classic.heartbeat('a')).toBe('UNKNOWN_MEMBER_ID');
@@ -198,7 +198,7 @@ test('a classic member is removed if it does not send SyncGroup within its rebal
   for (let i = 0; i < 7; i++) {
     expect(group.classic.heartbeat('a')).toBe('NONE');
     expect(group.classic.heartbeat('b')).toBe('NONE');
-    group.consumer.beat('n');
+    group.consumer.heartbeat('n');
     group.harness.wait(9000);
   }
   expect(group.classic.heartbeat('b')).toBe('UNKNOWN_MEMBER_ID');
@@ -221,7 +221,7 @@ test('the group is downgraded when a classic member replaces the last consumer-p
   expect(group.kind).toBe('classic');
   for (const name of ['a', 'b']) group.classic.join(name, { metadata: subscription() });
   expect(group.classic.join('s', { metadata: subscription(), instanceId: 'i' })).toMatch(/^generation/);
-  expect(group.classic.told('a')).toMatch(/^generation/);
+  expect(group.classic.joinResult('a')).toMatch(/^generation/);
 });
 
 test('a group is not migrated if it exceeds the maximum size for the other protocol', () => {
@@ -240,7 +240,7 @@ test('a pending classic member ID does not prevent a consumer-protocol member fr
   const classic = new ClassicMembers(bench);
   expect(classic.join('a', { metadata: subscription(), apiVersion: 9 })).toBe('MEMBER_ID_REQUIRED');
   expect(new ConsumerMembers(bench).join('n')).toBe('epoch 1, has 6');
-  expect(classic.join('a', { metadata: subscription(), apiVersion: 9 })).toBe('generation 1 of range, after ');
+  expect(classic.join('a', { metadata: subscription(), apiVersion: 9 })).toBe('generation 1 of range, follows ');
 });
 
 /** Creates a stable classic group of two static members with three partitions each. */
@@ -250,7 +250,7 @@ function staticGroup(): { harness: GroupHarness; classic: ClassicMembers; consum
   const classic = new ClassicMembers(harness);
   for (const name of ['a', 'b']) classic.join(name, { metadata: subscription(), instanceId: name });
   harness.wait(6000);
-  for (const name of ['a', 'b']) classic.told(name);
+  for (const name of ['a', 'b']) classic.joinResult(name);
   classic.sync('a', { a: assignment(0, 1, 2), b: assignment(3, 4, 5) });
   classic.sync('b');
   return { harness, classic, consumer: new ConsumerMembers(harness) };
@@ -270,7 +270,7 @@ test('partitions added since the last classic rebalance are assigned when a stat
 
 test('a member with a pending JoinGroup is included in the assignment when a static member upgrades', () => {
   const { classic, consumer } = staticGroup();
-  expect(classic.join('c', { metadata: subscription(), instanceId: 'c' })).toBe('waits');
+  expect(classic.join('c', { metadata: subscription(), instanceId: 'c' })).toBe('pending');
   consumer.join('successor', { topics: ['t'], instanceId: 'a' });
   consumer.settle(2);
   expect(consumer.counts()).toEqual({ successor: 2 });
@@ -278,8 +278,8 @@ test('a member with a pending JoinGroup is included in the assignment when a sta
 
 test.each(['topic', 'rack'])('a subscription whose %s is too long in UTF-8 is never written to the log', (where) => {
   const text = 'x'.repeat(20_000);
-  const said = where === 'topic' ? { topics: [text] } : { topics: ['t'], rackId: text };
-  const body = ConsumerProtocolSubscription.encode(said, 3).toBuffer();
+  const embedded = where === 'topic' ? { topics: [text] } : { topics: ['t'], rackId: text };
+  const body = ConsumerProtocolSubscription.encode(embedded, 3).toBuffer();
   const metadata = Buffer.concat([Buffer.from([0, 3]), body]);
   metadata.fill(0xff, metadata.indexOf(text), metadata.indexOf(text) + text.length);
   const bridged = new Mixed();
@@ -295,7 +295,7 @@ test('LeaveGroup removes the last consumer-protocol member and a classic member 
   group.consumer.join('n');
   const { memberId: classicId } = group.classic.idOf('a');
   const members = ['n', classicId].map((memberId) => ({ memberId, groupInstanceId: null, reason: null }));
-  const { response } = group.harness.ask((to) => ({ type: 'leave', groupId: 'g', members, to }));
+  const { response } = group.harness.request((to) => ({ type: 'leave', groupId: 'g', members, to }));
   expect(response).toMatchObject({ members: [{ errorCode: ErrorCode.NONE }, { errorCode: ErrorCode.NONE }] });
   expect([group.kind, group.classic.heartbeat('a')]).toEqual(['classic', 'UNKNOWN_MEMBER_ID']);
 });

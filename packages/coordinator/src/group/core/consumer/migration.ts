@@ -14,7 +14,7 @@ import type { ClassicRebalance } from '../classic/classic-rebalance.ts';
 import { joinError, syncError } from '../classic/classic-responses.ts';
 import type { GroupHost } from '../group-host.ts';
 import type { ClassicGroupValue } from '../group-records.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import type { Assignment } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { MemberState, type MemberSubscription } from './consumer-member.ts';
@@ -39,19 +39,19 @@ export class Migration {
   }
 
   /** Converts a non-empty classic group to a consumer group. Returns false if the upgrade is not possible. */
-  upgrade(group: ClassicGroup, turn: GroupTurn): boolean {
+  upgrade(group: ClassicGroup, ctx: GroupContext): boolean {
     const { migrationPolicy, consumerMaxSize } = this.#host.config;
     const allowed = migrationPolicy === 'upgrade' || migrationPolicy === 'bidirectional';
     if (!allowed || !group.usesConsumerProtocol || group.members.size > consumerMaxSize) return false;
     const members = this.#readMembers(group);
     if (members === undefined) return false;
     for (const { memberId, awaitingJoin, awaitingSync } of group.members.values()) {
-      if (awaitingJoin !== undefined) turn.answer(awaitingJoin, joinError(ErrorCode.REBALANCE_IN_PROGRESS, memberId));
-      if (awaitingSync !== undefined) turn.answer(awaitingSync, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
+      if (awaitingJoin !== undefined) ctx.replyNow(awaitingJoin, joinError(ErrorCode.REBALANCE_IN_PROGRESS, memberId));
+      if (awaitingSync !== undefined) ctx.replyNow(awaitingSync, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
     }
     const { groupId, generationId: epoch } = group;
     const metadataHash = this.#hashOfAssigned(group, members);
-    const write = (record: Parameters<GroupHost['write']>[0]): void => this.#host.write(record, turn);
+    const write = (record: Parameters<GroupHost['write']>[0]): void => this.#host.write(record, ctx);
     write({ type: 'classicGroup', groupId, value: null });
     write({ type: 'groupEpoch', groupId, value: { epoch, metadataHash } });
     for (const { memberId, subscription, assignment } of members) {
@@ -92,9 +92,9 @@ export class Migration {
     const taken = new Set<string>();
     const members: Upgraded[] = [];
     for (const member of group.members.values()) {
-      const said = subscriptionIn(member.protocols, image);
+      const embedded = subscriptionIn(member.protocols, image);
       const assignment = assignmentIn(member.assignment, image);
-      if (said === undefined || assignment === undefined) return undefined;
+      if (embedded === undefined || assignment === undefined) return undefined;
       for (const [topicId, partitions] of assignment) {
         for (const partition of partitions) {
           if (taken.has(`${topicId}/${partition}`)) return undefined;
@@ -105,10 +105,10 @@ export class Migration {
         member;
       const subscription: MemberSubscription = {
         instanceId: groupInstanceId,
-        rackId: said.rackId,
+        rackId: embedded.rackId,
         clientId,
         clientHost,
-        subscribedTopicNames: said.topics,
+        subscribedTopicNames: embedded.topics,
         subscribedTopicRegex: null,
         rebalanceTimeoutMs,
         serverAssignor: null,
@@ -120,34 +120,34 @@ export class Migration {
   }
 
   /** Converts the group to a classic group if only classic members remain. Returns false if it was not converted. */
-  maybeDowngrade(group: ConsumerGroup, turn: GroupTurn): boolean {
+  maybeDowngrade(group: ConsumerGroup, ctx: GroupContext): boolean {
     const { migrationPolicy, maxSize } = this.#host.config;
     const allowed = migrationPolicy === 'downgrade' || migrationPolicy === 'bidirectional';
     const members = Array.from(group.members.values());
     if (!allowed || members.length === 0 || members.length > maxSize) return false;
     if (members.some(({ classic }) => classic === null)) return false;
     const { groupId } = group;
-    const value = this.#classicValue(group, turn);
+    const value = this.#classicValue(group, ctx);
     for (const { memberId } of members) {
-      this.#host.write({ type: 'current', groupId, memberId, value: null }, turn);
-      this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, turn);
-      this.#host.write({ type: 'member', groupId, memberId, value: null }, turn);
+      this.#host.write({ type: 'current', groupId, memberId, value: null }, ctx);
+      this.#host.write({ type: 'targetMember', groupId, memberId, value: null }, ctx);
+      this.#host.write({ type: 'member', groupId, memberId, value: null }, ctx);
     }
-    this.#host.write({ type: 'targetEpoch', groupId, value: null }, turn);
-    this.#host.write({ type: 'groupEpoch', groupId, value: null }, turn);
-    this.#host.write({ type: 'classicGroup', groupId, value }, turn);
+    this.#host.write({ type: 'targetEpoch', groupId, value: null }, ctx);
+    this.#host.write({ type: 'groupEpoch', groupId, value: null }, ctx);
+    this.#host.write({ type: 'classicGroup', groupId, value }, ctx);
     const classic = this.#host.groups.get(groupId);
     if (classic?.kind !== 'classic') return false;
     for (const { memberId, classic: metadata } of members) {
       const member = classic.members.get(memberId);
       if (member !== undefined) classic.setProtocols(member, metadata?.supportedProtocols ?? []);
     }
-    this.#classic.loaded(classic, turn);
-    this.#rebalance.prepareRebalance(classic, turn);
+    this.#classic.loaded(classic, ctx);
+    this.#rebalance.prepareRebalance(classic, ctx);
     return true;
   }
 
-  #classicValue(group: ConsumerGroup, turn: GroupTurn): ClassicGroupValue {
+  #classicValue(group: ConsumerGroup, ctx: GroupContext): ClassicGroupValue {
     const members = Array.from(group.members.values(), (member) => {
       const [protocol] = member.classic?.supportedProtocols ?? [];
       const metadata = protocol?.metadata ?? Buffer.alloc(2);
@@ -168,7 +168,7 @@ export class Migration {
       generation: group.groupEpoch,
       protocol: first?.classic?.supportedProtocols[0]?.name ?? null,
       leader: first?.memberId ?? null,
-      currentStateTimestamp: turn.wall,
+      currentStateTimestamp: ctx.wall,
       members,
     };
   }

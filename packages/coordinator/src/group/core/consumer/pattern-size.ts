@@ -46,20 +46,20 @@ export function expandedSize(pattern: string): number {
 function endOfAtom(pattern: string, at: number): number {
   if (pattern[at] === '\\') {
     const takesBraces = pattern[at + 2] === '{' && 'pPx'.includes(pattern[at + 1] ?? ' ');
-    return takesBraces ? behind(pattern, '}', at + 3) : at + 2;
+    return takesBraces ? indexAfter(pattern, '}', at + 3) : at + 2;
   }
   if (pattern[at] !== '[') return at + 1;
   let end = at + (pattern[at + 1] === '^' ? 2 : 1);
   // A "]" at the start of a character class is a literal.
   if (pattern[end] === ']') end++;
   while (end < pattern.length && pattern[end] !== ']') {
-    if (pattern[end] === '[' && pattern[end + 1] === ':') end = behind(pattern, ':]', end + 2);
+    if (pattern[end] === '[' && pattern[end + 1] === ':') end = indexAfter(pattern, ':]', end + 2);
     else end += pattern[end] === '\\' ? 2 : 1;
   }
   return end + 1;
 }
 
-function behind(pattern: string, text: string, from: number): number {
+function indexAfter(pattern: string, text: string, from: number): number {
   const found = pattern.indexOf(text, from);
   return found < 0 ? pattern.length : found + text.length;
 }

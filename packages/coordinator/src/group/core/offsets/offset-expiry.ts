@@ -8,7 +8,7 @@
 import { zeroUuid } from '@tidelog/core';
 import type { Group, GroupHost } from '../group-host.ts';
 import type { CommittedOffset } from '../group-records.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 
 type ExpiresFrom = (topic: string, offset: CommittedOffset) => number | undefined;
 
@@ -35,19 +35,19 @@ function expiresFrom(group: Group | undefined): ExpiresFrom {
 export class OffsetExpiry {
   readonly #host: GroupHost;
   /** Called after all offsets of a group have been checked. */
-  readonly #onPassed: (groupId: string, turn: GroupTurn) => void;
+  readonly #onPassed: (groupId: string, ctx: GroupContext) => void;
   /** The groups that the current pass has not checked yet, or undefined between passes. */
   #groups: string[] | undefined;
   #groupId: string | undefined;
   #topics: string[] = [];
 
-  constructor(host: GroupHost, onPassed: (groupId: string, turn: GroupTurn) => void) {
+  constructor(host: GroupHost, onPassed: (groupId: string, ctx: GroupContext) => void) {
     this.#host = host;
     this.#onPassed = onPassed;
   }
 
   /** Runs one slice, starting a new pass if none is in progress. Returns true when the pass is complete. */
-  advance(turn: GroupTurn): boolean {
+  advance(ctx: GroupContext): boolean {
     const { groups, offsets } = this.#host;
     const left = (this.#groups ??= [
       ...new Set([...groups.keys(), ...Array.from(offsets.groups(), ([groupId]) => groupId)]),
@@ -58,10 +58,10 @@ export class OffsetExpiry {
       const topic = groupId === undefined || offsets.hasPending(groupId) ? undefined : this.#topics.pop();
       if (groupId !== undefined && topic !== undefined) {
         from ??= expiresFrom(groups.get(groupId));
-        budget -= this.#expire({ groupId, topic, from }, turn);
+        budget -= this.#expire({ groupId, topic, from }, ctx);
         continue;
       }
-      if (groupId !== undefined) this.#onPassed(groupId, turn);
+      if (groupId !== undefined) this.#onPassed(groupId, ctx);
       this.#groupId = left.pop();
       from = undefined;
       if (this.#groupId === undefined) {
@@ -74,7 +74,7 @@ export class OffsetExpiry {
   }
 
   /** Deletes a group's expired offsets for one topic. Returns the number of offsets checked. */
-  #expire({ groupId, topic, from }: { groupId: string; topic: string; from: ExpiresFrom }, turn: GroupTurn): number {
+  #expire({ groupId, topic, from }: { groupId: string; topic: string; from: ExpiresFrom }, ctx: GroupContext): number {
     const { offsets, config } = this.#host;
     const current = this.#host.image().topics.get(topic);
     const partitions = Array.from(offsets.ofGroup(groupId)?.get(topic) ?? []);
@@ -83,9 +83,9 @@ export class OffsetExpiry {
       const start = from(topic, offset);
       if (!isGone && start === undefined) continue;
       const due =
-        offset.expireTimestamp >= 0 ? offset.expireTimestamp : (start ?? turn.wall) + config.offsetsRetentionMs;
-      if (isGone || turn.wall - this.#host.clockLeadMs() >= due) {
-        this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, turn);
+        offset.expireTimestamp >= 0 ? offset.expireTimestamp : (start ?? ctx.wall) + config.offsetsRetentionMs;
+      if (isGone || ctx.wall - this.#host.clockLeadMs() >= due) {
+        this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, ctx);
       }
     }
     return partitions.length;

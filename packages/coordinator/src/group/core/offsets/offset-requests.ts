@@ -15,7 +15,7 @@ import type { ClassicGroup } from '../classic/classic-group.ts';
 import type { Group, GroupHost } from '../group-host.ts';
 import type { CommitInput, CommitTopic, FetchInput, OffsetDeleteRequest } from '../group-inputs.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
-import type { GroupTurn } from '../group-timers.ts';
+import type { GroupContext } from '../group-timers.ts';
 import { fitsWire } from '../text-limit.ts';
 import { commitError, fetchError, isStaleAt } from './commit-check.ts';
 
@@ -52,17 +52,17 @@ export function commitFailure(topics: readonly CommitTopic[], errorCode: ErrorCo
 export class OffsetRequests {
   readonly #host: GroupHost;
   /** Called when a classic member commits, which resets its session timeout like a heartbeat. */
-  readonly #onCommitted: (group: ClassicGroup, memberId: string, turn: GroupTurn) => void;
+  readonly #onCommitted: (group: ClassicGroup, memberId: string, ctx: GroupContext) => void;
 
-  constructor(host: GroupHost, onCommitted: (group: ClassicGroup, memberId: string, turn: GroupTurn) => void) {
+  constructor(host: GroupHost, onCommitted: (group: ClassicGroup, memberId: string, ctx: GroupContext) => void) {
     this.#host = host;
     this.#onCommitted = onCommitted;
   }
 
-  commit(group: Group | undefined, input: CommitInput, turn: GroupTurn): void {
+  commit(group: Group | undefined, input: CommitInput, ctx: GroupContext): void {
     const error = commitError(group, input);
-    if (error !== ErrorCode.NONE) return turn.answer(input.to, commitFailure(input.topics, error));
-    if (group?.kind === 'classic') this.#onCommitted(group, input.memberId, turn);
+    if (error !== ErrorCode.NONE) return ctx.replyNow(input.to, commitFailure(input.topics, error));
+    if (group?.kind === 'classic') this.#onCommitted(group, input.memberId, ctx);
     // Keep only the last entry per partition. A duplicate takes 14 bytes in a request but up to 32 KiB as a record.
     const records = new Map<string, OffsetRecord>();
     const topics = input.topics.map((topic) => ({
@@ -70,7 +70,7 @@ export class OffsetRequests {
       topicId: topic.topicId,
       partitions: topic.partitions.map((partition) => {
         const { partitionIndex } = partition;
-        const record = this.#recordOf(group, { input, topic, partition }, turn);
+        const record = this.#recordOf(group, { input, topic, partition }, ctx);
         if (typeof record === 'number') return { partitionIndex, errorCode: record };
         records.set(`${topic.name}/${partitionIndex}`, record);
         return { partitionIndex, errorCode: ErrorCode.NONE };
@@ -78,16 +78,16 @@ export class OffsetRequests {
     }));
     for (const record of records.values()) {
       this.#host.offsets.replay(record, input.producer?.producerId);
-      turn.append(record, input.producer);
+      ctx.append(record, input.producer);
     }
-    turn.reply(input.to, { topics });
+    ctx.reply(input.to, { topics });
   }
 
   /** Returns the offset commit record for one partition, or the error code if the commit is rejected. */
   #recordOf(
     group: Group | undefined,
     { input, topic, partition }: { input: CommitInput; topic: CommitTopic; partition: CommitPartition },
-    turn: GroupTurn,
+    ctx: GroupContext,
   ): OffsetRecord | ErrorCode {
     const { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata } = partition;
     const metadata = committedMetadata ?? '';
@@ -101,19 +101,19 @@ export class OffsetRequests {
       offset: committedOffset,
       leaderEpoch: committedLeaderEpoch,
       metadata,
-      commitTimestamp: turn.wall,
-      expireTimestamp: retentionTimeMs >= 0 ? Math.min(turn.wall + retentionTimeMs, Number.MAX_SAFE_INTEGER) : -1,
+      commitTimestamp: ctx.wall,
+      expireTimestamp: retentionTimeMs >= 0 ? Math.min(ctx.wall + retentionTimeMs, Number.MAX_SAFE_INTEGER) : -1,
       topicId,
     };
     return { type: 'offset', groupId: input.groupId, topic: name, partition: partitionIndex, value };
   }
 
-  fetch(group: Group | undefined, input: FetchInput, turn: GroupTurn): void {
+  fetch(group: Group | undefined, input: FetchInput, ctx: GroupContext): void {
     const { groupId, to } = input;
     const errorCode = fetchError(group, input);
-    if (errorCode !== ErrorCode.NONE) return turn.answer(to, { groupId, topics: [], errorCode });
+    if (errorCode !== ErrorCode.NONE) return ctx.replyNow(to, { groupId, topics: [], errorCode });
     const topics = input.topics === null ? this.#fetchAll(input) : this.#fetchNamed(input, input.topics);
-    turn.reply(to, { groupId, topics, errorCode } satisfies FetchResponseGroup);
+    ctx.reply(to, { groupId, topics, errorCode } satisfies FetchResponseGroup);
   }
 
   #fetchAll(input: FetchInput): FetchResponseGroup['topics'] {
@@ -128,8 +128,8 @@ export class OffsetRequests {
     return topics;
   }
 
-  #fetchNamed(input: FetchInput, asked: NonNullable<FetchInput['topics']>): FetchResponseGroup['topics'] {
-    return asked.map(({ name, topicId, partitions }) => ({
+  #fetchNamed(input: FetchInput, requested: NonNullable<FetchInput['topics']>): FetchResponseGroup['topics'] {
+    return requested.map(({ name, topicId, partitions }) => ({
       name,
       topicId,
       partitions: partitions.map((index) => this.#fetchOne(input, { name, topicId, index })),
@@ -159,7 +159,7 @@ export class OffsetRequests {
     };
   }
 
-  delete(group: Group | undefined, request: OffsetDeleteRequest, turn: GroupTurn): OffsetDeleteResponse {
+  delete(group: Group | undefined, request: OffsetDeleteRequest, ctx: GroupContext): OffsetDeleteResponse {
     const { groupId, topics } = request;
     const isKnown = group !== undefined || this.#host.offsets.hasAny(groupId);
     if (!isKnown) return { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, topics: [] };
@@ -172,7 +172,7 @@ export class OffsetRequests {
         const partition = partitionIndex;
         const { offsets } = this.#host;
         if (offsets.get(groupId, name, partition) !== undefined || offsets.isUnstable(groupId, name, partition)) {
-          this.#host.write({ type: 'offset', groupId, topic: name, partition, value: null }, turn);
+          this.#host.write({ type: 'offset', groupId, topic: name, partition, value: null }, ctx);
         }
         return { partitionIndex, errorCode: ErrorCode.NONE };
       }),
@@ -181,25 +181,25 @@ export class OffsetRequests {
   }
 
   /** Deletes all offsets of a group, including pending transactional offsets. */
-  deleteAll(groupId: string, turn: GroupTurn): void {
+  deleteAll(groupId: string, ctx: GroupContext): void {
     const { offsets } = this.#host;
     for (const topics of [offsets.ofGroup(groupId), ...offsets.pendingOf(groupId)]) {
       for (const [topic, partitions] of topics ?? []) {
         for (const partition of Array.from(partitions.keys())) {
-          this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, turn);
+          this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, ctx);
         }
       }
     }
   }
 
   /** Deletes the offsets of deleted topics. Matches by topic ID, or by name if the offset has no topic ID. */
-  deleteTopics(deleted: ReadonlyMap<string, string>, turn: GroupTurn): void {
+  deleteTopics(deleted: ReadonlyMap<string, string>, ctx: GroupContext): void {
     const names = new Set(deleted.values());
     for (const [groupId, topics] of this.#host.offsets.groups()) {
       for (const topic of names) {
         for (const [partition, { topicId }] of Array.from(topics.get(topic) ?? [])) {
           if (topicId !== zeroUuid && deleted.get(topicId) !== topic) continue;
-          this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, turn);
+          this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, ctx);
         }
       }
     }

@@ -1,7 +1,7 @@
 import { Chunks } from '@tidelog/core';
 import { ConsumerProtocolSubscription, ErrorCode, OffsetCommitValue } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { Turn } from '../../../runtime/core/turn.ts';
+import { StepContext } from '../../../runtime/core/step-context.ts';
 import { ClassicMembers, commitOffset, fetchOffset } from '../../../testing/classic-members.ts';
 import { ConsumerMembers } from '../../../testing/consumer-members.ts';
 import { codeOf, GroupHarness, idOf } from '../../../testing/group-harness.ts';
@@ -23,7 +23,7 @@ test('offsets committed without group membership survive a failover and the grou
   groups.failOver();
   expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
   expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(-1);
-  const listed = groups.ask<{ groupId: string }[]>((to) => ({ type: 'list', to })).response;
+  const listed = groups.request<{ groupId: string }[]>((to) => ({ type: 'list', to })).response;
   expect(listed?.map(({ groupId }) => groupId)).toEqual(['s']);
 });
 
@@ -31,8 +31,8 @@ test('OffsetFetch waits for an in-flight commit and never returns an offset whos
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.holds = true;
-  expect(commitOffset(groups, { ...simple, offset: 6 })).toBe('waits');
-  expect(fetchOffset(groups, { groupId: 's' })).toBe('waits');
+  expect(commitOffset(groups, { ...simple, offset: 6 })).toBe('pending');
+  expect(fetchOffset(groups, { groupId: 's' })).toBe('pending');
   groups.fail(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
   groups.holds = false;
   expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
@@ -131,7 +131,7 @@ test('offset retention of a classic group starts when its last member leaves', (
   const group = new ClassicMembers(groups);
   group.join('a', { sessionTimeoutMs: 1_800_000 });
   groups.wait(3000);
-  group.told('a');
+  group.joinResult('a');
   group.sync('a');
   group.commit('a', 4);
   for (let day = 0; day < 10; day++) {
@@ -156,7 +156,7 @@ test('offset retention of a consumer group starts when its last member leaves, e
   commitOffset(groups, { groupId: 'g', memberId: 'a', generationId: 1, offset: 4 });
   for (let i = 0; i < 10 * 2880; i++) {
     groups.wait(30_000);
-    group.beat('a');
+    group.heartbeat('a');
   }
   group.leave('a');
   groups.failOver();
@@ -172,13 +172,13 @@ test('DeleteGroups deletes only an empty group, and the deletion survives a fail
   const group = new ClassicMembers(groups);
   group.join('a');
   groups.wait(3000);
-  group.told('a');
+  group.joinResult('a');
   group.sync('a');
   group.commit('a', 4);
   const remove = (groupId: string): string =>
-    codeOf({ errorCode: groups.ask<number>((to) => ({ type: 'deleteGroup', groupId, to })).response ?? -1 });
+    codeOf({ errorCode: groups.request<number>((to) => ({ type: 'deleteGroup', groupId, to })).response ?? -1 });
   expect(remove('g')).toBe('NON_EMPTY_GROUP');
-  expect(remove('nobody')).toBe('GROUP_ID_NOT_FOUND');
+  expect(remove('unknown')).toBe('GROUP_ID_NOT_FOUND');
   group.leave('a');
   expect(remove('g')).toBe('NONE');
   groups.failOver();
@@ -195,11 +195,11 @@ test("OffsetDelete recognizes subscribed topics even if a member's subscription 
   const metadata = Buffer.concat([version, ConsumerProtocolSubscription.encode({ topics: ['t'] }, 0).toBuffer()]);
   group.join('a', { metadata });
   groups.wait(3000);
-  group.told('a');
+  group.joinResult('a');
   group.sync('a');
   const partitions = [{ partitionIndex: 0 }];
   const request = { groupId: 'g', topics: ['t', 'former'].map((name) => ({ name, partitions })) };
-  const { response } = groups.ask((to) => ({ type: 'deleteOffsets', request, to }));
+  const { response } = groups.request((to) => ({ type: 'deleteOffsets', request, to }));
   expect(response).toEqual({
     errorCode: ErrorCode.NONE,
     topics: [
@@ -217,15 +217,15 @@ test('transactional offsets are unstable while the transaction is open and visib
   commitOffset(groups, { ...simple, offset: 8, producer });
   expect(fetchOffset(groups, { groupId: 's' })).toBe(5);
   expect(groups.core.offsets.isUnstable('s', 't', 0)).toBe(true);
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(fetchOffset(groups, { groupId: 's' })).toBe(8);
   commitOffset(groups, { ...simple, offset: 8, producer });
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: false });
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: false });
   expect(groups.core.offsets.isUnstable('s', 't', 0)).toBe(false);
   // A later non-transactional commit wins even if the transaction ends after it, as it would after compaction.
   commitOffset(groups, { ...simple, offset: 8, producer });
   commitOffset(groups, { ...simple, offset: 20 });
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(fetchOffset(groups, { groupId: 's' })).toBe(20);
 });
 
@@ -233,8 +233,8 @@ test('of two transactional offsets, the one written last wins regardless of comm
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 8, producer });
   commitOffset(groups, { ...simple, offset: 20, producer: { producerId: 9, producerEpoch: 0 } });
-  groups.tell({ type: 'transactionEnded', producerId: 9, isCommit: true });
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  groups.submit({ type: 'transactionEnded', producerId: 9, isCommit: true });
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(fetchOffset(groups, { groupId: 's' })).toBe(20);
 });
 
@@ -245,13 +245,13 @@ test('DeleteGroups and OffsetDelete also delete pending transactional offsets', 
     for (const partition of [0, 1]) commitOffset(groups, { ...simple, partition, offset: 8, producer });
   };
   commitPending();
-  groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to }));
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  groups.request((to) => ({ type: 'deleteGroup', groupId: 's', to }));
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(groups.core.offsets.size).toBe(0);
   commitPending();
   const request = { groupId: 's', topics: [{ name: 't', partitions: [{ partitionIndex: 1 }] }] };
-  groups.ask((to) => ({ type: 'deleteOffsets', request, to }));
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  groups.request((to) => ({ type: 'deleteOffsets', request, to }));
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(fetchOffset(groups, { groupId: 's', partition: 1 })).toBe(-1);
 });
 
@@ -260,12 +260,12 @@ test('an empty group does not expire while it has pending transactional offsets 
   const group = new ClassicMembers(groups);
   group.join('a');
   groups.wait(3000);
-  group.told('a');
+  group.joinResult('a');
   group.leave('a');
   commitOffset(groups, { ...simple, groupId: 'g', offset: 8, producer });
   groups.wait(8 * dayMs);
   expect(groups.core.groups.size).toBe(1);
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: false });
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: false });
   groups.wait(dayMs);
   expect(groups.core.groups.size).toBe(0);
 });
@@ -275,7 +275,7 @@ test('in CompletingRebalance, OffsetCommit is rejected but TxnOffsetCommit is ac
   const group = new ClassicMembers(groups);
   group.join('a');
   groups.wait(3000);
-  group.told('a');
+  group.joinResult('a');
   expect([group.state, group.commit('a', 4)]).toEqual(['CompletingRebalance', 'REBALANCE_IN_PROGRESS']);
   const { memberId, generationId } = group.idOf('a');
   expect(commitOffset(groups, { groupId: 'g', memberId, generationId, offset: 4, producer })).toBe('NONE');
@@ -328,16 +328,16 @@ test('a commit that lists a partition repeatedly writes one record with the last
     return { partitionIndex: 0, committedOffset, committedLeaderEpoch: -1, committedMetadata: null };
   });
   const topic = { name: 't', topicId: idOf('t'), partitions };
-  const nobody = { groupId: 's', memberId: '', groupInstanceId: null, generationIdOrMemberEpoch: -1 };
-  const request = { ...nobody, apiVersion: 9, retentionTimeMs: -1, topics: [topic, topic] };
-  groups.ask((to) => ({ type: 'commitOffsets', to, ...request }));
+  const unknown = { groupId: 's', memberId: '', groupInstanceId: null, generationIdOrMemberEpoch: -1 };
+  const request = { ...unknown, apiVersion: 9, retentionTimeMs: -1, topics: [topic, topic] };
+  groups.request((to) => ({ type: 'commitOffsets', to, ...request }));
   expect(groups.log.length).toBe(1);
   expect(fetchOffset(groups, { groupId: 's' })).toBe(99);
 });
 
 test('DescribeGroups returns the same result for a simple group before and after a failover', () => {
   const groups = harness();
-  const described = (): unknown => groups.ask((to) => ({ type: 'describeClassic', groupId: 's', to })).response;
+  const described = (): unknown => groups.request((to) => ({ type: 'describeClassic', groupId: 's', to })).response;
   commitOffset(groups, { ...simple, offset: 5 });
   const before = described();
   groups.failOver();
@@ -349,9 +349,9 @@ test('a group that is loaded with only pending transactional offsets can be dele
   commitOffset(former, { ...simple, offset: 8, producer });
   const groups = harness();
   for (const [offset, record] of former.log.entries()) groups.core.load({ ...record, offset, producerId: 7 });
-  groups.core.loaded(new Turn(groups.now, groups.now));
-  expect(groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to })).response).toBe(ErrorCode.NONE);
-  groups.tell({ type: 'transactionEnded', producerId: 7, isCommit: true });
+  groups.core.loaded(new StepContext(groups.now, groups.now));
+  expect(groups.request((to) => ({ type: 'deleteGroup', groupId: 's', to })).response).toBe(ErrorCode.NONE);
+  groups.submit({ type: 'transactionEnded', producerId: 7, isCommit: true });
   expect(fetchOffset(groups, { groupId: 's' })).toBe(-1);
 });
 
@@ -373,7 +373,7 @@ test('memory of deleted groups and topics is freed even while a commit is in fli
   groups.createTopic('former', 1);
   commitOffset(groups, { ...simple, groupId: 'deleted', offset: 5 });
   commitOffset(groups, { ...simple, topic: 'former', offset: 5 });
-  groups.ask((to) => ({ type: 'deleteGroup', groupId: 'deleted', to }));
+  groups.request((to) => ({ type: 'deleteGroup', groupId: 'deleted', to }));
   groups.deleteTopic(idOf('former'));
   groups.holds = true;
   commitOffset(groups, { ...simple, offset: 6 });
@@ -387,7 +387,7 @@ test("a group's offsets are restored if its deletion is rolled back after an exp
   const groups = harness();
   commitOffset(groups, { ...simple, offset: 5 });
   groups.holds = true;
-  groups.ask((to) => ({ type: 'deleteGroup', groupId: 's', to }));
+  groups.request((to) => ({ type: 'deleteGroup', groupId: 's', to }));
   groups.wait(5000);
   commitOffset(groups, { ...simple, offset: 6 });
   groups.fail(ErrorCode.NOT_ENOUGH_REPLICAS);

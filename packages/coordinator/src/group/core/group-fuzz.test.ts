@@ -5,8 +5,8 @@
 import { modelSeeds, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import type { Requester } from '../../runtime/core/turn.ts';
-import { GroupHarness, idOf, type Asked } from '../../testing/group-harness.ts';
+import type { Requester } from '../../runtime/core/step-context.ts';
+import { GroupHarness, idOf, type TestRequest } from '../../testing/group-harness.ts';
 import type { GroupInput } from './group-inputs.ts';
 
 const metadata = ['', '\0', '\0\x01', 'zz\0\0', '\0\0\0\0\0\x01\0\x01t\0\0\0\0'];
@@ -14,10 +14,10 @@ const epochs = [-3, -2, -1, 0, 0, 0, 1, 2, 3, 4, 5, 2_147_483_647];
 const timeouts = [-2_147_483_648, -1, 0, 5000, 30_000, 2_147_483_647];
 const client = { clientId: 'c', clientHost: '/h' };
 
-class Nonsense {
+class Fuzzer {
   readonly random: SeededRandom;
   readonly harness: GroupHarness;
-  readonly asked: Asked<unknown>[] = [];
+  readonly sent: TestRequest<unknown>[] = [];
   /** The member IDs to send: two invalid ones, followed by those that the coordinator has issued. */
   readonly ids = ['', 'x'];
   #uuids = 0;
@@ -40,7 +40,7 @@ class Nonsense {
   step(): void {
     const { harness, random } = this;
     const dice = random.below(100);
-    if (dice < 80) this.ask();
+    if (dice < 80) this.sendRequest();
     else if (dice < 83) harness.failOver();
     else if (dice < 86) harness.holds = true;
     else if (dice < 90) this.release();
@@ -53,10 +53,10 @@ class Nonsense {
     else this.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
   }
 
-  ask(): void {
-    const asked = this.harness.ask<{ memberId?: string | null }>((to) => this.#input(to));
-    this.asked.push(asked);
-    const memberId = asked.response?.memberId ?? '';
+  sendRequest(): void {
+    const sent = this.harness.request<{ memberId?: string | null }>((to) => this.#input(to));
+    this.sent.push(sent);
+    const memberId = sent.response?.memberId ?? '';
     if (memberId !== '') this.ids.push(memberId);
   }
 
@@ -84,7 +84,7 @@ class Nonsense {
       case 5:
         return this.#commit(to, member);
       default:
-        return this.#beat(to, member);
+        return this.#heartbeat(to, member);
     }
   }
 
@@ -113,7 +113,7 @@ class Nonsense {
     };
   }
 
-  #beat(to: Requester, { groupId, memberId }: { groupId: string; memberId: string }): GroupInput {
+  #heartbeat(to: Requester, { groupId, memberId }: { groupId: string; memberId: string }): GroupInput {
     const request = {
       groupId,
       memberId,
@@ -128,15 +128,15 @@ class Nonsense {
     };
     const apiVersion = this.pick([0, 1]);
     const uuid = `${++this.#uuids}`;
-    return { type: 'consumerHeartbeat', to, request, apiVersion, client, sees: () => true, uuid };
+    return { type: 'consumerHeartbeat', to, request, apiVersion, client, canDescribe: () => true, uuid };
   }
 }
 
 test.each(modelSeeds(5))('the coordinator responds to every fuzzed request (seed %i)', (seed) => {
-  const nonsense = new Nonsense(seed);
-  for (let i = 0; i < 500; i++) nonsense.step();
-  nonsense.harness.holds = false;
-  nonsense.harness.commit();
-  nonsense.harness.wait(400_000);
-  expect(nonsense.asked.filter(({ response }) => response === undefined)).toEqual([]);
+  const fuzzer = new Fuzzer(seed);
+  for (let i = 0; i < 500; i++) fuzzer.step();
+  fuzzer.harness.holds = false;
+  fuzzer.harness.commit();
+  fuzzer.harness.wait(400_000);
+  expect(fuzzer.sent.filter(({ response }) => response === undefined)).toEqual([]);
 });

@@ -32,10 +32,10 @@ export type ShardEffect<Rec> =
       readonly mayWait: boolean;
     }
   | { readonly type: 'reply'; readonly to: Requester; readonly response: unknown }
-  | { readonly type: 'answer'; readonly to: Requester; readonly response: unknown }
+  | { readonly type: 'replyNow'; readonly to: Requester; readonly response: unknown }
   | { readonly type: 'settle'; readonly token: unknown };
 
-export class Turn<Rec> {
+export class StepContext<Rec> {
   /** The monotonic time, for timeouts. */
   readonly now: Millis;
   /** The wall-clock time in milliseconds since the Unix epoch, for timestamps and retention. */
@@ -60,8 +60,8 @@ export class Turn<Rec> {
     this.effects.push({ type: 'reply', to, response });
   }
 
-  answer(to: Requester, response: unknown): void {
-    this.effects.push({ type: 'answer', to, response });
+  replyNow(to: Requester, response: unknown): void {
+    this.effects.push({ type: 'replyNow', to, response });
   }
 
   settle(token: unknown): void {
