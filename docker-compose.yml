@@ -1,11 +1,11 @@
-# Three brokers, each a controller too, as in production but on one machine.
+# A three-node cluster on one machine, with Prometheus and Grafana. Each node is both a broker and a controller.
 #
 #   docker compose up -d --build
 #   kcat -b localhost:9092 -L
 #
-# Clients on this machine use localhost:9092, 9094 and 9096; other containers use broker-1:19092 and so on.
-# The console: http://localhost:8090, with the token tidelog unless ADMIN_TOKEN is another one (docs/running.md).
-# Dashboards: http://localhost:3000, alerts: http://localhost:9090/alerts (docs/monitoring.md).
+# Clients on the host connect to localhost:9092, 9094 or 9096. Other containers connect to broker-1:19092 and so on.
+# Console: http://localhost:8090. The token is "tidelog" unless you set ADMIN_TOKEN (docs/console.md).
+# Dashboards: http://localhost:3000. Alerts: http://localhost:9090/alerts (docs/monitoring.md).
 
 x-broker: &broker
   image: ${TIDELOG_IMAGE:-tidelog:local}
@@ -28,17 +28,17 @@ x-settings: &settings
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
-  # In a container others reach it only where it listens everywhere, and then it wants a token.
+  # In a container, the console must listen on all interfaces to be reachable, and that requires a token.
   KAFKA_ADMIN_LISTENERS: http://0.0.0.0:8090
   KAFKA_ADMIN_TOKEN: ${ADMIN_TOKEN:-tidelog}
-  # For dashboards of other people too.
+  # Also export the metric names that the dashboards of common Kafka exporters use.
   KAFKA_PROMETHEUS_NAMES: kafka,kafka-exporter,kminion,kafka-lag-exporter
 
 services:
   broker-1:
     <<: *broker
     hostname: broker-1
-    # The console of one broker shows the whole cluster.
+    # Only this broker publishes the console port, because any broker's console shows the whole cluster.
     ports: ['9092:9092', '8080:8080', '127.0.0.1:8090:8090']
     volumes: ['broker-1:/var/lib/kafka/data']
     environment:
@@ -78,7 +78,7 @@ services:
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}
     ports: ['127.0.0.1:3000:3000']
     environment:
-      # Whoever reaches it may look; it is published on this machine only.
+      # Anonymous read access is acceptable because the port is published only on the loopback address.
       GF_AUTH_ANONYMOUS_ENABLED: 'true'
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/cluster.json
     volumes:

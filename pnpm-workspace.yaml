@@ -2,7 +2,7 @@ packages:
   - packages/*
   - test/*
   - bench
-# Only these may run an install script; everything else ships what it needs.
+# Only these packages may run an install script.
 allowBuilds:
   node: true
   protobufjs: false

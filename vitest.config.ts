@@ -8,10 +8,10 @@ export default defineConfig({
     pool: 'threads',
     maxWorkers: 2,
     isolate: false,
-    // For what hangs. A seed of the simulator takes twenty seconds, and ten times that on a busy machine.
+    // The timeout only catches hangs. A simulator seed takes 20 seconds, or ten times that on a busy machine.
     testTimeout: 600_000,
     hookTimeout: 600_000,
-    // The default is a second, which says how busy the machine is.
+    // The default of one second would make tests fail on a busy machine.
     expect: { poll: { timeout: 60_000 } },
   },
 });

@@ -4,16 +4,16 @@ import { defineConfig } from 'vitest/config';
 
 const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
 
-// For the brokers and commands that the scenarios start by the dozen: compiling is most of what a start costs.
+// The tests start dozens of processes, and compilation dominates their startup time.
 process.env['NODE_COMPILE_CACHE'] ??= join(tmpdir(), 'tidelog-compiled');
 
 const resolve = { conditions: ['source', 'node', 'default'] };
 
-// Real clients against real broker processes, one scenario after the other. The long ones only when all are asked for.
+// Runs third-party clients against broker processes, one file at a time. Long scenarios run only with --all.
 export default defineConfig({
   resolve,
   ssr: { resolve },
-  // Where vitest runs the global setup.
+  // The global setup runs in this environment and needs the same module resolution.
   environments: { __vitest__: { resolve } },
   test: {
     include: [`test/conformance/src/**/*.${isAll ? '{conformance,long}' : 'conformance'}.ts`],
@@ -21,7 +21,7 @@ export default defineConfig({
     pool: 'forks',
     isolate: false,
     fileParallelism: false,
-    // For what hangs. A busy machine takes ten times as long as a quiet one, and is no defect.
+    // The timeout only catches hangs. A busy machine can be ten times slower than an idle one.
     testTimeout: 600_000,
     hookTimeout: 600_000,
   },

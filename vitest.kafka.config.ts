@@ -4,7 +4,7 @@ import base from './vitest.config.ts';
 
 const root = import.meta.dirname;
 
-/** The tests of our client against Apache Kafka: who asks for a cluster in packages/client is given one of Java's. */
+/** Runs the client's tests against Apache Kafka by substituting a Kafka cluster for @tidelog/testing. */
 export default mergeConfig(
   base,
   defineConfig({

@@ -1,12 +1,11 @@
-# The image of one Tidelog node. Build it from the root of the repository:
+# The image of a Tidelog node. Build it from the root of the repository:
 #
 #   docker build -f deploy/Dockerfile -t tidelog .
 #   docker run -p 9092:9092 -e KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092 tidelog
 #
-# It takes the place of apache/kafka and confluentinc/cp-kafka: the same KAFKA_* variables (KAFKA_NODE_ID is node.id), files,
-# tools and user. CLUSTER_ID names the cluster, /mnt/shared/config/server.properties is read when it is mounted, and a
-# container that is told nothing of a cluster is one of its own. What is in deploy/image is laid over the file system.
-# Where the network inspects TLS, put its certificate into deploy/ as ca-<name>.crt before building.
+# It is a drop-in replacement for apache/kafka and confluentinc/cp-kafka, with the same KAFKA_* variables, paths, tools and
+# user. Without cluster settings, the container runs a single-node cluster. See docs/deployment.md.
+# Behind a TLS-inspecting proxy, save the proxy's CA certificate as deploy/ca-<name>.crt before you build.
 
 FROM node:26-bookworm-slim AS build
 WORKDIR /src
@@ -20,7 +19,7 @@ RUN set -e; \
     mkdir -p /app/cache
 
 FROM node:26-bookworm-slim
-# Owned by the user that runs it: V8's compile cache.
+# The runtime user must own /app, because V8 writes its compile cache there.
 COPY --from=build --chown=1000:1000 /app /app
 COPY deploy/image /
 RUN set -e; \
@@ -51,5 +50,5 @@ EXPOSE 9092 9093 8080
 VOLUME /var/lib/kafka/data
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=2s --timeout=2s --start-period=20s --retries=5 CMD ["/etc/kafka/docker/health"]
-# Every step becomes the next one, so that the node is process number 1 and gets SIGTERM itself.
+# Each start script execs the next one, so the node runs as PID 1 and receives SIGTERM directly.
 CMD ["/etc/kafka/docker/run"]

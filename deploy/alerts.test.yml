@@ -1,10 +1,10 @@
 # promtool test rules deploy/alerts.test.yml
 #
-# Three brokers in good health; then one is stopped: the controller fences it, and its replicas are missing everywhere.
+# Each test feeds sample metrics to the rules in alerts.yml and checks which alerts fire.
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:
-  - name: all is well
+  - name: a healthy cluster raises no alert
     interval: 15s
     input_series:
       - { series: 'up{job="tidelog",instance="a"}', values: '1x80' }
@@ -21,12 +21,12 @@ tests:
       - { eval_time: 15m, alertname: TidelogBrokerDown }
       - { eval_time: 15m, alertname: TidelogNoActiveController }
       - { eval_time: 15m, alertname: TidelogOfflinePartitions }
-      - { eval_time: 15m, alertname: TidelogWritesRejected }
-      - { eval_time: 15m, alertname: TidelogReplicasBehind }
+      - { eval_time: 15m, alertname: TidelogUnderMinIsrPartitions }
+      - { eval_time: 15m, alertname: TidelogUnderReplicatedPartitions }
       - { eval_time: 15m, alertname: TidelogBrokerFenced }
-      - { eval_time: 15m, alertname: TidelogGroupBehind }
+      - { eval_time: 15m, alertname: TidelogConsumerLagHigh }
 
-  - name: a broker is stopped
+  - name: a stopped broker raises only TidelogBrokerDown
     interval: 15s
     input_series:
       - { series: 'up{job="tidelog",instance="a"}', values: '1x80' }
@@ -44,29 +44,29 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: tidelog, instance: c }
             exp_annotations:
-              summary: c does not answer
-              do: Start it again, and read the end of its log. Until then a second one that fails may stop writes.
+              summary: c is not responding
+              description: Check the end of its log and restart it. Until it is back, a second failure can make partitions unavailable.
       - { eval_time: 15m, alertname: TidelogNoActiveController }
       - { eval_time: 15m, alertname: TidelogOfflinePartitions }
-      - { eval_time: 15m, alertname: TidelogWritesRejected }
-      - { eval_time: 15m, alertname: TidelogReplicasBehind }
+      - { eval_time: 15m, alertname: TidelogUnderMinIsrPartitions }
+      - { eval_time: 15m, alertname: TidelogUnderReplicatedPartitions }
       - { eval_time: 15m, alertname: TidelogBrokerFenced }
 
-  - name: a replica is behind though its broker answers
+  - name: a lagging replica on a running broker raises TidelogUnderReplicatedPartitions
     interval: 15s
     input_series:
       - { series: 'up{job="tidelog",instance="a"}', values: '1x80' }
       - { series: 'kafka_server_replicamanager_underreplicatedpartitions{instance="a"}', values: '40x80' }
     alert_rule_test:
       - eval_time: 15m
-        alertname: TidelogReplicasBehind
+        alertname: TidelogUnderReplicatedPartitions
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: 40 partitions lack a replica, though every broker answers
-              do: Look for a broker with a full or slow disk, or a slow network (dashboard "cluster", free disk space).
+              summary: 40 partitions are under-replicated although all brokers are running
+              description: Check the cluster dashboard for a broker with a full disk, a slow disk or a slow network.
 
-  - name: a disk fills up, and is nearly full in the end
+  - name: a filling disk raises TidelogDiskSpaceLow and then TidelogDiskFull
     interval: 15s
     input_series:
       - { series: 'tidelog_log_directory_size_bytes{instance="a",path="/data"}', values: '100x80' }
@@ -75,33 +75,33 @@ tests:
     alert_rule_test:
       - { eval_time: 8m, alertname: TidelogDiskFull }
       - eval_time: 8m
-        alertname: TidelogDiskFillsUp
+        alertname: TidelogDiskSpaceLow
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, path: /data }
             exp_annotations:
-              summary: 5% are free on /data of a
-              do: Lower retention.bytes or retention.ms of large topics, or move partitions away, before writes are rejected.
-      - { eval_time: 18m, alertname: TidelogDiskFillsUp }
+              summary: /data on a has 5% free space
+              description: Reduce retention.bytes or retention.ms of large topics, or reassign partitions, before the broker rejects writes.
+      - { eval_time: 18m, alertname: TidelogDiskSpaceLow }
       - eval_time: 18m
         alertname: TidelogDiskFull
         exp_alerts:
           - exp_labels: { severity: critical, instance: a, path: /data }
             exp_annotations:
-              summary: /data of a is nearly full and takes no records of producers
-              do: Delete records or topics, or lower their retention; then it goes on by itself (docs/troubleshooting.md, "When a disk is full").
+              summary: /data on a is nearly full, and the broker is rejecting writes
+              description: Delete records or topics, or reduce retention. Writes resume automatically (docs/troubleshooting.md#disk-full).
 
-  - name: retention does not wait any longer for a group, and deletes what it has not read
+  - name: deleting unread records raises TidelogUnreadRecordsDeleted
     interval: 15s
     input_series:
       - { series: 'tidelog_retention_unread_bytes_total{instance="a"}', values: '0x40 5000x80' }
       - { series: 'tidelog_retention_unread_bytes_total{instance="b"}', values: '0x120' }
     alert_rule_test:
-      - { eval_time: 9m, alertname: TidelogUnreadDeleted }
+      - { eval_time: 9m, alertname: TidelogUnreadRecordsDeleted }
       - eval_time: 12m
-        alertname: TidelogUnreadDeleted
+        alertname: TidelogUnreadRecordsDeleted
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: a has deleted records that a group of retention.waits.for.groups had yet to read
-              do: Let the group catch up, or raise retention.waits.max.bytes where the disks have room; the log names topic and group.
-      - { eval_time: 29m, alertname: TidelogUnreadDeleted }
+              summary: a deleted records that a group in retention.waits.for.groups had not read
+              description: Let the group catch up or raise retention.waits.max.bytes. The broker log names the topic and the group.
+      - { eval_time: 29m, alertname: TidelogUnreadRecordsDeleted }

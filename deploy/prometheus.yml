@@ -1,4 +1,4 @@
-# What Prometheus of docker-compose.yml scrapes, and what it warns of.
+# The Prometheus configuration for docker-compose.yml.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -10,7 +10,7 @@ scrape_configs:
     static_configs:
       - targets: ['broker-1:8080', 'broker-2:8080', 'broker-3:8080']
     metric_relabel_configs:
-      # Dashboards of kafka_exporter expect one exporter for the whole cluster. Each of these is told by one broker only.
+      # kafka_exporter dashboards expect one instance per cluster. Merging is safe: only one broker reports each series.
       - source_labels: [__name__]
         regex: 'kafka_(brokers|broker_info|topic_partition.*|consumergroup_(current|lag|members|group).*)'
         target_label: instance

@@ -1,11 +1,11 @@
 /**
- * `npm run build`: from source to what runs without it.
+ * `npm run build`: compiles the sources.
  *
- *   dist/ of every package  JavaScript and declarations, one file per source file (tsc)
- *   packages/cli/dist/bundle  the `tidelog` command in few files (bundle.ts)
+ *   dist/ of every package    JavaScript and declarations, one file per source file (tsc)
+ *   packages/cli/dist/bundle  the bundled `tidelog` command (bundle.ts)
  *
- * The same source gives the same bytes: nothing in dist/ carries a time, a path of this machine or a random name.
- *   npm run build -- --bundle [directory]     only the command
+ * The build is reproducible: no output contains a timestamp, an absolute path or a random name. `npm run build --
+ * --bundle [directory]` builds only the command.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
@@ -25,7 +25,7 @@ await bundleCommand(bundle);
 console.log(`built in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 process.exitCode = typesAreRight ? 0 : 1;
 
-/** Every package's dist/, replaced as a whole so that no file of an earlier source stays behind. */
+/** Replaces every package's dist/ completely, so that no output of a deleted source file remains. */
 function emitPackages(): boolean {
   rmSync(staging, { recursive: true, force: true });
   const result = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-p', 'tsconfig.build.json', '--outDir', staging], {
@@ -42,7 +42,7 @@ function emitPackages(): boolean {
   return result.status === 0;
 }
 
-/** tsc leaves declarations written by hand where they are; what it emitted refers to them. */
+/** Copies handwritten .d.ts files to dist/. tsc does not copy them, but its output refers to them. */
 function copyDeclarations(source: string, dist: string): void {
   for (const file of globSync('**/*.d.ts', { cwd: source }).sort()) {
     mkdirSync(dirname(join(dist, file)), { recursive: true });

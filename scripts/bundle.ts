@@ -1,6 +1,6 @@
 /**
- * The `tidelog` command in few files: a broker that reads one file is ready sooner than one that reads three hundred.
- * What serving does not need is a chunk of its own, loaded on demand.
+ * Bundles the `tidelog` command into a few files, which start much faster than hundreds of modules. Code that a broker
+ * does not need to serve requests goes into separate chunks that load on demand.
  */
 import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -9,16 +9,16 @@ import { buildConsole } from './console.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
-/** What bundles run on; the source itself needs a newer one, which the workspace installs. */
+/** The oldest Node version that the bundles support. The sources need a newer one, which the workspace installs. */
 export const oldestNode = 'node22.15';
 
-/** Cannot be bundled: dependencies of packages/cli, loaded at first use, and done without where they are missing. */
+/** Optional native dependencies of packages/cli. They cannot be bundled and are loaded on first use. */
 export const nativeLibraries = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
 
 /**
- * Node's own modules, asked of the process. An `import` of one reads all that it has, and so loads streams, workers and
- * a parser of content types that nobody asked for: a tenth of what a short command takes. And a library with `require`
- * could not become part of somebody's ES module.
+ * Loads Node's built-in modules with `process.getBuiltinModule`. An ES `import` evaluates every export of a built-in,
+ * which loads unused modules and costs a tenth of a short command's run time. `require` is not an option, because it
+ * would prevent users from bundling the library into an ES module.
  */
 export const builtins: Plugin = {
   name: 'builtins',
@@ -33,7 +33,7 @@ export const builtins: Plugin = {
 };
 
 export async function bundleCommand(to: string): Promise<void> {
-  // Two commands that start at once may both make it.
+  // Build in a private directory, because two commands that start concurrently may both build the bundle.
   const fresh = `${to}.${process.pid}`;
   rmSync(fresh, { recursive: true, force: true });
   await build({
@@ -56,9 +56,9 @@ export async function bundleCommand(to: string): Promise<void> {
         `const require = __createRequire(import.meta.url);` +
         `const { Buffer: __Buffer, performance: __performance } = globalThis;`,
     },
-    // These two globals are getters, which V8 calls at each use.
+    // These two globals are getters. Caching them avoids a call on every use.
     define: { Buffer: '__Buffer', performance: '__performance' },
-    // No name is minified, so names are right without it; with it every closure costs an Object.defineProperty.
+    // Identifiers are not minified, so keepNames is unnecessary. It would add an Object.defineProperty per closure.
     keepNames: false,
     minifyWhitespace: true,
     minifySyntax: true,
@@ -68,7 +68,7 @@ export async function bundleCommand(to: string): Promise<void> {
   await buildConsole(join(fresh, 'console'));
   rmSync(to, { recursive: true, force: true });
   renameSync(fresh, to);
-  if (!existsSync(join(to, 'main.js'))) throw new Error('the bundle has no main.js');
+  if (!existsSync(join(to, 'main.js'))) throw new Error(`bundling failed: ${to} does not contain main.js`);
   const files = readdirSync(to);
   const bytes = files.reduce((sum, file) => sum + statSync(join(to, file)).size, 0);
   console.log(`${relative(root, to)}: ${files.length} files, ${Math.round(bytes / 1024)} KiB`);

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Runs docker-compose.yml for real: builds the image, starts three brokers, makes a topic with three replicas, produces
-# with acks=all while each broker in turn is killed and started again (until the producer ends, each at least once),
-# consumes everything and compares, stops cleanly.
-# Needs a Docker engine, docker compose (v2 or v1) and kcat. Where one is missing it says so and is skipped; in CI
-# (CI=true) or with --require that is a failure.
+# Tests docker-compose.yml end to end. It builds the image, starts three brokers, and produces with acks=all to a topic
+# with three replicas while it kills and restarts each broker. It then verifies every record and the clean shutdown.
 #
-#   scripts/compose-check.sh [--require] [records]     one million records when not given
+# Requires a Docker engine, docker compose (v1 or v2) and kcat. If one is missing, the check is skipped, or fails when
+# CI=true or --require is set.
+#
+#   scripts/compose-check.sh [--require] [records]     the default is one million records
 set -euo pipefail
 cd "$(dirname "$0")/.."
 required=${CI:-false}
@@ -28,7 +28,7 @@ skip() {
 }
 fail() { echo "compose failed=\"$1\"" >&2; exit 1; }
 command -v docker >/dev/null || skip 'no docker command'
-docker info >/dev/null 2>&1 || skip 'no Docker engine answers'
+docker info >/dev/null 2>&1 || skip 'no Docker engine is running'
 command -v kcat >/dev/null || skip 'no kcat: apt-get install kcat'
 if docker compose version >/dev/null 2>&1; then compose=(docker compose); else compose=(docker-compose); fi
 command -v "${compose[0]}" >/dev/null || skip 'neither "docker compose" nor "docker-compose"'
@@ -46,7 +46,7 @@ trap finish EXIT
 
 seconds() { date +%s.%N; }
 since() { awk -v a="$1" -v b="$(seconds)" 'BEGIN { printf "%.1f", b - a }'; }
-# The container of a service; a killed one too.
+# Prints the container ID of a service, even if the container is stopped.
 container() { "${compose[@]}" ps -q -a "$1" 2>/dev/null || "${compose[@]}" ps -q "$1"; }
 health() { docker inspect -f '{{.State.Health.Status}}' "$(container "$1")" 2>/dev/null || echo none; }
 healthy() {
@@ -65,22 +65,22 @@ docker build --network host -q -f deploy/Dockerfile -t "$image" . >/dev/null
 echo "compose build_s=$(since "$started") image_mb=$(docker image inspect -f '{{.Size}}' "$image" | awk '{ printf "%d", $1 / 1e6 }')"
 [ "$(docker image inspect -f '{{.Config.User}}' "$image")" = 1000:1000 ] || fail 'the image runs as root'
 
-# A node that waits for its quorum, and one that is still loading, stop at once too, although they are process number 1.
+# A node that is still starting or waiting for its quorum must stop promptly on SIGTERM, even as PID 1.
 for after in 0.5 3; do
-  lonely=$(docker run -d -e KAFKA_PROCESS_ROLES=broker,controller -e KAFKA_NODE_ID=1 \
+  isolated=$(docker run -d -e KAFKA_PROCESS_ROLES=broker,controller -e KAFKA_NODE_ID=1 \
     -e KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093 -e KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER \
     -e KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093,2@nowhere:9093,3@nowhere:9093 "$image")
   sleep $after
   started=$(seconds)
-  docker stop -t 30 "$lonely" >/dev/null
+  docker stop -t 30 "$isolated" >/dev/null
   stop_s=$(since "$started")
-  code=$(docker inspect -f '{{.State.ExitCode}}' "$lonely")
-  docker rm -v "$lonely" >/dev/null
+  code=$(docker inspect -f '{{.State.ExitCode}}' "$isolated")
+  docker rm -v "$isolated" >/dev/null
   echo "compose stopped_after_s=$after stop_s=$stop_s exit_code=$code"
   [ "$code" = 0 ] || [ "$code" = 143 ] || fail 'a node that was not ready did not stop on SIGTERM'
 done
 
-# Grafana is left out: nothing waits for it.
+# The check does not need Grafana.
 started=$(seconds)
 "${compose[@]}" up -d --no-build broker-1 broker-2 broker-3 prometheus >/dev/null 2>&1 || fail 'up failed'
 healthy broker-1 broker-2 broker-3
@@ -93,7 +93,7 @@ done
 [[ $scraped == *'"3"'* ]] || fail "Prometheus does not scrape all brokers within a minute: $scraped"
 echo "compose healthy_s=$healthy_s scraped_s=$(since "$started")"
 code=$(curl -s -o /dev/null -w '%{http_code}' -H 'authorization: Bearer tidelog' localhost:8090/api/cluster)
-[ "$code" = 200 ] || fail "the console answers with $code"
+[ "$code" = 200 ] || fail "the console returned status $code"
 sleep 10
 rss=$(for one in 1 2 3; do grep VmRSS "/proc/$(docker inspect -f '{{.State.Pid}}' "$(container broker-$one)")/status"; done)
 echo "compose idle_mib=$(awk '{ sum += $2 } END { printf "%d", sum / 1024 }' <<<"$rss")"
@@ -103,7 +103,7 @@ docker exec "$(container broker-1)" kafka-topics --create --bootstrap-server bro
 seq "$records" | awk '{ print $1 " of the records that the compose check sends through three brokers" }' >"$work/sent"
 bootstrap=localhost:9092,localhost:9094,localhost:9096
 started=$(seconds)
-# In forty pieces, ten of them after each kill: every broker is to be killed while records are being sent.
+# Send 40 parts and wait for a kill after every 10, so that each broker is killed while records are in flight.
 split --number l/40 "$work/sent" "$work/piece-"
 feed() {
   local fed=0
@@ -119,7 +119,7 @@ feed |
     -X queue.buffering.max.messages=20000 -X linger.ms=5 &
 producing=$!
 kills=0
-# The brokers in turn, the next one when the last is healthy again.
+# Kill the brokers in rotation, waiting until the cluster is healthy after each restart.
 while kill -0 $producing 2>/dev/null; do
   broker=broker-$((kills % 3 + 1))
   sleep 1
@@ -140,7 +140,7 @@ sort "$work/sent" >"$work/sent.sorted"
 lost=$(comm -23 "$work/sent.sorted" "$work/received.sorted" | wc -l)
 more=$(comm -13 "$work/sent.sorted" "$work/received.sorted" | wc -l)
 echo "compose consumed=$(wc -l <"$work/received") lost=$lost duplicates=$more"
-[ "$lost" = 0 ] && [ "$more" = 0 ] || fail 'what was consumed is not what was produced'
+[ "$lost" = 0 ] && [ "$more" = 0 ] || fail 'the consumed records differ from the produced records'
 
 containers=$(for service in broker-1 broker-2 broker-3; do container "$service"; done)
 started=$(seconds)

@@ -1,6 +1,6 @@
 /**
- * The console's page: one script, one style sheet and an icon, whose names carry a hash, and the index.html that names
- * them. Takes a tenth of a second, so that it is made together with the command.
+ * Builds the web console: a script, a style sheet and an icon with hashed file names, and the index.html that
+ * references them. This takes about 100 ms, so it runs whenever the command is bundled.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -21,11 +21,11 @@ export async function buildConsole(to: string): Promise<void> {
     format: 'esm',
     jsx: 'automatic',
     jsxImportSource: 'preact',
-    // Libraries for React run on Preact (the tsconfig of the page does the same).
+    // Run React libraries on Preact. packages/console/tsconfig.json has the same aliases.
     alias: { react: 'preact/compat', 'react-dom': 'preact/compat', 'react/jsx-runtime': 'preact/jsx-runtime' },
     define: { 'process.env.NODE_ENV': '"production"' },
     loader: { '.svg': 'copy' },
-    // The oldest browsers that know light-dark().
+    // The oldest browsers that support the CSS function light-dark().
     target: ['chrome123', 'firefox120', 'safari17.5'],
     metafile: true,
     logLevel: 'warning',

@@ -1,4 +1,4 @@
-/** Formats what the repository formats: `npm run format`. */
+/** `npm run format`: formats all source files. */
 import { spawnSync } from 'node:child_process';
 
 const result = spawnSync('node_modules/.bin/oxfmt', ['packages', 'test', 'bench', 'scripts'], { stdio: 'inherit' });

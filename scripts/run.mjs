@@ -1,9 +1,9 @@
-// Every npm script of the workspace starts here, on whatever Node (18 or newer) the machine has: it installs what is
-// missing with the pinned pnpm, then runs the task on the pinned Node from node_modules. Plain JavaScript, no imports
-// but Node's own, because nothing is installed yet when it starts.
+// The entry point of every npm script. It runs on any Node from version 18, installs missing dependencies with the
+// pinned pnpm, and then runs the task on the pinned Node in node_modules. It is plain JavaScript and imports only
+// built-in modules, because nothing is installed when it first runs.
 //
-// The command line runs bundled, which takes a tenth of the time to load that its source takes. The bundle is made
-// again when a source file has changed.
+// The CLI runs from a bundle, which loads ten times faster than its sources. The bundle is rebuilt when a source file
+// changes.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -41,13 +41,13 @@ if (command === undefined) {
   console.error(`Unknown task "${task ?? ''}". One of: ${Object.keys(tasks).join(', ')}.`);
   process.exit(2);
 }
-await installWhatIsMissing();
+await installDependencies();
 const isTidelog = task === 'start' || task === 'tidelog';
 if (isTidelog) command[0] = bundled() ?? join(root, command[0]);
-// A simulated cluster makes much that is short-lived: with room for it a run costs a tenth less.
+// The simulator allocates many short-lived objects. A larger young generation makes it about 10% faster.
 if (task === 'simulate') flags.push('--min-semi-space-size=64', '--max-semi-space-size=64');
 const child = spawn(node, [...flags, ...command, ...args], {
-  // Files that are named on the command line are where the caller is.
+  // Resolve paths in CLI arguments relative to the caller's directory.
   cwd: isTidelog ? process.cwd() : root,
   stdio: 'inherit',
   env: {
@@ -57,16 +57,18 @@ const child = spawn(node, [...flags, ...command, ...args], {
     ...(isTidelog && { TIDELOG_CHECKOUT: root }),
   },
 });
-// A terminal sends Ctrl-C to the child as well, which stops once; a supervisor knows only this process.
+// Forward signals, because a supervisor signals only this process. The child tolerates receiving Ctrl-C twice.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
 stopWithNpm();
 child.on('error', (error) => {
-  console.error(`${node} cannot be started: ${error.message}`);
+  console.error(`Cannot start ${node}: ${error.message}`);
   process.exit(1);
 });
 child.on('exit', (code) => process.exit(code ?? 1));
 
-/** A SIGTERM to npm ends the shell between npm and this process, which passes on nothing: only the parent changes. */
+/**
+ * Stops the child when npm exits. npm's intermediate shell does not forward SIGTERM, so poll the parent PID instead.
+ */
 function stopWithNpm() {
   if (process.env.npm_lifecycle_event === undefined) return;
   const parent = process.ppid;
@@ -78,10 +80,10 @@ function stopWithNpm() {
   watch.unref();
 }
 
-async function installWhatIsMissing() {
+async function installDependencies() {
   const wanted = fingerprint();
   if (existsSync(node) && existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
-  console.error('Installing what is missing: the pinned Node and the libraries. This happens once and takes a minute.');
+  console.error('Installing the pinned Node version and the dependencies. This happens once and takes about a minute.');
   const { status, output } = await install();
   if (status !== 0) {
     console.error(`${output}\nThe installation failed. Run "npx ${pnpm} install" to try again.`);
@@ -90,7 +92,7 @@ async function installWhatIsMissing() {
   writeFileSync(stamp, wanted);
 }
 
-/** Of what pnpm prints, how far it is goes over one line of the terminal; the rest is for when it fails. */
+/** Runs `pnpm install`, showing its progress on one line. The full output is returned for error reporting. */
 function install() {
   const args = ['--yes', pnpm, 'install', '--frozen-lockfile', '--reporter=append-only'];
   const child = spawn('npx', args, {
@@ -116,24 +118,26 @@ function install() {
   });
 }
 
-/** On the last line of a terminal, in place of what stood there. */
+/** Overwrites the current terminal line with `text`. */
 function showProgress(text) {
   if (process.stderr.isTTY) process.stderr.write(`\r${text}\u001b[K`);
 }
 
-/** The bundle of the source as it is now; undefined when it cannot be made, and then the source itself says why. */
+/**
+ * Returns the path of an up-to-date CLI bundle. If the build fails, returns undefined so that the sources run instead.
+ */
 function bundled() {
   const directory = join(cache, `bundle-${sourceFingerprint()}`);
   const main = join(directory, 'main.js');
   if (existsSync(main)) return main;
   removeOldBundles();
-  showProgress('  building the command');
+  showProgress('  building the CLI');
   const { status } = spawnSync(node, [...flags, 'scripts/build.ts', '--bundle', directory], { cwd: root });
   showProgress('');
   return status === 0 ? main : undefined;
 }
 
-/** Those of a day ago: a cluster that runs may still load a part of a younger one. */
+/** Deletes bundles older than a day. Newer ones stay, because a running cluster may still load their chunks. */
 function removeOldBundles() {
   if (!existsSync(cache)) return;
   const yesterday = Date.now() - 24 * 60 * 60 * 1000;
@@ -161,7 +165,7 @@ function sourceFingerprint() {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** What the installation depends on: the lock file and every package.json. */
+/** Hashes the inputs of the installation: the lock file and every package.json. */
 function fingerprint() {
   const files = ['package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml', 'bench/package.json'];
   for (const parent of ['packages', 'test']) {

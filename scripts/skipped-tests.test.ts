@@ -7,10 +7,10 @@ const results = [
   { fullName: 'a full disk: nothing lost', status: 'pending' },
 ];
 
-test('in CI a skipped test fails, unless there is a reason for it', () => {
+test('a skipped test fails in CI unless it is on the allowlist', () => {
   expect(judgeSkipped(results, { isCi: true })).toEqual({
     lines: [
-      'skipped: kcat reads what it wrote (which CI does not allow)',
+      'skipped: kcat reads what it wrote (not allowed in CI)',
       'skipped: a full disk: nothing lost (only root may mount a small tmpfs)',
     ],
     skipped: 2,
@@ -18,6 +18,6 @@ test('in CI a skipped test fails, unless there is a reason for it', () => {
   });
 });
 
-test('elsewhere it is only named', () => {
+test('a skipped test is reported but does not fail outside CI', () => {
   expect(judgeSkipped(results, { isCi: false })).toMatchObject({ skipped: 2, rejected: 0 });
 });

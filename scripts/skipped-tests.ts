@@ -1,22 +1,22 @@
-/** Which tests may be skipped in CI. Everywhere else any may, but never without being named. */
+/** Decides which tests may be skipped in CI. Outside CI any test may be skipped, and each one is reported. */
 
-/** A test as vitest's JSON report has it. */
+/** One test in vitest's JSON report. */
 export interface TestResult {
   readonly fullName: string;
   readonly status: string;
 }
 
-/** By the beginnings of their names, with the reason. */
+/** Maps a test name prefix to the reason why those tests may be skipped. */
 const maySkip: Readonly<Record<string, string>> = {
   'a full disk:': 'only root may mount a small tmpfs',
-  'containers:': 'they need a Docker engine, and only --all tries them',
+  'containers:': 'they need a Docker engine and run only with --all',
 };
 
 export interface SkippedTests {
-  /** What to print. */
+  /** One line of output per skipped test. */
   readonly lines: readonly string[];
   readonly skipped: number;
-  /** How many of them count as failed. */
+  /** The number of skipped tests that count as failures. */
   readonly rejected: number;
 }
 
@@ -26,7 +26,7 @@ export function judgeSkipped(results: readonly TestResult[], { isCi }: { readonl
     const reason = Object.entries(maySkip).find(([beginning]) => name.trimStart().startsWith(beginning))?.[1];
     return {
       name,
-      reason: reason ?? (isCi ? 'which CI does not allow' : undefined),
+      reason: reason ?? (isCi ? 'not allowed in CI' : undefined),
       rejected: isCi && reason === undefined,
     };
   });

@@ -1,10 +1,10 @@
 /**
- * The whole suite, in the order in which a mistake shows soonest: types, lint, format, unit and tidy tests, then the
- * simulator and the real clients (conformance). Ends with one line `N passed, N failed`, and `, N skipped` where tests
- * were; exits 1 when anything failed. In CI (CI=true) a skipped test is a failure, unless skipped-tests.ts has a reason
- * for it.
+ * Runs the test suite, fastest steps first: types, lint, format, terminology and unit tests, then the simulator and the
+ * conformance tests with third-party clients. The last line is `N passed, N failed`, followed by `, N skipped` if tests
+ * were skipped. The exit status is 1 if anything failed. In CI (CI=true), a skipped test is a failure unless
+ * skipped-tests.ts allows it.
  *
- * It judges the commit and nothing else: the same seeds every time, and no limit that a busy machine would pass.
+ * The suite is deterministic: it uses fixed seeds and has no time limits that a busy machine could exceed.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -18,8 +18,8 @@ interface Step {
   /** Whether the command is a vitest run that reports its own counts. */
   readonly counts?: boolean;
   readonly fast: boolean;
-  /** Runs beside the steps that follow, which mostly wait for other processes; its output comes when it is done. */
-  readonly beside?: boolean;
+  /** Runs concurrently with the following steps. Its output is printed when it finishes. */
+  readonly concurrent?: boolean;
 }
 
 interface Counts {
@@ -36,7 +36,7 @@ interface Report {
 
 const steps: readonly Step[] = [
   { name: 'types', command: ['tsc', '-p', '.'], fast: true },
-  { name: 'types of the console', command: ['tsc', '-p', 'packages/console'], fast: true },
+  { name: 'console types', command: ['tsc', '-p', 'packages/console'], fast: true },
   { name: 'lint', command: ['oxlint', '--quiet'], fast: true },
   { name: 'format', command: ['oxfmt', '--check', 'packages', 'test', 'bench', 'scripts'], fast: true },
   { name: 'unit', command: ['vitest', 'run', '--exclude', 'test/simulation/**'], counts: true, fast: true },
@@ -45,7 +45,7 @@ const steps: readonly Step[] = [
     command: ['vitest', 'run', '--maxWorkers', '1', 'test/simulation'],
     counts: true,
     fast: false,
-    beside: true,
+    concurrent: true,
   },
   {
     name: 'conformance',
@@ -55,39 +55,39 @@ const steps: readonly Step[] = [
   },
 ];
 
-const help = `npm test                  everything, as CI runs it
-npm run check             the fast part only: types, lint, format, unit and tidy tests
-npm run conformance       the rest: fixed seeds of the simulator, and the real clients, a short scenario each
+const help = `npm test                  the whole suite, as CI runs it
+npm run check             the fast steps: types, lint, format, terminology and unit tests
+npm run conformance       the slow steps: fixed simulator seeds and short scenarios with third-party clients
 npm run conformance -- --all
-                          with the long ones: kills under load, a million records, containers, fuzzing
-npm run explore           fresh seeds for the simulator, the models, the chaos and the fuzzing
+                          also the long scenarios: failures under load, containers and fuzzing
+npm run explore           random seeds for the simulator, model tests, chaos tests and fuzzing
 
 Single tests: npx vitest run packages/core/src/chunks.test.ts
               npx vitest run --config vitest.conformance.config.ts test/conformance/src/kcat.conformance.ts`;
 
 const known = ['--fast', '--conformance', '--all'];
-const strange = process.argv.slice(2).filter((argument) => !known.includes(argument));
-if (strange.length > 0) {
+const unknown = process.argv.slice(2).filter((argument) => !known.includes(argument));
+if (unknown.length > 0) {
   console.log(help);
-  process.exit(strange.every((argument) => argument === '--help' || argument === '-h') ? 0 : 2);
+  process.exit(unknown.every((argument) => argument === '--help' || argument === '-h') ? 0 : 2);
 }
 
 const only = process.argv.includes('--fast') ? true : process.argv.includes('--conformance') ? false : undefined;
 if (process.argv.includes('--all')) process.env['TIDELOG_CONFORMANCE'] = 'all';
 const total: Counts = { passed: 0, failed: 0, skipped: 0 };
-const beside: Promise<void>[] = [];
+const concurrent: Promise<void>[] = [];
 for (const step of steps) {
   if (only !== undefined && step.fast !== only) continue;
-  const done = take(step);
-  if (step.beside === true) beside.push(done);
+  const done = runStep(step);
+  if (step.concurrent === true) concurrent.push(done);
   else await done;
 }
-await Promise.all(beside);
+await Promise.all(concurrent);
 const skipped = total.skipped === 0 ? '' : `, ${total.skipped} skipped`;
 console.log(`\n${total.passed} passed, ${total.failed} failed${skipped}`);
 process.exit(total.failed === 0 ? 0 : 1);
 
-async function take(step: Step): Promise<void> {
+async function runStep(step: Step): Promise<void> {
   const startedAt = performance.now();
   console.log(`\n── ${step.name}: ${step.command.join(' ')}`);
   const counts = step.counts === true ? await runVitest(step) : await runTool(step);
@@ -102,7 +102,7 @@ async function runTool(step: Step): Promise<Counts> {
   return { passed: ok ? 1 : 0, failed: ok ? 0 : 1, skipped: 0 };
 }
 
-/** Counts every test; a run that dies without a report counts as one failure. */
+/** Runs vitest and returns its test counts. A run that crashes without a report counts as one failure. */
 async function runVitest(step: Step): Promise<Counts> {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-test-'));
   const report = join(directory, 'report.json');
@@ -125,9 +125,9 @@ function readReport(path: string): Report {
   return JSON.parse(readFileSync(path, 'utf8')) as Report;
 }
 
-function run({ command, beside }: Step): Promise<boolean> {
+function run({ command, concurrent }: Step): Promise<boolean> {
   const [program = '', ...args] = command;
-  const output = beside === true ? 'pipe' : 'inherit';
+  const output = concurrent === true ? 'pipe' : 'inherit';
   const child = spawn(join('node_modules/.bin', program), args, { stdio: ['inherit', output, output] });
   const pieces: Buffer[] = [];
   const keep = (piece: Buffer): void => void pieces.push(piece);

@@ -1,22 +1,22 @@
-# Three nodes, each broker and controller, with a disk each.
+# A three-node cluster. Each node is both a broker and a controller and has its own volume.
 #
 #   kubectl apply -f deploy/kubernetes/tidelog.yml
 #   kubectl run -it --rm kcat --image=edenhill/kcat:1.7.1 -- -b tidelog:9092 -L
 #
-# Clients in the cluster use tidelog:9092. Change the cluster's id before the first start, and the image to where yours is.
+# Clients inside Kubernetes connect to tidelog:9092. Set your own CLUSTER_ID and image before the first start.
 apiVersion: v1
 kind: Service
 metadata:
   name: tidelog
   labels: { app: tidelog }
 spec:
-  # Also while a node is not ready: it may serve clients, and still have to catch up before another one may stop.
+  # A restarted broker serves clients while it catches up, before it reports that it is ready.
   publishNotReadyAddresses: true
   selector: { app: tidelog }
   ports:
     - { name: kafka, port: 9092 }
 ---
-# Gives each node a name that stays: tidelog-0.tidelog-nodes. Nodes find each other before they are ready.
+# Gives each pod a stable DNS name such as tidelog-0.tidelog-nodes. Nodes must resolve each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -31,8 +31,8 @@ spec:
     - { name: controller, port: 9093 }
     - { name: http, port: 8080 }
 ---
-# One node at a time may be taken away for maintenance: with min.insync.replicas=2 of 3, writes go on. One that has come
-# back is ready, and the next may go, when its replicas are in sync again.
+# Evict at most one pod at a time, so that topics with three replicas and min.insync.replicas=2 stay writable.
+# A restarted pod becomes ready when its replicas are in sync again.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -50,7 +50,7 @@ metadata:
 spec:
   serviceName: tidelog-nodes
   replicas: 3
-  # All at once: a majority of the controllers has to be there before any of them is ready.
+  # Start all pods at once, because none becomes ready until a majority of the controllers is running.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: tidelog }
@@ -61,7 +61,7 @@ spec:
         prometheus.io/scrape: 'true'
         prometheus.io/port: '8080'
     spec:
-      # Longer than a stop in good order takes.
+      # Allow enough time for a controlled shutdown.
       terminationGracePeriodSeconds: 45
       securityContext: { runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, runAsNonRoot: true }
       topologySpreadConstraints:
@@ -73,7 +73,7 @@ spec:
       containers:
         - name: tidelog
           image: tidelog:local
-          # The number behind the last dash of the pod's name is the node's id.
+          # The pod's ordinal is the node ID.
           command: ['sh', '-c']
           args:
             - |
@@ -95,7 +95,7 @@ spec:
             - { name: kafka, containerPort: 9092 }
             - { name: controller, containerPort: 9093 }
             - { name: http, containerPort: 8080 }
-          # Logs that have to be read after a crash may take a while; /healthz answers meanwhile.
+          # Log recovery after a crash can take a while. /healthz responds during recovery.
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 1

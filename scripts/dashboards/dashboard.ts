@@ -1,26 +1,26 @@
-/** What a dashboard is made of: figures for what has to be as it should, graphs for what moves. */
+/** The types that describe a Grafana dashboard: single-value stat panels and time series graphs. */
 export interface Panel {
   readonly title: string;
-  /** What to make of it. */
-  readonly about: string;
-  /** As Grafana calls it; a plain number when absent. */
+  /** The description that Grafana shows in the panel's tooltip. */
+  readonly description: string;
+  /** Grafana's name for the unit. The default is a plain number. */
   readonly unit?: 'Bps' | 'bytes' | 's' | 'ms' | 'percentunit' | 'cps';
-  /** Queries in PromQL by their legend. */
-  readonly of: Readonly<Record<string, string>>;
+  /** The PromQL queries, keyed by legend. */
+  readonly queries: Readonly<Record<string, string>>;
 }
 
-export interface Figure extends Panel {
-  /** From here on it is red; absent: it is neither good nor bad. */
-  readonly badFrom?: number;
-  /** Anything but this is red. */
+export interface StatPanel extends Panel {
+  /** The value is shown in red at or above this threshold. Without a threshold it has no color. */
+  readonly redFrom?: number;
+  /** The only healthy value. Any other value is shown in red. */
   readonly mustBe?: number;
 }
 
 export interface Dashboard {
   readonly name: string;
   readonly title: string;
-  /** What can be chosen above: the label of a metric. */
-  readonly choose?: Readonly<Record<string, string>>;
-  readonly figures: readonly Figure[];
+  /** The dashboard's variables, as a map from a label to the metric that supplies its values. */
+  readonly variables?: Readonly<Record<string, string>>;
+  readonly stats: readonly StatPanel[];
   readonly graphs: readonly Panel[];
 }

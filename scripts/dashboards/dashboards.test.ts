@@ -5,7 +5,7 @@ import { dashboards } from './panels.ts';
 
 const directory = join(import.meta.dirname, '../../deploy/grafana/dashboards');
 
-test.each(dashboards)('the file of the dashboard "$name" is what panels.ts says (vitest -u writes it)', async (one) => {
+test.each(dashboards)('the JSON file of dashboard "$name" matches panels.ts (update with vitest -u)', async (one) => {
   const text = `${JSON.stringify(grafanaDashboard(one), null, 1)}\n`;
   await expect(text).toMatchFileSnapshot(join(directory, `${one.name}.json`));
 });

@@ -1,13 +1,13 @@
-/** Grafana's JSON of a dashboard: figures in rows of six above, graphs in rows of two below. */
-import type { Dashboard, Figure, Panel } from './dashboard.ts';
+/** Generates a dashboard's Grafana JSON: stat panels in rows of six, followed by graphs in rows of two. */
+import type { Dashboard, StatPanel, Panel } from './dashboard.ts';
 
 const datasource = { type: 'prometheus', uid: 'prometheus' };
 const columns = 24;
-const figuresPerRow = 6;
+const statsPerRow = 6;
 const graphsPerRow = 2;
 
-export function grafanaDashboard({ name, title, choose = {}, figures, graphs }: Dashboard): object {
-  const graphsFrom = Math.ceil(figures.length / figuresPerRow) * 4;
+export function grafanaDashboard({ name, title, variables = {}, stats, graphs }: Dashboard): object {
+  const graphsFrom = Math.ceil(stats.length / statsPerRow) * 4;
   return {
     uid: `tidelog-${name}`,
     title,
@@ -17,11 +17,11 @@ export function grafanaDashboard({ name, title, choose = {}, figures, graphs }: 
     refresh: '10s',
     time: { from: 'now-30m', to: 'now' },
     links: [{ type: 'dashboards', title: 'Tidelog', tags: ['tidelog'], asDropdown: true, keepTime: true }],
-    templating: { list: Object.entries(choose).map(([label, metric]) => variable(label, metric)) },
+    templating: { list: Object.entries(variables).map(([label, metric]) => variable(label, metric)) },
     panels: [
-      ...figures.map((figure, i) => ({ id: i + 1, ...figureOf(figure), gridPos: place(i, figuresPerRow, 4, 0) })),
+      ...stats.map((stat, i) => ({ id: i + 1, ...statPanel(stat), gridPos: place(i, statsPerRow, 4, 0) })),
       ...graphs.map((graph, i) => ({
-        id: figures.length + i + 1,
+        id: stats.length + i + 1,
         ...graphOf(graph),
         gridPos: place(i, graphsPerRow, 8, graphsFrom),
       })),
@@ -50,18 +50,18 @@ function place(i: number, perRow: number, h: number, from: number): object {
   return { x: (i % perRow) * w, y: from + Math.floor(i / perRow) * h, w, h };
 }
 
-function figureOf(figure: Figure): object {
+function statPanel(stat: StatPanel): object {
   return {
     type: 'stat',
-    ...common(figure, { thresholds: { mode: 'absolute', steps: stepsOf(figure) } }),
+    ...common(stat, { thresholds: { mode: 'absolute', steps: stepsOf(stat) } }),
     options: { reduceOptions: { calcs: ['lastNotNull'] }, colorMode: 'value', graphMode: 'area' },
   };
 }
 
-function stepsOf({ badFrom, mustBe }: Figure): object[] {
+function stepsOf({ redFrom, mustBe }: StatPanel): object[] {
   const from = (value: number | null, color: string): object => ({ value, color });
   if (mustBe !== undefined) return [from(null, 'red'), from(mustBe, 'green'), from(mustBe + 1, 'red')];
-  return badFrom === undefined ? [from(null, 'text')] : [from(null, 'green'), from(badFrom, 'red')];
+  return redFrom === undefined ? [from(null, 'text')] : [from(null, 'green'), from(redFrom, 'red')];
 }
 
 function graphOf(graph: Panel): object {
@@ -72,13 +72,13 @@ function graphOf(graph: Panel): object {
   };
 }
 
-function common({ title, about, unit, of }: Panel, defaults: object): object {
-  const targets = Object.entries(of).map(([legendFormat, expr], i) => {
+function common({ title, description, unit, queries }: Panel, defaults: object): object {
+  const targets = Object.entries(queries).map(([legendFormat, expr], i) => {
     return { refId: String.fromCharCode(65 + i), datasource, expr, legendFormat };
   });
   return {
     title,
-    description: about,
+    description,
     datasource,
     targets,
     fieldConfig: { defaults: { unit: unit ?? 'short', ...defaults }, overrides: [] },

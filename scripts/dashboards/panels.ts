@@ -1,6 +1,6 @@
 /**
- * What Grafana shows, in a few words each: a figure for what has to be as it should, a graph for what moves. The files
- * in `deploy/grafana/dashboards` are made of it (dashboards.test.ts).
+ * The panels of the Grafana dashboards. dashboards.test.ts generates the files in `deploy/grafana/dashboards` from
+ * these definitions.
  */
 import type { Dashboard } from './dashboard.ts';
 
@@ -12,197 +12,207 @@ const all = (name: string): string =>
 const slowest = (phase: string, request: string): string =>
   `max(kafka_network_requestmetrics_${phase}timems{request="${request}",quantile="0.99"})`;
 
-/** Of 100 requests 99 take no longer; without those that are answered when there is news. */
+/** Selects p99 latency, excluding the APIs that wait by design (long polls and rebalances). */
 const others = 'quantile="0.99",request!~"Fetch|.*Heartbeat|JoinGroup|SyncGroup"';
 
 export const dashboards: readonly Dashboard[] = [
   {
     name: 'cluster',
     title: 'Tidelog: cluster',
-    figures: [
+    stats: [
       {
         title: 'Brokers',
-        about: 'Brokers that answer.',
-        of: { brokers: 'count(kafka_server_replicamanager_leadercount)' },
+        description: 'The number of brokers that respond to scrapes.',
+        queries: { brokers: 'count(kafka_server_replicamanager_leadercount)' },
       },
       {
         title: 'Active controllers',
-        about: 'One decides. None: the controllers have no majority.',
+        description: 'Must be 1. A value of 0 means that the controller quorum has no majority.',
         mustBe: 1,
-        of: { controllers: 'sum(kafka_controller_kafkacontroller_activecontrollercount)' },
+        queries: { controllers: 'sum(kafka_controller_kafkacontroller_activecontrollercount)' },
       },
       {
         title: 'Offline partitions',
-        about: 'Nobody leads them: they can be neither read nor written.',
-        badFrom: 1,
-        of: { partitions: 'max(kafka_controller_kafkacontroller_offlinepartitionscount)' },
+        description: 'Partitions without a leader. They cannot be read or written.',
+        redFrom: 1,
+        queries: { partitions: 'max(kafka_controller_kafkacontroller_offlinepartitionscount)' },
       },
       {
         title: 'Under min.insync.replicas',
-        about: 'Writes with acks=all are rejected.',
-        badFrom: 1,
-        of: { partitions: 'sum(kafka_server_replicamanager_underminisrpartitioncount)' },
+        description: 'Partitions that reject writes with acks=all because too few replicas are in sync.',
+        redFrom: 1,
+        queries: { partitions: 'sum(kafka_server_replicamanager_underminisrpartitioncount)' },
       },
       {
         title: 'Under-replicated partitions',
-        about: 'A replica is behind, or its broker is down.',
-        badFrom: 1,
-        of: { partitions: 'sum(kafka_server_replicamanager_underreplicatedpartitions)' },
+        description: 'Partitions with a replica that is lagging or whose broker is down.',
+        redFrom: 1,
+        queries: { partitions: 'sum(kafka_server_replicamanager_underreplicatedpartitions)' },
       },
       {
-        title: 'Broken log directories',
-        about: 'Their disks have failed.',
-        badFrom: 1,
-        of: { directories: 'sum(kafka_log_logmanager_offlinelogdirectorycount)' },
+        title: 'Offline log directories',
+        description: 'Log directories whose disk has failed.',
+        redFrom: 1,
+        queries: { directories: 'sum(kafka_log_logmanager_offlinelogdirectorycount)' },
       },
     ],
     graphs: [
-      { title: 'Records written', unit: 'cps', about: 'By all producers.', of: { records: all('messagesin') } },
+      {
+        title: 'Records produced',
+        unit: 'cps',
+        description: 'Records produced per second, across all topics.',
+        queries: { records: all('messagesin') },
+      },
       {
         title: 'Traffic',
         unit: 'Bps',
-        about: 'Replication comes on top of what producers write.',
-        of: { written: all('bytesin'), read: all('bytesout'), replicated: all('replicationbytesin') },
+        description: 'Bytes per second produced, consumed and replicated between brokers.',
+        queries: { produced: all('bytesin'), consumed: all('bytesout'), replicated: all('replicationbytesin') },
       },
       {
-        title: 'Partitions led',
-        about: 'Uneven after a broker was away: they go back by themselves within five minutes.',
-        of: { '{{instance}}': 'kafka_server_replicamanager_leadercount' },
+        title: 'Partition leaders per broker',
+        description: 'Leadership is uneven after a broker restart. The controller rebalances it within five minutes.',
+        queries: { '{{instance}}': 'kafka_server_replicamanager_leadercount' },
       },
       {
-        title: 'Replicas that fell behind and caught up',
-        about: 'Both at once, again and again: a broker, its disk or its network is too slow.',
-        of: {
-          'fell behind': 'sum(rate(kafka_server_replicamanager_isrshrinks_total[$__rate_interval]))',
-          'caught up': 'sum(rate(kafka_server_replicamanager_isrexpands_total[$__rate_interval]))',
+        title: 'ISR shrinks and expansions',
+        description: 'Repeated shrinks and expansions indicate a slow broker, disk or network.',
+        queries: {
+          shrinks: 'sum(rate(kafka_server_replicamanager_isrshrinks_total[$__rate_interval]))',
+          expansions: 'sum(rate(kafka_server_replicamanager_isrexpands_total[$__rate_interval]))',
         },
       },
       {
         title: 'Free disk space',
         unit: 'percentunit',
-        about: 'Writes are rejected when it is gone.',
-        of: { '{{instance}} {{path}}': 'tidelog_log_directory_free_bytes / tidelog_log_directory_size_bytes' },
+        description: 'A broker rejects writes when its free space falls below log.min.free.space.',
+        queries: { '{{instance}} {{path}}': 'tidelog_log_directory_free_bytes / tidelog_log_directory_size_bytes' },
       },
       {
-        title: 'Groups that are furthest behind',
+        title: 'Highest consumer lag',
         unit: 's',
-        about: 'For how long the oldest record that they have not read has been there.',
-        of: { '{{group}}': 'topk(5, max by (group) (tidelog_group_lag_seconds))' },
+        description: 'The age of the oldest unread record, for the five groups with the highest lag.',
+        queries: { '{{group}}': 'topk(5, max by (group) (tidelog_group_lag_seconds))' },
       },
     ],
   },
   {
     name: 'topics',
     title: 'Tidelog: topics',
-    choose: { topic: 'kafka_log_log_size' },
-    figures: [
+    variables: { topic: 'kafka_log_log_size' },
+    stats: [
       {
         title: 'Topics',
-        about: 'In the cluster.',
-        of: { topics: 'max(kafka_controller_kafkacontroller_globaltopiccount)' },
+        description: 'The number of topics in the cluster.',
+        queries: { topics: 'max(kafka_controller_kafkacontroller_globaltopiccount)' },
       },
       {
         title: 'Partitions',
-        about: 'Of the chosen topics.',
-        of: { partitions: 'count(kafka_cluster_partition_replicascount{topic=~"$topic"})' },
+        description: 'The number of partitions of the selected topics.',
+        queries: { partitions: 'count(kafka_cluster_partition_replicascount{topic=~"$topic"})' },
       },
       {
-        title: 'On disk',
+        title: 'Disk usage',
         unit: 'bytes',
-        about: 'All replicas of the chosen topics.',
-        of: { bytes: 'sum(kafka_log_log_size{topic=~"$topic"})' },
+        description: 'The total size of all replicas of the selected topics.',
+        queries: { bytes: 'sum(kafka_log_log_size{topic=~"$topic"})' },
       },
     ],
     graphs: [
-      { title: 'Records written', unit: 'cps', about: 'By topic.', of: { '{{topic}}': ofTopic('messagesin') } },
       {
-        title: 'Bytes written',
-        unit: 'Bps',
-        about: 'As they came, compressed or not.',
-        of: { '{{topic}}': ofTopic('bytesin') },
+        title: 'Records produced',
+        unit: 'cps',
+        description: 'Records produced per second, by topic.',
+        queries: { '{{topic}}': ofTopic('messagesin') },
       },
       {
-        title: 'Bytes read',
+        title: 'Produce throughput',
         unit: 'Bps',
-        about: 'By consumers, not by replicas.',
-        of: { '{{topic}}': ofTopic('bytesout') },
+        description: 'Bytes received from producers, after any compression by the producer.',
+        queries: { '{{topic}}': ofTopic('bytesin') },
       },
       {
-        title: 'Writes rejected',
-        about: 'The log of the broker, or of the producer, says why.',
-        of: {
+        title: 'Consume throughput',
+        unit: 'Bps',
+        description: 'Bytes sent to consumers. Replication traffic is excluded.',
+        queries: { '{{topic}}': ofTopic('bytesout') },
+      },
+      {
+        title: 'Failed produce requests',
+        description: "The broker's log or the producer's log has the cause.",
+        queries: {
           rejected:
             'sum(rate(kafka_server_brokertopicmetrics_failedproducerequests_total{topic=""}[$__rate_interval]))',
         },
       },
       {
-        title: 'Partitions without all their replicas',
-        about: 'By topic.',
-        of: { '{{topic}}': 'sum by (topic) (kafka_cluster_partition_underreplicated{topic=~"$topic"})' },
+        title: 'Under-replicated partitions',
+        description: 'The number of under-replicated partitions, by topic.',
+        queries: { '{{topic}}': 'sum by (topic) (kafka_cluster_partition_underreplicated{topic=~"$topic"})' },
       },
       {
         title: 'Open transactions',
-        about:
-          'Late: who reads committed records waits for one that should be over (tidelog transactions find-hanging).',
-        of: {
+        description:
+          'A late transaction blocks read_committed consumers. Find it with tidelog transactions find-hanging.',
+        queries: {
           open: 'sum(tidelog_transactions_open)',
-          'partitions with a late one': 'sum(kafka_server_replicamanager_partitionswithlatetransactionscount)',
+          'partitions with late transactions': 'sum(kafka_server_replicamanager_partitionswithlatetransactionscount)',
         },
       },
       {
         title: 'Size on disk',
         unit: 'bytes',
-        about: 'Of one replica of each partition.',
-        of: { '{{topic}}': 'sum by (topic) (max by (topic, partition) (kafka_log_log_size{topic=~"$topic"}))' },
+        description: 'The size of each topic, counting one replica per partition.',
+        queries: { '{{topic}}': 'sum by (topic) (max by (topic, partition) (kafka_log_log_size{topic=~"$topic"}))' },
       },
     ],
   },
   {
     name: 'groups',
     title: 'Tidelog: consumer groups',
-    choose: { group: 'tidelog_group_lag' },
-    figures: [
+    variables: { group: 'tidelog_group_lag' },
+    stats: [
       {
         title: 'Groups',
-        about: 'That brokers keep offsets of.',
-        of: { groups: 'sum(kafka_coordinator_group_groupmetadatamanager_numgroups)' },
+        description: 'The number of consumer groups.',
+        queries: { groups: 'sum(kafka_coordinator_group_groupmetadatamanager_numgroups)' },
       },
       {
-        title: 'Records not read',
-        about: 'By the chosen groups.',
-        of: { records: 'sum(tidelog_group_lag{group=~"$group"})' },
+        title: 'Consumer lag (records)',
+        description: 'The total number of records that the selected groups have not consumed.',
+        queries: { records: 'sum(tidelog_group_lag{group=~"$group"})' },
       },
       {
-        title: 'Furthest behind',
+        title: 'Maximum consumer lag (time)',
         unit: 's',
-        about: 'The oldest record that one of the chosen groups has not read has been there for so long.',
-        of: { seconds: 'max(tidelog_group_lag_seconds{group=~"$group"})' },
+        description: 'The age of the oldest record that any selected group has not consumed.',
+        queries: { seconds: 'max(tidelog_group_lag_seconds{group=~"$group"})' },
       },
     ],
     graphs: [
       {
-        title: 'Records not read',
-        about: 'Growing: the consumers are slower than the producers, or none runs.',
-        of: { '{{group}} {{topic}}': 'tidelog_group_lag{group=~"$group"}' },
+        title: 'Consumer lag (records)',
+        description: 'Growing lag means that the consumers are slower than the producers or are not running.',
+        queries: { '{{group}} {{topic}}': 'tidelog_group_lag{group=~"$group"}' },
       },
       {
-        title: 'Behind in time',
+        title: 'Consumer lag (time)',
         unit: 's',
-        about: 'A straight line upwards: nothing is read at all.',
-        of: { '{{group}} {{topic}}': 'tidelog_group_lag_seconds{group=~"$group"}' },
+        description: 'A steadily rising line means that the group is not consuming at all.',
+        queries: { '{{group}} {{topic}}': 'tidelog_group_lag_seconds{group=~"$group"}' },
       },
       {
         title: 'Groups by state',
-        about: 'Rebalancing for long: members come and go, or are slow to answer.',
-        of: {
+        description: 'Long rebalances indicate members that restart frequently or respond slowly.',
+        queries: {
           '{{protocol}} {{state}}': 'sum by (protocol, state) (kafka_server_group_coordinator_metrics_group_count)',
         },
       },
       {
-        title: 'Offsets committed',
+        title: 'Offset commits',
         unit: 'cps',
-        about: 'Requests to commit offsets.',
-        of: {
+        description: 'OffsetCommit requests per second.',
+        queries: {
           commits: 'sum(rate(kafka_network_requestmetrics_requests_total{request="OffsetCommit"}[$__rate_interval]))',
         },
       },
@@ -211,29 +221,29 @@ export const dashboards: readonly Dashboard[] = [
   {
     name: 'quorum',
     title: 'Tidelog: quorum',
-    figures: [
+    stats: [
       {
         title: 'Leader',
-        about: 'The node that decides.',
+        description: 'The number of quorum leaders. Must be 1.',
         mustBe: 1,
-        of: { leaders: 'count(kafka_server_raftmetrics_current_state{current_state="leader"})' },
+        queries: { leaders: 'count(kafka_server_raftmetrics_current_state{current_state="leader"})' },
       },
       {
         title: 'Epoch',
-        about: 'One more with each election.',
-        of: { epoch: 'max(kafka_server_raftmetrics_current_epoch)' },
+        description: "The quorum's leader epoch, which increases with every election.",
+        queries: { epoch: 'max(kafka_server_raftmetrics_current_epoch)' },
       },
       {
         title: 'Voters',
-        about: 'More than half of them have to run.',
-        of: { voters: 'max(kafka_server_raftmetrics_number_of_voters)' },
+        description: 'The number of voters. A majority of them must be running.',
+        queries: { voters: 'max(kafka_server_raftmetrics_number_of_voters)' },
       },
     ],
     graphs: [
       {
-        title: 'Behind the leader',
-        about: 'Records of the metadata log that a node lacks.',
-        of: {
+        title: 'Metadata lag',
+        description: 'The number of metadata records by which each node lags the leader.',
+        queries: {
           '{{instance}}':
             'scalar(max(kafka_server_raftmetrics_log_end_offset)) - kafka_server_raftmetrics_log_end_offset',
         },
@@ -241,22 +251,23 @@ export const dashboards: readonly Dashboard[] = [
       {
         title: 'Commit latency',
         unit: 'ms',
-        about: 'Until a majority has a decision on disk. High: slow disks, or a slow network.',
-        of: {
+        description:
+          'The time until a majority of voters has a record on disk. High values indicate a slow disk or network.',
+        queries: {
           average: 'max(kafka_server_raftmetrics_commit_latency_avg)',
-          longest: 'max(kafka_server_raftmetrics_commit_latency_max)',
+          maximum: 'max(kafka_server_raftmetrics_commit_latency_max)',
         },
       },
       {
         title: 'Records appended',
         unit: 'cps',
-        about: 'Decisions about the cluster.',
-        of: { records: 'max(kafka_server_raftmetrics_append_records_rate)' },
+        description: 'Metadata records appended per second.',
+        queries: { records: 'max(kafka_server_raftmetrics_append_records_rate)' },
       },
       {
-        title: 'Elections of partition leaders',
-        about: 'Unclean ones lose records.',
-        of: {
+        title: 'Partition leader elections',
+        description: 'An unclean election can lose committed records.',
+        queries: {
           all: 'sum(rate(kafka_controller_controllerstats_leaderelectionrateandtimems_count[$__rate_interval]))',
           unclean: 'sum(rate(kafka_controller_controllerstats_uncleanleaderelections_total[$__rate_interval]))',
         },
@@ -266,55 +277,58 @@ export const dashboards: readonly Dashboard[] = [
   {
     name: 'requests',
     title: 'Tidelog: requests',
-    figures: [
+    stats: [
       {
-        title: 'Write, 99 of 100',
+        title: 'Produce latency (p99)',
         unit: 'ms',
-        about: 'On the slowest broker, from the whole request received to its answer.',
-        of: { ms: slowest('total', 'Produce') },
+        description: 'The p99 latency of Produce requests on the slowest broker.',
+        queries: { ms: slowest('total', 'Produce') },
       },
       {
         title: 'Connections',
-        about: 'Open now, of brokers to each other too.',
-        of: { connections: 'sum(kafka_server_socket_server_metrics_connection_count)' },
+        description: 'Open connections, including those between brokers.',
+        queries: { connections: 'sum(kafka_server_socket_server_metrics_connection_count)' },
       },
       {
         title: 'Least idle broker',
         unit: 'percentunit',
-        about: 'Near 0 it is at its limit: add brokers, or partitions elsewhere.',
-        of: { idle: 'min(kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent)' },
+        description: 'The idle time of the busiest broker. Near 0, add brokers or reassign partitions.',
+        queries: { idle: 'min(kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent)' },
       },
     ],
     graphs: [
       {
         title: 'Requests',
         unit: 'cps',
-        about: 'By kind.',
-        of: { '{{request}}': 'sum by (request) (rate(kafka_network_requestmetrics_requests_total[$__rate_interval]))' },
+        description: 'Requests per second, by API.',
+        queries: {
+          '{{request}}': 'sum by (request) (rate(kafka_network_requestmetrics_requests_total[$__rate_interval]))',
+        },
       },
       {
-        title: 'Where the time of writes goes',
+        title: 'Produce latency by phase',
         unit: 'ms',
-        about: '99 of 100, on the slowest broker. Waiting: for other replicas, mostly.',
-        of: {
-          'in line': slowest('requestqueue', 'Produce'),
-          'at work': slowest('local', 'Produce'),
-          waiting: slowest('remote', 'Produce'),
+        description: 'p99 on the slowest broker. Remote time is mostly spent waiting for replication.',
+        queries: {
+          queue: slowest('requestqueue', 'Produce'),
+          local: slowest('local', 'Produce'),
+          remote: slowest('remote', 'Produce'),
         },
       },
       {
         title: 'Slowest requests',
         unit: 'ms',
-        about: '99 of 100. Fetches wait for records, which is as it should be.',
-        of: {
+        description:
+          'p99 latency by API. Fetch, heartbeat and rebalance requests are excluded because they wait by design.',
+        queries: {
           '{{request}}': `topk(8, max by (request) (kafka_network_requestmetrics_totaltimems{${others}}))`,
         },
       },
       {
-        title: 'Connections made and rejected',
-        about: 'Many new ones: clients that do not keep theirs.',
-        of: {
-          made: 'sum(rate(kafka_server_socket_server_metrics_connection_creation_total[$__rate_interval]))',
+        title: 'Connections created and rejected',
+        description: 'A high creation rate indicates clients that do not reuse their connections.',
+        queries: {
+          created: 'sum(rate(kafka_server_socket_server_metrics_connection_creation_total[$__rate_interval]))',
           rejected: 'sum(rate(kafka_network_acceptor_refusedconnections_total[$__rate_interval])) or vector(0)',
         },
       },
@@ -323,65 +337,65 @@ export const dashboards: readonly Dashboard[] = [
   {
     name: 'process',
     title: 'Tidelog: processes',
-    figures: [
+    stats: [
       {
         title: 'Memory',
         unit: 'bytes',
-        about: 'Of all nodes together.',
-        of: { bytes: 'sum(process_resident_memory_bytes{job="tidelog"})' },
+        description: 'The total resident memory of all nodes.',
+        queries: { bytes: 'sum(process_resident_memory_bytes{job="tidelog"})' },
       },
       {
-        title: 'Processor',
+        title: 'CPU',
         unit: 'percentunit',
-        about: 'Of one core, of the busiest node.',
-        of: { cores: 'max(rate(process_cpu_seconds_total{job="tidelog"}[$__rate_interval]))' },
+        description: 'CPU usage of the busiest node, as a share of one core.',
+        queries: { cores: 'max(rate(process_cpu_seconds_total{job="tidelog"}[$__rate_interval]))' },
       },
       {
-        title: 'Youngest node',
+        title: 'Shortest uptime',
         unit: 's',
-        about: 'Time since the last start of any of them.',
-        of: { seconds: 'time() - max(process_start_time_seconds{job="tidelog"})' },
+        description: 'The time since the most recent start of any node.',
+        queries: { seconds: 'time() - max(process_start_time_seconds{job="tidelog"})' },
       },
     ],
     graphs: [
       {
-        title: 'Processor',
+        title: 'CPU',
         unit: 'percentunit',
-        about: 'A node uses one core and a little.',
-        of: { '{{instance}}': 'rate(process_cpu_seconds_total{job="tidelog"}[$__rate_interval])' },
+        description: 'A node can use slightly more than one core.',
+        queries: { '{{instance}}': 'rate(process_cpu_seconds_total{job="tidelog"}[$__rate_interval])' },
       },
       {
         title: 'Memory',
         unit: 'bytes',
-        about: 'Resident.',
-        of: { '{{instance}}': 'process_resident_memory_bytes{job="tidelog"}' },
+        description: 'Resident memory of each node.',
+        queries: { '{{instance}}': 'process_resident_memory_bytes{job="tidelog"}' },
       },
       {
-        title: 'Event loop: 99 of 100 waits',
+        title: 'Event loop lag (p99)',
         unit: 's',
-        about: 'What holds the loop holds everybody. 10 ms is the resolution.',
-        of: { '{{instance}}': 'nodejs_eventloop_lag_p99_seconds' },
+        description: 'Event loop lag delays every request on the node. The resolution is 10 ms.',
+        queries: { '{{instance}}': 'nodejs_eventloop_lag_p99_seconds' },
       },
       {
         title: 'Open files',
         unit: 'percentunit',
-        about: 'Of those that the process may open.',
-        of: { '{{instance}}': 'process_open_fds{job="tidelog"} / process_max_fds{job="tidelog"}' },
+        description: 'Open file descriptors as a share of the process limit.',
+        queries: { '{{instance}}': 'process_open_fds{job="tidelog"} / process_max_fds{job="tidelog"}' },
       },
       {
         title: 'Disk',
         unit: 'Bps',
-        about: 'Reads are few while consumers are at the end of their topics.',
-        of: {
+        description: 'Disk reads are rare while consumers are caught up.',
+        queries: {
           '{{instance}} read': 'rate(kafka_server_kafkaserver_linux_disk_read_bytes[$__rate_interval])',
           '{{instance}} written': 'rate(kafka_server_kafkaserver_linux_disk_write_bytes[$__rate_interval])',
         },
       },
       {
-        title: 'Reads from files',
+        title: 'Segment file reads',
         unit: 'Bps',
-        about: 'By consumers that are behind; the others are served from memory.',
-        of: { '{{instance}}': 'rate(tidelog_log_file_read_bytes_total[$__rate_interval])' },
+        description: 'Only lagging consumers read from segment files. Other consumers are served from memory.',
+        queries: { '{{instance}}': 'rate(tidelog_log_file_read_bytes_total[$__rate_interval])' },
       },
     ],
   },

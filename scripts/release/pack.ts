@@ -1,4 +1,4 @@
-/** Builds the packages that are published and packs each into a file, as npm would upload it. */
+/** Builds the published packages and packs each one into an npm tarball. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -15,7 +15,7 @@ interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>;
 }
 
-/** Returns the packed files by package. */
+/** Returns the path of each tarball, keyed by package name. */
 export async function packAll(destination: string): Promise<Map<string, string>> {
   rmSync(destination, { recursive: true, force: true });
   const declarations = join(destination, 'declarations');
@@ -42,13 +42,14 @@ async function stage(one: Published, staged: string, declarations: string): Prom
   writeFileSync(join(staged, 'package.json'), `${JSON.stringify(manifestOf(one, manifest, types), null, 2)}\n`);
 }
 
-/** One CommonJS file: `import` and `require` both take it, and so do test runners with module systems of their own. */
+/** Bundles a library into one CommonJS file, which works with `import`, `require` and test runners such as jest. */
 async function stageLibrary(
   { name, directory, library }: Published,
   staged: string,
   declarations: string,
 ): Promise<string> {
-  if (library === undefined) throw new Error(`${directory} is no library`);
+  if (library === undefined)
+    throw new Error(`cannot bundle ${directory} as a library: published.ts defines no entry point for it`);
   await build({
     absWorkingDir: root,
     entryPoints: [join(directory, library.entry)],
@@ -58,11 +59,11 @@ async function stageLibrary(
     platform: 'node',
     target: oldestNode,
     conditions: ['source'],
-    // Of a server: metrics over HTTP and JSON logs, which a library neither has nor loads.
+    // The libraries never load the HTTP endpoint or the JSON logger, so leave out their dependencies.
     external: ['fastify', 'pino', 'prom-client'],
     plugins: [builtins],
-    banner: { js: rejectionOfOldNode(name) },
-    // From where native libraries would be loaded: a project may have other versions of them than these.
+    banner: { js: nodeVersionCheck(name) },
+    // Disable native library lookup, because the user's project may contain incompatible versions.
     define: { 'import.meta.url': '"file:///"' },
     minifyWhitespace: true,
     minifySyntax: true,
@@ -72,8 +73,8 @@ async function stageLibrary(
   return copyTypes({ declarations, entry: join(directory, library.types), to: join(staged, 'types') });
 }
 
-/** npm only warns where a version is too old; what is missing would fail later, and say less. */
-function rejectionOfOldNode(name: string): string {
+/** Returns code that throws a clear error on an unsupported Node version. npm itself only prints a warning. */
+function nodeVersionCheck(name: string): string {
   const [major, minor] = oldestNode.slice('node'.length).split('.');
   return `{
     const [major, minor] = process.versions.node.split('.').map(Number);
@@ -115,7 +116,7 @@ function emitDeclarations(to: string): void {
 function pack(staged: string, destination: string): string {
   const output = run('npm', ['pack', '--json', '--pack-destination', destination], staged);
   const [packed] = JSON.parse(output) as { readonly filename: string }[];
-  if (packed === undefined) throw new Error(`npm has packed nothing in ${staged}`);
+  if (packed === undefined) throw new Error(`npm pack produced no tarball in ${staged}`);
   return join(destination, packed.filename);
 }
 

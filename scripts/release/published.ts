@@ -1,16 +1,16 @@
-/** What is published on npm. A package is bundled: whoever installs it installs one thing, without dependencies. */
+/** The packages that are published on npm. Each one is bundled and has no required dependencies. */
 
 export interface Published {
   readonly name: string;
-  /** Where its source, its README.md and the version are. */
+  /** The workspace directory with the package's sources, README.md and version. */
   readonly directory: string;
   readonly description: string;
   readonly keywords: readonly string[];
-  /** Of a library: the module that the bundle begins with, and the one that its types begin with. */
+  /** For a library, the entry points of the bundle and of the type declarations. */
   readonly library?: { readonly entry: string; readonly types: string };
-  /** Command and file. */
+  /** Maps each command name to its script. */
   readonly bin?: Readonly<Record<string, string>>;
-  /** Accelerations that are installed where there is something for the system. */
+  /** Native libraries that improve performance. npm installs them if they support the platform. */
   readonly optionalDependencies?: readonly string[];
 }
 
@@ -18,7 +18,7 @@ export const published: readonly Published[] = [
   {
     name: 'tidelog',
     directory: 'packages/cli',
-    description: 'A broker cluster that speaks the Kafka protocol, and the tools to run it',
+    description: 'A Kafka-compatible broker and its command-line tools',
     keywords: ['kafka', 'broker', 'kraft', 'streaming'],
     bin: { tidelog: 'bin/tidelog.mjs' },
     optionalDependencies: ['@node-rs/crc32', 'lz4-napi', 'snappy'],
@@ -41,8 +41,7 @@ export const published: readonly Published[] = [
   {
     name: '@tidelog/kafkajs',
     directory: 'packages/kafkajs',
-    description:
-      "kafkajs's interface on a client that is maintained: for programs that use kafkajs, without a changed line",
+    description: 'A drop-in replacement for kafkajs, built on the Tidelog client',
     keywords: ['kafka', 'kafkajs', 'client', 'consumer', 'producer', 'nestjs'],
     library: { entry: 'src/index.ts', types: 'src/index.ts' },
   },

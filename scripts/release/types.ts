@@ -1,12 +1,12 @@
 /**
- * The types of a published library: the declarations that its entry refers to, and no others. Packages that are bundled
- * do not exist for whoever installs the library, so what comes from them is copied too and referred to by its place.
+ * Collects the type declarations of a published library: only the files that its entry point references. Users cannot
+ * resolve the bundled workspace packages, so their declarations are copied too and imported by relative path.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 
 export interface TypesOptions {
-  /** Where tsc has put them: `<package>/src/<file>.d.ts`. */
+  /** The output directory of tsc, which contains `<package>/src/<file>.d.ts`. */
   readonly declarations: string;
   /** `packages/<package>/src/<file>.ts` */
   readonly entry: string;
@@ -15,7 +15,7 @@ export interface TypesOptions {
 
 const specifier = /(?<=(?:from|import)\s*\(?\s*)['"]([^'"]+)['"]/g;
 
-/** Returns where the entry is below `to`. */
+/** Copies the declarations and returns the path of the entry point, relative to `to`. */
 export function copyTypes({ declarations, entry, to }: TypesOptions): string {
   const declarationOf = (path: string): string => path.replace(/\.(ts|js)$/, '.d.ts');
   const first = declarationOf(entry.replace(/^packages\//, ''));
@@ -29,7 +29,7 @@ export function copyTypes({ declarations, entry, to }: TypesOptions): string {
       const [, own, subpath = ''] = /^@tidelog\/(\w+)(\/\w+)?$/.exec(name) ?? [];
       if (own === undefined && !name.startsWith('.')) {
         if (name.startsWith('node:')) return whole;
-        throw new Error(`${from} speaks of ${name}, which nobody has who installs the package`);
+        throw new Error(`${from} imports ${name}, which is not a dependency of the published package`);
       }
       const target = own === undefined ? declarationOf(join(dirname(from), name)) : `${own}/src${subpath}/index.d.ts`;
       if (!existsSync(join(declarations, target))) throw new Error(`${from} refers to ${target}, which is missing`);
@@ -38,7 +38,7 @@ export function copyTypes({ declarations, entry, to }: TypesOptions): string {
       return `'${path.startsWith('.') ? path : `./${path}`}'`;
     });
     mkdirSync(join(to, dirname(file)), { recursive: true });
-    // Who compiles with no types but those named in tsconfig.json has AbortSignal and Buffer all the same.
+    // Reference Node's types, so that AbortSignal and Buffer resolve even if the user's tsconfig.json omits them.
     writeFileSync(join(to, file), file === first ? `/// <reference types="node" />\n${text}` : text);
   }
   return first;

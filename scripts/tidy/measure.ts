@@ -1,6 +1,6 @@
 /**
- * Reads one source file and measures what the size budget speaks of: lines, functions, classes, imports. Works on the
- * syntax tree, not on text, so that a string or comment is never mistaken for code.
+ * Measures one source file for the tidy tests: its lines, functions, classes and imports. It analyzes the syntax tree,
+ * so a string or a comment is never mistaken for code.
  */
 import { parseSync } from 'oxc-parser';
 
@@ -12,7 +12,7 @@ export interface FileMeasure {
   readonly functions: readonly { readonly name: string; readonly lines: number }[];
   readonly classes: readonly { readonly name: string; readonly members: number; readonly dependencies: number }[];
   readonly imports: readonly string[];
-  /** Identifiers read as globals or members of them that the rules of `core/` speak of. */
+  /** Uses of globals that are not allowed in a `core/` folder, such as timers, promises and `Date.now`. */
   readonly impure: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * The house rules in numbers and arrows. Where the code must break one, `ratchet.json` says by how much, and may only
- * fall.
+ * The size limits and the allowed package dependencies. `ratchet.json` lists the existing exceptions to the size
+ * limits; an exception may shrink but not grow.
  */
 
 export const budget = {
@@ -13,7 +13,7 @@ export const budget = {
   lineColumns: 120,
 } as const;
 
-/** Which packages a package may import; "anything" for what nothing imports. */
+/** The packages that each package may import. Test and benchmark packages may import anything. */
 export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>> = {
   core: [],
   protocol: ['core'],
@@ -55,5 +55,5 @@ export const mayImport: Readonly<Record<string, readonly string[] | 'anything'>>
   bench: 'anything',
 };
 
-/** The folders of `log` from the ground up: each imports only those before it. */
-export const logFloors: readonly string[] = ['core', 'segment', 'memory', 'shared', 'partition', 'compaction', 'store'];
+/** The folders of the `log` package, lowest layer first. Each may import only the folders before it. */
+export const logLayers: readonly string[] = ['core', 'segment', 'memory', 'shared', 'partition', 'compaction', 'store'];

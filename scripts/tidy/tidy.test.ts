@@ -1,13 +1,13 @@
 /**
- * The house rules as a test: import directions, the size budget with its ratchet, and what is banned under `core/`.
- * TIDELOG_RATCHET=1 rewrites the ratchet with today's exceptions; a reviewer then sees whether one grew.
+ * Enforces the code rules: package layering, no import cycles, size limits, and purity of `core/` folders.
+ * TIDELOG_RATCHET=1 rewrites ratchet.json with the current exceptions, so that a reviewer can see whether one grew.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findImportCycles } from './import-cycles.ts';
 import { measureFile, type FileMeasure } from './measure.ts';
-import { budget, logFloors, mayImport } from './rules.ts';
+import { budget, logLayers, mayImport } from './rules.ts';
 
 const ratchetPath = 'scripts/tidy/ratchet.json';
 const production = globSync(['{packages,test}/*/src/**/*.{ts,tsx}', 'bench/src/**/*.ts', 'scripts/**/*.ts']).toSorted();
@@ -15,7 +15,7 @@ const measures = production.map((path) => measureFile(path, readFileSync(path, '
 const isTest = (path: string): boolean => /\.(test|conformance|long)\.ts$|-contract\.ts$/.test(path);
 const sources = measures.filter((measure) => !isTest(measure.path));
 
-test('imports point downwards only', () => {
+test('packages import only the packages below them', () => {
   const wrong: string[] = [];
   for (const { path, imports } of measures) {
     const owner = packageOf(path);
@@ -28,7 +28,7 @@ test('imports point downwards only', () => {
       if (!allowed.includes(target)) wrong.push(`${path} imports ${specifier}`);
     }
     if (imports.some((specifier) => /^(\.\.\/)+packages\//.test(specifier)))
-      wrong.push(`${path} reaches into a package`);
+      wrong.push(`${path} imports another package by relative path`);
   }
   expect(wrong).toEqual([]);
 });
@@ -43,17 +43,17 @@ test('no files import each other in a cycle', () => {
   expect(findImportCycles(graph).map((cycle) => cycle.join(' -> '))).toEqual([]);
 });
 
-test('imports point downwards within the log, too', () => {
-  const floorOf = (path: string): number => logFloors.findIndex((name) => path.startsWith(`packages/log/src/${name}/`));
+test('folders of the log package import only the layers below them', () => {
+  const layerOf = (path: string): number => logLayers.findIndex((name) => path.startsWith(`packages/log/src/${name}/`));
   const wrong: string[] = [];
-  for (const { path, imports } of sources.filter((source) => floorOf(source.path) >= 0)) {
-    const above = imports.filter((specifier) => floorOf(join(path, '..', specifier)) > floorOf(path));
+  for (const { path, imports } of sources.filter((source) => layerOf(source.path) >= 0)) {
+    const above = imports.filter((specifier) => layerOf(join(path, '..', specifier)) > layerOf(path));
     wrong.push(...above.map((specifier) => `${path} imports ${specifier}`));
   }
   expect(wrong).toEqual([]);
 });
 
-test('what decides is pure: no clock, promise, randomness, node:* or logging under core/', () => {
+test('code in core/ folders uses no clock, promise, randomness, node:* module or logger', () => {
   const wrong: string[] = [];
   for (const { path, imports, impure } of sources) {
     if (!/packages\/(?!core\/)[a-z]+\/src\/(.*\/)?core\//.test(path)) continue;
@@ -64,7 +64,7 @@ test('what decides is pure: no clock, promise, randomness, node:* or logging und
   expect(wrong).toEqual([]);
 });
 
-test('only the Node world and the edges touch node:fs, node:net, timers and the clock', () => {
+test('only NodeWorld and the outer layers use node:fs, node:net, timers and the clock directly', () => {
   const edges = [
     /^packages\/(server|cli|console|operations|kafkajs|testing)\//,
     /^(test|bench|scripts)\//,
@@ -83,17 +83,17 @@ test('only the Node world and the edges touch node:fs, node:net, timers and the 
   expect(wrong).toEqual([]);
 });
 
-test('the size budget holds, but for the exceptions of the ratchet, which only shrink', () => {
+test('files, functions and classes are within the size limits or their ratchet exceptions', () => {
   const found = exceptions();
   if (process.env['TIDELOG_RATCHET'] === '1') writeFileSync(ratchetPath, `${JSON.stringify(found, null, 2)}\n`);
   const allowed = JSON.parse(readFileSync(ratchetPath, 'utf8')) as Record<string, number>;
   const grown = Object.entries(found).filter(([what, size]) => size > (allowed[what] ?? 0));
   expect(Object.fromEntries(grown)).toEqual({});
   const stale = Object.keys(allowed).filter((what) => !(what in found));
-  expect(stale, 'the ratchet names what is in budget now: run with TIDELOG_RATCHET=1').toEqual([]);
+  expect(stale, 'ratchet.json has obsolete entries: run with TIDELOG_RATCHET=1').toEqual([]);
 });
 
-test('the body of the code keeps its measure', () => {
+test('the median file size and the p90 function size are within their limits', () => {
   const files = sources.map((measure) => measure.lines).toSorted((a, b) => a - b);
   const functions = sources.flatMap((measure) => measure.functions.map(({ lines }) => lines)).toSorted((a, b) => a - b);
   expect(files[Math.floor(files.length / 2)]).toBeLessThanOrEqual(budget.medianFileLines);

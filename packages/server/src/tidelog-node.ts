@@ -256,7 +256,7 @@ function openDirectories(options: NodeOptions, config: NodeConfig): OpenedStorag
   if (isOfKafka(world.disk, config.metadataLogDir)) {
     throw new StorageError(
       `${config.metadataLogDir} has the metadata of Apache Kafka, which cannot be read here. Nothing was changed. ` +
-        'Give this node an empty log.dirs, and copy the topics while Kafka runs (docs/moving.md)',
+        'Give this node an empty log.dirs, and copy the topics while Kafka runs (docs/migrating-from-kafka.md)',
     );
   }
   const clusterId = namedCluster(options, config);
