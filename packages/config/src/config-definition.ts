@@ -1,50 +1,52 @@
 /**
- * What a configuration key is: its type, default, allowed values, who may change it when, and what it means here.
- * The tables of keys (broker/*.ts, topic-configs.ts, ...) are made of these by the functions of config-spec.ts.
+ * Types that define a configuration key: its type, default, valid values, update mode and documentation. The key tables
+ * (broker/*.ts, topic-configs.ts and others) build definitions with the functions in config-spec.ts.
  */
 
 export type ConfigType = 'boolean' | 'int' | 'short' | 'long' | 'double' | 'list' | 'string' | 'password' | 'class';
 
-/** A parsed value. Longs beyond 2^53 are Number.MAX_SAFE_INTEGER, which also stands for Java's Long.MAX_VALUE. */
+/** A parsed value. A long above 2^53, including Java's Long.MAX_VALUE, is clamped to Number.MAX_SAFE_INTEGER. */
 export type ConfigValue = boolean | number | string | readonly string[] | null;
 
 export type Importance = 'high' | 'medium' | 'low';
 
-/** When a broker key may change: at restart, per broker while it runs, or also as the default of the whole cluster. */
+/**
+ * How a broker setting can be changed: only by a restart, dynamically per broker, or also as a cluster-wide default.
+ */
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 
 /** A broker key that supplies the default of a topic or group key. */
 export interface ConfigSynonym {
   readonly name: string;
-  /** The broker's value times this is the value (hours to ms); negative ones mean "none" and become -1. */
+  /** Multiplier that converts the broker value to this key's unit (hours to ms). Negative values become -1. */
   readonly factor: number;
 }
 
 export interface ConfigDefinition {
   readonly name: string;
   readonly type: ConfigType;
-  /** As text; null is Kafka's null, undefined means that the key must be given. */
+  /** The default as text. Null if the key is unset by default; undefined if the key is required. */
   readonly default: string | null | undefined;
   readonly validator: ConfigValidator | undefined;
   readonly importance: Importance;
   readonly update: UpdateMode;
   readonly internal: boolean;
-  /** A password: redacted wherever it is shown. */
+  /** True for passwords, whose values are redacted in all output. */
   readonly sensitive: boolean;
   readonly documentation: string;
-  /** In order of priority. */
+  /** The broker keys that supply the default, highest precedence first. */
   readonly synonyms: readonly ConfigSynonym[];
 }
 
 export type ConfigValidator =
-  /** `or`: values outside the range that are allowed too. */
+  /** `or` lists additional valid values outside the range. */
   | { readonly kind: 'range'; readonly min?: number; readonly max?: number; readonly or?: readonly number[] }
-  /** Of a list: each of its items. */
+  /** For a list, every item must be one of `values`. */
   | { readonly kind: 'oneOf'; readonly values: readonly string[]; readonly ignoreCase: boolean }
   | { readonly kind: 'nonEmpty' }
-  /** `*`, or partition:broker,partition:broker... */
+  /** Either `*` or a list of partition:broker pairs. */
   | { readonly kind: 'throttledReplicas' }
-  /** Each item bytes, or a share of the disk: 5% */
+  /** Each item is a number of bytes or a percentage of the disk, such as 5%. */
   | { readonly kind: 'diskSpace' }
   /** latest, earliest or by_duration:<ISO 8601 duration> */
   | { readonly kind: 'offsetReset' };

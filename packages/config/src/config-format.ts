@@ -1,6 +1,4 @@
-/**
- * Config values as Kafka prints them: Java's texts of numbers, lists joined by commas.
- */
+/** Formats configuration values as Kafka prints them: numbers in Java's notation, and lists joined by commas. */
 import type { ConfigType, ConfigValue } from './config-definition.ts';
 
 const longMaxText = '9223372036854775807';
@@ -13,7 +11,7 @@ export function formatValue(type: ConfigType, value: ConfigValue): string | null
   return type === 'long' && value === Number.MAX_SAFE_INTEGER ? longMaxText : String(value);
 }
 
-/** As Double.toString: always a fraction, and an exponent outside 10^-3 to 10^7. */
+/** Formats like Java's Double.toString: always with a fraction, and with an exponent outside 10^-3 to 10^7. */
 function javaDouble(value: number): string {
   const size = Math.abs(value);
   if (value === 0 || (size >= 1e-3 && size < 1e7)) return Number.isInteger(value) ? `${value}.0` : String(value);

@@ -1,6 +1,6 @@
 /** The resources that have dynamic configuration. */
 
-/** Kafka's codes of resources that have configs. */
+/** Kafka's protocol codes for the resource types that have configuration. */
 export const ConfigResourceType = { TOPIC: 2, BROKER: 4, BROKER_LOGGER: 8, CLIENT_METRICS: 16, GROUP: 32 } as const;
 
 export type ConfigTexts = ReadonlyMap<string, string>;

@@ -1,6 +1,7 @@
 /**
- * The vocabulary of the configuration tables: `long(60_000, { min: 0, doc: '...' })` is a key's specification, typed by
- * its value. What a specification does not say: importance medium, read-only, public, any value.
+ * Builder functions for the configuration tables. For example, `long(60_000, { min: 0, doc: '...' })` specifies a key
+ * whose parsed value is a number. By default a key has medium importance, is read-only and public, and accepts any
+ * value.
  */
 import type {
   ConfigDefinition,
@@ -13,9 +14,9 @@ import type {
 } from './config-definition.ts';
 import { formatValue } from './config-format.ts';
 
-/** A definition without its name, which is the key in its table. The type parameter is that of its parsed value. */
+/** A key definition without its name, which comes from the table. `T` is the type of the parsed value. */
 export interface ConfigSpec<T extends ConfigValue = ConfigValue> extends Omit<ConfigDefinition, 'name'> {
-  /** Never there: carries T. */
+  /** Never set at runtime; exists only to carry the type `T`. */
   readonly parsed?: T;
 }
 
@@ -34,14 +35,14 @@ export interface SpecOptions<Choice extends string = string> {
   readonly synonyms?: readonly ConfigSynonym[];
 }
 
-/** Java's Long.MAX_VALUE: no limit. */
+/** Stands for Java's Long.MAX_VALUE, which means "no limit". */
 export const longMax = Number.MAX_SAFE_INTEGER;
 export const intMax = 2_147_483_647;
-/** The longest array that Java makes. */
+/** The maximum length of a Java array. */
 export const arrayMax = 2_147_483_639;
 export const doubleMax = Number.MAX_VALUE;
 
-/** The default `undefined`: the key must be given. */
+/** Pass this as the default to mark a key as required. */
 export const required = undefined;
 
 type Chosen<T, Choice> = T extends string ? Choice : T extends readonly string[] ? readonly Choice[] : T;

@@ -7,8 +7,9 @@ import { nearestKey } from './nearest-key.ts';
 const besideTheRepository = resolve(import.meta.dirname, '../../../../shared/reference/kafka-configs.md');
 const file = process.env['TIDELOG_KAFKA_CONFIGS'] ?? besideTheRepository;
 if (!existsSync(file)) {
-  console.log('comparison of keys skipped: set TIDELOG_KAFKA_CONFIGS to kafka-configs.md');
-  if (process.env['CI'] === 'true') throw new Error(`TIDELOG_KAFKA_CONFIGS names no file: ${file}`);
+  console.log("skipping the comparison with Kafka's keys: set TIDELOG_KAFKA_CONFIGS to the path of kafka-configs.md");
+  if (process.env['CI'] === 'true')
+    throw new Error(`TIDELOG_KAFKA_CONFIGS points to a file that does not exist: ${file}`);
 }
 
 /** Tidelog's own keys, which Kafka does not have. */
@@ -32,7 +33,7 @@ const own = new Set([
   'storage.cluster.id',
 ]);
 
-/** Rows of the reference's tables under headings that match. */
+/** Returns the table rows between two headings of the reference file. */
 function rows(from: RegExp, to: RegExp): string[][] {
   const text = readFileSync(file, 'utf8');
   const part = text.slice(text.search(from), text.search(to));
@@ -63,7 +64,7 @@ function compare(table: ConfigTable, expected: string[][]): void {
   }
 }
 
-test.runIf(existsSync(file))('broker keys are those of Kafka, with its types, defaults and update modes', () => {
+test.runIf(existsSync(file))("broker keys match Kafka's types, defaults and update modes", () => {
   const expected = rows(/^## 1\./m, /^## 3\./m);
   compare(configDefinitions.broker, expected);
   for (const [, name = '', , , , , update] of expected) {
@@ -72,7 +73,7 @@ test.runIf(existsSync(file))('broker keys are those of Kafka, with its types, de
   }
 });
 
-test.runIf(existsSync(file))('topic keys are those of Kafka, with their synonyms', () => {
+test.runIf(existsSync(file))("topic keys and their synonyms match Kafka's", () => {
   const expected = rows(/^## 4\./m, /^Rules \(`LogConfig/m);
   compare(configDefinitions.topic, expected);
   for (const [, name = '', , , , , synonyms = ''] of expected) {
@@ -81,12 +82,12 @@ test.runIf(existsSync(file))('topic keys are those of Kafka, with their synonyms
   }
 });
 
-test.runIf(existsSync(file))('group and client-metrics keys are those of Kafka', () => {
+test.runIf(existsSync(file))("group and client metrics keys match Kafka's", () => {
   compare(configDefinitions.group, rows(/^## 5\./m, /^## 6\./m));
   compare(configDefinitions.clientMetrics, rows(/^## 6\./m, /^## 7\./m));
 });
 
-test('every synonym is a broker key, and every key says what it is for in one line', () => {
+test('every synonym is a broker key, and every key has a one-line description', () => {
   for (const table of Object.values(configDefinitions)) {
     for (const key of table.values()) {
       for (const synonym of key.synonyms) expect(configDefinitions.broker.has(synonym.name)).toBe(true);
@@ -95,7 +96,7 @@ test('every synonym is a broker key, and every key says what it is for in one li
   }
 });
 
-test('keys for a single listener have the definition of their key', () => {
+test('a listener-prefixed key uses the definition of its base key', () => {
   expect(brokerDefinition('listener.name.internal.ssl.keystore.password')).toMatchObject({
     name: 'listener.name.internal.ssl.keystore.password',
     type: 'password',
@@ -111,10 +112,10 @@ test.each([
   ['advertised.listener', 'advertised.listeners'],
   ['num.partition', 'num.partitions'],
   ['offsets.topic.replicaton.factor', 'offsets.topic.replication.factor'],
-])('%s is taken for a typo of %s', (typo, key) => {
+])('%s is recognized as a typo of %s', (typo, key) => {
   expect(nearestKey(typo, configDefinitions.broker.keys())).toBe(key);
 });
 
-test('a word of its own is no typo', () => {
+test('no key is suggested for an unrelated name', () => {
   expect(nearestKey('my.very.own.setting', configDefinitions.broker.keys())).toBeUndefined();
 });

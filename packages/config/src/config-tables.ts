@@ -1,6 +1,6 @@
 /**
- * All configuration keys by kind of resource, and their typed values. Broker and controller keys are one table, as a
- * process may be both.
+ * All configuration keys by resource type, and the types of their values. Broker and controller keys share one table,
+ * because a process can have both roles.
  */
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import type { ConfigSpec } from './config-spec.ts';
@@ -48,7 +48,7 @@ export type ValuesOf<Specs> = {
 
 export type TopicConfigValues = ValuesOf<typeof topicSpecs>;
 
-/** The keys of one kind of resource, by name. */
+/** The key definitions of one resource type, by name. */
 export type ConfigTable = ReadonlyMap<string, ConfigDefinition>;
 
 export interface ConfigDefinitions {
@@ -74,8 +74,9 @@ export const configDefinitions: ConfigDefinitions = {
 const listenerPrefix = /^listener\.name\.[^.]+\.(.+)$/;
 
 /**
- * The definition of a broker key, also of one for a single listener: `listener.name.<listener>.<key>`, and for SASL
- * `listener.name.<listener>.<mechanism>.<key>` (whose name it then carries).
+ * Returns the definition of a broker key, or undefined if the key is unknown. Also accepts
+ * `listener.name.<listener>.<key>` and `listener.name.<listener>.<mechanism>.<key>`; the result then has the prefixed
+ * name.
  */
 export function brokerDefinition(name: string): ConfigDefinition | undefined {
   const known = configDefinitions.broker.get(name);
@@ -84,21 +85,21 @@ export function brokerDefinition(name: string): ConfigDefinition | undefined {
   return base === undefined ? undefined : { ...base, name };
 }
 
-/** A key without the listener and the mechanism before it. */
+/** Removes the listener and SASL mechanism prefix from a key. */
 export function unprefixedKey(name: string): string {
   const rest = listenerPrefix.exec(name)?.[1];
   if (rest === undefined) return name;
   return configDefinitions.broker.has(rest) ? rest : rest.slice(rest.indexOf('.') + 1);
 }
 
-/** Whether a key applies to a single listener. */
+/** Returns true if the key has a `listener.name.<listener>.` prefix. */
 export function isListenerKey(name: string): boolean {
   return listenerPrefix.test(name);
 }
 
-/** All topic keys, parsed by `parse`. */
+/** Returns the values of all topic keys, using `parse` to obtain each one. */
 export function topicValuesOf(parse: (definition: ConfigDefinition) => ConfigValue): TopicConfigValues {
   const values = [...configDefinitions.topic].map(([name, definition]) => [name, parse(definition)]);
-  // The type is made from the same specifications as the definitions.
+  // The cast is safe because the type and the definitions are derived from the same specifications.
   return Object.fromEntries(values) as TopicConfigValues;
 }

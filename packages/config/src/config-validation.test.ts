@@ -10,7 +10,7 @@ function texts(object: Record<string, string>): ReadonlyMap<string, string> {
   return new Map(Object.entries(object));
 }
 
-test('a topic config is parsed, or rejected for its first offence', () => {
+test('a valid topic configuration is parsed, and an invalid one fails with its first error', () => {
   expect(validateTopicConfig(texts({ 'retention.ms': '5' })).get('retention.ms')).toBe(5);
   expect(() => validateTopicConfig(texts({ 'retention.m': '5' }))).toThrow(
     'Unknown topic config name: retention.m (did you mean retention.ms?)',
@@ -21,20 +21,20 @@ test('a topic config is parsed, or rejected for its first offence', () => {
   expect(() => validateTopicConfig(texts({ 'remote.storage.enable': 'true' }))).toThrow(/Tiered Storage/);
 });
 
-test('blanks in a list cost no more than other letters, for the controller and every broker that reads it', () => {
+test('a list with a long run of spaces is parsed in linear time', () => {
   const name = 'retention.waits.for.groups';
-  // Minutes, where the time grows with the square.
+  // A quadratic algorithm would take minutes on this input.
   const group = `a${' '.repeat(500_000)}b`;
   expect(validateTopicConfig(texts({ [name]: `${group} , c` })).get(name)).toEqual([group, 'c']);
 });
 
-test('broker configs change only as their update mode says', () => {
+test('a broker setting can be changed dynamically only if its update mode allows it', () => {
   const one = { clusterDefault: false };
   const all = { clusterDefault: true };
   expect(validateDynamicBrokerConfig(texts({ 'log.cleaner.backoff.ms': '9' }), all).size).toBe(1);
   const location = 'listener.name.x.ssl.keystore.location';
   expect(validateDynamicBrokerConfig(texts({ [location]: '/k' }), one).size).toBe(1);
-  expect(() => validateDynamicBrokerConfig(texts({ [location]: '/k' }), all)).toThrow(/name a broker/);
+  expect(() => validateDynamicBrokerConfig(texts({ [location]: '/k' }), all)).toThrow(/specify a broker ID/);
   expect(() => validateDynamicBrokerConfig(texts({ 'ssl.keystore.location': '/k' }), one)).toThrow(/one listener/);
   const fixed = ['node.id', 'listener.name.x.plain.sasl.jaas.config', 'listener.name.x.sasl.enabled.mechanisms'];
   for (const name of fixed) {
@@ -44,26 +44,26 @@ test('broker configs change only as their update mode says', () => {
   expect(() => validateDynamicBrokerConfig(texts({ 'log.cleaner.backof.ms': '9' }), one)).toThrow(/did you mean/);
 });
 
-test('limits of single addresses that no broker could read are not taken', () => {
+test('malformed max.connections.per.ip.overrides entries are rejected', () => {
   const set = (text: string) => () =>
     validateDynamicBrokerConfig(texts({ 'max.connections.per.ip.overrides': text }), { clusterDefault: true });
-  for (const text of ['localhost:5', '10.0.0.7', '10.0.0.256:5', ':::5:5']) expect(set(text)).toThrow(/no address/);
+  for (const text of ['localhost:5', '10.0.0.7', '10.0.0.256:5', ':::5:5']) expect(set(text)).toThrow(/invalid entry/);
   for (const text of ['', '10.0.0.7:50, ::1:5', 'fe80::1%eth0:5']) expect(set(text)).not.toThrow();
 });
 
-test('what protects something and is not enforced cannot be set, but to what it is anyway', () => {
+test('an unenforced protective setting accepts only its default value', () => {
   const name = 'max.decompressed.message.bytes';
-  expect(() => validateTopicConfig(texts({ [name]: '1000' }))).toThrow(/whole batches that are limited/);
-  expect(() => validateDynamicBrokerConfig(texts({ [name]: '1000' }), { clusterDefault: true })).toThrow(/limited/);
+  expect(() => validateTopicConfig(texts({ [name]: '1000' }))).toThrow(/limits each decompressed batch/);
+  expect(() => validateDynamicBrokerConfig(texts({ [name]: '1000' }), { clusterDefault: true })).toThrow(/limits each/);
   expect(validateTopicConfig(texts({ [name]: '2147483639' })).size).toBe(1);
 });
 
-test('a class that names principals is not taken while a broker runs, since nothing would call it', () => {
+test('principal.builder.class cannot be changed dynamically', () => {
   const builder = texts({ 'principal.builder.class': 'com.example.Principals' });
   expect(() => validateDynamicBrokerConfig(builder, { clusterDefault: false })).toThrow(/restart the broker/);
 });
 
-test('a group stays within the bounds of the broker', () => {
+test("group settings must be within the broker's minimum and maximum", () => {
   const none = (): ReadonlyMap<string, string> => texts({});
   const configs = { topic: none, broker: none, clusterDefault: none, group: none, clientMetrics: none };
   const bounds = { configs, brokerId: -1, staticConfig: texts({}) };
@@ -79,7 +79,7 @@ test('a group stays within the bounds of the broker', () => {
   );
 });
 
-test('client metrics are pushed at most ten times a second and at least once an hour', () => {
+test('the client metrics push interval must be between 100 ms and one hour', () => {
   expect(() => validateClientMetricsConfig(texts({ 'interval.ms': '99' }))).toThrow(/between 100 and 3600000/);
   expect(validateClientMetricsConfig(texts({ 'interval.ms': '100' })).get('interval.ms')).toBe(100);
 });
@@ -89,6 +89,6 @@ test.each([
   ['log.cleaner.io.buffer.load.factor', '0'],
   ['log.cleaner.io.buffer.load.factor', '-1'],
   ['log.cleaner.io.buffer.load.factor', '90'],
-])('%s=%s is rejected: the cleaner could not work with it', (name, text) => {
+])('the invalid log cleaner setting %s=%s is rejected', (name, text) => {
   expect(() => validateDynamicBrokerConfig(texts({ [name]: text }), { clusterDefault: true })).toThrow(/Value must/);
 });

@@ -1,6 +1,6 @@
 /**
- * Whole sets of configs: are the keys known, the values allowed, and do they go together. Each function throws
- * ConfigError at the first offence and returns the parsed values of what was set.
+ * Validates complete configurations: all keys are known, all values are valid, and the values are consistent with each
+ * other. Each function returns the parsed values, or throws a ConfigError for the first problem.
  */
 import { must } from '@tidelog/core';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
@@ -13,7 +13,7 @@ import { unreadKey } from './unread-keys.ts';
 
 export type ConfigValues = ReadonlyMap<string, ConfigValue>;
 
-/** What is, or is to be, set for a topic. */
+/** Validates the configuration overrides of a topic. */
 export function validateTopicConfig(texts: ReadonlyMap<string, string>): ConfigValues {
   const values = parseAll(configDefinitions.topic, texts, 'topic');
   const minLag = numberOr(configDefinitions.topic, values, 'min.compaction.lag.ms');
@@ -33,12 +33,12 @@ export function validateTopicConfig(texts: ReadonlyMap<string, string>): ConfigV
   return values;
 }
 
-/** What a listener takes while it is there. Who may log in, and how, is read when the broker starts. */
+/** The listener settings that can change dynamically. SASL settings are read only at startup. */
 const changeableOfListener = /^listener\.name\.[^.]+\.(ssl\..+|max\.connections|max\.connection\.creation\.rate)$/;
 
 /**
- * What is, or is to be, set for one broker, or with `clusterDefault` for all, while they run. `below` is what holds
- * where that says nothing.
+ * Validates the dynamic configuration of one broker, or of all brokers if `clusterDefault` is true. `below` holds the
+ * lower-precedence values that apply to keys that are not in `texts`.
  */
 export function validateDynamicBrokerConfig(
   texts: ReadonlyMap<string, string>,
@@ -48,7 +48,7 @@ export function validateDynamicBrokerConfig(
   for (const [name, text] of texts) {
     const definition = brokerDefinition(name);
     if (definition === undefined) throw unknownKey(configDefinitions.broker, name, 'broker');
-    // A node judges this class when it starts, and rejects one that it cannot stand in for.
+    // A node validates the principal builder class only at startup, where it rejects classes that it cannot emulate.
     const isReadAtStart = definition.update === 'read-only' || name === 'principal.builder.class';
     if (isReadAtStart || (isListenerKey(name) && !changeableOfListener.test(name))) {
       throw new ConfigError(
@@ -63,7 +63,7 @@ export function validateDynamicBrokerConfig(
       );
     }
     if (options.clusterDefault && (definition.update === 'per-broker' || isListenerKey(name))) {
-      throw new ConfigError(name, `Cannot update per-broker configs for all brokers: ${name}; name a broker`);
+      throw new ConfigError(name, `Cannot update per-broker configs for all brokers: ${name}; specify a broker ID`);
     }
     if (name === overridesKey) limitsByAddress(text);
     out.set(name, enforcedValue(definition, text));
@@ -74,13 +74,13 @@ export function validateDynamicBrokerConfig(
 
 const perAddressKey = 'max.connections.per.ip';
 
-/** No client could connect any more, not even to take it back. */
+/** Rejects limits that would block all connections, including the one needed to revert the change. */
 function rejectLockOut(texts: ReadonlyMap<string, string>): void {
   if (Number(texts.get(perAddressKey)) !== 0 || limitsByAddress(texts.get(overridesKey) ?? '').size > 0) return;
-  throw new ConfigError(perAddressKey, `${perAddressKey} can be 0 only together with ${overridesKey}`);
+  throw new ConfigError(perAddressKey, `${perAddressKey} can be 0 only if ${overridesKey} is set`);
 }
 
-/** What is, or is to be, set for a group. With a context also against the bounds that the broker's keys set. */
+/** Validates the configuration of a group. If `context` is given, also checks the broker's min and max limits. */
 export function validateGroupConfig(texts: ReadonlyMap<string, string>, context?: ConfigContext): ConfigValues {
   const values = parseAll(configDefinitions.group, texts, 'group');
   for (const kind of ['consumer', 'share', 'streams']) {
@@ -117,7 +117,7 @@ function parseAll(table: ConfigTable, texts: ReadonlyMap<string, string>, kind: 
   return out;
 }
 
-/** Of a key that protects something and is read by nothing only the default is true. */
+/** Parses a value. A protective setting that Tidelog does not enforce accepts only its default. */
 function enforcedValue(definition: ConfigDefinition, text: string): ConfigValue {
   const { name } = definition;
   const unread = unreadKey(name);
@@ -135,7 +135,7 @@ function numberOr(table: ConfigTable, values: ConfigValues, name: string): numbe
   return Number(values.get(name) ?? defaultValue(must(table.get(name), name)));
 }
 
-/** A group's key `consumer.x` lies between the broker's keys `group.consumer.min.x` and `group.consumer.max.x`. */
+/** Checks that a group key such as `consumer.x` is between `group.consumer.min.x` and `group.consumer.max.x`. */
 function withinBounds(context: ConfigContext, name: string, value: ConfigValue): void {
   const [kind = '', ...rest] = name.split('.');
   for (const side of ['min', 'max'] as const) {

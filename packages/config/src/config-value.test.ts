@@ -14,7 +14,7 @@ function ofType(type: ConfigType): ConfigDefinition {
   return { ...definition('preallocate'), name: 'k', type, validator: undefined };
 }
 
-describe('texts are parsed as Kafka parses them', () => {
+describe("values are parsed by Kafka's rules", () => {
   test.each([
     ['boolean', ' TRUE ', true],
     ['boolean', 'false', false],
@@ -35,7 +35,7 @@ describe('texts are parsed as Kafka parses them', () => {
   });
 });
 
-describe('what a key does not allow is rejected in the words of Kafka', () => {
+describe("invalid values are rejected with Kafka's error messages", () => {
   test.each([
     ['preallocate', 'yes', 'Expected value to be either true or false'],
     ['segment.bytes', '1.5', 'Not a number of type INT'],
@@ -57,27 +57,27 @@ describe('what a key does not allow is rejected in the words of Kafka', () => {
     expect(() => parseConfigValue(definition(key), text)).toThrow(message);
   });
 
-  test('throttled replicas', () => {
+  test('throttled replica lists must be * or partition:broker pairs', () => {
     const key = definition('leader.replication.throttled.replicas');
     expect(parseConfigValue(key, '0:1,12:3')).toEqual(['0:1', '12:3']);
     expect(parseConfigValue(key, '*')).toEqual(['*']);
     expect(() => parseConfigValue(key, '0:1,*')).toThrow(/list of replicas in the following format/);
   });
 
-  test('a password is not repeated', () => {
+  test('the error message does not reveal a password', () => {
     const key = { ...ofType('password'), sensitive: true, validator: { kind: 'nonEmpty' } as const };
     expect(() => parseConfigValue({ ...key, type: 'int' }, 'secret')).toThrow(/^(?!.*secret).*\[hidden\]/);
   });
 });
 
-test('allowed values at the edges', () => {
+test('boundary and special values are accepted', () => {
   expect(parseConfigValue(definition('compression.gzip.level'), '-1')).toBe(-1);
   expect(parseConfigValue(definition('cleanup.policy'), '')).toEqual([]);
   expect(parseConfigValue(definition('group.consumer.migration.policy'), 'UPGRADE')).toBe('UPGRADE');
   expect(parseConfigValue(definition('share.auto.offset.reset'), 'by_duration:PT1H')).toBe('by_duration:PT1H');
 });
 
-test('every default of every table is a value that its key allows and prints as it is written', () => {
+test('every default value is valid and survives parsing and formatting unchanged', () => {
   for (const table of Object.values(configDefinitions)) {
     for (const key of table.values()) {
       if (key.default === undefined) expect(() => defaultValue(key)).toThrow(/Missing required configuration/);

@@ -1,10 +1,8 @@
-/**
- * Config texts to values and back, by Kafka's rules and with Kafka's messages.
- */
+/** Parses and formats configuration values, using Kafka's rules and error messages. */
 import type { ConfigDefinition, ConfigValidator, ConfigValue } from './config-definition.ts';
 import { formatValue } from './config-format.ts';
 
-/** A value that its key does not allow, or a key that does not exist. The message is fit for a response. */
+/** Thrown for an invalid value or an unknown key. The message is safe to return to a client. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly key: string;
@@ -15,7 +13,10 @@ export class ConfigError extends Error {
   }
 }
 
-/** Parses and validates; throws ConfigError. */
+/**
+ * Parses and validates a value.
+ * @throws {ConfigError} if the value is invalid.
+ */
 export function parseConfigValue(definition: ConfigDefinition, text: string): ConfigValue {
   const value = parseType(definition, text);
   const objection = objectionTo(definition, value);
@@ -23,12 +24,15 @@ export function parseConfigValue(definition: ConfigDefinition, text: string): Co
   return value;
 }
 
-/** The text as DescribeConfigs shows it. */
+/** Formats a value as DescribeConfigs returns it. */
 export function formatConfigValue(definition: ConfigDefinition, value: ConfigValue): string | null {
   return formatValue(definition.type, value);
 }
 
-/** The parsed default; throws ConfigError when the key has none and must be given. */
+/**
+ * Returns the parsed default value.
+ * @throws {ConfigError} if the key is required and so has no default.
+ */
 export function defaultValue(definition: ConfigDefinition): ConfigValue {
   if (definition.default === undefined) {
     throw new ConfigError(
@@ -85,14 +89,14 @@ function parseType(definition: ConfigDefinition, text: string): ConfigValue {
   }
 }
 
-/** Values between 2^53 and Long.MAX_VALUE all mean "no limit". */
+/** Clamps values between 2^53 and Long.MAX_VALUE, which all mean "no limit". */
 function parseLong(definition: ConfigDefinition, text: string, value: bigint): number {
   if (value !== BigInt.asIntN(64, value)) throw invalid(definition, text, 'Not a number of type LONG');
   if (value > BigInt(Number.MAX_SAFE_INTEGER)) return Number.MAX_SAFE_INTEGER;
   return Number(value < BigInt(Number.MIN_SAFE_INTEGER) ? BigInt(Number.MIN_SAFE_INTEGER) : value);
 }
 
-/** Why a value is not allowed, if it is not. */
+/** Returns the reason why a value is invalid, or undefined if it is valid. */
 function objectionTo({ name, validator }: ConfigDefinition, value: ConfigValue): string | undefined {
   if (Array.isArray(value)) {
     const items: readonly string[] = value;
@@ -113,7 +117,9 @@ function objectionTo({ name, validator }: ConfigDefinition, value: ConfigValue):
         : `${name} must be the literal '*' or a list of replicas in the following format: ` +
             '[partitionId]:[brokerId],[partitionId]:[brokerId],...';
     case 'diskSpace':
-      return areAmounts(value) ? undefined : 'Each item must be a number of bytes, or a share of the disk such as 5%';
+      return areAmounts(value)
+        ? undefined
+        : 'Each item must be a number of bytes or a percentage of the disk, such as 5%';
     case 'offsetReset':
       return typeof value === 'string' && /^(latest|earliest|by_duration:P(?!$)(\d+D)?(T(?=\d).*)?)$/i.test(value)
         ? undefined

@@ -1,14 +1,16 @@
 /**
- * What a resource's configs come to, with the sources and synonyms that DescribeConfigs shows. Precedence: what was set
- * for the resource; then, for each broker key that supplies the default, in order: what was set for this broker, for
- * all brokers, in server.properties; then the defaults.
+ * Resolves the effective configuration of a resource, with the sources and synonyms that DescribeConfigs reports.
+ *
+ * The resource's own value has the highest precedence. Next come its broker-level synonyms in order, each looked up in
+ * the per-broker dynamic configuration, the cluster-wide dynamic configuration and server.properties. Defaults come
+ * last.
  */
 import type { ConfigDefinition, ConfigSynonym } from './config-definition.ts';
 import type { ConfigTexts, DynamicConfigs } from './config-resource.ts';
 import { brokerDefinition, configDefinitions, isListenerKey, type ConfigTable } from './config-tables.ts';
 import { ConfigError, formatConfigValue, parseConfigValue } from './config-value.ts';
 
-/** Kafka's codes of where a value comes from. */
+/** Kafka's protocol codes for the source of a value. */
 export const ConfigSource = {
   UNKNOWN: 0,
   DYNAMIC_TOPIC_CONFIG: 1,
@@ -30,21 +32,21 @@ export interface ConfigSynonymValue {
 
 export interface EffectiveConfig {
   readonly definition: ConfigDefinition;
-  /** As text; the caller redacts it when the definition is sensitive. */
+  /** The value as text. The caller must redact it if the definition is sensitive. */
   readonly value: string | null;
   readonly source: ConfigSource;
-  /** Every value that it could have been, the one that it is first. */
+  /** All candidate values in order of precedence. The first one is in effect. */
   readonly synonyms: readonly ConfigSynonymValue[];
 }
 
 export type EffectiveConfigs = ReadonlyMap<string, EffectiveConfig>;
 
-/** What a broker brings to the computation: itself, its server.properties and the dynamic configs. */
+/** The inputs for resolving configuration on one broker. */
 export interface ConfigContext {
   readonly configs: DynamicConfigs;
-  /** -1 for a controller or a tool, which sees no per-broker configs. */
+  /** -1 for a controller or a tool, to which per-broker configuration does not apply. */
   readonly brokerId: number;
-  /** The keys of server.properties, environment and command line, as texts. */
+  /** The unparsed settings from server.properties, the environment and the command line. */
   readonly staticConfig: ReadonlyMap<string, string>;
 }
 
@@ -52,7 +54,7 @@ export function effectiveTopicConfig(context: ConfigContext, topic: string): Eff
   return topicConfigOf(context, context.configs.topic(topic));
 }
 
-/** Of a topic that has, or would have, these configs. */
+/** Returns the effective configuration of a topic with the given overrides. The topic does not have to exist. */
 export function topicConfigOf(context: ConfigContext, texts: ConfigTexts): EffectiveConfigs {
   return effectiveOf(configDefinitions.topic, { texts, source: ConfigSource.DYNAMIC_TOPIC_CONFIG }, context);
 }
@@ -68,7 +70,7 @@ export function effectiveClientMetricsConfig(context: ConfigContext, subscriptio
   return effectiveOf(configDefinitions.clientMetrics, { texts, source }, context);
 }
 
-/** All broker keys, and the keys for single listeners that are set somewhere. */
+/** Returns the effective values of all broker keys, plus any listener-prefixed keys that are set. */
 export function effectiveBrokerConfig(context: ConfigContext): EffectiveConfigs {
   const layers = brokerLayers(context);
   const out = new Map<string, EffectiveConfig>();
@@ -87,7 +89,7 @@ export function effectiveBrokerConfig(context: ConfigContext): EffectiveConfigs 
   return out;
 }
 
-/** One broker key's value as text; null where it has none. */
+/** Returns the effective value of one broker key as text, or null if it has none. */
 export function effectiveBrokerValue(context: ConfigContext, name: string): string | null {
   for (const { value } of valuesIn(brokerLayers(context), name)) return value;
   return brokerDefinition(name)?.default ?? null;
@@ -140,10 +142,10 @@ function effective(definition: ConfigDefinition, synonyms: readonly ConfigSynony
   return { definition, value: converted(definition, winner), source: winner.source, synonyms };
 }
 
-/** The winner's text in the unit of the key that it is a synonym of. */
+/** Converts the value of the winning synonym to the unit of `definition`. */
 function converted(definition: ConfigDefinition, winner: ConfigSynonymValue): string | null {
   if (winner.value === null || winner.name === definition.name) return winner.value;
-  // The broker's key takes any negative time for "never", the topic's only this one.
+  // The broker setting treats any negative value as unlimited, but the topic setting accepts only -1.
   if (definition.name === 'retention.ms' && Number(winner.value) < 0) return '-1';
   const synonym = definition.synonyms.find(({ name }) => name === winner.name);
   if (synonym === undefined || synonym.factor === 1) return winner.value;

@@ -1,7 +1,6 @@
 /**
- * Keys of groups (Kafka: GroupConfig), each with the broker key that supplies its default.
- *
- * A value must lie within the min and max keys of the broker: config-validation.ts.
+ * Group settings (Kafka: GroupConfig), each with the broker key that supplies its default. config-validation.ts checks
+ * the values against the broker's min and max settings.
  */
 import { boolean, int, list, long, string, synonym } from './config-spec.ts';
 
@@ -9,125 +8,125 @@ export const groupSpecs = {
   'consumer.assignment.interval.ms': int(1000, {
     min: 0,
     synonyms: [synonym('group.consumer.assignment.interval.ms')],
-    doc: 'The least time between two assignments.',
+    doc: 'Minimum time between two assignment computations for the group.',
   }),
   'consumer.assignor.offload.enable': boolean(true, {
     synonyms: [synonym('group.consumer.assignor.offload.enable')],
     internal: true,
-    doc: 'Assignments are computed on the event loop here.',
+    doc: 'Whether assignments are computed in a background thread. Ignored.',
   }),
   'consumer.heartbeat.interval.ms': int(5000, {
     min: 1,
     synonyms: [synonym('group.consumer.heartbeat.interval.ms')],
-    doc: 'Heartbeat interval of the members.',
+    doc: 'Heartbeat interval for members of the group.',
   }),
   'consumer.session.timeout.ms': int(45_000, {
     min: 1,
     synonyms: [synonym('group.consumer.session.timeout.ms')],
-    doc: 'A member silent for this long is removed.',
+    doc: 'Time without a heartbeat after which a member is removed from the group.',
   }),
   'errors.deadletterqueue.copy.record.enable': boolean(false, {
-    doc: 'Part of dead-letter topics of share groups, which are not offered.',
+    doc: 'Ignored: dead-letter queues for share groups are not supported.',
   }),
   'errors.deadletterqueue.topic.name': string('', {
-    doc: 'Part of dead-letter topics of share groups, which are not offered.',
+    doc: 'Ignored: dead-letter queues for share groups are not supported.',
   }),
   'share.assignment.interval.ms': int(1000, {
     min: 0,
     synonyms: [synonym('group.share.assignment.interval.ms')],
-    doc: 'The least time between two assignments.',
+    doc: 'Minimum time between two assignment computations for the group.',
   }),
   'share.assignor.offload.enable': boolean(true, {
     synonyms: [synonym('group.share.assignor.offload.enable')],
     internal: true,
-    doc: 'Assignments are computed on the event loop here.',
+    doc: 'Whether assignments are computed in a background thread. Ignored.',
   }),
   'share.auto.offset.reset': string('latest', {
     validator: { kind: 'offsetReset' },
-    doc: 'Where a share group begins to read.',
+    doc: 'Position at which a share group starts to consume a partition.',
   }),
   'share.delivery.count.limit': int(5, {
     min: 2,
     synonyms: [synonym('group.share.delivery.count.limit')],
-    doc: 'How often a record is delivered at most.',
+    doc: 'Maximum number of delivery attempts for a record in a share group.',
   }),
   'share.heartbeat.interval.ms': int(5000, {
     min: 1,
     synonyms: [synonym('group.share.heartbeat.interval.ms')],
-    doc: 'Heartbeat interval of the members.',
+    doc: 'Heartbeat interval for members of the group.',
   }),
   'share.isolation.level': string('read_uncommitted', {
     oneOf: ['read_committed', 'read_uncommitted'],
-    doc: 'Whether records of open or aborted transactions are delivered.',
+    doc: 'Whether records of open or aborted transactions are delivered to the share group.',
   }),
   'share.partition.max.record.locks': int(2000, {
     min: 100,
     synonyms: [synonym('group.share.partition.max.record.locks')],
-    doc: 'Records of a partition that may be in flight.',
+    doc: 'Maximum number of in-flight records per share partition.',
   }),
   'share.record.lock.duration.ms': int(30_000, {
     min: 1000,
     synonyms: [synonym('group.share.record.lock.duration.ms')],
-    doc: 'How long a record is locked for the consumer that got it.',
+    doc: 'Time for which a record stays locked for the share consumer that acquired it.',
   }),
-  'share.renew.acknowledge.enable': boolean(true, { doc: 'Whether a consumer may extend its lock.' }),
+  'share.renew.acknowledge.enable': boolean(true, { doc: 'Whether a share consumer may renew its lock on a record.' }),
   'share.session.timeout.ms': int(45_000, {
     min: 1,
     synonyms: [synonym('group.share.session.timeout.ms')],
-    doc: 'A member silent for this long is removed.',
+    doc: 'Time without a heartbeat after which a member is removed from the group.',
   }),
   'streams.acceptable.recovery.lag': long(10_000, {
     min: 0,
     synonyms: [synonym('group.streams.acceptable.recovery.lag')],
     internal: true,
-    doc: 'Part of warm-up tasks of streams groups, which are not offered.',
+    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
   }),
   'streams.assignment.interval.ms': int(1000, {
     min: 0,
     synonyms: [synonym('group.streams.assignment.interval.ms')],
-    doc: 'The least time between two assignments.',
+    doc: 'Minimum time between two assignment computations for the group.',
   }),
-  'streams.assignor.name': string(null, { doc: 'The assignor of the group.' }),
+  'streams.assignor.name': string(null, { doc: 'Server-side assignor for the streams group.' }),
   'streams.assignor.offload.enable': boolean(true, {
     synonyms: [synonym('group.streams.assignor.offload.enable')],
     internal: true,
-    doc: 'Assignments are computed on the event loop here.',
+    doc: 'Whether assignments are computed in a background thread. Ignored.',
   }),
   'streams.heartbeat.interval.ms': int(5000, {
     min: 1,
     synonyms: [synonym('group.streams.heartbeat.interval.ms')],
-    doc: 'Heartbeat interval of the members.',
+    doc: 'Heartbeat interval for members of the group.',
   }),
   'streams.initial.rebalance.delay.ms': int(3000, {
     min: 0,
     synonyms: [synonym('group.streams.initial.rebalance.delay.ms')],
-    doc: 'How long the first assignment waits for more members.',
+    doc: 'Time the coordinator waits for more members before the first assignment of a streams group.',
   }),
   'streams.num.standby.replicas': int(0, {
     min: 0,
     synonyms: [synonym('group.streams.num.standby.replicas')],
-    doc: 'Standby replicas of each task.',
+    doc: 'Number of standby replicas per task in a streams group.',
   }),
   'streams.num.warmup.replicas': int(2, {
     min: 0,
     synonyms: [synonym('group.streams.num.warmup.replicas')],
     internal: true,
-    doc: 'Part of warm-up tasks of streams groups, which are not offered.',
+    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
   }),
   'streams.rack.aware.assignment.tags': list([], {
     synonyms: [synonym('group.streams.rack.aware.assignment.tags')],
     importance: 'low',
-    doc: 'Client tags over which standby tasks are spread.',
+    doc: 'Client tags used for rack-aware placement of standby tasks.',
   }),
   'streams.session.timeout.ms': int(45_000, {
     min: 1,
     synonyms: [synonym('group.streams.session.timeout.ms')],
-    doc: 'A member silent for this long is removed.',
+    doc: 'Time without a heartbeat after which a member is removed from the group.',
   }),
   'streams.task.offset.interval.ms': int(60_000, {
     min: 1,
     synonyms: [synonym('group.streams.task.offset.interval.ms')],
     internal: true,
-    doc: 'Part of warm-up tasks of streams groups, which are not offered.',
+    doc: 'Ignored: warm-up tasks in streams groups are not supported.',
   }),
 };

@@ -1,9 +1,9 @@
-/** max.connections.per.ip.overrides, read alike by the controller that takes it and the brokers that follow it. */
+/** Parses `max.connections.per.ip.overrides`, both for validation on the controller and for use on brokers. */
 import { ConfigError } from './config-value.ts';
 
 export const overridesKey = 'max.connections.per.ip.overrides';
 
-/** `10.0.0.7:100,::1:5` */
+/** Parses a list such as `10.0.0.7:100,::1:5` into connection limits by normalized IP address. */
 export function limitsByAddress(text: string): ReadonlyMap<string, number> {
   const entries = text
     .split(',')
@@ -15,7 +15,7 @@ export function limitsByAddress(text: string): ReadonlyMap<string, number> {
       if (isAddress(address)) return [asSocketsTell(address), Number(count)];
       throw new ConfigError(
         overridesKey,
-        `${overridesKey}: "${entry}" is no address with a number, as 10.0.0.7:100 is`,
+        `${overridesKey}: invalid entry "${entry}": expected <address>:<limit>, for example 10.0.0.7:100`,
       );
     }),
   );
@@ -27,7 +27,7 @@ function isAddress(text: string): boolean {
   return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255);
 }
 
-/** IPv6 in its shortest form, which is not Java's; IPv4 as such, also where it is mapped into IPv6. */
+/** Returns the address as Node.js sockets report it: IPv6 compressed (unlike Java), and IPv4-mapped as plain IPv4. */
 function asSocketsTell(address: string): string {
   if (!address.includes(':')) return address;
   const [bare, ...zone] = address.split('%');

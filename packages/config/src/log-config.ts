@@ -1,6 +1,6 @@
 /**
- * A topic's effective configs as the log takes them. The LogConfig of packages/log may not be imported from here: who
- * gives it this finds a difference when compiling.
+ * Converts a topic's effective configuration to the `LogConfig` of packages/log. This package may not import that type,
+ * so a mismatch shows up as a compile error in the caller.
  */
 import { longMax } from './config-spec.ts';
 import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
@@ -9,8 +9,8 @@ import { defaultValue, parseConfigValue } from './config-value.ts';
 import type { EffectiveConfigs } from './effective-config.ts';
 
 /**
- * The typed values of a topic's effective configs (effectiveTopicConfig). A value that its key does not allow, from an
- * older or newer controller, gives way to the default.
+ * Parses the result of `effectiveTopicConfig`. An invalid value, which a controller of a different version may have
+ * accepted, is replaced by the default.
  */
 export function topicConfigValues(effective: EffectiveConfigs): TopicConfigValues {
   return topicValuesOf((definition) => {
@@ -19,7 +19,7 @@ export function topicConfigValues(effective: EffectiveConfigs): TopicConfigValue
   });
 }
 
-/** The default where the text is none that the key allows. */
+/** Parses a value, falling back to the default if it is invalid. */
 export function parsedOrDefault(definition: ConfigDefinition, text: string): ConfigValue {
   if (text === definition.default) return defaultValue(definition);
   try {
@@ -29,7 +29,10 @@ export function parsedOrDefault(definition: ConfigDefinition, text: string): Con
   }
 }
 
-/** From effectiveTopicConfig. Costs tens of microseconds: topics without configs of their own can share one. */
+/**
+ * Builds a log configuration from the result of `effectiveTopicConfig`. This takes tens of microseconds, so topics
+ * without overrides should share one result.
+ */
 export function logConfigOf(effective: EffectiveConfigs) {
   const values = topicConfigValues(effective);
   return {
@@ -57,7 +60,7 @@ export function logConfigOf(effective: EffectiveConfigs) {
   };
 }
 
-/** Java's Long.MAX_VALUE is how Kafka spells "no limit". */
+/** Converts Java's Long.MAX_VALUE, which Kafka uses for "no limit", to Infinity. */
 function unlimited(value: number): number {
   return value === longMax ? Infinity : value;
 }

@@ -1,6 +1,6 @@
 /**
- * A broker's effective configs as its store of logs takes them. `log.cleaner.enable` is not among them: it needs a
- * restart.
+ * Extracts the dynamic log store settings from a broker's effective configuration. `log.cleaner.enable` is not included
+ * because changing it requires a restart.
  */
 import { must } from '@tidelog/core';
 import type { ConfigValue } from './config-definition.ts';
@@ -10,7 +10,7 @@ import { parsedOrDefault } from './log-config.ts';
 
 const ioBufferBytesMin = 64 * 1024;
 
-/** From effectiveBrokerConfig. */
+/** Returns the log cleaner settings from the result of `effectiveBrokerConfig`. */
 export function cleanerConfigOf(effective: EffectiveConfigs) {
   const number = (name: string): number => Number(valueOf(effective, name));
   return {
@@ -22,7 +22,7 @@ export function cleanerConfigOf(effective: EffectiveConfigs) {
   };
 }
 
-/** From effectiveBrokerConfig. */
+/** Returns the producer state settings from the result of `effectiveBrokerConfig`. */
 export function producerRulesOf(effective: EffectiveConfigs) {
   return {
     producerIdExpirationMs: Number(valueOf(effective, 'producer.id.expiration.ms')),
@@ -30,7 +30,7 @@ export function producerRulesOf(effective: EffectiveConfigs) {
   };
 }
 
-/** log.min.free.space, from effectiveBrokerConfig. */
+/** Returns the items of `log.min.free.space` from the result of `effectiveBrokerConfig`. */
 export function amountsToKeep(effective: EffectiveConfigs): readonly string[] {
   const amounts = valueOf(effective, 'log.min.free.space');
   return Array.isArray(amounts) ? amounts : [];

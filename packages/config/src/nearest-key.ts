@@ -1,6 +1,6 @@
 /**
- * The known key that a mistyped one probably means. Distance is the number of letters inserted, deleted, replaced or
- * swapped with their neighbor; more than a third of the key's length is not a typo but another word.
+ * Returns the known key that is closest to a misspelled one, or undefined if none is close. The distance counts
+ * insertions, deletions, substitutions and transpositions, and may be at most a third of the key's length.
  */
 export function nearestKey(unknown: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;
@@ -16,13 +16,13 @@ export function nearestKey(unknown: string, known: Iterable<string>): string | u
   return best;
 }
 
-/** ` (did you mean x?)`, or nothing. */
+/** Returns ` (did you mean x?)` if a similar key exists, and an empty string otherwise. */
 export function hintFor(unknown: string, known: Iterable<string>): string {
   const nearest = nearestKey(unknown, known);
   return nearest === undefined ? '' : ` (did you mean ${nearest}?)`;
 }
 
-/** Infinity as soon as it is sure to be `limit` or more. */
+/** Returns the edit distance, or Infinity as soon as it is certain to exceed `limit`. */
 function editDistance(a: string, b: string, limit: number): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, column) => column);

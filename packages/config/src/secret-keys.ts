@@ -1,8 +1,8 @@
-/** Which of the settings in the metadata must not be shown. */
+/** Identifies the dynamic settings whose values must be redacted. */
 import { ConfigResourceType } from './config-resource.ts';
 import { brokerDefinition, configDefinitions } from './config-tables.ts';
 
-/** A key that this version does not know may hold a secret, and counts as one. */
+/** Returns true if a key is sensitive. An unknown key counts as sensitive, because it may hold a secret. */
 export function isSecretKey(resourceType: number, name: string): boolean {
   const { topic, group, clientMetrics } = configDefinitions;
   const definition =

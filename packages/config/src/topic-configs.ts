@@ -1,8 +1,8 @@
 /**
- * Keys of topics (Kafka: LogConfig), each with the broker keys that supply its default, in order of priority.
+ * Topic settings (Kafka: LogConfig), each with the broker keys that supply its default, in order of precedence.
  *
- * Tidelog's own are flush.before.ack (an acknowledged record is on stable storage of every replica that acknowledged
- * it) and retention.waits.*.
+ * `flush.before.ack` and `retention.waits.*` are specific to Tidelog. With `flush.before.ack`, every replica flushes a
+ * record to disk before acknowledging it.
  */
 import { arrayMax, boolean, double, int, list, long, longMax, string, synonym } from './config-spec.ts';
 
@@ -13,150 +13,150 @@ export const topicSpecs = {
   'cleanup.policy': list(['delete'], {
     oneOf: ['compact', 'delete'],
     synonyms: [synonym('log.cleanup.policy')],
-    doc: 'delete removes old segments, compact keeps the last value of each key; empty keeps all.',
+    doc: 'delete removes old segments; compact keeps the latest value per key; empty retains everything.',
   }),
   'compression.gzip.level': int(-1, {
     min: 1,
     max: 9,
     or: [-1],
     synonyms: [synonym('compression.gzip.level')],
-    doc: 'Level of gzip where the broker compresses.',
+    doc: 'Compression level used when the broker compresses with gzip.',
   }),
   'compression.lz4.level': int(9, {
     min: 1,
     max: 17,
     synonyms: [synonym('compression.lz4.level')],
-    doc: 'Level of lz4 where the broker compresses.',
+    doc: 'Compression level used when the broker compresses with lz4.',
   }),
   'compression.type': string('producer', {
     oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     synonyms: [synonym('compression.type')],
-    doc: 'The codec of stored batches; producer keeps what was sent.',
+    doc: "Compression codec of stored batches. The value producer keeps the producer's codec.",
   }),
   'compression.zstd.level': int(3, {
     min: -131_072,
     max: 22,
     synonyms: [synonym('compression.zstd.level')],
-    doc: 'Level of zstd where the broker compresses.',
+    doc: 'Compression level used when the broker compresses with zstd.',
   }),
   'delete.retention.ms': long(86_400_000, {
     min: 0,
     synonyms: [synonym('log.cleaner.delete.retention.ms')],
-    doc: 'How long tombstones outlive compaction.',
+    doc: 'Time for which tombstones are retained in a compacted topic.',
   }),
   'errors.deadletterqueue.group.enable': boolean(false, {
-    doc: 'Part of dead-letter topics of share groups, which are not offered.',
+    doc: 'Ignored: dead-letter queues for share groups are not supported.',
   }),
   'file.delete.delay.ms': long(60_000, {
     min: 0,
     synonyms: [synonym('log.segment.delete.delay.ms')],
-    doc: "How long a removed segment's files are kept.",
+    doc: 'Delay before the files of a deleted segment are removed from disk.',
   }),
   'flush.before.ack': boolean(false, {
     synonyms: [synonym('log.flush.before.ack')],
-    doc: 'Acknowledge a record only when it is on stable storage, not just in page caches.',
+    doc: 'Whether records are flushed to disk (fsync) before they are acknowledged.',
   }),
   'flush.messages': long(longMax, {
     min: 1,
     synonyms: [synonym('log.flush.interval.messages')],
-    doc: 'Records after which the log is synced to disk.',
+    doc: 'Number of appended records after which a log is flushed to disk.',
   }),
   'flush.ms': long(longMax, {
     min: 0,
     synonyms: [synonym('log.flush.interval.ms'), synonym('log.flush.scheduler.interval.ms')],
-    doc: 'Time after which the log is synced to disk.',
+    doc: 'Time after which appended records are flushed to disk.',
   }),
   'follower.replication.throttled.replicas': list([], {
     validator: { kind: 'throttledReplicas' },
-    doc: 'Replicas whose incoming replication is throttled.',
+    doc: 'Replicas whose inbound replication is throttled, as a list of partition:broker or *.',
   }),
   'index.interval.bytes': int(4096, {
     min: 0,
     synonyms: [synonym('log.index.interval.bytes')],
-    doc: 'Bytes of log between two index entries.',
+    doc: 'Number of log bytes between two offset index entries.',
   }),
-  'internal.segment.bytes': int(null, { internal: true, doc: 'Segment size below the usual limit, for tests.' }),
+  'internal.segment.bytes': int(null, { internal: true, doc: 'Segment size without the usual minimum, for tests.' }),
   'leader.replication.throttled.replicas': list([], {
     validator: { kind: 'throttledReplicas' },
-    doc: 'Replicas whose outgoing replication is throttled.',
+    doc: 'Replicas whose outbound replication is throttled, as a list of partition:broker or *.',
   }),
   'local.retention.bytes': long(-2, {
     min: -2,
     synonyms: [synonym('log.local.retention.bytes')],
-    doc: 'Part of tiered storage.',
+    doc: 'Ignored: tiered storage is not supported.',
   }),
   'local.retention.ms': long(-2, {
     min: -2,
     synonyms: [synonym('log.local.retention.ms')],
-    doc: 'Part of tiered storage.',
+    doc: 'Ignored: tiered storage is not supported.',
   }),
   'max.compaction.lag.ms': long(longMax, {
     min: 1,
     synonyms: [synonym('log.cleaner.max.compaction.lag.ms')],
-    doc: 'A record may stay uncompacted no longer than this.',
+    doc: 'Maximum time before a record becomes eligible for compaction.',
   }),
   'max.decompressed.message.bytes': int(arrayMax, {
     min: 1,
     max: arrayMax,
     synonyms: [synonym('max.decompressed.message.bytes')],
-    doc: 'The largest size of one record after decompression.',
+    doc: 'Maximum size of a record after decompression. Only the default is supported.',
   }),
   'max.message.bytes': int(1_048_588, {
     min: 0,
     synonyms: [synonym('message.max.bytes')],
-    doc: 'The largest record batch that is accepted, after compression.',
+    doc: 'Maximum size of a record batch, after compression.',
   }),
   'message.timestamp.after.max.ms': long(3_600_000, {
     min: 0,
     synonyms: [synonym('log.message.timestamp.after.max.ms')],
-    doc: "How far ahead of the broker's clock a record's time may be.",
+    doc: "Maximum time by which a record's timestamp may be later than the broker's clock.",
   }),
   'message.timestamp.before.max.ms': long(longMax, {
     min: 0,
     synonyms: [synonym('log.message.timestamp.before.max.ms')],
-    doc: "How far behind the broker's clock a record's time may be.",
+    doc: "Maximum time by which a record's timestamp may be earlier than the broker's clock.",
   }),
   'message.timestamp.type': string('CreateTime', {
     oneOf: ['CreateTime', 'LogAppendTime'],
     synonyms: [synonym('log.message.timestamp.type')],
-    doc: "Whether a record's time is the producer's or that of its append.",
+    doc: 'Source of record timestamps: the producer (CreateTime) or the broker (LogAppendTime).',
   }),
   'min.cleanable.dirty.ratio': double(0.5, {
     min: 0,
     max: 1,
     synonyms: [synonym('log.cleaner.min.cleanable.ratio')],
-    doc: 'Share of uncleaned bytes from which the log is compacted.',
+    doc: 'Fraction of a log that must be uncompacted before the log is compacted.',
   }),
   'min.compaction.lag.ms': long(0, {
     min: 0,
     synonyms: [synonym('log.cleaner.min.compaction.lag.ms')],
-    doc: 'A record stays uncompacted at least this long.',
+    doc: 'Minimum time before a record becomes eligible for compaction.',
   }),
   'min.insync.replicas': int(1, {
     min: 1,
     synonyms: [synonym('min.insync.replicas')],
-    doc: 'In-sync replicas without which acks=all is rejected.',
+    doc: 'Minimum number of in-sync replicas required to accept a write with acks=all.',
   }),
   preallocate: boolean(false, {
     synonyms: [synonym('log.preallocate')],
-    doc: 'Allocate segment files ahead.',
+    doc: 'Whether segment files are preallocated. Ignored: files grow as they are written.',
   }),
   'remote.copy.lag.bytes': long(-1, {
     min: -1,
     synonyms: [synonym('log.remote.copy.lag.bytes')],
-    doc: 'Part of tiered storage.',
+    doc: 'Ignored: tiered storage is not supported.',
   }),
   'remote.copy.lag.ms': long(0, {
     min: -1,
     synonyms: [synonym('log.remote.copy.lag.ms')],
-    doc: 'Part of tiered storage.',
+    doc: 'Ignored: tiered storage is not supported.',
   }),
-  'remote.log.copy.disable': boolean(false, { doc: 'Part of tiered storage.' }),
-  'remote.log.delete.on.disable': boolean(false, { doc: 'Part of tiered storage.' }),
-  'remote.storage.enable': boolean(false, { doc: 'Part of tiered storage, which is not offered.' }),
+  'remote.log.copy.disable': boolean(false, { doc: 'Ignored: tiered storage is not supported.' }),
+  'remote.log.delete.on.disable': boolean(false, { doc: 'Ignored: tiered storage is not supported.' }),
+  'remote.storage.enable': boolean(false, { doc: 'Whether the topic uses tiered storage. Only false is supported.' }),
   'retention.bytes': long(-1, {
     synonyms: [synonym('log.retention.bytes')],
-    doc: "The partition's size above which old segments go; -1 is no limit.",
+    doc: 'Partition size above which the oldest segments are deleted; -1 means no limit.',
   }),
   'retention.ms': long(604_800_000, {
     min: -1,
@@ -165,37 +165,37 @@ export const topicSpecs = {
       synonym('log.retention.minutes', minute),
       synonym('log.retention.hours', hour),
     ],
-    doc: 'Age at which segments go; -1 is never.',
+    doc: 'Retention time of log segments; -1 means no limit.',
   }),
   'retention.waits.for.groups': list([], {
-    doc: 'Consumer groups: what they have yet to read outlives retention.ms and retention.bytes.',
+    doc: 'Consumer groups whose unconsumed records are kept beyond retention.ms and retention.bytes.',
   }),
   'retention.waits.max.bytes': long(10_737_418_240, {
     min: 0,
-    doc: 'The most that a partition keeps for these groups alone.',
+    doc: 'Maximum number of extra bytes that a partition retains for retention.waits.for.groups.',
   }),
   'segment.bytes': int(1_073_741_824, {
     min: 1_048_576,
     synonyms: [synonym('log.segment.bytes')],
-    doc: 'The size of a segment file.',
+    doc: 'Size at which the active segment is rolled.',
   }),
   'segment.index.bytes': int(10_485_760, {
     min: 4,
     synonyms: [synonym('log.index.size.max.bytes')],
-    doc: 'The largest size of an index file.',
+    doc: "Maximum size of a segment's index file.",
   }),
   'segment.jitter.ms': long(0, {
     min: 0,
     synonyms: [synonym('log.roll.jitter.ms'), synonym('log.roll.jitter.hours', hour)],
-    doc: 'Random part taken off the roll time.',
+    doc: 'Maximum random jitter subtracted from the segment roll time.',
   }),
   'segment.ms': long(604_800_000, {
     min: 1,
     synonyms: [synonym('log.roll.ms'), synonym('log.roll.hours', hour)],
-    doc: 'Age at which a segment is rolled.',
+    doc: 'Age at which the active segment is rolled.',
   }),
   'unclean.leader.election.enable': boolean(false, {
     synonyms: [synonym('unclean.leader.election.enable')],
-    doc: 'Whether a replica outside the ISR may lead when no other can; loses data.',
+    doc: 'Whether a replica outside the ISR may be elected leader as a last resort. Can lose data.',
   }),
 };

@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 import { configDefinitions } from './config-tables.ts';
 import { unreadKey } from './unread-keys.ts';
 
-/** Where keys are declared, checked or set, which is not reading them. */
+/** Files that declare, validate or set keys. A mention in these files does not count as a use. */
 const elsewhere = [
   /\.test\.ts$|\/testing\/|packages\/cli\//,
   /config\/src\/(broker\/|unread|.*-configs|config-validation)/,
 ];
 
-/** Keys that stand as a text in the code, outside the tables: `'num.partitions'`, and `${side}.replication.rate`. */
+/** Returns a predicate that tests whether a key appears in the source, as `'num.partitions'` or `${side}.some.key`. */
 function readKeys(): (name: string) => boolean {
   const root = join(import.meta.dirname, '../../..');
   const names = new Set<string>();
@@ -25,11 +25,11 @@ function readKeys(): (name: string) => boolean {
   return (name) => names.has(name) || templates.some((template) => template.test(name));
 }
 
-test('a key is read by the code, or the list of unread keys says why not', () => {
+test('every key is either used by the code or listed as ignored, but not both', () => {
   const isRead = readKeys();
   const { topic, group, broker, clientMetrics } = configDefinitions;
   const read = new Set([...topic.keys(), ...group.keys(), ...broker.keys(), ...clientMetrics.keys()].filter(isRead));
-  // A broker key is also read as the default of a topic's or group's, or as a bound of what a group may set.
+  // A broker key is also used if it is the default or a limit of a used topic or group key.
   for (const { name, synonyms } of [...topic.values(), ...group.values()]) {
     if (!read.has(name)) continue;
     for (const synonym of synonyms) read.add(synonym.name);
@@ -38,9 +38,10 @@ test('a key is read by the code, or the list of unread keys says why not', () =>
   const wrong = Object.values(configDefinitions).flatMap((table) =>
     [...table.keys()].flatMap((name) => {
       const why = unreadKey(name)?.why;
-      if (read.has(name) !== (why === undefined))
-        return [`${name}: ${why === undefined ? 'nothing reads it' : `is read, but listed: ${why}`}`];
-      return [];
+      if (read.has(name) === (why === undefined)) return [];
+      return [
+        why === undefined ? `${name} is neither used nor listed as ignored` : `${name} is used, but listed: ${why}`,
+      ];
     }),
   );
   expect(wrong).toEqual([]);

@@ -1,27 +1,27 @@
 /**
- * Keys of Kafka's that nothing reads here, and why. Setting one is a warning; where the key would protect something,
- * the node does not start. Every other key is read by the code: a test compares.
+ * The Kafka settings that Tidelog ignores, with the reason for each. Setting one causes a warning; if it is a
+ * protective setting, the node does not start. A test verifies that the code uses every other key.
  *
- * When a feature arrives that reads keys, take them out.
+ * Remove keys from this list when you implement their feature.
  */
 import { unprefixedKey } from './config-tables.ts';
 
 export interface UnreadKey {
   readonly why: string;
-  /** What the key forbids would be allowed, so it must not be taken for done. */
+  /** True if ignoring the key would allow something that it is meant to prevent, so setting it must be an error. */
   readonly protects: boolean;
 }
 
 interface Reason {
   readonly why: string;
-  /** `x.*` stands for all that begin with `x.`, `*.x` for all that end in `.x`. */
+  /** Key names or patterns: `x.*` matches by prefix and `*.x` by suffix. */
   readonly keys: readonly string[];
   readonly protects?: boolean;
 }
 
 const reasons: readonly Reason[] = [
   {
-    why: 'plug-ins in Java cannot run here, and what this one forbids would be allowed',
+    why: 'Tidelog cannot run Java plugins, so this restriction would not be enforced',
     keys: [
       'alter.config.policy.class.name',
       'create.topic.policy.class.name',
@@ -31,12 +31,12 @@ const reasons: readonly Reason[] = [
     protects: true,
   },
   {
-    why: 'it is whole batches that are limited here, to 32 times max.message.bytes',
+    why: 'Tidelog instead limits each decompressed batch to 32 times max.message.bytes',
     keys: ['max.decompressed.message.bytes'],
     protects: true,
   },
   {
-    why: 'there is one event loop here',
+    why: 'Tidelog runs on a single event loop',
     keys: [
       '*.threads',
       '*consumer.assignor.offload.enable',
@@ -46,16 +46,16 @@ const reasons: readonly Reason[] = [
     ],
   },
   {
-    why: "the system's default is used",
+    why: "the operating system's default is used",
     keys: ['*.receive.buffer.bytes', '*.send.buffer.bytes', 'socket.listen.backlog.size'],
   },
-  { why: 'metrics are at /metrics', keys: ['kafka.metrics.*', 'metric.reporters', 'metrics.*'] },
+  { why: 'metrics are served at /metrics', keys: ['kafka.metrics.*', 'metric.reporters', 'metrics.*'] },
   {
-    why: 'tiered storage is not there yet',
+    why: 'tiered storage is not supported',
     keys: ['remote.*', 'log.local.*', 'log.remote.*', 'local.*', 'follower.fetch.last.tiered.offset.enable'],
   },
   {
-    why: 'OpenSSL does here what Java leaves to its providers',
+    why: 'Tidelog uses OpenSSL instead of Java security providers',
     keys: [
       'security.providers',
       'ssl.keymanager.algorithm',
@@ -65,9 +65,9 @@ const reasons: readonly Reason[] = [
       'ssl.trustmanager.algorithm',
     ],
   },
-  { why: 'Kerberos is not offered', keys: ['sasl.kerberos.*'] },
+  { why: 'Kerberos is not supported', keys: ['sasl.kerberos.*'] },
   {
-    why: 'tokens are fetched by client credentials only, and anew when they are due',
+    why: 'OAuth tokens are retrieved only with client credentials and are refreshed automatically',
     keys: [
       'sasl.oauthbearer.assertion.*',
       'sasl.oauthbearer.jwt.retriever.class',
@@ -76,21 +76,24 @@ const reasons: readonly Reason[] = [
       'sasl.login.*',
     ],
   },
-  { why: 'it is code in Java, and does what is done here anyway', keys: ['sasl.client.callback.handler.class'] },
+  { why: 'Tidelog has a built-in equivalent of this Java class', keys: ['sasl.client.callback.handler.class'] },
   {
-    why: 'two-phase commit (KIP-939) is not there yet',
+    why: 'two-phase commit (KIP-939) is not supported',
     keys: ['transaction.two.phase.commit.enable'],
   },
-  { why: 'share groups are not there yet', keys: ['group.share.*', 'share.*', 'errors.deadletterqueue.*'] },
-  { why: 'streams groups are not there yet', keys: ['group.streams.*', 'streams.*'] },
+  { why: 'share groups are not supported', keys: ['group.share.*', 'share.*', 'errors.deadletterqueue.*'] },
+  { why: 'streams groups are not supported', keys: ['group.streams.*', 'streams.*'] },
   {
-    why: 'replicas are not moved between directories yet',
+    why: 'moving replicas between log directories is not supported',
     keys: ['alter.log.dirs.*', 'replica.alter.log.dirs.*'],
   },
-  { why: "clients' metrics are not there yet", keys: ['telemetry.max.bytes', 'interval.ms', 'match', 'metrics'] },
-  { why: 'segment files grow as they are written', keys: ['*preallocate'] },
   {
-    why: 'it is fixed, or has no counterpart',
+    why: 'client metrics (KIP-714) are not supported',
+    keys: ['telemetry.max.bytes', 'interval.ms', 'match', 'metrics'],
+  },
+  { why: 'segment files are not preallocated', keys: ['*preallocate'] },
+  {
+    why: 'Tidelog uses a fixed value or has no equivalent',
     keys: [
       'early.start.listeners',
       'unstable.*',
@@ -113,7 +116,7 @@ const reasons: readonly Reason[] = [
   },
 ];
 
-/** Why nothing reads a key, with or without a listener before it; undefined for one that has an effect. */
+/** Returns the reason why a key (with or without a listener prefix) is ignored, or undefined if it has an effect. */
 export function unreadKey(name: string): UnreadKey | undefined {
   const unprefixed = unprefixedKey(name);
   const reason = reasons.find(({ keys }) => keys.some((key) => matches(key, unprefixed)));

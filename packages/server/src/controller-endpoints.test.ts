@@ -12,19 +12,19 @@ const voters = { 'controller.quorum.voters': '1@one:9093,2@two:9093' };
 const bootstrap = { 'controller.quorum.bootstrap.servers': 'one:9093' };
 
 test.each([
-  ['its own', { listeners: 'CONTROLLER://three:9093', ...voters }, 'three'],
+  ["the listener's host", { listeners: 'CONTROLLER://three:9093', ...voters }, 'three'],
   [
-    'the one that is advertised',
+    'the advertised host',
     { listeners: 'CONTROLLER://:9093', 'advertised.listeners': 'CONTROLLER://four:9093', ...voters },
     'four',
   ],
-  ['that of the list of voters', { listeners: 'CONTROLLER://:9093', ...voters }, 'two'],
-  ['that of the machine', { listeners: 'CONTROLLER://:9093', ...bootstrap }, hostname()],
-])('peers reach a controller by a host: %s', (_, settings, host) => {
+  ['the host in controller.quorum.voters', { listeners: 'CONTROLLER://:9093', ...voters }, 'two'],
+  ["the machine's host name", { listeners: 'CONTROLLER://:9093', ...bootstrap }, hostname()],
+])("a controller's endpoint uses %s", (_, settings, host) => {
   expect(endpointsWith(settings)).toEqual([{ name: 'CONTROLLER', host, port: 9093 }]);
 });
 
-test('a node that is no controller has none', () => {
+test('a node without the controller role has no controller endpoints', () => {
   const broker = { 'process.roles': 'broker', 'node.id': '3', listeners: 'PLAINTEXT://:9092', ...voters };
   expect(endpointsWith(broker)).toEqual([]);
 });

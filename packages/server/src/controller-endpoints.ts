@@ -1,4 +1,4 @@
-/** How other nodes reach the controller of this one. */
+/** Determines the addresses at which other nodes reach this node's controller. */
 import type { NodeConfig } from './config/node-config.ts';
 import { localHostName } from './local-host-name.ts';
 
@@ -8,7 +8,10 @@ export interface ControllerEndpoint {
   readonly port: number;
 }
 
-/** None where this node is no controller. Where no listener names a host, the list of voters does, or the machine. */
+/**
+ * Returns the advertised controller endpoints, or none for a broker-only node. If a listener has no host, the host
+ * comes from `controller.quorum.voters` or else is the machine's host name.
+ */
 export function controllerEndpoints(config: NodeConfig): ControllerEndpoint[] {
   const { isController, advertised, controllerListenerNames, quorum, nodeId } = config;
   if (!isController) return [];

@@ -1,11 +1,11 @@
-/** Which features this build knows, and what the cluster has finalized: what ApiVersions and registrations tell. */
+/** The supported and finalized feature levels, as reported in ApiVersions responses and broker registrations. */
 import { defaultControllerConfig, type ControllerConfig } from '@tidelog/controller';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { AdvertisedFeatures } from '@tidelog/net';
 
 const quorumFeature = 'kraft.version';
 
-/** What the controller manages, and the version of the quorum's own records, which the quorum manages itself. */
+/** The features that the controller manages, plus `kraft.version`, which the Raft layer manages. */
 export const supportedFeatures: ControllerConfig['supportedFeatures'] = [
   ...defaultControllerConfig.supportedFeatures,
   { name: quorumFeature, minSupportedVersion: 0, maxSupportedVersion: 1 },
@@ -19,7 +19,7 @@ export function advertisedFeatures(image: MetadataImage, kraftVersion: number): 
       return { name, minVersion: minSupportedVersion, maxVersion: maxSupportedVersion };
     }),
     finalized: Array.from(levels, ([name, level]) => ({ name, minVersion: level, maxVersion: level })),
-    // The metadata log begins with the quorum's own records, before any level is in force.
+    // The metadata log starts with Raft control records, before any feature level is finalized.
     finalizedEpoch: image.features.size === 0 ? -1 : image.offset,
   };
 }

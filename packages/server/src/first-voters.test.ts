@@ -30,14 +30,14 @@ const initial = (...ids: number[]): FirstVoters => ({
   voters: ids.map((nodeId) => ({ nodeId, host: 'one', port: 9093, directoryId })),
 });
 
-test('a standalone controller is the first voter of its quorum', async () => {
+test('a standalone controller is formatted as the initial voter of its quorum', async () => {
   const on = world();
   await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: { kind: 'standalone' } });
   expect(on.disk.stat(checkpoint)).toBeDefined();
   expect(readIdentity(on.disk, '/data')).toMatchObject({ clusterId: 'cluster', nodeId: 1 });
 });
 
-test('the metadata directory of an initial controller gets the id that the list gives it', async () => {
+test("an initial controller's metadata directory gets the directory ID from the voter list", async () => {
   const on = world();
   await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: initial(1) });
   expect(on.disk.stat(checkpoint)).toBeDefined();
@@ -45,13 +45,13 @@ test('the metadata directory of an initial controller gets the id that the list 
   expect(readIdentity(on.disk, '/data')?.directoryId).not.toBe(directoryId);
 });
 
-test('a controller that joins knows no voters', async () => {
+test('a controller that joins an existing quorum gets no bootstrap snapshot', async () => {
   const on = world();
   await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: { kind: 'none' } });
   expect(on.disk.stat(checkpoint)).toBeUndefined();
 });
 
-test('a directory that is formatted keeps its id and its voters', async () => {
+test('formatting again does not change the directory ID or the voters', async () => {
   const on = world();
   await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: { kind: 'none' } });
   const before = readIdentity(on.disk, '/meta');
@@ -61,9 +61,9 @@ test('a directory that is formatted keeps its id and its voters', async () => {
 });
 
 test.each([
-  ['a static quorum', { 'controller.quorum.voters': '1@one:9093' }, 'controller.quorum.voters names the voters'],
+  ['a static quorum', { 'controller.quorum.voters': '1@one:9093' }, 'controller.quorum.voters defines a static quorum'],
   ['a broker', { 'process.roles': 'broker', listeners: 'PLAINTEXT://one:9092' }, 'only a controller'],
-  ['somebody else', { 'node.id': '2' }, 'must include this node, 2'],
+  ['a node that is not in the list', { 'node.id': '2' }, 'must include this node (node.id 2)'],
 ])('initial controllers are rejected for %s, and nothing is formatted', async (_what, settings, message) => {
   const on = world();
   const asked = formatNode({ world: on, config: config(settings), clusterId: 'cluster', firstVoters: initial(1) });

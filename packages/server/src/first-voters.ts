@@ -1,7 +1,7 @@
 /**
- * Formatting a node's storage as a member of a quorum: `meta.properties`, and for the first voters of a dynamic quorum
- * the bootstrap snapshot that names them (KIP-853, kafka-storage format --standalone and --initial-controllers). A
- * controller that joins later has no such snapshot: it fetches who the voters are.
+ * Formats a node's storage. Besides `meta.properties`, the initial voters of a dynamic quorum get a bootstrap snapshot
+ * that lists them (KIP-853; `kafka-storage format --standalone` and `--initial-controllers`). A controller that joins
+ * later has no such snapshot and fetches the voter set from the leader.
  */
 import type { Voter } from '@tidelog/config';
 import { isLoopback, randomUuid, zeroUuid, type Uuid, type World } from '@tidelog/core';
@@ -10,10 +10,10 @@ import type { NodeConfig } from './config/node-config.ts';
 import { controllerEndpoints } from './controller-endpoints.ts';
 import { formatStorage, readIdentity, StorageError, type OpenedStorage } from './storage.ts';
 
-/** Who the voters of a new dynamic quorum are; `none` for a node that joins, or where the configuration names them. */
+/** The initial voters of a new dynamic quorum. `none` applies to a joining node and to a static quorum. */
 export type FirstVoters =
   | { readonly kind: 'none' }
-  /** This node alone. */
+  /** This node is the only voter. */
   | { readonly kind: 'standalone' }
   | { readonly kind: 'initialControllers'; readonly voters: readonly Voter[] };
 
@@ -24,7 +24,7 @@ export interface NodeFormatOptions {
   readonly firstVoters: FirstVoters;
 }
 
-/** Formats what is not formatted. The snapshot comes first: a node that has an identity knows its quorum. */
+/** Formats all unformatted directories. The snapshot is written first, so a formatted node always knows its voters. */
 export async function formatNode({ world, config, clusterId, firstVoters }: NodeFormatOptions): Promise<OpenedStorage> {
   const { nodeId, metadataLogDir } = config;
   const { disk, random } = world;
@@ -38,8 +38,8 @@ export async function formatNode({ world, config, clusterId, firstVoters }: Node
 }
 
 /**
- * Whether the only controller that the settings name is this one, by an address that no other machine can mean, as in
- * the server.properties that comes with Kafka. There is no quorum that it could join.
+ * Returns true if all quorum bootstrap servers are loopback addresses of this controller, as in Kafka's sample
+ * server.properties. In that case there is no existing quorum to join.
  */
 export function isOnlyController({ isController, quorum, controllerListeners }: NodeConfig): boolean {
   if (!isController || quorum.kind === 'static') return false;
@@ -47,7 +47,7 @@ export function isOnlyController({ isController, quorum, controllerListeners }: 
   return quorum.servers.every(({ host, port }) => isLoopback(host) && isOwn(port));
 }
 
-/** Whether no other node has a say in which cluster this is: only then it may make up the id of a new one. */
+/** Returns true if this node is the only voter of a static quorum. Only then may it generate a cluster ID. */
 export function isOwnQuorum({ nodeId, quorum }: NodeConfig): boolean {
   return quorum.kind === 'static' && quorum.voters.every((voter) => voter.nodeId === nodeId);
 }
@@ -60,20 +60,22 @@ function votersOf(
   const { nodeId, controllerListenerNames } = config;
   if (config.quorum.kind === 'static') {
     throw new StorageError(
-      'controller.quorum.voters names the voters: for a quorum that can change them, set ' +
+      'cannot set initial voters: controller.quorum.voters defines a static quorum. For a dynamic quorum, set ' +
         'controller.quorum.bootstrap.servers instead',
     );
   }
-  if (!config.isController) throw new StorageError('only a controller can be a first voter: process.roles lacks it');
+  if (!config.isController)
+    throw new StorageError('only a controller can be an initial voter: add controller to process.roles');
   if (firstVoters.kind === 'standalone') {
     const voter = { id: nodeId, directoryId: freshId, endpoints: controllerEndpoints(config) };
     return { directoryId: freshId, voters: [voter] };
   }
   const own = firstVoters.voters.find((voter) => voter.nodeId === nodeId);
-  if (own === undefined) throw new StorageError(`the initial controllers must include this node, ${nodeId}`);
+  if (own === undefined) throw new StorageError(`the initial controllers must include this node (node.id ${nodeId})`);
   const name = controllerListenerNames[0] ?? '';
   const voters = firstVoters.voters.map(({ nodeId: id, host, port, directoryId }) => {
-    if (directoryId === zeroUuid) throw new StorageError(`initial controller ${id} lacks its directory id`);
+    if (directoryId === zeroUuid)
+      throw new StorageError(`initial controller ${id} has no directory ID: expected id@host:port:directoryId`);
     return { id, directoryId, endpoints: [{ name, host, port }] };
   });
   return { directoryId: own.directoryId, voters };

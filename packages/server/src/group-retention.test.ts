@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 const inTime = { timeout: 60_000 };
 
-test('retention leaves records for the groups that it waits for, on the next leader too, up to a limit', async () => {
+test('retention keeps unconsumed records for listed groups, across a failover and up to a limit', async () => {
   const warnings: string[] = [];
   await using cluster = await createCluster({
     brokers: 3,
@@ -31,7 +31,7 @@ test('retention leaves records for the groups that it waits for, on the next lea
   await expect.poll(() => startOf('free'), inTime).toBeGreaterThan(7);
   expect(await startOf('held')).toBe(0);
 
-  // Of one group nothing is known yet.
+  // The audit group has not committed any offsets yet.
   await admin.resetOffsets('billing', { held: { 0: 9 } });
   await write();
   await expect.poll(() => startOf('free'), inTime).toBeGreaterThan(17);

@@ -1,7 +1,8 @@
 /**
- * The HTTP side of a node: `/metrics` for Prometheus, `/healthz` (the process lives and its loop turns) and `/readyz`
- * (it serves what its roles promise). Fastify takes 100 ms to load, which a starting broker has better use for: it
- * waits until the node is ready, but not long, for a node that does not become ready is the one that is asked why.
+ * A node's HTTP endpoints: `/metrics` for Prometheus, `/healthz` (liveness) and `/readyz` (readiness).
+ *
+ * Loading Fastify takes 100 ms, so it is deferred until the node is ready. If startup is slow, the server opens anyway,
+ * so that `/readyz` can report why.
  */
 import { Readable } from 'node:stream';
 import type { Logger, World } from '@tidelog/core';
@@ -9,13 +10,13 @@ import type { Finding } from '@tidelog/operations';
 import { httpsOptions, listen, type HttpListener } from '@tidelog/security';
 import type { FastifyInstance } from 'fastify';
 import type { MetricsRegistry } from './metrics/metrics-registry.ts';
-import { Scrapes } from './metrics/scrapes.ts';
+import { MetricsExporter } from './metrics/metrics-exporter.ts';
 
 export interface HttpOptions {
   readonly world: World;
   readonly listener: HttpListener;
   readonly metrics: MetricsRegistry;
-  /** Why the node is not ready, or undefined when it is. */
+  /** Returns the reason why the node is not ready, or undefined if it is ready. */
   readonly notReady: () => string | undefined;
   readonly findings: () => readonly Finding[];
 }
@@ -29,16 +30,16 @@ export interface LateHttpOptions {
   readonly world: World;
   readonly logger: Logger;
   readonly metrics: MetricsRegistry;
-  /** Undefined: no HTTP at all. */
+  /** Undefined if HTTP is disabled. */
   readonly listener: HttpListener | undefined;
   readonly notReady: () => string | undefined;
   readonly findings: () => readonly Finding[];
 }
 
-/** How long a start may go on before somebody will ask how it does. */
+/** If startup takes longer than this, the HTTP server opens without waiting for it. */
 const dueAfterMs = 1000;
 
-/** HTTP as soon as the caller opens it, and by itself when that takes long. A port that is taken stops no broker. */
+/** Starts HTTP when `open` is called or after a delay. A failure, such as a port in use, is logged but not fatal. */
 export function openHttpWhenDue(options: LateHttpOptions): { open(): void; close(): Promise<void> } {
   const { world, logger, metrics, listener, notReady, findings } = options;
   if (listener === undefined) return { open: () => undefined, close: () => Promise.resolve() };
@@ -47,7 +48,10 @@ export function openHttpWhenDue(options: LateHttpOptions): { open(): void; close
   const open = (): void => {
     timer.cancel();
     opened ??= startHttp({ world, listener, metrics, notReady, findings }).catch((error: unknown) => {
-      logger.error({ err: error }, `no HTTP on ${host}:${port}: is the port taken? Set http.listeners to another one`);
+      logger.error(
+        { err: error },
+        `cannot serve HTTP on ${host}:${port}: if the port is in use, set http.listeners to a different port`,
+      );
       return undefined;
     });
   };
@@ -63,15 +67,14 @@ export async function startHttp(options: HttpOptions): Promise<HttpEndpoint> {
   const { fastify } = (await import('fastify')).default;
   const { listener, metrics, world } = options;
   const app = fastify({ forceCloseConnections: true, ...httpsOptions(listener) });
-  addRoutes(app, options, await Scrapes.open(metrics, world));
+  addRoutes(app, options, await MetricsExporter.open(metrics, world));
   return { port: await listen(app, listener), close: () => app.close() };
 }
 
-function addRoutes(app: FastifyInstance, { notReady, findings }: HttpOptions, scrapes: Scrapes): void {
+function addRoutes(app: FastifyInstance, { notReady, findings }: HttpOptions, exporter: MetricsExporter): void {
   app.get('/metrics', async (_request, reply) => {
-    const scrape = await scrapes.read();
-    reply.raw.once('finish', () => scrapes.release(scrape));
-    return reply.header('content-type', Scrapes.contentType).send(Readable.from(scrape.pieces));
+    const chunks = await exporter.scrape();
+    return reply.header('content-type', exporter.contentType).send(Readable.from(chunks));
   });
   app.get('/healthz', () => ({ status: 'ok' }));
   app.get('/readyz', (_request, reply) => {

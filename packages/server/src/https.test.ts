@@ -12,7 +12,7 @@ import { expect, test } from 'vitest';
 
 const patiently = { timeout: 60_000 };
 
-/** The text, and the number of the certificate that the server showed. */
+/** Sends a GET request and returns the response body and the serial number of the server's certificate. */
 function ask(url: string, headers: Readonly<Record<string, string>> = {}): Promise<{ body: string; serial: string }> {
   return new Promise((resolve, reject) => {
     const request = get(url, { ca: testCa, headers, agent: false }, (response) => {
@@ -25,7 +25,7 @@ function ask(url: string, headers: Readonly<Record<string, string>> = {}): Promi
   });
 }
 
-test('metrics, health and the console are served over TLS where the listener says https', async () => {
+test('metrics, health checks and the console are served over TLS on https listeners', async () => {
   const [metrics, admin] = await freePorts(2);
   const settings = {
     'http.listeners': `https://127.0.0.1:${metrics}`,
@@ -48,7 +48,7 @@ test('metrics, health and the console are served over TLS where the listener say
   await expect(fetch(`http://127.0.0.1:${metrics}/healthz`)).rejects.toThrow();
 });
 
-test('connections that say nothing make room for a probe, before one that is being answered', async () => {
+test('at the connection limit, an idle connection is closed rather than one with an active response', async () => {
   const app = fastify({ forceCloseConnections: true });
   const stream = new PassThrough();
   stream.write('a');
@@ -69,7 +69,7 @@ test('connections that say nothing make room for a probe, before one that is bei
   await app.close();
 });
 
-test('a certificate that is replaced is shown to the next connection', async () => {
+test('a replaced certificate is used for new connections', async () => {
   const disk = new MemoryDisk();
   const write = (node: typeof testNode): void => disk.replaceFile('/node.pem', Buffer.from(node.key + node.cert));
   write(testNode);

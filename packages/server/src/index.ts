@@ -1,4 +1,4 @@
-/** One Tidelog node: configuration, storage, roles, HTTP, metrics and logs. */
+/** The Tidelog server: wires configuration, storage, roles, HTTP, metrics and logging into one node. */
 export { supportedFeatures } from './features.ts';
 export { formatNode, type FirstVoters } from './first-voters.ts';
 export { lineOfJson, logText, type LogLine } from './log-text.ts';

@@ -3,7 +3,7 @@ import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { isOfKafka } from './kafka-metadata.ts';
 
-/** As `kafka-storage format` leaves it: a FeatureLevelRecord, in the frame of Kafka's metadata records. */
+/** A FeatureLevelRecord in Kafka's metadata record framing, as `kafka-storage format` writes it. */
 const featureLevel = Buffer.concat([
   Buffer.from([1, 12, 0, 17]),
   Buffer.from('metadata.version'),
@@ -20,7 +20,7 @@ function directory(identity: string, value: Buffer): MemoryDisk {
   return disk;
 }
 
-test('tells the metadata of Apache Kafka from its own', () => {
+test("distinguishes Apache Kafka's metadata log from Tidelog's", () => {
   expect(isOfKafka(directory(byJava, featureLevel), '/data')).toBe(true);
   expect(isOfKafka(directory(byJava, Buffer.from([0x62, 0])), '/data')).toBe(false);
   expect(isOfKafka(new MemoryDisk(), '/data')).toBe(false);

@@ -5,7 +5,7 @@ import { CreateTopics, DeleteTopics, ErrorCode } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
-test('a request that outgrows the limit in its envelope does not break the connection to the controller', async () => {
+test('a request that exceeds the size limit once forwarded does not break the controller connection', async () => {
   const maxBytes = 20_000;
   const warnings: string[] = [];
   await using cluster = await createCluster({
@@ -19,17 +19,17 @@ test('a request that outgrows the limit in its envelope does not break the conne
   const create = (nameBytes: number): Promise<string> => {
     const topic = { name: 'x'.repeat(nameBytes), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     return connection.send(CreateTopics, { topics: [topic], timeoutMs: 1000 }).then(
-      () => 'answered',
+      () => 'responded',
       () => 'closed',
     );
   };
   const outcomes = [await create(maxBytes - 50), await create(maxBytes - 200)];
   connection.close();
   expect(warnings.filter((text) => text.includes("the frame's length"))).toEqual([]);
-  expect(outcomes).toEqual(['closed', 'answered']);
+  expect(outcomes).toEqual(['closed', 'responded']);
 });
 
-test('a batch of over 100 MiB is replicated where the settings allow it', async () => {
+test('a batch larger than 100 MiB is replicated if the size limits allow it', async () => {
   const maxBytes = 200 * 1024 * 1024;
   await using cluster = await createCluster({
     brokers: 2,
@@ -41,7 +41,7 @@ test('a batch of over 100 MiB is replicated where the settings allow it', async 
   expect(await sent).toMatchObject({ offset: 0 });
 });
 
-test("the controller's answer of over 100 MiB to a forwarded request comes back", async () => {
+test('a controller response larger than 100 MiB is returned for a forwarded request', async () => {
   const maxBytes = 200 * 1024 * 1024;
   await using cluster = await createCluster({ brokers: 1, settings: { 'socket.request.max.bytes': maxBytes } });
   const [host = '', port] = cluster.bootstrap.split(':');

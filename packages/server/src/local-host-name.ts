@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 
-/** How others reach this machine when `listeners` names no host: by the machine's own name, as Kafka does. */
+/** Returns the host to advertise for a listener without one. As in Kafka, this is the machine's host name. */
 export function localHostName(): string {
   return hostname();
 }

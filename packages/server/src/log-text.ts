@@ -1,17 +1,17 @@
 /**
- * A log line for people: when, which node, what happened, and its fields.
+ * Formats a log line as human-readable text: time, node, message and fields.
  *
- *   15:04:05 node 2 warning: the controller rejected a heartbeat (error=NOT_CONTROLLER)
+ *    15:04:05 node 2 warning: the controller rejected a heartbeat (error=NOT_CONTROLLER)
  *
- * What came off the wire is escaped, as in the JSON lines that programs get. The stack of an error is shown only where
- * it helps: for a defect of Tidelog, not for a port that is taken.
+ * Control characters are escaped, as in the JSON output. A stack trace is shown only for a bug in Tidelog, not for an
+ * operational error such as a port in use.
  */
 import { styleText } from 'node:util';
 import { AssertionError, type LogFields, type LogLevel } from '@tidelog/core';
 
 export interface LogLine {
   readonly level: LogLevel;
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly time: number;
   readonly fields: LogFields;
   readonly message: string;
@@ -24,7 +24,7 @@ export function logText({ level, time, fields, message }: LogLine): string {
   const { node, err, ...others } = fields;
   const at = new Date(time).toTimeString().slice(0, 8);
   const shown = Object.entries(others).map(([key, value]) => `${key}=${valueText(value)}`);
-  // A line that was JSON has the error's own causes behind its message.
+  // In a line parsed from JSON, the error's message has its causes appended.
   const isTold = err instanceof Error && (message.includes(err.message) || err.message.startsWith(message));
   const cause = err instanceof Error && !isTold ? [err.message] : [];
   const details = [...cause, ...shown].join(' ');
@@ -33,7 +33,7 @@ export function logText({ level, time, fields, message }: LogLine): string {
   return `${at} ${node === undefined ? '' : `node ${valueText(node)} `}${titles[level]}${text}${stack}`;
 }
 
-/** The line that a node wrote as JSON; undefined for what is none. */
+/** Parses a node's JSON log line. Returns undefined if the text is not such a line. */
 export function lineOfJson(json: string): LogLine | undefined {
   try {
     const { level, time, message, err, ...fields } = JSON.parse(json) as Record<string, unknown>;
@@ -47,8 +47,8 @@ export function lineOfJson(json: string): LogLine | undefined {
 }
 
 /**
- * JSON leaves some characters as they are by which a terminal is told what to do, or shows text other than it is: C1
- * controls, line separators and marks of direction. They come off the wire, in client ids and names.
+ * Escapes characters that can control a terminal or disguise text, including those that JSON leaves unescaped: C1
+ * controls, line separators and bidirectional marks. Clients can inject them through client IDs and resource names.
  */
 export function escapeForTerminals(line: string): string {
   // eslint-disable-next-line no-control-regex
@@ -57,7 +57,7 @@ export function escapeForTerminals(line: string): string {
   });
 }
 
-/** Whether an error is a mistake in the code and not in the configuration, the disk or the network. */
+/** Returns true for a programming error, as opposed to a configuration, disk or network error. */
 function isDefect(error: unknown): error is Error {
   if (!(error instanceof Error)) return false;
   const kind = 'type' in error ? error.type : error.name;

@@ -2,17 +2,17 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { logLevelOf, nodeIdOf } from './logging.ts';
 
-test('log.level is the level of the log', () => {
+test('log.level sets the log level, which defaults to info', () => {
   expect(logLevelOf(new Map([['log.level', 'debug']]))).toBe('debug');
   expect(logLevelOf(new Map())).toBe('info');
 });
 
-test('a node that is told of no cluster is called by the id that it takes', () => {
+test('the logged node ID is node.id, or 1 for an unconfigured single-node cluster', () => {
   expect(nodeIdOf(new Map([['node.id', '7']]))).toBe(7);
   expect(nodeIdOf(new Map())).toBe(1);
 });
 
-test('what a terminal would obey or be fooled by is escaped, and still reads back', () => {
+test('terminal control characters are escaped in JSON output and parse back unchanged', () => {
   const fields = { clientId: 'a\u0000\u001b[2J\u007f\u009b2J\u2028\u202e\u2066ü漢😀' };
   const program = `
     import { createLogger } from ${JSON.stringify(import.meta.resolve('./logging.ts'))};

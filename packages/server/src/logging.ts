@@ -1,6 +1,6 @@
 /**
- * JSON lines through pino, or text for people. Loading pino takes 30 ms, which a starting broker has better use for:
- * lines logged before it is there wait in memory and come out first, with the time at which they were logged.
+ * The server's logger, which writes JSON lines through pino or human-readable text. Loading pino takes 30 ms, so it is
+ * deferred. Earlier lines are buffered and written with their original timestamps once pino has loaded.
  */
 import { completed, type Properties } from '@tidelog/config';
 import type { LogFields, Logger, LogLevel } from '@tidelog/core';
@@ -10,14 +10,14 @@ type Sink = (line: LogLine) => void;
 
 export interface LoggingOptions {
   readonly level: LogLevel;
-  /** Fields of every line, such as the node's id. */
+  /** Fields added to every line, such as the node ID. */
   readonly base: LogFields;
-  /** For a terminal: text instead of JSON. */
+  /** If true, writes text for a terminal instead of JSON. */
   readonly isText?: boolean;
 }
 
 export interface ServerLogger extends Logger {
-  /** Loads pino and writes what has waited. Call it when the broker is ready, or is about to exit. */
+  /** Loads pino and writes the buffered lines. Call it when the node is ready or is about to exit. */
   open(): Promise<void>;
 }
 
@@ -25,13 +25,13 @@ const ranks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, 
 
 const levels = ['debug', 'info', 'warn', 'error'] as const;
 
-/** log.level, for the lines from before the configuration is checked too; that rejects what is no level. */
+/** Reads `log.level` before the configuration is validated. An invalid value yields `info` and is rejected later. */
 export function logLevelOf(texts: Properties): LogLevel {
   const asked = texts.get('log.level');
   return levels.find((level) => level === asked) ?? 'info';
 }
 
-/** node.id, likewise; -1 where nothing says it. */
+/** Reads `node.id` before the configuration is validated. Returns -1 if it is not set. */
 export function nodeIdOf(texts: Properties): number {
   return Number(completed(texts).get('node.id') ?? -1);
 }
@@ -50,7 +50,7 @@ export function createLogger({ level: first, base, isText = false }: LoggingOpti
   const open = async (): Promise<void> => {
     const { pino } = (await import('pino')).default;
     const { err } = pino.stdSerializers;
-    // The level is judged above, where it can change.
+    // Lines are filtered in `log`, where the level can change at runtime, so pino accepts all of them.
     const options = { level: 'debug', base, timestamp: false, messageKey: 'message', serializers: { err } };
     const output = pino.destination({ sync: true });
     const logger = pino(options, { write: (line) => void output.write(`${escapeForTerminals(line.trimEnd())}\n`) });

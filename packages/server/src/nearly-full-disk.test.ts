@@ -5,13 +5,13 @@ import { expect, test } from 'vitest';
 
 const inTime = { timeout: 30_000 };
 
-test('while one disk is nearly full others lead; when all are, writes wait, reads and commits go on', async () => {
+test('a nearly full broker loses leadership; if all are full, writes fail but reads and commits work', async () => {
   const [port = 0] = await freePorts(1);
-  // The first to be ready has it.
+  // All brokers use this port; the first one that is ready binds it.
   const http = `http://127.0.0.1:${port}`;
   const settings = { 'broker.heartbeat.interval.ms': 100, 'http.listeners': http };
   await using cluster = await createCluster({ brokers: 3, settings });
-  // Less is free than this, and more than half of it: followers still take what their leaders have.
+  // Free space is below this threshold but above half of it, so followers still replicate from their leaders.
   const { bavail, bsize } = statfsSync(cluster.directory);
   const moreThanIsFree = Math.round(bavail * bsize * 1.4);
   await using kafka = new Kafka(cluster.bootstrap);
@@ -31,9 +31,9 @@ test('while one disk is nearly full others lead; when all are, writes wait, read
 
   await setFull(null, true);
   const hasty = kafka.producer({ deliveryTimeoutMs: 1000 });
-  let outcome = 'taken';
-  while (outcome === 'taken') {
-    outcome = await hasty.send('events', { partition: 0, value: 'written' }).then(() => 'taken', String);
+  let outcome = 'accepted';
+  while (outcome === 'accepted') {
+    outcome = await hasty.send('events', { partition: 0, value: 'written' }).then(() => 'accepted', String);
   }
   expect(outcome).toMatch(/nearly full \(log.min.free.space\)/);
   const readiness = async (): Promise<string> => (await fetch(`${http}/readyz`)).text();

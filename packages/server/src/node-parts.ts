@@ -18,24 +18,24 @@ export interface NodeOptions {
   readonly texts: Properties;
   readonly logger: ServerLogger;
   readonly metrics: MetricsRegistry;
-  /** Whether storage that is not formatted is formatted; `storage.format.on.start` has to allow it too. */
+  /** Whether to format unformatted log directories. `storage.format.on.start` must also be true. */
   readonly format: boolean;
-  /** The cluster to format for; else `storage.cluster.id`. */
+  /** The cluster ID to format with. Defaults to `storage.cluster.id`. */
   readonly clusterId?: string | undefined;
-  /** Aborted: the node is not wanted any more. A start under way ends, after the same stops as a node that served. */
+  /** Aborts a startup in progress. Components that have already started are shut down normally. */
   readonly signal?: AbortSignal;
-  /** The process cannot go on and should exit. */
+  /** Called on an unrecoverable error. The process should exit. */
   readonly onFatal: (error: Error) => void;
 }
 
 export interface LinkOptions {
-  /** One of the connections broke. */
+  /** Called when one of the connections is lost. */
   readonly onLost?: () => void;
-  /** Where it is counted what goes over them. */
+  /** Counters for the traffic on these connections. */
   readonly traffic?: Traffic;
 }
 
-/** What the roles share. */
+/** The components that the broker and controller roles share. */
 export interface NodeParts extends NodeOptions {
   readonly config: NodeConfig;
   readonly identities: readonly DirectoryIdentity[];
@@ -47,14 +47,14 @@ export interface NodeParts extends NodeOptions {
   readonly history: EventHistory;
   readonly incarnationId: Uuid;
   readonly onControllerChange: (listener: () => void) => void;
-  /** Memory for requests, shared by all listeners. */
+  /** The memory budgets for requests, shared by all listeners. */
   readonly budgets: NetworkBudgets;
   readonly security: NodeSecurity;
-  /** Of all that the node serves, whatever its roles. */
+  /** Authorizes requests for both the broker and the controller role. */
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
-  /** A pool of connections to controllers that is closed when the node stops. `onLost`: one of them broke. */
+  /** Creates a pool of controller connections that is closed when the node stops. */
   readonly connectionsFor: (purpose: string, options?: LinkOptions) => Connections;
-  /** Runs when the node stops, before what was added earlier. */
+  /** Registers a shutdown hook. Hooks run in reverse order of registration. */
   readonly onStop: (stop: () => Promise<void> | void) => void;
 }

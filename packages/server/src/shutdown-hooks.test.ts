@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ShutdownHooks } from './shutdown-hooks.ts';
 
-test('what was started is stopped in reverse order, once', async () => {
+test('hooks run once, in reverse order of registration', async () => {
   const stops = new ShutdownHooks();
   const stopped: string[] = [];
   stops.add(() => void stopped.push('store'));
@@ -10,7 +10,7 @@ test('what was started is stopped in reverse order, once', async () => {
   expect(stopped).toEqual(['listener', 'store']);
 });
 
-test('a stop that fails keeps none of the others from running, and is reported at the end', async () => {
+test('a failing hook does not prevent the others from running and is reported at the end', async () => {
   const stops = new ShutdownHooks();
   const stopped: string[] = [];
   stops.add(() => void stopped.push('store'));
@@ -20,7 +20,7 @@ test('a stop that fails keeps none of the others from running, and is reported a
   expect(stopped).toEqual(['broker', 'store']);
 });
 
-test('several failures are reported together', async () => {
+test('multiple failures are reported in one AggregateError', async () => {
   const stops = new ShutdownHooks();
   for (const what of ['one', 'other']) stops.add(() => Promise.reject(new Error(what)));
   await expect(stops.run()).rejects.toMatchObject({ errors: [new Error('other'), new Error('one')] });

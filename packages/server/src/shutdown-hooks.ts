@@ -1,6 +1,6 @@
 /**
- * What was started and must be stopped, in reverse order. One stop that fails keeps none of the others from running: a
- * listener that cannot be closed must not cost the logs their clean end.
+ * Runs shutdown hooks in reverse order of registration. A failing hook does not prevent the others from running. For
+ * example, the logs are still closed cleanly if a listener fails to close.
  */
 export class ShutdownHooks {
   readonly #stops: (() => Promise<void> | void)[] = [];
@@ -10,7 +10,7 @@ export class ShutdownHooks {
     this.#stops.push(stop);
   }
 
-  /** Runs all of them, once; rejects at the end with what failed. */
+  /** Runs all hooks once. If any of them failed, rejects after the last one has finished. */
   run(): Promise<void> {
     this.#running ??= this.#runAll();
     return this.#running;
@@ -26,6 +26,6 @@ export class ShutdownHooks {
       }
     }
     if (failures.length === 1) throw failures[0];
-    if (failures.length > 1) throw new AggregateError(failures, 'several parts of the node failed to stop');
+    if (failures.length > 1) throw new AggregateError(failures, 'multiple components failed to shut down');
   }
 }

@@ -4,7 +4,7 @@ import { formatStorage, openStorage, readIdentity } from './storage.ts';
 
 const random = new SeededRandom(1);
 
-test('each directory gets an id of its own, kept over restarts', () => {
+test('each directory gets a unique ID that persists across restarts', () => {
   const disk = new MemoryDisk();
   const options = { disk, random, logDirs: ['/a', '/b'], nodeId: 3 };
   const first = formatStorage({ ...options, clusterId: 'cluster' }).identities;
@@ -13,21 +13,23 @@ test('each directory gets an id of its own, kept over restarts', () => {
   expect(openStorage(options).identities).toEqual(first);
 });
 
-test('a directory of another cluster or node is rejected and left alone', () => {
+test('a directory of another cluster or node is rejected and not modified', () => {
   const disk = new MemoryDisk();
   const options = { disk, random, logDirs: ['/a'], nodeId: 3 };
   formatStorage({ ...options, clusterId: 'ours' });
-  expect(() => formatStorage({ ...options, clusterId: 'theirs' })).toThrow('belongs to cluster ours, not to theirs');
+  expect(() => formatStorage({ ...options, clusterId: 'theirs' })).toThrow(
+    'belongs to cluster ours, but the expected cluster ID is theirs',
+  );
   expect(() => formatStorage({ ...options, nodeId: 4 })).toThrow('each node needs its own log.dirs');
   expect(readIdentity(disk, '/a')?.clusterId).toBe('ours');
 });
 
-test('what must be formatted already is not formatted in passing', () => {
+test('openStorage rejects an unformatted directory instead of formatting it', () => {
   const disk = new MemoryDisk();
   expect(() => openStorage({ disk, random, logDirs: ['/a'], nodeId: 3 })).toThrow('is not formatted');
 });
 
-test('a start that is rejected for one directory formats no other', () => {
+test('no directory is formatted if another one fails validation', () => {
   const disk = new MemoryDisk();
   formatStorage({ disk, random, logDirs: ['/old'], nodeId: 3 });
   const options = { disk, random, logDirs: ['/new', '/old'], nodeId: 3 };
@@ -36,7 +38,7 @@ test('a start that is rejected for one directory formats no other', () => {
   expect(formatStorage(options).identities).toHaveLength(2);
 });
 
-test('a copy of a directory is rejected beside its original: replicas are assigned by their ids', () => {
+test('two directories with the same directory.id are rejected', () => {
   const disk = new MemoryDisk();
   formatStorage({ disk, random, logDirs: ['/a'], nodeId: 3 });
   disk.makeDirectory('/copy');

@@ -1,6 +1,6 @@
 /**
- * `meta.properties` of every log directory: which cluster, node and directory it belongs to (KIP-858's directory ids).
- * A directory of another cluster or node is rejected, never overwritten; an unformatted one is formatted on request.
+ * Reads and writes each log directory's `meta.properties`, which holds the cluster ID, node ID and directory ID
+ * (KIP-858). A directory of another cluster or node is rejected and never overwritten.
  */
 import { DiskError, randomUuid, type Disk, type Random, type Uuid } from '@tidelog/core';
 import { parse, stringify } from 'dot-properties';
@@ -17,18 +17,18 @@ export interface StorageOptions {
   readonly random: Random;
   readonly logDirs: readonly string[];
   readonly nodeId: number;
-  /** The cluster to join; undefined: the one already on disk, or a new one. */
+  /** The expected cluster ID. If undefined, the ID on disk is used, or a new one is generated. */
   readonly clusterId?: string | undefined;
-  /** Ids, by path, that were given away before the directories are formatted; the others' are made up. */
+  /** Preassigned directory IDs, by path. Other directories get a random ID. */
   readonly directoryIds?: ReadonlyMap<string, Uuid>;
 }
 
-/** Storage that belongs to something else, or to nothing yet; the message says what to do. */
+/** Thrown if storage is unformatted or belongs to another cluster or node. The message explains the fix. */
 export class StorageError extends Error {
   override readonly name = 'StorageError';
 }
 
-/** The directories' identities, `undefined` for one that is not formatted. */
+/** Reads a directory's `meta.properties`. Returns undefined if the directory is not formatted. */
 export function readIdentity(disk: Disk, path: string): DirectoryIdentity | undefined {
   const file = `${path}/meta.properties`;
   if (disk.stat(file) === undefined) return undefined;
@@ -38,25 +38,25 @@ export function readIdentity(disk: Disk, path: string): DirectoryIdentity | unde
   const nodeId = Number(properties['node.id']);
   if (clusterId === undefined || directoryId === undefined || !Number.isInteger(nodeId)) {
     throw new StorageError(
-      `${file} lacks cluster.id, node.id or directory.id: restore it, or format an empty directory`,
+      `${file} is missing cluster.id, node.id or directory.id: restore the file, or format an empty directory`,
     );
   }
   return { path, clusterId, nodeId, directoryId };
 }
 
-/** Directories as found: the usable ones, and those that the disk rejects. */
+/** The usable log directories, and those that failed with a disk error. */
 export interface OpenedStorage {
   readonly identities: readonly DirectoryIdentity[];
   readonly failed: readonly { readonly path: string; readonly error: DiskError }[];
 }
 
-/** Formats what is not formatted and checks the rest. Syncs before it returns. A directory that fails is left out. */
+/** Formats the unformatted directories, durably, and validates the rest. Disk errors are returned in `failed`. */
 export function formatStorage(options: StorageOptions): OpenedStorage {
   const { disk, random, nodeId } = options;
   const found = readAll(options);
   const known = found.flatMap(({ identity }) => identity ?? []);
   const clusterId = options.clusterId ?? known[0]?.clusterId ?? randomUuid(random);
-  // Before anything is written: a new directory must not keep what the settings had wrong.
+  // Validate before writing, so that a new directory is never formatted with a wrong cluster ID or node ID.
   for (const identity of known) checkIdentity(identity, { clusterId, nodeId });
   return collect(found, { clusterId, nodeId }, ({ path, identity }) => {
     if (identity !== undefined) return identity;
@@ -65,7 +65,7 @@ export function formatStorage(options: StorageOptions): OpenedStorage {
   });
 }
 
-/** The identities of storage that must be formatted already. */
+/** Reads and validates the directories' identities. Throws a StorageError if a directory is not formatted. */
 export function openStorage(options: StorageOptions): OpenedStorage {
   const found = readAll(options);
   const known = found.flatMap(({ identity }) => identity ?? []);
@@ -73,13 +73,13 @@ export function openStorage(options: StorageOptions): OpenedStorage {
   return collect(found, { clusterId, nodeId: options.nodeId }, ({ path, identity }) => {
     if (identity !== undefined) return identity;
     throw new StorageError(
-      `${path} is not formatted: run "tidelog storage format", or start without --no-format ` +
-        'and storage.format.on.start=false',
+      `${path} is not formatted: run "tidelog storage format", or enable automatic formatting by removing ` +
+        '--no-format and storage.format.on.start=false',
     );
   });
 }
 
-/** Whether no directory belongs to anything yet. One that cannot be read might. */
+/** Returns true if no directory is formatted. An unreadable directory might be, so it counts as formatted. */
 export function isUnformatted({ disk, logDirs }: Pick<StorageOptions, 'disk' | 'logDirs'>): boolean {
   return readAll({ disk, logDirs }).every(({ identity, error }) => identity === undefined && error === undefined);
 }
@@ -116,7 +116,7 @@ function collect(
       checkIdentity(identity, expected);
       const twin = identities.find(({ directoryId }) => directoryId === identity.directoryId);
       if (twin !== undefined) {
-        throw new StorageError(`${twin.path} and ${path} have the same directory.id: name only one of them`);
+        throw new StorageError(`${twin.path} and ${path} have the same directory.id: remove one of them from log.dirs`);
       }
       identities.push(identity);
     } catch (error) {
@@ -131,8 +131,8 @@ function checkIdentity(identity: DirectoryIdentity, expected: { clusterId: strin
   const { path } = identity;
   if (identity.clusterId !== expected.clusterId) {
     throw new StorageError(
-      `${path} belongs to cluster ${identity.clusterId}, not to ${expected.clusterId}: ` +
-        `point log.dirs at this cluster's directory, or empty it to start anew`,
+      `${path} belongs to cluster ${identity.clusterId}, but the expected cluster ID is ${expected.clusterId}: ` +
+        "point log.dirs at this cluster's directory, or empty the directory to discard its data",
     );
   }
   if (identity.nodeId !== expected.nodeId) {

@@ -29,48 +29,48 @@ function start(on: World, settings: Readonly<Record<string, string>>): Promise<T
   });
 }
 
-test('storage.format.on.start=false leaves an empty directory as it is and ends the start', async () => {
+test('with storage.format.on.start=false, startup fails and an empty directory stays unformatted', async () => {
   const on = world();
   await expect(start(on, { 'storage.format.on.start': 'false' })).rejects.toThrow('/data is not formatted');
   expect(readIdentity(on.disk, '/data')).toBeUndefined();
 });
 
-test('storage.cluster.id is the cluster that new storage belongs to', async () => {
+test('new storage is formatted with storage.cluster.id', async () => {
   const on = world();
   const node = await start(on, { 'storage.cluster.id': '4L6g3nShT-eMCtK--X86sw' });
   await node.stop();
   expect(readIdentity(on.disk, '/data')?.clusterId).toBe('4L6g3nShT-eMCtK--X86sw');
 });
 
-// The server.properties that comes with Kafka 4 names its only controller so.
+// Kafka 4's sample server.properties configures its single controller this way.
 const alone = {
   'controller.quorum.voters': '',
   'controller.quorum.bootstrap.servers': 'localhost:0',
   listeners: 'CONTROLLER://127.0.0.1:0',
 };
 
-test('a controller that has no other to join begins a cluster of its own', async () => {
+test('a controller whose only bootstrap server is itself creates a new cluster', async () => {
   const on = world();
   const node = await start(on, alone);
   await expect.poll(() => node.raft.state().leaderId).toBe(1);
   await node.stop();
 });
 
-test('a cluster that has a name is not begun a second time on an empty disk', async () => {
+test('a controller with a configured cluster ID and an empty disk does not bootstrap a new quorum', async () => {
   const on = world();
   const node = await start(on, { ...alone, 'storage.cluster.id': '4L6g3nShT-eMCtK--X86sw' });
   await node.stop();
   expect(on.disk.stat('/data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint')).toBeUndefined();
 });
 
-test('a node among others makes up no cluster of its own, in which none of them would take part', async () => {
+test('a node in a multi-node quorum does not generate a cluster ID', async () => {
   const on = world();
   const quorum = { 'controller.quorum.voters': '1@127.0.0.1:9093,2@127.0.0.1:9095' };
-  await expect(start(on, quorum)).rejects.toThrow('give the same to all nodes as storage.cluster.id');
+  await expect(start(on, quorum)).rejects.toThrow('set it on all nodes as storage.cluster.id');
   expect(readIdentity(on.disk, '/data')).toBeUndefined();
 });
 
-test("a controller's listener keeps to a limit on connections that is set for it alone", async () => {
+test('a controller listener enforces its listener-specific connection limit', async () => {
   const [port = 0] = await freePorts(1);
   const settings = { listeners: `CONTROLLER://127.0.0.1:${port}`, 'listener.name.controller.max.connections': '0' };
   const on = world();

@@ -1,11 +1,11 @@
 /**
- * The composition root: from a configuration to one running process with the roles it names.
+ * The composition root: builds a running node with the configured roles.
  *
- *   storage ─▶ logs ─▶ quorum member ─▶ metadata loader ─▶ broker ─▶ ready
- *                          │ (voter)                          ▲
- *                          └─▶ controller ◀── its listener ───┘ registration, heartbeats: always on the wire
+ *    storage ─▶ logs ─▶ quorum member ─▶ metadata loader ─▶ broker ─▶ ready
+ *                           │ (voter)                          ▲
+ *                           └─▶ controller ◀── its listener ───┘ registration, heartbeats: always over the network
  *
- * Owns no policy: every decision is in the rooms that it wires together. What was started is stopped in reverse order.
+ * This file only wires the other packages together and contains no policy. Components stop in reverse start order.
  */
 import { EventHistory, openAdmin } from '@tidelog/console';
 import { randomUuid, type Logger, type Uuid } from '@tidelog/core';
@@ -25,7 +25,7 @@ import { maxResponseBytes } from './links/peers.ts';
 import { ClusterMetrics } from './metrics/cluster-metrics.ts';
 import { exposeLogStore } from './metrics/log-metrics.ts';
 import { exposeMetadata } from './metrics/metadata-metrics.ts';
-import { NamedMetrics } from './metrics/named-metrics.ts';
+import { TableCollector } from './metrics/metric-tables.ts';
 import { exposeProcess } from './metrics/process-metrics.ts';
 import type { LinkOptions, NodeOptions, NodeParts } from './node-parts.ts';
 import { startBroker, type RunningBroker } from './roles/broker-role.ts';
@@ -50,8 +50,8 @@ export class TidelogNode {
   }
 
   /**
-   * Resolves when the node serves: a broker is unfenced, a controller takes part in the quorum. Rejects with the
-   * signal's reason when that is aborted first.
+   * Starts a node. Resolves when it is ready: a broker is unfenced, and a controller has started its Raft replica. If
+   * `options.signal` is aborted first, rejects with the signal's reason.
    */
   static async start(options: NodeOptions): Promise<TidelogNode> {
     const { logger, signal } = options;
@@ -63,7 +63,7 @@ export class TidelogNode {
       const config = nodeConfigOf(options.texts);
       const security = await NodeSecurity.open({ ...options, config });
       stops.add(() => security.close());
-      let notReady = (): string | undefined => 'the logs are being opened';
+      let notReady = (): string | undefined => 'the node is loading its logs';
       const listener = config.httpListener && security.http(config.httpListener, 'http');
       let findings = (): readonly Finding[] => [];
       const http = openHttpWhenDue({
@@ -93,12 +93,14 @@ export class TidelogNode {
       if (broker !== undefined) showConsole(parts, broker, stops);
       return new TidelogNode(parts, broker, stops);
     } catch (error) {
-      await stops.run().catch((failure: unknown) => logger.error({ err: failure }, 'the node did not stop cleanly'));
+      await stops
+        .run()
+        .catch((failure: unknown) => logger.error({ err: failure }, 'the node did not shut down cleanly'));
       throw error;
     }
   }
 
-  /** Leaves the cluster in good order: leaderships move away, logs are flushed and marked clean. */
+  /** Performs a controlled shutdown: moves partition leadership away, flushes the logs and marks them as clean. */
   stop(): Promise<void> {
     return this.#stops.run();
   }
@@ -111,7 +113,7 @@ function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): vo
     world,
     nodeId,
     listenerName,
-    named: new NamedMetrics({ clusterId, nodeId }, reader.list('prometheus.names')),
+    tables: new TableCollector({ clusterId, nodeId }, reader.list('prometheus.names')),
     image: () => loader.image,
     isActiveController: () => raft.state().leaderId === nodeId,
     cleanupPolicy: reader.list('log.cleanup.policy').join(','),
@@ -121,18 +123,18 @@ function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): vo
   exposeProcess(metrics);
 }
 
-/** It is a client of the cluster, and reaches it where other brokers reach this one. */
+/** Starts the web console and admin API. They connect to this broker as a client, on the inter-broker listener. */
 function showConsole(parts: NodeParts, { listeners }: RunningBroker, stops: ShutdownHooks): void {
   const { world, logger, config, authorizer, history } = parts;
   const { reader, interBrokerListenerName: name } = config;
   const security = parts.security.outbound(name);
   const { host: bound = '', port } = listeners.get(name) ?? {};
-  // With TLS it has to be the name that stands in the certificate.
+  // With TLS, use the advertised host, because it must match the certificate.
   const named = security.tls && config.advertised.find(({ listenerName }) => listenerName === name)?.host;
   const host = named ?? bound;
   const isEverywhere = ['', '0.0.0.0', '::'].includes(host);
   const token = reader.optionalString('admin.token');
-  // Without a token nobody has said who they are.
+  // Without a token, requests are unauthenticated.
   const principal = token === undefined ? 'User:ANONYMOUS' : reader.string('admin.principal');
   const identity = { authorizer, principal };
   const listener = config.adminListener && parts.security.http(config.adminListener, 'admin');
@@ -189,7 +191,7 @@ async function assemble(
     ...(config.adminListener !== undefined && { onChange: (change) => history.onMetadata(change) }),
     highWatermark: () => (raft.highWatermark < 0 ? undefined : raft.highWatermark),
     onUpgradeRequired: options.onFatal,
-    // A controller writes the snapshots of its node itself.
+    // On a controller node, the controller writes the snapshots.
     ...(config.isController ? {} : { writeSnapshot: (image: MetadataImage) => writeSnapshot(raft, image, logger) }),
   });
   security.subscribe(loader, config.nodeId);
@@ -214,7 +216,7 @@ async function assemble(
   return { ...shared, raft, loader, authorizer, quotas, budgets, onControllerChange, incarnationId };
 }
 
-/** It follows the metadata before all others: who hears of a topic finds the ACLs that were there before it. */
+/** Creates the authorizer as the first metadata publisher, so that ACLs apply before later topics become visible. */
 function authorizerOf({ world, logger }: NodeOptions, { authorizer }: NodeConfig, loader: MetadataLoader): Authorizer {
   if (authorizer === undefined) return allowAll;
   const standard = new StandardAuthorizer({ world, logger, ...authorizer });
@@ -225,12 +227,13 @@ function authorizerOf({ world, logger }: NodeOptions, { authorizer }: NodeConfig
 function writeSnapshot(raft: RaftNode, image: MetadataImage, logger: Logger): void {
   raft
     .createSnapshot({ offset: image.offset + 1, epoch: image.epoch }, snapshotValues(image))
-    .catch((error: unknown) => logger.error({ err: error }, 'could not write a metadata snapshot'));
+    .catch((error: unknown) => logger.error({ err: error }, 'failed to write a metadata snapshot'));
 }
 
 /**
- * A controller on an empty disk that has nobody to join. Where a cluster is named it may have lost its disk: to begin
- * that cluster a second time has to be asked for (`tidelog storage format --standalone`).
+ * Returns true if this controller should bootstrap a new cluster: its storage is empty and it has no quorum to join. If
+ * a cluster ID is configured, the node may have lost its disk, so bootstrapping must be requested explicitly with
+ * `tidelog storage format --standalone`.
  */
 function beginsCluster(options: NodeOptions, config: NodeConfig): boolean {
   return (
@@ -246,17 +249,18 @@ function mayFormat(options: NodeOptions, { reader }: NodeConfig): boolean {
 }
 
 function namedCluster({ clusterId }: NodeOptions, { reader }: NodeConfig): string | undefined {
-  // An empty one is a variable of a compose file that nobody has set.
+  // Treat an empty value as unset: Compose passes an undefined variable as an empty string.
   return clusterId?.trim() || reader.optionalString('storage.cluster.id');
 }
 
-/** One directory that fails takes its partitions with it, not the node (KIP-112). */
+/** Opens the log directories. A failed directory takes its partitions offline, but not the node (KIP-112). */
 function openDirectories(options: NodeOptions, config: NodeConfig): OpenedStorage {
   const { world } = options;
   if (isOfKafka(world.disk, config.metadataLogDir)) {
     throw new StorageError(
-      `${config.metadataLogDir} has the metadata of Apache Kafka, which cannot be read here. Nothing was changed. ` +
-        'Give this node an empty log.dirs, and copy the topics while Kafka runs (docs/migrating-from-kafka.md)',
+      `${config.metadataLogDir} contains an Apache Kafka metadata log, which Tidelog cannot read. No data was ` +
+        'modified. Set log.dirs to an empty directory and migrate the topics from the running Kafka cluster (see ' +
+        'docs/migrating-from-kafka.md)',
     );
   }
   const clusterId = namedCluster(options, config);
@@ -265,18 +269,15 @@ function openDirectories(options: NodeOptions, config: NodeConfig): OpenedStorag
   const mayFormatNow = mayFormat(options, config);
   if (mayFormatNow && clusterId === undefined && !isOwnQuorum(config) && isUnformatted(storage)) {
     throw new StorageError(
-      `${config.metadataLogDir} is empty, and this node is one of several: say which cluster it belongs to. Make an ` +
-        'id by "tidelog storage random-uuid", and give the same to all nodes as storage.cluster.id or CLUSTER_ID',
+      `cannot format ${config.metadataLogDir}: a multi-node cluster needs a cluster ID. Generate one with ` +
+        '"tidelog storage random-uuid" and set it on all nodes as storage.cluster.id or CLUSTER_ID',
     );
   }
   const { identities, failed } = mayFormatNow ? formatStorage(storage) : openStorage(storage);
   for (const { path, error } of failed) {
-    options.logger.error(
-      { err: error, path },
-      `the log directory ${path} is offline: mend it and start the node again`,
-    );
+    options.logger.error({ err: error, path }, `log directory ${path} is offline: repair it and restart the node`);
     if (path === config.metadataLogDir) {
-      throw new StorageError(`${path} has the metadata log and cannot be read (${error.code}): this node cannot start`);
+      throw new StorageError(`cannot start: the metadata log directory ${path} is unreadable (${error.code})`);
     }
   }
   return { identities, failed };

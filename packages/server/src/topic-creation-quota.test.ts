@@ -3,7 +3,7 @@ import { Metadata } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
-test('a topic that is made because a client asks for it counts against its quota, which Kafka leaves out', async () => {
+test("automatic topic creation counts against the client's mutation quota, unlike in Kafka", async () => {
   const settings = { 'controller.quota.window.num': 1, 'quota.window.num': 2 };
   await using cluster = await createCluster({ brokers: 1, settings });
   await using kafka = new Kafka({ brokers: cluster.bootstrap, clientId: 'maker' });

@@ -1,49 +1,50 @@
 /**
- * Keys of roles, registration, the metadata log and its quorum (Kafka: KRaftConfigs, MetadataLogConfig, QuorumConfig).
- *
- * There is no ZooKeeper mode, hence no key of it.
+ * Settings for process roles, broker registration, the metadata log and the controller quorum (Kafka: KRaftConfigs,
+ * MetadataLogConfig, QuorumConfig). Tidelog has no ZooKeeper mode, so there are no ZooKeeper settings.
  */
 import { boolean, int, list, long, longMax, required, string } from '../config-spec.ts';
 
 export const kraftConfigs = {
-  'broker.heartbeat.interval.ms': int(2000, { doc: 'How often a broker tells the controller that it lives.' }),
-  'broker.session.timeout.ms': int(9000, { doc: 'A broker silent for this long is fenced.' }),
+  'broker.heartbeat.interval.ms': int(2000, { doc: 'Interval at which a broker sends heartbeats to the controller.' }),
+  'broker.session.timeout.ms': int(9000, {
+    doc: 'Time without a heartbeat after which the controller fences a broker.',
+  }),
   'controller.listener.names': list(required, {
     importance: 'high',
-    doc: 'Names of the listeners that controllers use.',
+    doc: 'Names of the listeners that the controllers use.',
   }),
   'controller.performance.always.log.threshold.ms': long(2000, {
     min: 0,
     internal: true,
-    doc: 'Controller events slower than this are logged.',
+    doc: 'Duration above which a controller event is always logged.',
   }),
   'controller.performance.sample.period.ms': long(60_000, {
     min: 100,
     internal: true,
-    doc: 'How often the controller reports its slowest event.',
+    doc: 'Interval at which the controller logs its slowest event.',
   }),
   'initial.broker.registration.timeout.ms': int(60_000, {
-    doc: 'How long a starting broker tries to register before it gives up.',
+    doc: 'Time a starting broker keeps trying to register with the controller. Ignored.',
   }),
-  'node.id': int(required, { min: 0, importance: 'high', doc: "This node's id, unique in the cluster." }),
+  'node.id': int(required, { min: 0, importance: 'high', doc: 'ID of this node, unique within the cluster.' }),
   'process.roles': list(required, {
     oneOf: ['broker', 'controller'],
     importance: 'high',
-    doc: 'What this process is: broker, controller or both.',
+    doc: 'Roles of this node: broker, controller or both.',
   }),
   'sasl.mechanism.controller.protocol': string('GSSAPI', {
     importance: 'high',
-    doc: 'The SASL mechanism towards controllers.',
+    doc: 'SASL mechanism for connections to controllers.',
   }),
   'server.max.startup.time.ms': long(longMax, {
     min: 0,
     internal: true,
-    doc: 'How long a start may take before it counts as failed.',
+    doc: 'Time after which startup is considered to have failed.',
   }),
   'internal.metadata.delete.delay.millis': long(60_000, {
     importance: 'low',
     internal: true,
-    doc: 'How long removed files of the metadata log are kept.',
+    doc: 'Delay before deleted metadata log files are removed from disk.',
   }),
   'internal.metadata.log.segment.bytes': int(null, {
     importance: 'low',
@@ -53,21 +54,21 @@ export const kraftConfigs = {
   'internal.metadata.max.batch.size.in.bytes': int(8_388_608, {
     importance: 'low',
     internal: true,
-    doc: 'The largest batch of the metadata log.',
+    doc: 'Maximum size of a record batch in the metadata log.',
   }),
   'metadata.log.dir': string(null, {
     importance: 'high',
-    doc: 'Where the metadata log lives; the first log directory unless set.',
+    doc: 'Directory of the metadata log. Defaults to the first log directory.',
   }),
   'metadata.log.max.record.bytes.between.snapshots': long(20_971_520, {
     min: 1,
     importance: 'high',
-    doc: 'Bytes of metadata after which a snapshot is written.',
+    doc: 'Number of bytes appended to the metadata log after which a snapshot is written.',
   }),
   'metadata.log.max.snapshot.interval.ms': long(3_600_000, {
     min: 0,
     importance: 'high',
-    doc: 'Time after which a snapshot is written; 0 is never by time.',
+    doc: 'Time after which a metadata snapshot is written; 0 disables time-based snapshots.',
   }),
   'metadata.log.segment.bytes': int(1_073_741_824, {
     min: 8_388_608,
@@ -76,63 +77,66 @@ export const kraftConfigs = {
   }),
   'metadata.log.segment.ms': long(604_800_000, {
     importance: 'high',
-    doc: 'Age at which the metadata log rolls its segment.',
+    doc: 'Age at which the active segment of the metadata log is rolled.',
   }),
   'metadata.max.idle.interval.ms': int(500, {
     min: 0,
     importance: 'low',
-    doc: 'How often an idle controller appends a no-op; 0 is never.',
+    doc: 'Interval at which an idle controller appends a no-op record; 0 disables it.',
   }),
   'metadata.max.retention.bytes': long(104_857_600, {
     importance: 'high',
-    doc: 'Metadata log and snapshots beyond this size are removed.',
+    doc: 'Size above which old metadata log segments and snapshots are deleted.',
   }),
   'metadata.max.retention.ms': long(604_800_000, {
     importance: 'high',
-    doc: 'Metadata log and snapshots older than this are removed.',
+    doc: 'Age at which metadata log segments and snapshots are deleted.',
   }),
   'controller.quorum.append.linger.ms': int(25, {
     min: 0,
-    doc: "How long the quorum's leader collects records before it appends them.",
+    doc: 'Time the quorum leader batches records before appending them. Ignored.',
   }),
   'controller.quorum.auto.join.enable': boolean(false, {
     importance: 'low',
-    doc: 'A controller adds itself to the voters when it starts.',
+    doc: 'Whether a controller adds itself to the voter set at startup.',
   }),
   'controller.quorum.bootstrap.servers': list([], {
     importance: 'high',
-    doc: 'Where to find the quorum, as host:port.',
+    doc: 'Controller addresses used to discover the quorum, as a list of host:port.',
   }),
   'controller.quorum.election.backoff.max.ms': int(1000, {
     min: 0,
     importance: 'high',
-    doc: 'The longest pause after a lost election.',
+    doc: 'Maximum backoff before a new election after a failed one.',
   }),
   'controller.quorum.election.timeout.ms': int(1000, {
     min: 0,
     importance: 'high',
-    doc: 'How long a candidate waits for votes.',
+    doc: 'Time a candidate waits for votes before the election fails.',
   }),
   'controller.quorum.fetch.max.bytes': int(1_048_576, {
     min: 1,
     importance: 'low',
-    doc: 'The most that one fetch of the metadata log answers.',
+    doc: 'Maximum number of bytes in a Fetch response for the metadata log.',
   }),
   'controller.quorum.fetch.snapshot.max.bytes': int(1_048_576, {
     min: 1,
     importance: 'low',
-    doc: 'The most that one FetchSnapshot answers.',
+    doc: 'Maximum number of bytes in a FetchSnapshot response.',
   }),
   'controller.quorum.fetch.timeout.ms': int(2000, {
     min: 0,
     importance: 'high',
-    doc: 'Without a fetch for this long, followers elect and a leader resigns.',
+    doc: 'Time without a successful fetch after which a follower starts an election or the leader resigns.',
   }),
-  'controller.quorum.request.timeout.ms': int(2000, { min: 0, doc: 'How long a request within the quorum may take.' }),
+  'controller.quorum.request.timeout.ms': int(2000, { min: 0, doc: 'Timeout for requests between quorum members.' }),
   'controller.quorum.retry.backoff.ms': int(20, {
     min: 0,
     importance: 'low',
-    doc: 'Pause before a request within the quorum is repeated.',
+    doc: 'Backoff before a failed request between quorum members is retried.',
   }),
-  'controller.quorum.voters': list([], { importance: 'high', doc: 'The static quorum, as id@host:port.' }),
+  'controller.quorum.voters': list([], {
+    importance: 'high',
+    doc: 'Voters of a static controller quorum, as a list of id@host:port.',
+  }),
 };

@@ -1,195 +1,213 @@
 /**
- * Keys of partition logs and their cleaner (Kafka: LogConfig's server part, CleanerConfig).
- *
- * Most are the defaults of topic keys: topic-configs.ts names them as synonyms.
+ * Settings for partition logs and the log cleaner (Kafka: the server part of LogConfig, and CleanerConfig). Most of
+ * them are defaults for topic settings; topic-configs.ts lists them as synonyms.
  */
 import { boolean, className, double, doubleMax, int, list, long, longMax, string } from '../config-spec.ts';
 
 export const logConfigs = {
   'alter.config.policy.class.name': className(null, {
     importance: 'low',
-    doc: 'Plug-in that may reject config changes.',
+    doc: 'Java plugin that validates configuration changes. Not supported.',
   }),
-  'auto.create.topics.enable': boolean(true, { importance: 'high', doc: 'Create topics that clients ask for.' }),
-  'cordoned.log.dirs': list([], { update: 'per-broker', doc: 'Log directories that get no new replicas.' }),
-  'create.topic.policy.class.name': className(null, { importance: 'low', doc: 'Plug-in that may reject new topics.' }),
+  'auto.create.topics.enable': boolean(true, {
+    importance: 'high',
+    doc: 'Whether a topic is created automatically when a client requests its metadata.',
+  }),
+  'cordoned.log.dirs': list([], { update: 'per-broker', doc: 'Log directories in which no new replicas are placed.' }),
+  'create.topic.policy.class.name': className(null, {
+    importance: 'low',
+    doc: 'Java plugin that validates topic creation. Not supported.',
+  }),
   'log.cleanup.policy': list(['delete'], {
     oneOf: ['compact', 'delete'],
     update: 'cluster-wide',
-    doc: 'delete removes old segments, compact keeps the last value of each key.',
+    doc: 'Default cleanup policy: delete removes old segments; compact keeps the latest value per key.',
   }),
-  'log.dir': list(['/tmp/kafka-logs'], { importance: 'high', doc: 'The log directory, where log.dirs is not given.' }),
+  'log.dir': list(['/tmp/kafka-logs'], {
+    importance: 'high',
+    doc: 'Directory for partition data, used if log.dirs is not set.',
+  }),
   'log.dir.failure.timeout.ms': long(30_000, {
     min: 1,
     importance: 'low',
-    doc: 'A broker that cannot report a failed log directory for this long stops.',
+    doc: 'Time after which a broker that cannot report a failed log directory shuts down. Ignored.',
   }),
-  'log.dirs': list(null, { importance: 'high', doc: 'The log directories.' }),
+  'log.dirs': list(null, { importance: 'high', doc: 'Directories for partition data.' }),
   'log.flush.interval.messages': long(longMax, {
     min: 1,
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Records after which a log is synced to disk.',
+    doc: 'Number of appended records after which a log is flushed to disk.',
   }),
   'log.flush.interval.ms': long(null, {
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Time after which a log is synced to disk.',
+    doc: 'Time after which appended records are flushed to disk.',
   }),
   'log.flush.offset.checkpoint.interval.ms': int(60_000, {
     min: 0,
     importance: 'high',
-    doc: 'How often recovery points are saved.',
+    doc: 'Interval at which log recovery points are checkpointed.',
   }),
   'log.flush.scheduler.interval.ms': long(longMax, {
     importance: 'high',
-    doc: 'How often logs are looked at for syncing.',
+    doc: 'Interval between checks for logs that need to be flushed.',
   }),
   'log.flush.start.offset.checkpoint.interval.ms': int(60_000, {
     min: 0,
     importance: 'high',
-    doc: 'How often log start offsets are saved.',
+    doc: 'Interval at which log start offsets are checkpointed. Ignored.',
   }),
   'log.index.interval.bytes': int(4096, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Bytes of log between two index entries.',
+    doc: 'Number of log bytes between two offset index entries.',
   }),
   'log.index.size.max.bytes': int(10_485_760, {
     min: 4,
     update: 'cluster-wide',
-    doc: 'The largest size of an index file.',
+    doc: "Maximum size of a segment's index file.",
   }),
   'log.initial.task.delay.ms': long(30_000, {
     min: 0,
     importance: 'low',
     internal: true,
-    doc: 'Pause before background work on logs begins.',
+    doc: 'Delay after startup before background log tasks begin.',
   }),
   'log.message.timestamp.after.max.ms': long(3_600_000, {
     min: 0,
     update: 'cluster-wide',
-    doc: "How far ahead of the broker's clock a record's time may be.",
+    doc: "Maximum time by which a record's timestamp may be later than the broker's clock.",
   }),
   'log.message.timestamp.before.max.ms': long(longMax, {
     min: 0,
     update: 'cluster-wide',
-    doc: "How far behind the broker's clock a record's time may be.",
+    doc: "Maximum time by which a record's timestamp may be earlier than the broker's clock.",
   }),
   'log.message.timestamp.type': string('CreateTime', {
     oneOf: ['CreateTime', 'LogAppendTime'],
     update: 'cluster-wide',
-    doc: "Whether a record's time is the producer's or that of its append.",
+    doc: 'Source of record timestamps: the producer (CreateTime) or the broker (LogAppendTime).',
   }),
-  'log.preallocate': boolean(false, { update: 'cluster-wide', doc: 'Allocate segment files ahead.' }),
+  'log.preallocate': boolean(false, {
+    update: 'cluster-wide',
+    doc: 'Whether segment files are preallocated. Ignored: files grow as they are written.',
+  }),
   'log.retention.bytes': long(-1, {
     importance: 'high',
     update: 'cluster-wide',
-    doc: "A partition's size above which old segments go; -1 is no limit.",
+    doc: 'Partition size above which the oldest segments are deleted; -1 means no limit.',
   }),
-  'log.retention.check.interval.ms': long(300_000, { min: 1, doc: 'How often retention is enforced.' }),
-  'log.retention.hours': int(168, { importance: 'high', doc: 'Age at which segments go, in hours.' }),
+  'log.retention.check.interval.ms': long(300_000, {
+    min: 1,
+    doc: 'Interval between checks for segments that exceed the retention limits.',
+  }),
+  'log.retention.hours': int(168, { importance: 'high', doc: 'Retention time of log segments, in hours.' }),
   'log.retention.minutes': int(null, {
     importance: 'high',
-    doc: 'Age at which segments go, in minutes; before the hours.',
+    doc: 'Retention time of log segments, in minutes. Overrides log.retention.hours.',
   }),
   'log.retention.ms': long(null, {
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Age at which segments go; before minutes and hours. -1 is never.',
+    doc: 'Retention time of log segments; -1 means no limit. Overrides the minutes and hours settings.',
   }),
-  'log.roll.hours': int(168, { min: 1, importance: 'high', doc: 'Age at which a segment is rolled, in hours.' }),
+  'log.roll.hours': int(168, {
+    min: 1,
+    importance: 'high',
+    doc: 'Age at which the active segment is rolled, in hours.',
+  }),
   'log.roll.jitter.hours': int(0, {
     min: 0,
     importance: 'high',
-    doc: 'Random part taken off the roll time, in hours.',
+    doc: 'Maximum random jitter subtracted from the segment roll time, in hours.',
   }),
   'log.roll.jitter.ms': long(null, {
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Random part taken off the roll time; before the hours.',
+    doc: 'Maximum random jitter subtracted from the segment roll time. Overrides log.roll.jitter.hours.',
   }),
   'log.roll.ms': long(null, {
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Age at which a segment is rolled; before the hours.',
+    doc: 'Age at which the active segment is rolled. Overrides log.roll.hours.',
   }),
   'log.segment.bytes': int(1_073_741_824, {
     min: 1_048_576,
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'The size of a segment file.',
+    doc: 'Size at which the active segment is rolled.',
   }),
   'log.segment.delete.delay.ms': long(60_000, {
     min: 0,
     importance: 'high',
     update: 'cluster-wide',
-    doc: "How long a removed segment's files are kept.",
+    doc: 'Delay before the files of a deleted segment are removed from disk.',
   }),
   'min.insync.replicas': int(1, {
     min: 1,
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'In-sync replicas without which acks=all is rejected.',
+    doc: 'Minimum number of in-sync replicas required to accept a write with acks=all.',
   }),
-  'num.partitions': int(1, { min: 1, doc: 'Partitions of topics that are created without a number.' }),
+  'num.partitions': int(1, { min: 1, doc: 'Default partition count for new topics.' }),
   'num.recovery.threads.per.data.dir': int(2, {
     min: 1,
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Logs per directory recovered at a time.',
+    doc: 'Number of logs per log directory that are recovered concurrently at startup.',
   }),
   'log.cleaner.backoff.ms': long(15_000, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Pause of the cleaner when there is nothing to clean.',
+    doc: 'Time the log cleaner sleeps when no log needs compaction.',
   }),
   'log.cleaner.dedupe.buffer.size': long(134_217_728, {
     update: 'cluster-wide',
-    doc: 'Memory for the key map of compaction.',
+    doc: 'Memory for the offset map that the log cleaner uses to deduplicate keys.',
   }),
   'log.cleaner.delete.retention.ms': long(86_400_000, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'How long tombstones outlive compaction.',
+    doc: 'Time for which tombstones are retained in a compacted topic.',
   }),
-  'log.cleaner.enable': boolean(true, { doc: 'Whether compacted topics are compacted.' }),
+  'log.cleaner.enable': boolean(true, { doc: 'Whether the log cleaner runs. Without it, no topic is compacted.' }),
   'log.cleaner.io.buffer.load.factor': double(0.9, {
     min: 0.01,
     max: 1,
     update: 'cluster-wide',
-    doc: 'How full the key map may get.',
+    doc: "Maximum load factor of the log cleaner's offset map.",
   }),
   'log.cleaner.io.buffer.size': int(524_288, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Buffer for reading and writing while compacting.',
+    doc: "Size of the log cleaner's I/O buffer.",
   }),
   'log.cleaner.io.max.bytes.per.second': double(doubleMax, {
     min: 1,
     or: [-1],
     update: 'cluster-wide',
-    doc: 'The most that compaction reads and writes per second; -1 is no limit.',
+    doc: "Throttle on the log cleaner's combined read and write rate; -1 means no limit.",
   }),
   'log.cleaner.max.compaction.lag.ms': long(longMax, {
     min: 1,
     update: 'cluster-wide',
-    doc: 'A record may stay uncompacted no longer than this.',
+    doc: 'Maximum time before a record becomes eligible for compaction.',
   }),
   'log.cleaner.min.cleanable.ratio': double(0.5, {
     min: 0,
     max: 1,
     update: 'cluster-wide',
-    doc: 'Share of uncleaned bytes from which a log is compacted.',
+    doc: 'Fraction of a log that must be uncompacted before the log is compacted.',
   }),
   'log.cleaner.min.compaction.lag.ms': long(0, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'A record stays uncompacted at least this long.',
+    doc: 'Minimum time before a record becomes eligible for compaction.',
   }),
   'log.cleaner.threads': int(1, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Cleaner threads; compaction runs in slices here.',
+    doc: 'Number of log cleaner threads. Ignored: compaction runs in time slices on the event loop.',
   }),
 };

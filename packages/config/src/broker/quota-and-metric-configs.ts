@@ -1,7 +1,6 @@
 /**
- * Keys of quotas, throttles and metrics (Kafka: QuotaConfig, MetricConfigs, and the dynamic throttle rates).
- *
- * Metrics are served at /metrics; the keys of JVM reporters are accepted without a meaning.
+ * Settings for quotas, replication throttling and metrics (Kafka: QuotaConfig, MetricConfigs and the dynamic throttle
+ * rates). Tidelog serves metrics at /metrics, so the settings for Java metrics reporters are accepted but ignored.
  */
 import { className, int, list, long, longMax, string } from '../config-spec.ts';
 
@@ -9,56 +8,85 @@ export const quotaAndMetricConfigs = {
   'kafka.metrics.polling.interval.secs': int(10, {
     min: 1,
     importance: 'low',
-    doc: 'Interval of JVM metrics reporters.',
+    doc: 'Polling interval of Java metrics reporters. Ignored.',
   }),
-  'kafka.metrics.reporters': list([], { importance: 'low', doc: 'JVM metrics reporters.' }),
+  'kafka.metrics.reporters': list([], {
+    importance: 'low',
+    doc: 'Java metrics reporters. Ignored: metrics are served at /metrics.',
+  }),
   'metric.reporters': list(['org.apache.kafka.common.metrics.JmxReporter'], {
     importance: 'low',
     update: 'cluster-wide',
-    doc: 'JVM metrics reporters; metrics are at /metrics here.',
+    doc: 'Java metrics reporters. Ignored: metrics are served at /metrics.',
   }),
-  'metrics.num.samples': int(2, { min: 1, importance: 'low', doc: 'Samples kept per metric.' }),
-  'metrics.recording.level': string('INFO', { importance: 'low', doc: 'Level of the metrics that are recorded.' }),
-  'metrics.sample.window.ms': long(30_000, { min: 1, importance: 'low', doc: "Length of a metric's sample." }),
+  'metrics.num.samples': int(2, { min: 1, importance: 'low', doc: 'Number of samples kept per metric. Ignored.' }),
+  'metrics.recording.level': string('INFO', {
+    importance: 'low',
+    doc: 'Level of detail of the recorded metrics. Ignored.',
+  }),
+  'metrics.sample.window.ms': long(30_000, {
+    min: 1,
+    importance: 'low',
+    doc: 'Duration of one metric sample. Ignored.',
+  }),
   'telemetry.max.bytes': int(1_048_576, {
     min: 1,
     importance: 'low',
-    doc: 'The largest telemetry payload that a client may push.',
+    doc: 'Maximum size of a telemetry payload pushed by a client.',
   }),
   'alter.log.dirs.replication.quota.window.num': int(11, {
     min: 1,
     importance: 'low',
-    doc: 'Samples kept for the quota on moves between log directories.',
+    doc: 'Number of sample windows for throttling replica moves between log directories.',
   }),
   'alter.log.dirs.replication.quota.window.size.seconds': int(1, {
     min: 1,
     importance: 'low',
-    doc: 'Length of such a sample.',
+    doc: 'Duration of one sample window for throttling replica moves between log directories.',
   }),
-  'client.quota.callback.class': className(null, { importance: 'low', doc: 'Plug-in that computes quotas.' }),
+  'client.quota.callback.class': className(null, {
+    importance: 'low',
+    doc: 'Java plugin that computes client quotas. Not supported.',
+  }),
   'controller.quota.window.num': int(11, {
     min: 1,
     importance: 'low',
-    doc: 'Samples kept for the quota on controller mutations.',
+    doc: 'Number of sample windows for controller mutation quotas.',
   }),
-  'controller.quota.window.size.seconds': int(1, { min: 1, importance: 'low', doc: 'Length of such a sample.' }),
-  'quota.window.num': int(11, { min: 1, importance: 'low', doc: 'Samples kept for client quotas.' }),
-  'quota.window.size.seconds': int(1, { min: 1, importance: 'low', doc: 'Length of such a sample.' }),
-  'replication.quota.window.num': int(11, { min: 1, importance: 'low', doc: 'Samples kept for replication quotas.' }),
-  'replication.quota.window.size.seconds': int(1, { min: 1, importance: 'low', doc: 'Length of such a sample.' }),
+  'controller.quota.window.size.seconds': int(1, {
+    min: 1,
+    importance: 'low',
+    doc: 'Duration of one sample window for controller mutation quotas.',
+  }),
+  'quota.window.num': int(11, { min: 1, importance: 'low', doc: 'Number of sample windows for client quotas.' }),
+  'quota.window.size.seconds': int(1, {
+    min: 1,
+    importance: 'low',
+    doc: 'Duration of one sample window for client quotas.',
+  }),
+  'replication.quota.window.num': int(11, {
+    min: 1,
+    importance: 'low',
+    doc: 'Number of sample windows for replication throttling.',
+  }),
+  'replication.quota.window.size.seconds': int(1, {
+    min: 1,
+    importance: 'low',
+    doc: 'Duration of one sample window for replication throttling.',
+  }),
   'follower.replication.throttled.rate': long(longMax, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Bytes per second of throttled replication into this broker.',
+    doc: "Maximum inbound replication rate for this broker's throttled replicas, in bytes per second.",
   }),
   'leader.replication.throttled.rate': long(longMax, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Bytes per second of throttled replication out of this broker.',
+    doc: "Maximum outbound replication rate for this broker's throttled replicas, in bytes per second.",
   }),
   'replica.alter.log.dirs.io.max.bytes.per.second': long(longMax, {
     min: 0,
     update: 'cluster-wide',
-    doc: 'Bytes per second of moves between log directories.',
+    doc: 'Maximum rate of replica moves between log directories, in bytes per second.',
   }),
 };

@@ -1,70 +1,90 @@
 /**
- * Keys of replication and of leadership (Kafka: ReplicationConfigs).
- *
- * The purgatories of Kafka have no counterpart: their keys are accepted without a meaning.
+ * Settings for replication and leader election (Kafka: ReplicationConfigs). Tidelog has no counterpart of Kafka's
+ * purgatories, so their settings are accepted but ignored.
  */
 import { boolean, int, long, string } from '../config-spec.ts';
 
 export const replicationConfigs = {
   'auto.leader.rebalance.enable': boolean(true, {
     importance: 'high',
-    doc: 'Move leaderships back to preferred replicas by and by.',
+    doc: 'Whether leadership is periodically moved back to the preferred replicas.',
   }),
-  'controller.socket.timeout.ms': int(30_000, { doc: 'How long a request to the controller may take.' }),
-  'default.replication.factor': int(1, { doc: 'Replicas of topics that are created without a number.' }),
-  'delete.records.purgatory.purge.interval.requests': int(1, { doc: 'Bookkeeping of waiting requests.' }),
-  'fetch.purgatory.purge.interval.requests': int(1000, { doc: 'Bookkeeping of waiting requests.' }),
+  'controller.socket.timeout.ms': int(30_000, { doc: 'Timeout for requests to the controller.' }),
+  'default.replication.factor': int(1, { doc: 'Default replication factor for new topics.' }),
+  'delete.records.purgatory.purge.interval.requests': int(1, {
+    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+  }),
+  'fetch.purgatory.purge.interval.requests': int(1000, {
+    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+  }),
   'follower.fetch.last.tiered.offset.enable': boolean(false, {
     update: 'cluster-wide',
-    doc: 'Part of tiered storage.',
+    doc: 'Ignored: tiered storage is not supported.',
   }),
-  'inter.broker.listener.name': string(null, { doc: 'The listener that brokers use among themselves.' }),
+  'inter.broker.listener.name': string(null, { doc: 'Name of the listener used for inter-broker traffic.' }),
   'leader.imbalance.check.interval.seconds': long(300, {
     min: 1,
     importance: 'high',
-    doc: 'How often leaderships are checked for balance.',
+    doc: 'Interval between checks for partitions that are not led by their preferred replica.',
   }),
   'num.replica.fetchers': int(1, {
     min: 1,
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Fetcher threads per source broker; one connection per leader is used.',
+    doc: 'Number of fetcher threads per source broker. Ignored: one connection per leader is used.',
   }),
-  'producer.purgatory.purge.interval.requests': int(1000, { doc: 'Bookkeeping of waiting requests.' }),
-  'replica.fetch.backoff.ms': int(1000, { min: 0, doc: "Pause of a partition's replication after an error." }),
-  'replica.fetch.max.bytes': int(1_048_576, { min: 0, doc: "Bytes of one partition in a follower's fetch." }),
-  'replica.fetch.min.bytes': int(1, { importance: 'high', doc: "Bytes for which a follower's fetch waits." }),
-  'replica.fetch.response.max.bytes': int(10_485_760, { min: 0, doc: "Bytes of a whole follower's fetch." }),
-  'replica.fetch.wait.max.ms': int(500, { importance: 'high', doc: "How long a follower's fetch waits." }),
+  'producer.purgatory.purge.interval.requests': int(1000, {
+    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+  }),
+  'replica.fetch.backoff.ms': int(1000, {
+    min: 0,
+    doc: 'Time a follower waits before fetching a partition again after an error.',
+  }),
+  'replica.fetch.max.bytes': int(1_048_576, {
+    min: 0,
+    doc: 'Maximum number of bytes per partition that a follower fetches in one request.',
+  }),
+  'replica.fetch.min.bytes': int(1, {
+    importance: 'high',
+    doc: "Minimum number of bytes for which the leader waits before responding to a follower's fetch.",
+  }),
+  'replica.fetch.response.max.bytes': int(10_485_760, {
+    min: 0,
+    doc: "Maximum total size of the response to a follower's fetch.",
+  }),
+  'replica.fetch.wait.max.ms': int(500, {
+    importance: 'high',
+    doc: "Maximum time the leader waits for data before responding to a follower's fetch.",
+  }),
   'replica.high.watermark.checkpoint.interval.ms': long(5000, {
     importance: 'high',
-    doc: 'How often high watermarks are saved.',
+    doc: 'Interval at which high watermarks are checkpointed.',
   }),
   'replica.lag.time.max.ms': long(30_000, {
     importance: 'high',
-    doc: 'A follower not caught up for this long leaves the ISR.',
+    doc: 'Time after which a follower that has not caught up is removed from the ISR.',
   }),
-  'replica.selector.class': string(null, { doc: 'How the replica that a consumer reads from is chosen.' }),
+  'replica.selector.class': string(null, { doc: 'Policy that selects the preferred read replica for a consumer.' }),
   'replica.socket.receive.buffer.bytes': int(65_536, {
     importance: 'high',
-    doc: "Socket buffer size; the system's default is used.",
+    doc: "Socket buffer size. Ignored: the operating system's default is used.",
   }),
   'replica.socket.timeout.ms': int(30_000, {
     importance: 'high',
-    doc: "How long a follower's fetch may take on the network.",
+    doc: "Network timeout for a follower's fetch. Ignored.",
   }),
   'security.inter.broker.protocol': string('PLAINTEXT', {
     oneOf: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'],
-    doc: 'The security protocol among brokers, where no listener is named.',
+    doc: 'Security protocol for inter-broker traffic, used if inter.broker.listener.name is not set.',
   }),
   'unclean.leader.election.enable': boolean(false, {
     importance: 'high',
     update: 'cluster-wide',
-    doc: 'Whether a replica outside the ISR may lead when no other can; loses data.',
+    doc: 'Whether a replica outside the ISR may be elected leader as a last resort. Can lose data.',
   }),
   'unclean.leader.election.interval.ms': long(300_000, {
     min: 1,
     internal: true,
-    doc: 'How often it is looked again whether a partition without a leader can have one.',
+    doc: 'Interval at which the controller retries leader election for partitions without a leader.',
   }),
 };

@@ -1,102 +1,103 @@
 /**
- * Keys of share partitions and their coordinator (Kafka: ShareGroupConfig, ShareCoordinatorConfig; KIP-932).
- *
- * The min and max keys bound what a group may set for itself (group-configs.ts).
+ * Settings for share partitions and the share coordinator (Kafka: ShareGroupConfig, ShareCoordinatorConfig; KIP-932).
+ * The min and max settings limit the values that an individual group may configure (see group-configs.ts).
  */
 import { boolean, int, short, string } from '../config-spec.ts';
 
 export const shareConfigs = {
   'errors.deadletterqueue.auto.create.topics.enable': boolean(false, {
     update: 'cluster-wide',
-    doc: 'Part of dead-letter topics of share groups, which are not offered.',
+    doc: 'Ignored: dead-letter queues for share groups are not supported.',
   }),
   'errors.deadletterqueue.topic.name.prefix': string('dlq.', {
     update: 'cluster-wide',
-    doc: 'Part of dead-letter topics of share groups, which are not offered.',
+    doc: 'Ignored: dead-letter queues for share groups are not supported.',
   }),
   'group.share.delivery.count.limit': int(5, {
     min: 2,
     max: 10,
-    doc: 'How often a record is delivered to a share group at most.',
+    doc: 'Maximum number of delivery attempts for a record in a share group.',
   }),
   'group.share.dlq.manager.class.name': string('org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager', {
     internal: true,
-    doc: 'Part of dead-letter topics of share groups, which are not offered.',
+    doc: 'Ignored: dead-letter queues for share groups are not supported.',
   }),
   'group.share.max.delivery.count.limit': int(10, {
     min: 5,
     max: 25,
-    doc: 'The highest delivery count limit that a group may set.',
+    doc: 'Maximum delivery count limit that a share group may configure.',
   }),
   'group.share.max.partition.max.record.locks': int(4000, {
     min: 2000,
     max: 10_000,
-    doc: 'The most record locks that a group may set.',
+    doc: 'Maximum record lock limit that a share group may configure.',
   }),
   'group.share.max.record.lock.duration.ms': int(60_000, {
     min: 30_000,
     max: 3_600_000,
-    doc: 'The longest record lock that a group may set.',
+    doc: 'Maximum record lock duration that a share group may configure.',
   }),
-  'group.share.max.share.sessions': int(2000, { min: 1, doc: 'The most share sessions of a broker.' }),
+  'group.share.max.share.sessions': int(2000, { min: 1, doc: 'Maximum number of share sessions per broker.' }),
   'group.share.min.delivery.count.limit': int(2, {
     min: 2,
     max: 5,
-    doc: 'The lowest delivery count limit that a group may set.',
+    doc: 'Minimum delivery count limit that a share group may configure.',
   }),
   'group.share.min.partition.max.record.locks': int(100, {
     min: 100,
     max: 2000,
-    doc: 'The fewest record locks that a group may set.',
+    doc: 'Minimum record lock limit that a share group may configure.',
   }),
   'group.share.min.record.lock.duration.ms': int(15_000, {
     min: 1000,
     max: 30_000,
-    doc: 'The shortest record lock that a group may set.',
+    doc: 'Minimum record lock duration that a share group may configure.',
   }),
   'group.share.partition.max.record.locks': int(2000, {
     min: 100,
     max: 10_000,
-    doc: 'Records of a share partition that may be in flight.',
+    doc: 'Maximum number of in-flight records per share partition.',
   }),
   'group.share.persister.class.name': string('org.apache.kafka.server.share.persister.DefaultStatePersister', {
     internal: true,
-    doc: 'Plug-in that stores share state.',
+    doc: 'Java plugin that persists share group state.',
   }),
   'group.share.record.lock.duration.ms': int(30_000, {
     min: 1000,
     max: 3_600_000,
-    doc: 'How long a record is locked for the consumer that got it.',
+    doc: 'Time for which a record stays locked for the share consumer that acquired it.',
   }),
-  'share.fetch.purgatory.purge.interval.requests': int(1000, { doc: 'Bookkeeping of waiting requests.' }),
+  'share.fetch.purgatory.purge.interval.requests': int(1000, {
+    doc: 'Purge interval of a request purgatory. Ignored: Tidelog has no purgatories.',
+  }),
   'share.coordinator.append.linger.ms': int(-1, {
     min: -1,
-    doc: 'How long the coordinator collects records; -1 adapts.',
+    doc: 'Time the coordinator batches records before appending them; -1 selects it adaptively.',
   }),
   'share.coordinator.cached.buffer.max.bytes': int(1_048_588, {
     min: 524_288,
     update: 'cluster-wide',
-    doc: 'Write buffers that the coordinator keeps.',
+    doc: 'Maximum size of the write buffers that the coordinator caches. Ignored.',
   }),
   'share.coordinator.cold.partition.snapshot.interval.ms': int(300_000, {
     min: 1,
     importance: 'low',
     internal: true,
-    doc: 'How often idle share partitions are written in full.',
+    doc: 'Interval at which snapshots of idle share partitions are written.',
   }),
   'share.coordinator.load.buffer.size': int(5_242_880, {
     min: 1,
     importance: 'high',
-    doc: 'Bytes read at a time when share state is loaded.',
+    doc: 'Number of bytes per read when the coordinator loads share group state.',
   }),
   'share.coordinator.snapshot.update.records.per.snapshot': int(500, {
     min: 0,
     max: 500,
-    doc: 'Update records between two full ones.',
+    doc: 'Number of update records between two snapshot records.',
   }),
   'share.coordinator.state.topic.compression.codec': int(0, {
     importance: 'high',
-    doc: 'Codec of the share state topic: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
+    doc: 'Compression codec of the share state topic: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
   }),
   'share.coordinator.state.topic.min.isr': short(2, {
     min: 1,
@@ -106,28 +107,31 @@ export const shareConfigs = {
   'share.coordinator.state.topic.num.partitions': int(50, {
     min: 1,
     importance: 'high',
-    doc: 'Partitions of the share state topic.',
+    doc: 'Partition count of the share state topic.',
   }),
   'share.coordinator.state.topic.prune.interval.ms': int(300_000, {
     min: 1,
     importance: 'low',
     internal: true,
-    doc: 'How often the share state topic is cut.',
+    doc: 'Interval at which obsolete records are pruned from the share state topic.',
   }),
   'share.coordinator.state.topic.replication.factor': short(3, {
     min: 1,
     importance: 'high',
-    doc: 'Replicas of the share state topic.',
+    doc: 'Replication factor of the share state topic.',
   }),
   'share.coordinator.state.topic.segment.bytes': int(104_857_600, {
     min: 1,
     importance: 'high',
     doc: 'Segment size of the share state topic.',
   }),
-  'share.coordinator.threads': int(1, { min: 1, doc: 'Coordinator threads; there is one event loop here.' }),
+  'share.coordinator.threads': int(1, {
+    min: 1,
+    doc: 'Number of coordinator threads. Ignored: Tidelog runs on a single event loop.',
+  }),
   'share.coordinator.write.timeout.ms': int(5000, {
     min: 1,
     importance: 'high',
-    doc: 'How long a write of share state waits for its replicas.',
+    doc: 'Time a write of share group state waits for replication before it fails.',
   }),
 };

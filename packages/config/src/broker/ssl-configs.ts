@@ -1,67 +1,93 @@
 /**
- * Keys of TLS (Kafka: BrokerSecurityConfigs).
- *
- * What selects a JVM provider is accepted without a meaning.
+ * TLS settings (Kafka: BrokerSecurityConfigs). Settings that select a Java security provider are accepted but ignored.
  */
 import { boolean, className, list, password, string } from '../config-spec.ts';
 
 export const sslConfigs = {
   'principal.builder.class': className('org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder', {
     update: 'per-broker',
-    doc: 'Plug-in that names principals.',
+    doc: 'Java plugin that derives the principal of a connection.',
   }),
-  'security.providers': string(null, { importance: 'low', doc: 'JVM security providers.' }),
+  'security.providers': string(null, {
+    importance: 'low',
+    doc: 'Java security provider. Ignored: Tidelog uses OpenSSL.',
+  }),
   'ssl.allow.dn.changes': boolean(false, {
     importance: 'low',
-    doc: 'Whether a new certificate may have another name.',
+    doc: 'Whether a replacement certificate may have a different distinguished name.',
   }),
   'ssl.allow.san.changes': boolean(false, {
     importance: 'low',
-    doc: 'Whether a new certificate may lack alternative names of the old one.',
+    doc: 'Whether a replacement certificate may omit subject alternative names of the current one.',
   }),
   'ssl.cipher.suites': list([], {
     update: 'per-broker',
-    doc: 'The cipher suites that are allowed; empty is the default set.',
+    doc: 'Allowed TLS cipher suites. If empty, the default set is used.',
   }),
   'ssl.client.auth': string('none', {
     oneOf: ['required', 'requested', 'none'],
     update: 'per-broker',
-    doc: 'Whether clients must, may or need not show a certificate.',
+    doc: 'Whether client certificates are required, requested (optional) or not used.',
   }),
   'ssl.enabled.protocols': list(['TLSv1.2', 'TLSv1.3'], {
     update: 'per-broker',
-    doc: 'The TLS versions that are allowed.',
+    doc: 'Allowed TLS versions.',
   }),
   'ssl.endpoint.identification.algorithm': string('https', {
     importance: 'low',
     update: 'per-broker',
-    doc: 'How server names are checked; empty switches it off.',
+    doc: "Algorithm for verifying the server's host name. If empty, verification is disabled.",
   }),
-  'ssl.engine.factory.class': className(null, { importance: 'low', update: 'per-broker', doc: 'JVM TLS engine.' }),
+  'ssl.engine.factory.class': className(null, {
+    importance: 'low',
+    update: 'per-broker',
+    doc: 'Java class that creates TLS engines. Not supported.',
+  }),
   'ssl.key.password': password(null, { update: 'per-broker', doc: 'Password of the private key.' }),
-  'ssl.keymanager.algorithm': string('SunX509', { update: 'per-broker', doc: 'JVM key manager.' }),
+  'ssl.keymanager.algorithm': string('SunX509', {
+    update: 'per-broker',
+    doc: 'Java key manager algorithm. Ignored: Tidelog uses OpenSSL.',
+  }),
   'ssl.keystore.certificate.chain': password(null, {
     update: 'per-broker',
-    doc: 'The certificate chain, as PEM text.',
+    doc: 'Certificate chain in PEM format.',
   }),
-  'ssl.keystore.key': password(null, { update: 'per-broker', doc: 'The private key, as PEM text.' }),
-  'ssl.keystore.location': string(null, { update: 'per-broker', doc: 'The file with certificate and key.' }),
-  'ssl.keystore.password': password(null, { update: 'per-broker', doc: 'Password of that file.' }),
-  'ssl.keystore.type': string('JKS', { update: 'per-broker', doc: 'Its format: PEM or PKCS12.' }),
+  'ssl.keystore.key': password(null, { update: 'per-broker', doc: 'Private key in PEM format.' }),
+  'ssl.keystore.location': string(null, {
+    update: 'per-broker',
+    doc: 'Path of the keystore file, which holds the certificate and private key.',
+  }),
+  'ssl.keystore.password': password(null, { update: 'per-broker', doc: 'Password of the keystore file.' }),
+  'ssl.keystore.type': string('JKS', {
+    update: 'per-broker',
+    doc: 'Format of the keystore file, such as PEM or PKCS12.',
+  }),
   'ssl.principal.mapping.rules': string('DEFAULT', {
     importance: 'low',
-    doc: "How a certificate's name becomes a principal.",
+    doc: 'Rules that map the distinguished name of a client certificate to a principal.',
   }),
-  'ssl.protocol': string('TLSv1.3', { update: 'per-broker', doc: 'The TLS version of outgoing connections.' }),
-  'ssl.provider': string(null, { update: 'per-broker', doc: 'JVM security provider.' }),
+  'ssl.protocol': string('TLSv1.3', {
+    update: 'per-broker',
+    doc: 'TLS version for outgoing connections. Ignored: use ssl.enabled.protocols.',
+  }),
+  'ssl.provider': string(null, { update: 'per-broker', doc: 'Java security provider. Ignored: Tidelog uses OpenSSL.' }),
   'ssl.secure.random.implementation': string(null, {
     importance: 'low',
     update: 'per-broker',
-    doc: 'JVM random numbers.',
+    doc: 'Java random number generator. Ignored: Tidelog uses OpenSSL.',
   }),
-  'ssl.trustmanager.algorithm': string('PKIX', { update: 'per-broker', doc: 'JVM trust manager.' }),
-  'ssl.truststore.certificates': password(null, { update: 'per-broker', doc: 'Trusted certificates, as PEM text.' }),
-  'ssl.truststore.location': string(null, { update: 'per-broker', doc: 'The file with trusted certificates.' }),
-  'ssl.truststore.password': password(null, { update: 'per-broker', doc: 'Password of that file.' }),
-  'ssl.truststore.type': string('JKS', { update: 'per-broker', doc: 'Its format: PEM or PKCS12.' }),
+  'ssl.trustmanager.algorithm': string('PKIX', {
+    update: 'per-broker',
+    doc: 'Java trust manager algorithm. Ignored: Tidelog uses OpenSSL.',
+  }),
+  'ssl.truststore.certificates': password(null, { update: 'per-broker', doc: 'Trusted certificates in PEM format.' }),
+  'ssl.truststore.location': string(null, {
+    update: 'per-broker',
+    doc: 'Path of the truststore file, which holds the trusted certificates.',
+  }),
+  'ssl.truststore.password': password(null, { update: 'per-broker', doc: 'Password of the truststore file.' }),
+  'ssl.truststore.type': string('JKS', {
+    update: 'per-broker',
+    doc: 'Format of the truststore file, such as PEM or PKCS12.',
+  }),
 };

@@ -1,11 +1,10 @@
 /**
- * Keys of tiered storage (Kafka: RemoteLogManagerConfig; KIP-405).
- *
- * It is not offered: all are accepted without a meaning.
+ * Settings for tiered storage (Kafka: RemoteLogManagerConfig; KIP-405). Tiered storage is not supported, so they are
+ * accepted but ignored.
  */
 import { boolean, double, int, long, longMax, string } from '../config-spec.ts';
 
-const doc = 'Part of tiered storage, which is not offered.';
+const doc = 'Ignored: tiered storage is not supported.';
 
 export const tieredStorageConfigs = {
   'log.local.retention.bytes': long(-2, { min: -2, update: 'cluster-wide', doc }),

@@ -1,8 +1,6 @@
 /**
- * Keys of transactions and producer ids (Kafka: TransactionLogConfig, TransactionStateManagerConfig,
- * AddPartitionsToTxnConfig).
- *
- * Names and defaults are those of Kafka 4.4.
+ * Settings for transactions and producer IDs (Kafka: TransactionLogConfig, TransactionStateManagerConfig,
+ * AddPartitionsToTxnConfig). Names and defaults match Kafka 4.4.
  */
 import { boolean, int, short } from '../config-spec.ts';
 
@@ -11,23 +9,23 @@ export const transactionConfigs = {
     min: 1,
     importance: 'low',
     internal: true,
-    doc: 'How often expired producer ids are looked for.',
+    doc: 'Interval between checks for expired producer IDs.',
   }),
   'producer.id.expiration.ms': int(86_400_000, {
     min: 1,
     importance: 'low',
     update: 'cluster-wide',
-    doc: 'A partition forgets a producer idle for this long.',
+    doc: 'Idle time after which a partition discards the state of a producer ID.',
   }),
   'transaction.partition.verification.enable': boolean(true, {
     importance: 'low',
     update: 'cluster-wide',
-    doc: 'Check that a partition was added to the transaction that writes to it.',
+    doc: 'Whether the leader verifies that a partition is part of a transaction before appending.',
   }),
   'transaction.state.log.load.buffer.size': int(5_242_880, {
     min: 1,
     importance: 'high',
-    doc: 'Bytes read at a time when transaction state is loaded.',
+    doc: 'Number of bytes per read when the coordinator loads transaction state.',
   }),
   'transaction.state.log.min.isr': int(2, {
     min: 1,
@@ -37,12 +35,12 @@ export const transactionConfigs = {
   'transaction.state.log.num.partitions': int(50, {
     min: 1,
     importance: 'high',
-    doc: 'Partitions of __transaction_state.',
+    doc: 'Partition count of __transaction_state.',
   }),
   'transaction.state.log.replication.factor': short(3, {
     min: 1,
     importance: 'high',
-    doc: 'Replicas of __transaction_state.',
+    doc: 'Replication factor of __transaction_state.',
   }),
   'transaction.state.log.segment.bytes': int(104_857_600, {
     min: 1,
@@ -52,35 +50,35 @@ export const transactionConfigs = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': int(10_000, {
     min: 1,
     importance: 'low',
-    doc: 'How often transactions that took too long are aborted.',
+    doc: 'Interval at which transactions that have timed out are aborted.',
   }),
   'transaction.max.timeout.ms': int(900_000, {
     min: 1,
     importance: 'high',
-    doc: 'The longest transaction timeout that a producer may ask for.',
+    doc: 'Maximum transaction timeout that a producer may request.',
   }),
   'transaction.remove.expired.transaction.cleanup.interval.ms': int(3_600_000, {
     min: 1,
     importance: 'low',
-    doc: 'How often expired transactional ids are removed.',
+    doc: 'Interval at which expired transactional IDs are removed.',
   }),
   'transaction.two.phase.commit.enable': boolean(false, {
     importance: 'low',
-    doc: 'Allow transactions that an outside coordinator ends.',
+    doc: 'Whether two-phase commit with an external coordinator (KIP-939) is allowed. Ignored.',
   }),
   'transactional.id.expiration.ms': int(604_800_000, {
     min: 1,
     importance: 'high',
-    doc: 'A transactional id idle for this long is forgotten.',
+    doc: 'Idle time after which a transactional ID expires.',
   }),
   'add.partitions.to.txn.retry.backoff.max.ms': int(100, {
     min: 0,
     importance: 'high',
-    doc: 'The longest pause before a partition is verified again.',
+    doc: 'Maximum backoff before retrying to add a partition to a transaction.',
   }),
   'add.partitions.to.txn.retry.backoff.ms': int(20, {
     min: 1,
     importance: 'high',
-    doc: 'Pause before a partition is verified again.',
+    doc: 'Initial backoff before retrying to add a partition to a transaction.',
   }),
 };

@@ -1,15 +1,15 @@
 /**
- * Checks that need each other's results, so that all that is wrong with a node's settings is told at once. What rests
- * on a result that was rejected is left out, as it would only repeat the rejection.
+ * Runs interdependent checks on a node's settings and reports all errors together. A check that depends on the result
+ * of a failed check is skipped, because it would only repeat the same error.
  */
 import { ConfigError } from '../config-value.ts';
 import { originOf, type PropertySources } from './properties.ts';
 
-/** Why a node cannot be started with its settings: every objection, each with the key that it is about. */
+/** Thrown when a node's settings are invalid. Holds every error, each with the key that it concerns. */
 export class SettingsError extends Error {
   override readonly name = 'SettingsError';
   readonly objections: readonly ConfigError[];
-  /** What would not stop a start: often the reason of an objection, such as a key that was misspelt. */
+  /** Non-fatal problems. They often explain an error, for example a misspelled key. */
   readonly warnings: readonly string[];
 
   constructor(objections: readonly ConfigError[], warnings: readonly string[] = []) {
@@ -18,7 +18,7 @@ export class SettingsError extends Error {
     this.warnings = warnings;
   }
 
-  /** The same, with the file, variable or option in which to mend it before each objection. */
+  /** Returns a copy in which each error is prefixed with the file, variable or option that set the key. */
   withOrigins(sources: PropertySources): SettingsError {
     const told = this.objections.map(({ key, message }) => {
       const origin = originOf(key, sources);
@@ -31,7 +31,7 @@ export class SettingsError extends Error {
 export class Checks {
   readonly #objections = new Set<ConfigError>();
 
-  /** Runs a check; the result is there for other checks, which end where they ask for one that was rejected. */
+  /** Runs a check and returns a getter for its result. If the check failed, the getter aborts the calling check. */
   run<T>(check: () => T): () => T {
     try {
       const value = check();
@@ -45,7 +45,7 @@ export class Checks {
     }
   }
 
-  /** Throws when a check has rejected something. */
+  /** Throws a SettingsError if any check has failed. */
   finish(warnings: readonly string[]): void {
     if (this.#objections.size > 0) throw new SettingsError([...this.#objections], warnings);
   }

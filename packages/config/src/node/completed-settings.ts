@@ -1,14 +1,14 @@
 /**
- * What settings mean that they do not say: `broker.id` is the older name of `node.id`; and a node whose settings say
- * nothing of a cluster is one of its own, so that `tidelog server`, or a container with no more than an address to
- * advertise, serves.
+ * Adds implied settings. `broker.id` is a legacy alias of `node.id`. A node without any cluster settings becomes a
+ * single-node cluster, so that `tidelog server` works without configuration and a container needs only an advertised
+ * address.
  */
 import { parse } from 'dot-properties';
 import type { Properties } from './properties.ts';
 
-/** Any of these is about a cluster: what is missing beside them is an error, not a wish for another cluster. */
+/** If any of these keys is set, missing cluster settings are errors and the single-node defaults do not apply. */
 const aboutCluster = /^(process\.roles|controller\..+|node\.id|broker\.id|zookeeper\.connect)$/;
-/** A ZooKeeper on the broker's own machine served only that one, mostly in tests. Now the broker needs none. */
+/** A ZooKeeper on localhost indicates a single broker, usually in tests. It is treated as a single-node cluster. */
 const ownZookeeper = /^(localhost|127\.0\.0\.1)(:\d+)?$/;
 
 const alone = parse(`
@@ -34,7 +34,7 @@ function isAlone(texts: Properties): boolean {
   return about.every((key) => !key.startsWith('controller.') && key !== 'process.roles');
 }
 
-/** A controller beside the broker: on the listener named CONTROLLER, or else on a port that the others leave free. */
+/** Adds the controller role, on the listener named CONTROLLER or else on a port that no other listener uses. */
 function withController(texts: Properties): Properties {
   const listeners = texts.get('listeners') ?? 'PLAINTEXT://:9092';
   const protocols = texts.get('listener.security.protocol.map');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { collectProperties } from './properties.ts';
 
-test('passwords may stand in variables and files', () => {
+test('config providers resolve passwords from environment variables and files', () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-secrets-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'kafka.properties'), 'password=hush');
@@ -23,11 +23,13 @@ test('passwords may stand in variables and files', () => {
   expect(texts.get('super.users')).toBe('${NOT_OURS}');
 });
 
-test('a value that is not there, and a provider that cannot run here, are errors', () => {
+test('a missing value or an unsupported config provider is an error', () => {
   const collect = (file: string) => () => collectProperties({ file, environment: {} });
-  expect(collect('admin.token=${env:NOWHERE}')).toThrow('admin.token is ${env:NOWHERE}: there is no such value');
+  expect(collect('admin.token=${env:NOWHERE}')).toThrow(
+    'admin.token: cannot resolve \${env:NOWHERE}: the variable or key does not exist',
+  );
   expect(collect('admin.token=${file:/nowhere/x:y}')).toThrow('no such file');
   expect(collect('config.providers=vault\nconfig.providers.vault.class=org.example.Vault')).toThrow(
-    'no others can run',
+    'unsupported config provider',
   );
 });

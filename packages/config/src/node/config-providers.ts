@@ -1,10 +1,10 @@
 /**
- * Values that stand elsewhere (KIP-297), so that passwords need not be in the settings themselves:
+ * Config providers (KIP-297), which keep passwords out of the configuration itself:
  *
- *   ${env:NAME}   ${file:/run/secrets/kafka.properties:password}   ${directory:/run/secrets:password}
+ *    ${env:NAME}   ${file:/run/secrets/kafka.properties:password}   ${directory:/run/secrets:password}
  *
- * Other names for these are given as in Kafka, by `config.providers` and `config.providers.<name>.class`. Only what is
- * set at the start is looked up, never what somebody changes over the network.
+ * As in Kafka, `config.providers` and `config.providers.<name>.class` define additional provider names. Placeholders
+ * are resolved only in the static configuration, never in dynamic configuration received over the network.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ const providers: Readonly<Record<string, Provide>> = {
   file: (place, name) => (parse(readFileSync(place, 'utf8')) as Record<string, string>)[name],
   directory: (place, name) => readFileSync(join(place, name), 'utf8'),
 };
-/** By the end of their names. */
+/** The supported Kafka provider classes, by simple class name. */
 const classes: Readonly<Record<string, Provide | undefined>> = {
   EnvVarConfigProvider: providers['env'],
   FileConfigProvider: providers['file'],
@@ -28,7 +28,10 @@ const classes: Readonly<Record<string, Provide | undefined>> = {
 
 const reference = /\$\{([\w-]+):(?:([^}]*):)?([^:}]+)\}/g;
 
-/** Throws a ConfigError for a value that is not there. */
+/**
+ * Replaces all provider placeholders with their values.
+ * @throws {ConfigError} if a provider is unsupported or a value cannot be resolved.
+ */
 export function withProvidedValues(texts: ReadonlyMap<string, string>, environment: Environment): Map<string, string> {
   const named = { ...providers };
   const resolved = new Map<string, string>();
@@ -37,7 +40,10 @@ export function withProvidedValues(texts: ReadonlyMap<string, string>, environme
     const className = texts.get(key);
     const provide = className === undefined ? named[name] : classes[className.slice(className.lastIndexOf('.') + 1)];
     if (name !== '' && provide === undefined) {
-      throw new ConfigError(key, `${key}: there are ${Object.keys(classes).join(', ')}, and no others can run here`);
+      throw new ConfigError(
+        key,
+        `${key}: unsupported config provider; expected one of ${Object.keys(classes).join(', ')}`,
+      );
     }
     if (provide !== undefined) named[name] = provide;
   }
@@ -55,12 +61,12 @@ export function withProvidedValues(texts: ReadonlyMap<string, string>, environme
 }
 
 function valueOf(key: string, whole: string, provide: () => string | undefined): string {
-  let why = 'there is no such value';
+  let why = 'the variable or key does not exist';
   try {
     const value = provide();
     if (value !== undefined) return value;
   } catch (error) {
     why = error instanceof Error ? error.message : String(error);
   }
-  throw new ConfigError(key, `${key} is ${whole}: ${why}`);
+  throw new ConfigError(key, `${key}: cannot resolve ${whole}: ${why}`);
 }

@@ -1,7 +1,8 @@
 /**
- * Settings as typed values. A value that its key does not allow is an error whenever it is asked for; a key that Kafka
- * does not know has no effect and is told as a warning with the nearest one, because what surrounds a broker (other
- * distributions of Kafka, Kubernetes) sets some of its own; so is a key of Kafka's that nothing reads here.
+ * Typed access to a node's static settings. Reading an invalid value throws.
+ *
+ * An unknown key only causes a warning that suggests the closest known key, because other Kafka distributions and
+ * Kubernetes set variables of their own. A Kafka key that Tidelog ignores also causes a warning.
  */
 import type { ConfigValue } from '../config-definition.ts';
 import { brokerDefinition, configDefinitions } from '../config-tables.ts';
@@ -16,27 +17,27 @@ import type { Properties } from './properties.ts';
 export class ConfigReader {
   readonly texts: Properties;
   readonly warnings: readonly string[];
-  /** What is set, or needed and not set, as found: always the same error for the same key. */
+  /** Caches parsed values and errors, so that a key always throws the same error object and is reported once. */
   readonly #values = new Map<string, ConfigValue | ConfigError>();
 
-  /** `given`: what of it somebody has set, and is told about. */
+  /** `given` holds the settings that the user set explicitly. Only those cause warnings. */
   constructor(texts: Properties, given: Properties = texts) {
     this.texts = texts;
     this.warnings = warningsOf(given);
   }
 
-  /** Looks at every value, also at those that nobody asks for. */
+  /** Validates every known key that is set, including keys that no code reads. */
   checkAll(checks: Checks): void {
     for (const key of this.texts.keys()) if (brokerDefinition(key) !== undefined) checks.run(() => this.#value(key));
   }
 
-  /** The key for one listener, where that is set: `listener.name.<listener>.<key>`. */
+  /** Returns `listener.name.<listener>.<key>` if that is set, and `key` otherwise. */
   keyFor(listener: string, key: string): string {
     const own = `listener.name.${listener.toLowerCase()}.${key}`;
     return this.isSet(own) ? own : key;
   }
 
-  /** The same for SASL, where `listener.name.<listener>.<mechanism>.<key>` comes first. */
+  /** Like `keyFor`, but `listener.name.<listener>.<mechanism>.<key>` takes precedence. */
   saslKeyFor({ listener, mechanism }: { readonly listener: string; readonly mechanism: string }, key: string): string {
     const own = `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.${key}`;
     return this.isSet(own) ? own : this.keyFor(listener, key);
@@ -94,10 +95,10 @@ function parsed(key: string, text: string | undefined): ConfigValue | ConfigErro
   }
 }
 
-/** What is no key of Kafka's, and has a meaning all the same. */
+/** Supported keys that are not in Kafka's table of broker settings. */
 const otherKeys: readonly string[] = [...authorizerKeys, ...imageSecretKeys];
 
-/** One line for all keys of a kind: some environments have dozens. */
+/** Returns warnings for unknown and ignored keys, one per reason, because some environments set dozens of them. */
 function warningsOf(texts: Properties): string[] {
   const known = [...configDefinitions.broker.keys()];
   const unknown: string[] = [];
@@ -113,7 +114,7 @@ function warningsOf(texts: Properties): string[] {
     }
   }
   return [
-    ...(unknown.length === 0 ? [] : [`set, but no keys of Kafka, and without effect: ${unknown.join(', ')}`]),
-    ...Array.from(unread, ([why, keys]) => `set, but without effect, as ${why}: ${keys.join(', ')}`),
+    ...(unknown.length === 0 ? [] : [`ignoring unknown settings: ${unknown.join(', ')}`]),
+    ...Array.from(unread, ([why, keys]) => `ignoring settings because ${why}: ${keys.join(', ')}`),
   ];
 }

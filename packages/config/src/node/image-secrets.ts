@@ -1,6 +1,7 @@
 /**
- * The images of Apache and Confluent take names of files under /etc/kafka/secrets where Kafka has paths and passwords:
- * ssl.keystore.filename is for ssl.keystore.location, ssl.keystore.credentials for ssl.keystore.password.
+ * Supports the secret settings of the Apache and Confluent Docker images, whose values are file names under
+ * /etc/kafka/secrets. `ssl.keystore.filename` supplies `ssl.keystore.location`, and `ssl.keystore.credentials` supplies
+ * `ssl.keystore.password`.
  */
 import type { Properties } from './properties.ts';
 
@@ -18,7 +19,10 @@ const passwords = new Map([
 
 export const imageSecretKeys: readonly string[] = [...locations.keys(), ...passwords.keys()];
 
-/** With what they stand for. A password whose file cannot be read is left out, and missed by who needs it. */
+/**
+ * Adds the settings that the secret files supply. An unreadable password file is skipped; loading the store fails
+ * later.
+ */
 export function withImageSecrets(texts: Properties, readFile: (path: string) => Buffer): Properties {
   const all = new Map(texts);
   const complete = (keys: ReadonlyMap<string, string>, valueOf: (path: string) => string | undefined): void => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { collectProperties, originOf } from './properties.ts';
 
-test('overrides win over the environment, the environment over the file', () => {
+test('--override takes precedence over the environment, and the environment over the file', () => {
   const properties = collectProperties({
     file: 'node.id = 1\nlog.dirs=/a,\\\n  /b\n# comment\nnum.partitions=3\n',
     environment: { KAFKA_NODE_ID: '2', KAFKA_NUM_PARTITIONS: '5', KAFKA_HEAP_OPTS: '-Xmx1g', HOME: '/root' },
@@ -14,16 +14,18 @@ test('overrides win over the environment, the environment over the file', () => 
   });
 });
 
-test('underscores in a variable stand for dots, underscores and dashes', () => {
+test('one, two and three underscores in a variable name map to a dot, an underscore and a dash', () => {
   const properties = collectProperties({ environment: { KAFKA_A_B__C___D: 'x' } });
   expect([...properties.keys()]).toEqual(['a.b_c-d']);
 });
 
-test('an override without a value says what it takes', () => {
-  expect(() => collectProperties({ overrides: ['node.id'] })).toThrow('--override takes key=value, not "node.id"');
+test('an override without a value is rejected with the expected format', () => {
+  expect(() => collectProperties({ overrides: ['node.id'] })).toThrow(
+    'invalid --override "node.id": expected key=value',
+  );
 });
 
-test('whoever has set a key is told in their own words', () => {
+test('the origin of a key is the option, variable or file that set it', () => {
   const sources = {
     file: 'node.id=1\nlisteners=A://:1',
     path: '/etc/server.properties',
@@ -34,12 +36,12 @@ test('whoever has set a key is told in their own words', () => {
   expect(origins).toEqual(['--override', 'KAFKA_LISTENERS', '/etc/server.properties']);
 });
 
-test('a JAAS file that Java would be told of is taken', () => {
+test('the JAAS file named in KAFKA_OPTS is used as sasl.jaas.file', () => {
   const environment = { KAFKA_OPTS: '-Dx=y -Djava.security.auth.login.config=/etc/kafka/jaas.conf' };
   expect(collectProperties({ environment }).get('sasl.jaas.file')).toBe('/etc/kafka/jaas.conf');
 });
 
-test('blanks and line ends around a value are no part of it, as in Kafka', () => {
+test('whitespace around a value is trimmed, as in Kafka', () => {
   const properties = collectProperties({
     file: 'broker.rack=east \nmetadata.log.dir=/data\t\nadmin.token=${env:TOKEN}\n',
     environment: { TOKEN: 'secret\n' },

@@ -1,15 +1,17 @@
 /**
- * Where settings come from, weakest first: `server.properties`, `KAFKA_*` variables, `--override key=value`.
+ * Collects a node's settings. In increasing order of precedence, the sources are `server.properties`, `KAFKA_*`
+ * environment variables and `--override key=value`.
  *
- * Environment variables follow the apache/kafka image, so that its compose files carry over: the prefix goes, then
- * `___` becomes `-`, `__` becomes `_`, `_` becomes `.`, all in lower case: KAFKA_NODE_ID is node.id.
+ * Variable names follow the apache/kafka Docker image, so its Compose files work unchanged. The prefix is removed, the
+ * name is lowercased, and `___` becomes `-`, `__` becomes `_` and `_` becomes `.`. For example, KAFKA_NODE_ID sets
+ * node.id.
  */
 import { parse } from 'dot-properties';
 import { withProvidedValues } from './config-providers.ts';
 
 export type Properties = ReadonlyMap<string, string>;
 
-/** Variables that the Kafka image reads for its own purposes, or clients, and that are no settings. */
+/** `KAFKA_*` variables that the Kafka image or clients use, and that are not broker settings. */
 const notSettings = new Set([
   'KAFKA_BOOTSTRAP_SERVERS',
   'KAFKA_HEAP_OPTS',
@@ -29,36 +31,36 @@ const notSettings = new Set([
 ]);
 
 export interface PropertySources {
-  /** The text of server.properties. */
+  /** The contents of server.properties. */
   readonly file?: string | undefined;
-  /** Where that is, for messages. */
+  /** The path of server.properties, for error messages. */
   readonly path?: string | undefined;
   readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** `key=value` each. */
+  /** Each item has the form `key=value`. */
   readonly overrides?: readonly string[];
 }
 
 interface Setting {
   readonly key: string;
   readonly value: string;
-  /** The file, variable or option that it comes from. */
+  /** The file, environment variable or option that set the key. */
   readonly origin: string;
 }
 
 export function collectProperties(sources: PropertySources): Map<string, string> {
   const texts = new Map(Array.from(settingsOf(sources), ({ key, value }) => [key, value]));
   const provided = withProvidedValues(texts, sources.environment ?? {});
-  // A blank at the end of a line is not seen, and a file with a secret mostly ends in a line break.
+  // Trailing spaces are easy to miss, and a secret file usually ends with a newline.
   return new Map(Array.from(provided, ([key, value]) => [key, value.trim()]));
 }
 
-/** Where a key was set, in the words of whoever set it; for one that is not set, the file in which to set it. */
+/** Returns the file, variable or option that set a key. For an unset key, returns the path of the properties file. */
 export function originOf(key: string, sources: PropertySources): string | undefined {
   const setting = [...settingsOf(sources)].findLast((one) => one.key === key);
   return setting?.origin ?? sources.path;
 }
 
-/** Everything that is set, the weakest first. */
+/** Yields all settings, lowest precedence first. */
 function* settingsOf({
   file = '',
   path = 'server.properties',
@@ -66,7 +68,7 @@ function* settingsOf({
   overrides = [],
 }: PropertySources): Generator<Setting> {
   for (const [key, value] of Object.entries(parse(file) as Record<string, string>)) yield { key, value, origin: path };
-  // Where the image of Kafka has its users, when they are not in the settings.
+  // Users of the Kafka image pass their JAAS file through this Java system property.
   const jaasFile = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(environment['KAFKA_OPTS'] ?? '')?.[1];
   if (jaasFile !== undefined) yield { key: 'sasl.jaas.file', value: jaasFile, origin: 'KAFKA_OPTS' };
   for (const [name, value] of Object.entries(environment)) {
@@ -75,7 +77,7 @@ function* settingsOf({
   }
   for (const override of overrides) {
     const at = override.indexOf('=');
-    if (at <= 0) throw new Error(`--override takes key=value, not "${override}"`);
+    if (at <= 0) throw new Error(`invalid --override "${override}": expected key=value`);
     yield { key: override.slice(0, at).trim(), value: override.slice(at + 1).trim(), origin: '--override' };
   }
 }

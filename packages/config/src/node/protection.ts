@@ -1,14 +1,14 @@
 /**
- * Settings by which somebody means to protect something, where this version does not enforce them: the node must not
- * start as if it did.
+ * Prevents a node from starting with a protective setting (a policy or a limit) that Tidelog does not enforce. Ignoring
+ * such a setting would give a false sense of security.
  */
 import { ConfigError } from '../config-value.ts';
 import { unreadKey } from '../unread-keys.ts';
 import type { ConfigReader } from './config-reader.ts';
 
-/** Throws for a key that protects something, is set, and is read by nothing. */
+/** Throws a ConfigError if `key` is a protective setting that is set but not enforced. */
 export function rejectUnprotected(reader: ConfigReader, key: string): void {
   const unread = unreadKey(key);
   if (unread?.protects !== true || reader.texts.get(key)?.trim() === '') return;
-  throw new ConfigError(key, `${key} is set, but ${unread.why}`);
+  throw new ConfigError(key, `${key} cannot be set: ${unread.why}`);
 }

@@ -1,4 +1,4 @@
-/** Every token that must not open anything, and the one that may. */
+/** Tests OAUTHBEARER token validation with one valid token and many invalid ones. */
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -56,7 +56,7 @@ function claims<T extends UnsecuredJWT | SignJWT>(token: T, { inSeconds = 300, .
 const signed = (wanted: Claims = {}, key = own.privateKey, kid = 'own'): Promise<string> =>
   claims(new SignJWT({}), wanted).setProtectedHeader({ alg: 'ES256', kid }).sign(key);
 
-test('a token of the issuer, for this cluster and in time, is good until it expires', async () => {
+test('a token with the expected issuer and audience is accepted until it expires', async () => {
   const verdict = await check(await signed());
   expect(verdict).toMatchObject({ user: 'alice' });
   const inMs = ('expiresAt' in verdict ? verdict.expiresAt : 0) - Date.now();
@@ -65,7 +65,7 @@ test('a token of the issuer, for this cluster and in time, is good until it expi
   expect(await check(await signed({ inSeconds: -10 }))).toMatchObject({ user: 'alice' });
 });
 
-test('a token that is expired, for others, of others or nameless is rejected', async () => {
+test('a token is rejected if it has expired or has the wrong audience, the wrong issuer or no subject', async () => {
   const rejection = async (wanted: Claims): Promise<unknown> => await check(await signed(wanted));
   expect(await rejection({ inSeconds: -60 })).toEqual({ rejected: 'the token has expired' });
   expect(await rejection({ audience: 'mail' })).toEqual({ rejected: "the token's aud claim is missing or invalid" });
@@ -73,7 +73,7 @@ test('a token that is expired, for others, of others or nameless is rejected', a
   expect(await rejection({ subject: '' })).toEqual({ rejected: "the token's sub claim is not a non-empty string" });
 });
 
-test('alg=none, a key taken for a shared secret, and the signature of another key are rejected', async () => {
+test('tokens with alg=none, algorithm confusion or a signature from another key are rejected', async () => {
   const untrusted = { rejected: "the token's signature algorithm (alg) is not allowed" };
   expect(await check(claims(new UnsecuredJWT({}), {}).encode())).toHaveProperty('rejected');
   const publicKey = Buffer.from(own.publicKey.export({ type: 'spki', format: 'pem' }));
@@ -85,7 +85,7 @@ test('alg=none, a key taken for a shared secret, and the signature of another ke
   for (const junk of ['', 'a.b.c', 'good']) expect(await check(junk)).toHaveProperty('rejected');
 });
 
-test('keys come by HTTP too, and without them nobody gets in', async () => {
+test('the JWKS can be loaded over HTTP, and tokens are rejected if it is unavailable', async () => {
   const server = createServer((_request, response) => response.end(jwks));
   await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
   const address = server.address();
@@ -97,7 +97,7 @@ test('keys come by HTTP too, and without them nobody gets in', async () => {
   expect(await check(await signed(), url)).toHaveProperty('rejected');
 });
 
-test('a listener whose tokens could not be checked does not open', () => {
+test('an OAUTHBEARER listener without a JWKS URL, audience or issuer is a configuration error', () => {
   const objection = (changes: Settings): unknown => {
     try {
       return nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
@@ -112,7 +112,7 @@ test('a listener whose tokens could not be checked does not open', () => {
   expect(objection(any)).toHaveProperty('sasl');
 });
 
-test("the audience of a listener's mechanism replaces that of the node", async () => {
+test("a listener's expected audience overrides the node-wide setting", async () => {
   const narrower = { 'listener.name.client.oauthbearer.sasl.oauthbearer.expected.audience': 'shop' };
   expect(await check(await signed(), narrower)).toEqual({ rejected: "the token's aud claim is missing or invalid" });
   expect(await check(await signed({ audience: 'shop' }), narrower)).toMatchObject({ user: 'alice' });

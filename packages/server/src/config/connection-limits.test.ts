@@ -21,7 +21,7 @@ const settings = {
   'max.connections.per.ip.overrides': '10.0.0.7:50, ::1:5',
 };
 
-test('a listener may have limits of its own, besides those of all', () => {
+test('a listener can have its own connection limits in addition to the broker-wide limits', () => {
   const config = nodeConfigOf(new Map(Object.entries(settings)));
   expect(connectionLimits(config)).toMatchObject({ maxConnections: 100, maxConnectionCreationRate: 2 ** 31 - 1 });
   expect([...connectionLimits(config).maxConnectionsPerIpOverrides]).toEqual([
@@ -35,16 +35,12 @@ test('a listener may have limits of its own, besides those of all', () => {
   });
 });
 
-test.each(['localhost:5', '10.0.0.7', '10.0.0.7:many'])(
-  'an override that would not be kept ends the start: %s',
-  (text) => {
-    const start = () =>
-      nodeConfigOf(new Map(Object.entries({ ...settings, 'max.connections.per.ip.overrides': text })));
-    expect(start).toThrow(SettingsError);
-  },
-);
+test.each(['localhost:5', '10.0.0.7', '10.0.0.7:many'])('an invalid per-IP override prevents startup: %s', (text) => {
+  const start = () => nodeConfigOf(new Map(Object.entries({ ...settings, 'max.connections.per.ip.overrides': text })));
+  expect(start).toThrow(SettingsError);
+});
 
-test('the limits of a broker can be changed while it runs', async () => {
+test('connection limits can be changed dynamically', async () => {
   await using cluster = await createCluster({ brokers: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   const [host = '', port] = cluster.bootstrap.split(':');
@@ -52,7 +48,7 @@ test('the limits of a broker can be changed while it runs', async () => {
   const isClosed = async (): Promise<boolean> => {
     const socket = connect({ host, port: Number(port) });
     sockets.push(socket.on('error', () => undefined));
-    // One that is rejected is closed at once, one that is let in waits for a request.
+    // A rejected connection is closed immediately; an accepted one stays open and waits for a request.
     return Promise.race([
       once(socket, 'close').then(() => true),
       new Promise<false>((resolve) => void setTimeout(() => resolve(false), 100)),
@@ -71,7 +67,7 @@ test('the limits of a broker can be changed while it runs', async () => {
   for (const socket of sockets) socket.destroy();
 });
 
-test('an override counts however its IPv6 address is written', () => {
+test('IPv6 addresses in per-IP overrides are normalized', () => {
   const overrides = '0:0:0:0:0:0:0:1:5,2001:DB8::0A:6,::ffff:10.0.0.7:7,FE80:0::1%eth0:8';
   const config = nodeConfigOf(new Map(Object.entries({ ...settings, 'max.connections.per.ip.overrides': overrides })));
   const addresses = [...connectionLimits(config).maxConnectionsPerIpOverrides.keys()];

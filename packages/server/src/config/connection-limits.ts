@@ -1,13 +1,13 @@
 /**
- * How many connections a node takes (max.connections and its relatives): of all clients together, and of single
- * listeners. Both can be changed while it runs.
+ * Reads the connection limits (`max.connections` and related settings), both broker-wide and per listener. Both can be
+ * changed dynamically.
  */
 import { effectiveBrokerConfig, limitsByAddress } from '@tidelog/config';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import type { ConnectionLimits } from '@tidelog/net';
 import type { NodeConfig } from './node-config.ts';
 
-/** Without an image what server.properties says. */
+/** Returns the broker-wide limits. Without a metadata image, only the static configuration applies. */
 export function connectionLimits(
   { reader, nodeId }: Pick<NodeConfig, 'reader' | 'nodeId'>,
   { configs }: MetadataImage = emptyMetadataImage,
@@ -22,7 +22,7 @@ export function connectionLimits(
   };
 }
 
-/** What a listener allows by itself, where it shares the limits of all clients. */
+/** Returns the limits of one listener, which apply in addition to the broker-wide limits. */
 export function ownConnectionLimits(
   { reader, nodeId }: Pick<NodeConfig, 'reader' | 'nodeId'>,
   listenerName: string,

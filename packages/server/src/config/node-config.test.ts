@@ -22,14 +22,14 @@ function objections(settings: Readonly<Record<string, string>>): readonly string
   }
 }
 
-test('a controller may listen everywhere without an advertised address, a broker may not', () => {
+test('a listener on 0.0.0.0 needs an advertised address on a broker, but not on a controller', () => {
   expect(nodeConfigOf(texts(combined)).advertised[1]).toEqual({ listenerName: 'CONTROLLER', host: '', port: 9093 });
   expect(objections({ ...combined, listeners: 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093' })).toEqual([
     'advertised.listeners',
   ]);
 });
 
-test('all that is wrong is told at once, and nothing that only follows from it', () => {
+test('all configuration errors are reported together, without follow-up errors', () => {
   const settings = {
     ...combined,
     'node.id': 'one',
@@ -40,39 +40,39 @@ test('all that is wrong is told at once, and nothing that only follows from it',
   expect(objections(settings)).toEqual(['node.id', 'listeners', 'controller.quorum.voters', 'num.partitions']);
 });
 
-test('broker.id is the older name of node.id, and may not say something else', () => {
+test('broker.id is an alias of node.id and must not conflict with it', () => {
   const { 'node.id': _, ...older } = combined;
   expect(nodeConfigOf(texts({ ...older, 'broker.id': '7' })).nodeId).toBe(7);
   expect(objections({ ...combined, 'broker.id': '7' })).toEqual(['broker.id']);
 });
 
-test('a key that Kafka does not know is a warning that names the nearest', () => {
+test('an unknown key causes a warning that suggests the closest known key', () => {
   const settings = { ...combined, port: 'tcp://10.0.0.1:9092', 'num.partition': '3' };
   expect(nodeConfigOf(texts(settings)).warnings).toEqual([
-    'set, but no keys of Kafka, and without effect: port, num.partition (did you mean num.partitions?)',
+    'ignoring unknown settings: port, num.partition (did you mean num.partitions?)',
   ]);
 });
 
-test('a misspelt key is told beside what it left open', () => {
+test('the error for a missing key includes the warning about its misspelled form', () => {
   const { 'node.id': _, ...others } = combined;
   const warnings = [expect.stringContaining('node.ids (did you mean node.id?)')];
   expect(() => nodeConfigOf(texts({ ...others, 'node.ids': '1' }))).toThrow(expect.objectContaining({ warnings }));
 });
 
-test('a node whose settings say nothing of a cluster is one of its own', () => {
+test('a node without cluster settings becomes a single-node cluster', () => {
   const config = nodeConfigOf(texts({ 'advertised.listeners': 'PLAINTEXT://kafka:9092' }));
   expect(config).toMatchObject({ nodeId: 1, isBroker: true, isController: true });
   expect(config.advertised[0]).toEqual({ listenerName: 'PLAINTEXT', host: 'kafka', port: 9092 });
   expect(objections({ 'zookeeper.connect': 'zookeeper:2181' })).toContain('process.roles');
 });
 
-test('a cluster of one has its controller where the listeners say, if they name one', () => {
+test('a single-node cluster uses the CONTROLLER listener if one is configured', () => {
   const config = nodeConfigOf(texts({ listeners: 'PLAINTEXT://:9292,CONTROLLER://:9293' }));
   expect(config.controllerListeners).toEqual([{ listenerName: 'CONTROLLER', host: '', port: 9293 }]);
   expect(config.quorum).toMatchObject({ voters: [{ nodeId: 1, host: 'localhost', port: 9293 }] });
 });
 
-test('a broker that had a ZooKeeper of its own is a cluster of its own, beside its listeners', () => {
+test('a broker configured with a local ZooKeeper becomes a single-node cluster on a free controller port', () => {
   const settings = {
     'broker.id': '7',
     'zookeeper.connect': 'localhost:2181',
@@ -85,7 +85,7 @@ test('a broker that had a ZooKeeper of its own is a cluster of its own, beside i
   expect(config.controllerListeners).toEqual([{ listenerName: 'CONTROLLER', host: 'localhost', port: 9094 }]);
 });
 
-test('brokers talk over the listener that is named like their protocol, where none is named', () => {
+test('the default inter-broker listener is the one named after the inter-broker protocol', () => {
   const listeners = 'OUTSIDE://one:9094,PLAINTEXT://one:9092,CONTROLLER://one:9093';
   const map = 'OUTSIDE:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT';
   const config = nodeConfigOf(texts({ ...combined, listeners, 'listener.security.protocol.map': map }));
@@ -94,7 +94,7 @@ test('brokers talk over the listener that is named like their protocol, where no
 
 const standard = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' };
 
-test("Kafka's authorizer is read with its own keys, as a copied server.properties has them", () => {
+test('StandardAuthorizer is configured by super.users and allow.everyone.if.no.acl.found', () => {
   const settings = {
     ...standard,
     'super.users': 'User:admin;User:ANONYMOUS',
@@ -110,14 +110,14 @@ test("Kafka's authorizer is read with its own keys, as a copied server.propertie
   ]);
 });
 
-test('nodes that would reject each other are warned of at the start', () => {
+test('startup warns if the authorizer would deny requests from other nodes', () => {
   const { warnings } = nodeConfigOf(texts({ ...combined, ...standard, 'super.users': 'User:admin' }));
   expect(warnings).toEqual([
     expect.stringContaining('other nodes connect as User:ANONYMOUS on the PLAINTEXT listener'),
   ]);
 });
 
-test('super users without an authorizer are a warning', () => {
+test('super.users without an authorizer causes a warning', () => {
   expect(nodeConfigOf(texts({ ...combined, 'super.users': 'User:admin' })).warnings).toEqual([
     'these settings have no effect because authorizer.class.name is not set: super.users',
   ]);
@@ -127,19 +127,19 @@ test.each([
   ['super.users', { ...standard, 'super.users': 'admin' }],
   ['authorizer.class.name', { 'authorizer.class.name': 'org.example.Mine', 'allow.everyone.if.no.acl.found': 'true' }],
   ['create.topic.policy.class.name', { 'create.topic.policy.class.name': 'org.example.Policy' }],
-])('what protects something and is not enforced stops the start: %s', (key, settings) => {
+])('a security setting that would not be enforced prevents startup: %s', (key, settings) => {
   expect(objections({ ...combined, ...settings })).toEqual([key]);
 });
 
-test('a key that nothing reads is a warning with the reason', () => {
+test('an ignored key causes a warning that gives the reason', () => {
   const settings = { ...combined, 'num.io.threads': '4', 'num.network.threads': '3', 'ssl.provider': 'BC' };
   expect(nodeConfigOf(texts(settings)).warnings).toEqual([
-    'set, but without effect, as there is one event loop here: num.io.threads',
-    'set, but without effect, as OpenSSL does here what Java leaves to its providers: ssl.provider',
+    'ignoring settings because Tidelog runs on a single event loop: num.io.threads',
+    'ignoring settings because Tidelog uses OpenSSL instead of Java security providers: ssl.provider',
   ]);
 });
 
-test('a listener has one of four security protocols', () => {
+test('a listener must use one of the four security protocols', () => {
   const map = 'listener.security.protocol.map';
   const settings = { ...combined, [map]: 'PLAINTEXT:plaintext, CONTROLLER:PLAINTEXT,' };
   expect(nodeConfigOf(texts(settings)).securityProtocols.get('PLAINTEXT')).toBe('PLAINTEXT');
@@ -148,7 +148,7 @@ test('a listener has one of four security protocols', () => {
   }
 });
 
-test('brokers that are told to use TLS do not fall back to a listener without it', () => {
+test('security.inter.broker.protocol=SSL never falls back to a plaintext listener', () => {
   const key = 'security.inter.broker.protocol';
   expect(objections({ ...combined, [key]: 'SSL' })).toEqual([key]);
   const settings = {
@@ -167,19 +167,19 @@ test.each([
   ['admin.listeners', { 'admin.listeners': 'http://localhost:80900' }],
   ['controller.quorum.voters', { 'controller.quorum.voters': '1@one:9093,2@two:9093,2@three:9093' }],
   ['node.id', { 'process.roles': 'broker', listeners: 'PLAINTEXT://one:9092' }],
-])('what a node could not keep to stops the start: %s', (key, settings) => {
+])('an unusable value prevents startup: %s', (key, settings) => {
   expect(objections({ ...combined, ...settings })).toEqual([key]);
 });
 
-test('a key for a listener that there is not is a warning: it protects nothing', () => {
-  // The first is what KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH comes to.
+test('a setting for a listener that does not exist causes a warning', () => {
+  // The first key is the translation of KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH.
   const lost = ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.SSL.ssl.client.auth'];
   const keys = [...lost, 'listener.name.ssl.ssl.client.auth', 'listener.name.http.ssl.client.auth'];
   const settings = { ...combined, ...Object.fromEntries(keys.map((key) => [key, 'required'])) };
   expect(nodeConfigOf(texts(settings)).warnings).toEqual([expect.stringMatching(`: ${lost.join(', ')}$`)]);
 });
 
-test('beside listeners with TLS a controller is not open to the network unless the map says so', () => {
+test('if other listeners use TLS, a plaintext controller listener must be mapped explicitly', () => {
   const map = 'listener.security.protocol.map';
   const settings = { ...combined, listeners: 'SSL://one:9092,CONTROLLER://:9093' };
   expect(objections(settings)).toEqual([map]);

@@ -1,6 +1,6 @@
 /**
- * What `server.properties` comes to for one node: roles, listeners, directories, quorum. Checks what belongs together
- * the way Kafka does and says what to change. Pure: reads no file and no environment.
+ * Parses and validates one node's settings: roles, listeners, directories and quorum. It applies the same consistency
+ * checks as Kafka, and each error explains the fix. This module reads no files and no environment variables.
  */
 import {
   Checks,
@@ -33,20 +33,23 @@ export interface NodeConfig extends SecurityConfig {
   readonly isBroker: boolean;
   readonly isController: boolean;
   readonly rack: string | undefined;
-  /** By listener name, as others reach this node. */
+  /** The address at which clients and other nodes reach each listener. */
   readonly advertised: readonly Endpoint[];
   readonly logDirs: readonly string[];
   readonly metadataLogDir: string;
   readonly quorum:
     | { readonly kind: 'static'; readonly voters: readonly Voter[] }
     | { readonly kind: 'bootstrap'; readonly servers: readonly { host: string; port: number }[] };
-  /** Undefined where everybody may do everything. */
+  /** Undefined if authorization is disabled. */
   readonly authorizer: AuthorizerSettings | undefined;
-  /** What was set and has no effect, or not the one that was meant. */
+  /** Warnings about settings that are ignored or probably do not have the intended effect. */
   readonly warnings: readonly string[];
 }
 
-/** Throws a SettingsError with all that is wrong. */
+/**
+ * Parses and validates a node's settings.
+ * @throws {SettingsError} listing every invalid setting.
+ */
 export function nodeConfigOf(texts: Properties): NodeConfig {
   const reader = new ConfigReader(completed(texts), texts);
   const checks = new Checks();
@@ -110,8 +113,8 @@ function listenerWarnings(texts: Properties, protocols: SecurityProtocols): stri
   const lost = [...texts.keys()].filter((key) => {
     return key.startsWith('listener.name.') && !names.some((name) => key.startsWith(`listener.name.${name}.`));
   });
-  const why = 'no listener has that name (in lower case; in a variable its _ is written __)';
-  return lost.length === 0 ? [] : [`set, but without effect, as ${why}: ${lost.join(', ')}`];
+  const why = 'no listener has that name (write the name in lowercase; in an environment variable, write _ as __)';
+  return lost.length === 0 ? [] : [`ignoring settings because ${why}: ${lost.join(', ')}`];
 }
 
 type Roles = Pick<NodeConfig, 'isBroker' | 'isController'>;
@@ -119,7 +122,7 @@ type Roles = Pick<NodeConfig, 'isBroker' | 'isController'>;
 function rolesOf(reader: ConfigReader): Roles {
   const roles = reader.list('process.roles');
   if (roles.length === 0) {
-    throw new ConfigError('process.roles', 'process.roles must name broker, controller or both');
+    throw new ConfigError('process.roles', 'process.roles is empty: set it to broker, controller or broker,controller');
   }
   return { isBroker: roles.includes('broker'), isController: roles.includes('controller') };
 }
@@ -130,7 +133,7 @@ function nodeIdOf(reader: ConfigReader): number {
   if (older >= 0 && older !== nodeId) {
     throw new ConfigError(
       'broker.id',
-      `broker.id is ${older} and node.id ${nodeId}: leave out broker.id, the older name`,
+      `broker.id (${older}) differs from node.id (${nodeId}): remove broker.id, which is a legacy alias of node.id`,
     );
   }
   return nodeId;
@@ -139,7 +142,10 @@ function nodeIdOf(reader: ConfigReader): number {
 function controllerListenerNamesOf(reader: ConfigReader): readonly string[] {
   const names = reader.list('controller.listener.names').map((name) => name.toUpperCase());
   if (names.length > 0) return names;
-  throw new ConfigError('controller.listener.names', 'controller.listener.names must name at least one listener');
+  throw new ConfigError(
+    'controller.listener.names',
+    'controller.listener.names must contain at least one listener name, such as CONTROLLER',
+  );
 }
 
 function splitListeners(
@@ -152,18 +158,21 @@ function splitListeners(
   const reject = (why: string): never => {
     throw new ConfigError('listeners', `listeners must ${why}`);
   };
-  if (isController && controller.length === 0) reject(`have ${controllerNames[0]}, because this node is a controller`);
-  if (!isController && controller.length > 0) reject(`not have ${controllerNames[0]}: this node is no controller`);
-  if (isBroker && broker.length === 0) reject('have one for brokers and clients, such as PLAINTEXT://:9092');
-  if (!isBroker && broker.length > 0) reject(`not have ${broker[0]?.listenerName}: this node is only a controller`);
+  if (isController && controller.length === 0)
+    reject(`include ${controllerNames[0]} because this node has the controller role`);
+  if (!isController && controller.length > 0)
+    reject(`not include ${controllerNames[0]} because this node does not have the controller role`);
+  if (isBroker && broker.length === 0) reject('include a listener for clients and brokers, such as PLAINTEXT://:9092');
+  if (!isBroker && broker.length > 0)
+    reject(`not include ${broker[0]?.listenerName} because this node does not have the broker role`);
   return { broker, controller };
 }
 
 const everywhere = ['0.0.0.0', '::'];
 
 /**
- * advertised.listeners, completed by the listeners that it does not name. A host of "" means this machine's name, which
- * is also what a controller tells the others when it listens everywhere; clients have to be told more.
+ * Returns `advertised.listeners`, plus every listener that it omits. An empty host stands for this machine's host name.
+ * A controller listener bound to all interfaces advertises that name; a broker listener needs an explicit address.
  */
 function advertisedOf(
   reader: ConfigReader,
@@ -174,9 +183,13 @@ function advertisedOf(
   const advertised = parseEndpoints(reader.list(key).join(','), key);
   for (const { listenerName, host } of advertised) {
     if (!listeners.some((listener) => listener.listenerName === listenerName)) {
-      throw new ConfigError(key, `${key} has ${listenerName}, which listeners lacks`);
+      throw new ConfigError(key, `${key} contains the listener ${listenerName}, which is not defined in listeners`);
     }
-    if (everywhere.includes(host)) throw new ConfigError(key, `${key}: clients cannot connect to ${host}`);
+    if (everywhere.includes(host))
+      throw new ConfigError(
+        key,
+        `${key}: clients cannot connect to ${host}; use a host name or address that they can reach`,
+      );
   }
   return listeners.map((listener) => {
     const named = advertised.find(({ listenerName }) => listenerName === listener.listenerName);
@@ -184,11 +197,15 @@ function advertisedOf(
     if (!everywhere.includes(listener.host)) return listener;
     if (controllerNames.includes(listener.listenerName)) return { ...listener, host: '' };
     const example = `${listener.listenerName}://localhost:${listener.port}`;
-    throw new ConfigError(key, `clients cannot connect to ${listener.host}: set ${key}, for example to ${example}`);
+    throw new ConfigError(key, `cannot advertise ${listener.host} to clients: set ${key}, for example to ${example}`);
   });
 }
 
-/** The one that is named, or has the name of the protocol that brokers are to use, or speaks it; else the first. */
+/**
+ * Selects the inter-broker listener: `inter.broker.listener.name` if set, or else the listener named after the
+ * inter-broker protocol. Failing that, it is the first listener for PLAINTEXT, and the first one that uses the protocol
+ * otherwise.
+ */
 function interBrokerListener(
   reader: ConfigReader,
   brokerListeners: readonly Endpoint[],
@@ -204,10 +221,10 @@ function interBrokerListener(
     if (protocol === 'PLAINTEXT' || brokerListeners.length === 0) return brokerListeners[0]?.listenerName ?? '';
     const speaking = brokerListeners.find(({ listenerName }) => protocols().get(listenerName) === protocol);
     if (speaking !== undefined) return speaking.listenerName;
-    throw new ConfigError(protocolKey, `${protocolKey} is ${protocol}, which none of listeners speaks`);
+    throw new ConfigError(protocolKey, `${protocolKey} is ${protocol}, but no entry in listeners uses that protocol`);
   }
   if (brokerListeners.length > 0 && !has(named))
-    throw new ConfigError(key, `${key} is ${named}, which listeners lacks`);
+    throw new ConfigError(key, `${key} is ${named}, which is not defined in listeners`);
   return named;
 }
 
@@ -215,37 +232,44 @@ function quorumOf(reader: ConfigReader): NodeConfig['quorum'] {
   const voters = parseVoters(reader.list('controller.quorum.voters').join(','), 'controller.quorum.voters');
   const twice = voters.find(({ nodeId }, i) => voters.findIndex((voter) => voter.nodeId === nodeId) !== i);
   if (twice !== undefined) {
-    throw new ConfigError('controller.quorum.voters', `controller.quorum.voters has node ${twice.nodeId} twice`);
+    throw new ConfigError(
+      'controller.quorum.voters',
+      `controller.quorum.voters lists node ${twice.nodeId} more than once`,
+    );
   }
   if (voters.length > 0) return { kind: 'static', voters };
   const key = 'controller.quorum.bootstrap.servers';
   const servers = parseHostPorts(reader.list(key).join(','), key);
   if (servers.length > 0) return { kind: 'bootstrap', servers };
-  throw new ConfigError('controller.quorum.voters', `set controller.quorum.voters, or ${key} for a dynamic quorum`);
+  throw new ConfigError(
+    'controller.quorum.voters',
+    `no controller quorum is configured: set controller.quorum.voters (static quorum) or ${key} (dynamic quorum)`,
+  );
 }
 
-/** The quorum tells static voters by their ids alone. */
+/** Rejects a broker that has the ID of a static voter, because the quorum identifies static voters only by ID. */
 function rejectVotingBroker(nodeId: number, { isController }: Roles, quorum: NodeConfig['quorum']): void {
   if (isController || quorum.kind !== 'static' || quorum.voters.every((voter) => voter.nodeId !== nodeId)) return;
   throw new ConfigError(
     'node.id',
-    `node.id ${nodeId} is that of a controller in controller.quorum.voters: take another`,
+    `node.id ${nodeId} belongs to a controller in controller.quorum.voters: give this broker a different node.id`,
   );
 }
 
 function logDirsOf(reader: ConfigReader): readonly string[] {
   const key = reader.isSet('log.dirs') ? 'log.dirs' : 'log.dir';
   const logDirs = reader.list(key);
-  if (logDirs.length === 0) throw new ConfigError(key, `${key} must name at least one directory`);
+  if (logDirs.length === 0) throw new ConfigError(key, `${key} must contain at least one directory`);
   return logDirs;
 }
 
 function httpListenerOf(reader: ConfigReader, key: string): HttpEndpoint | undefined {
   const [first, second] = reader.list(key);
   if (first === undefined) return undefined;
-  if (second !== undefined) throw new ConfigError(key, `${key} takes one address: nothing would listen at ${second}`);
+  if (second !== undefined) throw new ConfigError(key, `${key} supports only one address: remove ${second}`);
   const match = /^http(s?):\/\/(\[[^\]]*\]|[^:]*):(\d+)$/.exec(first.trim());
-  if (match === null) throw new ConfigError(key, `${key}: "${first}" is not http://host:port or https://host:port`);
+  if (match === null)
+    throw new ConfigError(key, `${key}: invalid address "${first}": expected http://host:port or https://host:port`);
   const [, secure, host = '', port = ''] = match;
   return { host: host.replace(/^\[|\]$/g, ''), port: parsePort(port, key), isSecure: secure === 's' };
 }

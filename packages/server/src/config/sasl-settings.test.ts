@@ -10,7 +10,7 @@ import { nodeConfigOf } from './node-config.ts';
 
 const world = createNodeWorld();
 
-/** As in the documentation of Kafka, with another mechanism at each listener. */
+/** A typical Kafka SASL configuration, with a different mechanism on each listener. */
 const secured = {
   'process.roles': 'broker,controller',
   'node.id': '1',
@@ -38,17 +38,17 @@ async function open(settings: Readonly<Record<string, string>>): Promise<NodeSas
 async function objection(settings: Readonly<Record<string, string>>): Promise<string> {
   const error: unknown = await open(settings).catch((reason: unknown) => reason);
   if (error instanceof SettingsError || error instanceof ConfigError) return error.message;
-  throw new Error('nothing was rejected');
+  throw new Error('expected a configuration error');
 }
 
-/** The last step that a mechanism of the server answers with to one of a client. */
+/** Runs a SASL exchange and returns 'authenticated' or the server's reason for the failure. */
 async function meet(client: ClientMechanism | undefined, mechanisms: readonly ServerMechanism[] = []): Promise<string> {
   const exchange = mechanisms.find(({ name }) => name === client?.name)?.begin();
   const steps = client?.login({ host: 'localhost', port: 9092 });
   let answer = Buffer.alloc(0);
   for (;;) {
     const sent = await steps?.next(answer);
-    if (sent?.value === undefined) return 'content';
+    if (sent?.value === undefined) return 'authenticated';
     const step = await exchange?.respond(Buffer.from(sent.value));
     if (step === undefined || step.kind === 'failed') return step?.detail ?? 'not offered';
     answer = Buffer.from(step.bytes);
@@ -62,32 +62,32 @@ function fileOf(content: string): string {
   return join(directory, 'file');
 }
 
-test("nodes log in at each other by the JAAS lines of Kafka's documentation", async () => {
+test('nodes authenticate to each other with standard Kafka JAAS settings', async () => {
   const sasl = await open(secured);
   expect(sasl.inbound('CLIENT')?.mechanisms.map(({ name }) => name)).toEqual(['SCRAM-SHA-512']);
   for (const listener of ['BROKER', 'CONTROLLER']) {
-    expect(await meet(sasl.outbound(listener), sasl.inbound(listener)?.mechanisms)).toBe('content');
+    expect(await meet(sasl.outbound(listener), sasl.inbound(listener)?.mechanisms)).toBe('authenticated');
   }
   expect(await meet(sasl.outbound('CONTROLLER'), sasl.inbound('CLIENT')?.mechanisms)).toContain('unknown user');
   expect(sasl.outbound('CLIENT')).toBeUndefined();
 });
 
-test('a file of users is enough for PLAIN and SCRAM, a JAAS file of old settings too', async () => {
+test('PLAIN and SCRAM credentials can come from sasl.users.file or from a JAAS file', async () => {
   const { 'listener.name.broker.plain.sasl.jaas.config': _, ...others } = secured;
   const { 'listener.name.controller.scram-sha-512.sasl.jaas.config': __, ...bare } = others;
   const simple = await open({ ...bare, 'sasl.users.file': fileOf('admin=hush\nbob=b'), 'sasl.node.user': 'admin' });
-  expect(await meet(simple.outbound('BROKER'), simple.inbound('BROKER')?.mechanisms)).toBe('content');
-  expect(await meet(simple.outbound('CONTROLLER'), simple.inbound('CLIENT')?.mechanisms)).toBe('content');
+  expect(await meet(simple.outbound('BROKER'), simple.inbound('BROKER')?.mechanisms)).toBe('authenticated');
+  expect(await meet(simple.outbound('CONTROLLER'), simple.inbound('CLIENT')?.mechanisms)).toBe('authenticated');
   const jaas = `KafkaServer {
     org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";
     org.apache.kafka.common.security.scram.ScramLoginModule required username="a" password="b";
   };`;
   const old = await open({ ...bare, 'sasl.jaas.file': fileOf(jaas) });
-  expect(await meet(old.outbound('BROKER'), old.inbound('BROKER')?.mechanisms)).toBe('content');
-  expect(await meet(old.outbound('CONTROLLER'), old.inbound('CONTROLLER')?.mechanisms)).toBe('content');
+  expect(await meet(old.outbound('BROKER'), old.inbound('BROKER')?.mechanisms)).toBe('authenticated');
+  expect(await meet(old.outbound('CONTROLLER'), old.inbound('CONTROLLER')?.mechanisms)).toBe('authenticated');
 });
 
-test('what cannot be enforced is rejected with what to do', async () => {
+test('unsupported or incomplete SASL settings are rejected with an explanation', async () => {
   const jaas = 'listener.name.broker.plain.sasl.jaas.config';
   expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not supported');
   expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('lacks PLAIN');
@@ -106,7 +106,7 @@ test('what cannot be enforced is rejected with what to do', async () => {
   expect(await objection({ ...secured, [handler]: 'org.example.Own' })).toContain('are not supported');
 });
 
-test("a mechanism's connections.max.reauth.ms comes before the listener's, and that before the node's", async () => {
+test('connections.max.reauth.ms is resolved per mechanism, then per listener, then per node', async () => {
   const sasl = await open({
     ...secured,
     'connections.max.reauth.ms': '3000',
@@ -131,7 +131,7 @@ const byTokens = {
   [`${bearer}.client.credentials.client.secret`]: 'hush',
 };
 
-test('all that tokens need may be set under the name of the mechanism', async () => {
+test('all OAUTHBEARER settings can be given with a listener and mechanism prefix', async () => {
   expect((await open(byTokens)).outbound('BROKER')?.name).toBe('OAUTHBEARER');
 });
 
@@ -141,11 +141,11 @@ test.each([
   ['principal.builder.class', {}],
   ['listener.name.ssl.principal.builder.class', { listeners: 'SSL://localhost:9092' }],
   ['listener.name.ssl.ssl.engine.factory.class', { listeners: 'SSL://localhost:9092' }],
-])('a foreign class in %s is rejected', async (key, settings) => {
+])('a custom Java class in %s is rejected', async (key, settings) => {
   expect(await objection({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*are not supported`));
 });
 
-test("Kafka's own classes may be named", async () => {
+test("Kafka's built-in class names are accepted", async () => {
   const classes = {
     'sasl.oauthbearer.jwt.validator.class': 'org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator',
     'principal.builder.class': 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',
@@ -153,7 +153,7 @@ test("Kafka's own classes may be named", async () => {
   expect(await open({ ...byTokens, ...classes })).toBeInstanceOf(NodeSasl);
 });
 
-test("a stranger cannot check a guess at the node's password by the salt of a user that there is not", async () => {
+test("the SCRAM salt of an unknown user cannot be used to verify a guess of the node's password", async () => {
   const saltAt = async (node: NodeSasl): Promise<string | undefined> => {
     const step = await node.inbound('CLIENT')?.mechanisms[0]?.begin().respond(Buffer.from('n,,n=nobody,r=abc'));
     return step?.kind === 'challenge' ? /,s=([^,]+)/.exec(step.bytes.toString())?.[1] : undefined;

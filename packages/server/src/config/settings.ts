@@ -1,4 +1,4 @@
-/** Kafka's keys to the configuration objects of the rooms: one function per room, nothing else. */
+/** Maps Kafka's configuration keys to the configuration objects of the other packages, one function per component. */
 import type { BrokerConfig, ReplicationConfig } from '@tidelog/broker';
 import {
   amountsToKeep,
@@ -28,7 +28,7 @@ export function networkLimits(config: NodeConfig): NetworkLimits {
     ...defaultNetworkLimits,
     ...connectionLimits(config),
     socketRequestMaxBytes: requestMaxBytes,
-    // The largest request has to fit, beside those of others.
+    // Leave space for the largest allowed request in addition to other clients' partial requests.
     partialFramesMaxBytes: Math.max(defaultNetworkLimits.partialFramesMaxBytes, 2 * requestMaxBytes),
     connectionsMaxIdleMs: idleMs < 0 ? Infinity : idleMs,
     queuedMaxRequestBytes: queued <= 0 ? Infinity : queued,
@@ -103,7 +103,7 @@ export function replicationConfig({ reader, nodeId, rack }: NodeConfig): Replica
   };
 }
 
-/** Logs and cleaner begin with server.properties; the metadata that comes later brings what is set dynamically. */
+/** Returns the initial log and cleaner settings from the static configuration. Dynamic settings are applied later. */
 export function logStoreConfig({ reader, nodeId }: NodeConfig): LogStoreConfig {
   const context = { configs: emptyMetadataImage.configs, brokerId: nodeId, staticConfig: reader.texts };
   const ofBroker = effectiveBrokerConfig(context);

@@ -6,10 +6,10 @@ import { expect, test, vi } from 'vitest';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-/** Longer than the test: whatever goes on here has not waited for it. */
+/** Longer than the test's own timeout, so the test cannot pass by waiting for a request to time out. */
 const timeoutMs = 600_000;
 
-test('a request that was forwarded to a controller that fell silent goes to the next one', async () => {
+test('a request forwarded to an unreachable controller is retried on the new controller', async () => {
   await using servers = await createCluster({ brokers: 3, settings: { 'request.timeout.ms': timeoutMs } });
   await using kafka = new Kafka({ brokers: servers.bootstrap, requestTimeoutMs: timeoutMs });
   await expect.poll(() => servers.controllerId, { timeout: 60_000 }).toBeDefined();
@@ -22,7 +22,7 @@ test('a request that was forwarded to a controller that fell silent goes to the 
     };
     return (await kafka.cluster.requestOnce(routeTo.broker(asked), CreateTopics, request)).topics[0]?.errorCode;
   };
-  // The broker is connected to the controller afterwards: to connect has a short timeout of its own.
+  // Establish the controller connection first, because connection setup has its own short timeout.
   expect(await create('before')).toBe(ErrorCode.NONE);
   servers.partition([controller], [asked, third]);
   expect(await create('after')).toBe(ErrorCode.NONE);

@@ -1,7 +1,7 @@
 /**
- * Requests to the active controller, wherever the quorum says it is now. Waits for one to be known; a rejection means
- * that nothing is known of the outcome, and whoever asked tries again. What a former controller leaves unanswered is
- * rejected soon after the election: a machine that died resets no connection.
+ * Sends requests to the current active controller, waiting until one is known. If `send` rejects, the outcome is
+ * unknown and the caller retries. Requests in flight to a former controller are failed shortly after an election,
+ * because a crashed machine does not reset its connections.
  */
 import type { Millis, Timer, World } from '@tidelog/core';
 import {
@@ -28,7 +28,10 @@ interface Unanswered {
 }
 
 const lookAgainMs = 20;
-/** One that lives answers all when it is deposed, and its answer may be final: "I have removed myself as a voter". */
+/**
+ * Grace period for a former controller that is still alive. It responds to all pending requests when it resigns, and
+ * such a response may be final, for example after it removed itself from the voter set.
+ */
 const lastAnswersMs = 1000;
 
 export class ActiveController implements ControllerChannel {
@@ -50,7 +53,8 @@ export class ActiveController implements ControllerChannel {
     for (;;) {
       const to = raft.leaderEndpoint();
       const left = deadline - world.clock.monotonic();
-      if (left <= 0) throw new NetworkError('timeout', `no active controller is known after ${timeoutMs} ms`);
+      if (left <= 0)
+        throw new NetworkError('timeout', `timed out after ${timeoutMs} ms waiting for an active controller`);
       if (to !== undefined)
         return this.#answerOf(to, connections.send(to, api, request, { ...options, timeoutMs: left }));
       await new Promise<void>((resolve) => void world.timers.after(Math.min(lookAgainMs, left), resolve));

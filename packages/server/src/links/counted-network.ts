@@ -1,4 +1,4 @@
-/** Counts the bytes and requests of some outbound connections: Kafka tells those between members of the quorum. */
+/** Counts bytes and requests on outbound quorum connections, for Kafka's Raft channel metrics. */
 import type { Metrics, Network, Socket } from '@tidelog/core';
 
 export interface Traffic {
@@ -11,10 +11,10 @@ export interface Traffic {
 export function raftTraffic(metrics: Metrics): Traffic {
   const traffic: Traffic = { incomingBytes: 0, outgoingBytes: 0, requests: 0, responses: 0 };
   const counts = {
-    incoming_byte: ['Bytes from other members of the quorum.', () => traffic.incomingBytes],
-    outgoing_byte: ['Bytes to other members of the quorum.', () => traffic.outgoingBytes],
-    request: ['Requests to other members of the quorum.', () => traffic.requests],
-    response: ['Their answers.', () => traffic.responses],
+    incoming_byte: ['Bytes received from other quorum members.', () => traffic.incomingBytes],
+    outgoing_byte: ['Bytes sent to other quorum members.', () => traffic.outgoingBytes],
+    request: ['Requests sent to other quorum members.', () => traffic.requests],
+    response: ['Responses received from other quorum members.', () => traffic.responses],
   } as const;
   for (const [name, [help, read]] of Object.entries(counts)) {
     metrics.counterOf({ name: `kafka_server_raftchannelmetrics_${name}_total`, help }, read);

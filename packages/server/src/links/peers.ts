@@ -1,4 +1,4 @@
-/** Connections from this broker to others, by the addresses that the metadata names on the inter-broker listener. */
+/** Connections from this broker to other brokers, at the inter-broker addresses in the cluster metadata. */
 import type { Logger, World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 import {
@@ -20,7 +20,9 @@ export interface PeersOptions {
   readonly image: () => MetadataImage;
 }
 
-/** Between nodes, whatever a frame can hold: an answer that is rejected is asked for again and again. */
+/**
+ * Nodes accept responses up to the maximum frame size, because a rejected response would be requested again forever.
+ */
 export const maxResponseBytes = 0x7fffffff;
 
 export class Peers implements PeerConnections {
@@ -40,7 +42,7 @@ interface PeerOptions extends PeersOptions {
   readonly purpose: string;
 }
 
-/** Follows the broker to a new address when it registers again. */
+/** A connection to one broker. Reconnects if the broker registers with a new address. */
 class Peer implements PeerConnection {
   readonly #options: PeerOptions;
   #connection: Connection | undefined;
@@ -64,7 +66,7 @@ class Peer implements PeerConnection {
     const { world, logger, nodeId, brokerId, purpose, listenerName, security, image } = this.#options;
     const endpoint = image().cluster.broker(brokerId)?.endpoints.get(listenerName);
     if (endpoint === undefined) {
-      throw new NetworkError('connect', `broker ${brokerId} has no address on the listener ${listenerName}`);
+      throw new NetworkError('connect', `broker ${brokerId} has no registered endpoint for listener ${listenerName}`);
     }
     const { host, port } = endpoint;
     const address = `${host}:${port}`;

@@ -1,6 +1,6 @@
 /**
- * How the quorum's members reach each other: over net's connections. Long polls have connections of their own, because
- * responses come in the order of the requests and a vote must not wait behind a fetch.
+ * The network transport between quorum members. Fetch long polls use separate connections, because responses arrive in
+ * request order and a Vote request must not be blocked by a pending Fetch.
  */
 import type { Connections } from '@tidelog/net';
 import { Fetch, type Api, type ResponseOf } from '@tidelog/protocol';

@@ -1,59 +1,45 @@
 /**
- * Gathers what there is to tell of partitions, topics, brokers and groups, once for each scrape, and has it written
- * under everybody's names. What takes long is done in steps.
+ * Collects the per-partition, per-topic, per-broker and per-group metrics on each scrape. Long loops yield regularly so
+ * that the exporter can return to the event loop.
  */
 import type { Broker, GroupLag, PartitionLag, Replica } from '@tidelog/broker';
 import type { World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import type { BrokerImage, MetadataImage } from '@tidelog/metadata';
 import {
-  brokerNames,
-  clusterNames,
-  isSamePartition,
-  metadataPartitionNames,
-  ownBrokerNames,
-  topicNames,
+  brokerTables,
+  clusterTables,
+  metadataPartitionTables,
+  localBrokerTables,
+  topicTables,
   type BrokerInCluster,
-  type KnownTopic,
+  type TopicInCluster,
   type PartitionInCluster,
-} from './cluster-names.ts';
+} from './cluster-tables.ts';
+import { groupTables, groupPartitionTables, groupTopicTables, lagPollTables, type GroupTopic } from './group-tables.ts';
+import type { Collection, MetricsRegistry } from './metrics-registry.ts';
+import type { TableCollector } from './metric-tables.ts';
 import {
-  groupNames,
-  groupPartitionNames,
-  groupTopicNames,
-  isSameGroup,
-  isSameGroupTopic,
-  isSameReader,
-  lagReadingNames,
-  type GroupTopic,
-} from './group-names.ts';
-import type { MetricsRegistry } from './metrics-registry.ts';
-import type { MetricsText } from './metrics-text.ts';
-import type { NamedMetrics } from './named-metrics.ts';
-import {
-  followedPartitionNames,
-  isSameTopic,
-  ledPartitionNames,
-  logNames,
-  topicHereNames,
+  followerTables,
+  leaderTables,
+  logTables,
+  localTopicTables,
   type FollowedPartition,
-  type TopicHere,
-} from './partition-names.ts';
-
-type Steps = Generator<unknown, void, undefined>;
+  type LocalTopic,
+} from './partition-tables.ts';
 
 const itemsPerStep = 500;
 
-/** Kafka's release whose protocol is spoken. */
+/** The Apache Kafka release whose protocol Tidelog implements. */
 const version = '4.4';
 
 export interface ClusterMetricsOptions {
   readonly world: Pick<World, 'clock'>;
-  readonly named: NamedMetrics;
+  readonly tables: TableCollector;
   readonly nodeId: number;
   readonly image: () => MetadataImage;
   readonly isActiveController: () => boolean;
-  /** Whose addresses stand for the brokers. */
+  /** The listener whose addresses appear in the broker labels. */
   readonly listenerName: string;
   /** log.cleanup.policy */
   readonly cleanupPolicy: string;
@@ -61,43 +47,39 @@ export interface ClusterMetricsOptions {
 
 export class ClusterMetrics {
   readonly #options: ClusterMetricsOptions;
-  readonly #names: ReturnType<typeof namesIn>;
-  /** Until the metadata changes. */
-  #known: KnownTopics | undefined;
+  /** Cached until the metadata image changes. */
+  #listing: TopicListing | undefined;
 
   constructor(metrics: MetricsRegistry, options: ClusterMetricsOptions) {
     this.#options = options;
-    this.#names = namesIn(options.named);
-    metrics.addSection((out) => this.#writeCluster(out));
+    metrics.addCollector(() => this.#collectCluster());
   }
 
-  /** This node is a broker, too. */
+  /** Adds the replica and group metrics. Call it if this node has the broker role. */
   addBroker(metrics: MetricsRegistry, broker: Broker): void {
-    metrics.addSection((out) => this.#writeReplicas(out, broker));
-    metrics.addSection((out) => this.#writeGroups(out, broker));
+    metrics.addCollector(() => this.#collectReplicas(broker));
+    metrics.addCollector(() => this.#collectGroups(broker));
   }
 
-  *#writeCluster(out: MetricsText): Steps {
-    const names = this.#names;
-    const { image, isActiveController, cleanupPolicy } = this.#options;
+  *#collectCluster(): Collection {
+    const { tables, image, isActiveController, cleanupPolicy } = this.#options;
     if (!isActiveController()) return;
     const now = image();
     const brokers = Array.from(now.cluster.aliveBrokers(), (broker) => this.#inCluster(broker));
-    yield* names.cluster.write(out, [{ brokerCount: brokers.length, version }]);
-    yield* names.brokers.write(out, brokers);
-    if (this.#known?.image !== now) this.#known = yield* knownIn(now, cleanupPolicy);
-    yield* names.topics.write(out, this.#known.topics);
-    yield* names.partitions.write(out, this.#known.partitions);
+    yield* tables.collect(clusterTables, [{ brokerCount: brokers.length, version }]);
+    yield* tables.collect(brokerTables, brokers);
+    if (this.#listing?.image !== now) this.#listing = yield* listTopics(now, cleanupPolicy);
+    yield* tables.collect(topicTables, this.#listing.topics);
+    yield* tables.collect(metadataPartitionTables, this.#listing.partitions);
   }
 
-  *#writeReplicas(out: MetricsText, { replicas }: Broker): Steps {
-    const names = this.#names;
-    const { image, nodeId } = this.#options;
+  *#collectReplicas({ replicas }: Broker): Collection {
+    const { tables, image, nodeId } = this.#options;
     const logs: PartitionLog[] = [];
     const led: Replica[] = [];
-    /** The others have nothing to tell, and there may be ten thousand of them. */
-    const behind: FollowedPartition[] = [];
-    const topics = new Map<string, TopicHere>();
+    /** Only followers with a nonzero lag get a series, because a broker may have tens of thousands of replicas. */
+    const lagging: FollowedPartition[] = [];
+    const topics = new Map<string, LocalTopic>();
     let logBytes = 0;
     let seen = 0;
     for (const replica of replicas.all()) {
@@ -107,7 +89,7 @@ export class ClusterMetrics {
       logBytes += size;
       const topic = topicIn(topics, replica.topic);
       topic.size += size;
-      if (replica.lag > 0) behind.push(followed(replica));
+      if (replica.lag > 0) lagging.push(followed(replica));
       if (replica.role === 'leader') {
         led.push(replica);
         topic.lowWatermarks += replica.logStartOffset;
@@ -115,23 +97,22 @@ export class ClusterMetrics {
       }
       if (++seen % itemsPerStep === 0) yield;
     }
-    yield* names.logs.write(out, logs);
-    yield* names.followed.write(out, behind);
-    yield* names.led.write(out, led);
-    yield* names.topicsHere.write(out, [...topics.values()]);
+    yield* tables.collect(logTables, logs);
+    yield* tables.collect(followerTables, lagging);
+    yield* tables.collect(leaderTables, led);
+    yield* tables.collect(localTopicTables, [...topics.values()]);
     const self = image().cluster.broker(nodeId);
-    if (self !== undefined) yield* names.ownBroker.write(out, [{ ...this.#inCluster(self), logBytes }]);
+    if (self !== undefined) yield* tables.collect(localBrokerTables, [{ ...this.#inCluster(self), logBytes }]);
   }
 
-  *#writeGroups(out: MetricsText, { lags }: Broker): Steps {
-    const names = this.#names;
-    const { world } = this.#options;
+  *#collectGroups({ lags }: Broker): Collection {
+    const { tables, world } = this.#options;
     const start = world.clock.monotonic();
-    const groups = yield* lags.read();
+    const groups = yield* lags.read() as Collection<readonly GroupLag[]>;
     const tookMs = world.clock.monotonic() - start;
     const commits = groups.reduce((sum, group) => sum + group.commits, 0);
-    yield* names.lagReading.write(out, [{ tookMs, commits }]);
-    yield* names.groups.write(out, groups);
+    yield* tables.collect(lagPollTables, [{ tookMs, commits }]);
+    yield* tables.collect(groupTables, groups);
     const topics: GroupTopic[] = [];
     const partitions: PartitionLag[] = [];
     for (const group of groups) {
@@ -139,8 +120,8 @@ export class ClusterMetrics {
       for (const partition of group.partitions) partitions.push(partition);
       yield;
     }
-    yield* names.groupTopics.write(out, topics);
-    yield* names.groupPartitions.write(out, partitions);
+    yield* tables.collect(groupTopicTables, topics);
+    yield* tables.collect(groupPartitionTables, partitions);
   }
 
   #inCluster(broker: BrokerImage): BrokerInCluster {
@@ -150,36 +131,17 @@ export class ClusterMetrics {
   }
 }
 
-/** What each table of names tells, with what it has told at the last scrape. */
-function namesIn(named: NamedMetrics) {
-  return {
-    cluster: named.of(clusterNames),
-    brokers: named.of(brokerNames),
-    ownBroker: named.of(ownBrokerNames),
-    topics: named.of(topicNames),
-    topicsHere: named.of(topicHereNames, isSameTopic),
-    partitions: named.of(metadataPartitionNames, isSamePartition),
-    logs: named.of(logNames),
-    led: named.of(ledPartitionNames),
-    followed: named.of(followedPartitionNames),
-    lagReading: named.of(lagReadingNames),
-    groups: named.of(groupNames, isSameGroup),
-    groupTopics: named.of(groupTopicNames, isSameGroupTopic),
-    groupPartitions: named.of(groupPartitionNames, isSameReader),
-  };
-}
-
-interface KnownTopics {
+interface TopicListing {
   readonly image: MetadataImage;
-  readonly topics: readonly KnownTopic[];
+  readonly topics: readonly TopicInCluster[];
   readonly partitions: readonly PartitionInCluster[];
 }
 
-function* knownIn(image: MetadataImage, usualPolicy: string): Generator<unknown, KnownTopics, undefined> {
-  const topics: KnownTopic[] = [];
+function* listTopics(image: MetadataImage, defaultPolicy: string): Collection<TopicListing> {
+  const topics: TopicInCluster[] = [];
   const partitions: PartitionInCluster[] = [];
   for (const { name, partitions: ofTopic } of image.topics) {
-    const cleanupPolicy = image.configs.topic(name).get('cleanup.policy') ?? usualPolicy;
+    const cleanupPolicy = image.configs.topic(name).get('cleanup.policy') ?? defaultPolicy;
     topics.push({ name, partitions: ofTopic, cleanupPolicy });
     for (const [partition, one] of ofTopic) partitions.push({ topic: name, partition, image: one });
     yield;
@@ -187,12 +149,12 @@ function* knownIn(image: MetadataImage, usualPolicy: string): Generator<unknown,
   return { image, topics, partitions };
 }
 
-/** Of another leader it tells under other labels. */
+/** Copies the fields, so that the labels and the value stay consistent if the leader changes during the scrape. */
 function followed({ topic, partition, leaderId, lag }: Replica): FollowedPartition {
   return { topic, partition, leaderId, lag };
 }
 
-function topicIn(topics: Map<string, TopicHere>, name: string): TopicHere {
+function topicIn(topics: Map<string, LocalTopic>, name: string): LocalTopic {
   let topic = topics.get(name);
   if (topic === undefined) {
     topic = { topic: name, size: 0, lowWatermarks: 0, highWatermarks: 0 };

@@ -1,21 +1,22 @@
 /**
- * How values are spread: counts in buckets, each a fifth larger than the one before. Quantiles are those of the last
- * minutes, as Kafka's are: over the whole life of a process they would say nothing of now.
+ * A histogram with exponential buckets, each about 19% wider than the previous one. As in Kafka, quantiles cover only
+ * the last minutes, so that they reflect current behavior. prom-client's Summary is not used because it updates a
+ * t-digest on every observation, which is too expensive for the request path.
  *
- *   counted since the start   ├──────────────┬──────────────┬───────▶ now
- *                                            older      newer
- *   the quantiles speak of                   └──────────────────────┘   one to two minutes when somebody looks often
+ *    counts since startup   ├──────────────┬──────────────┬───────▶ now
+ *                                        older          newer   (snapshots)
+ *    quantile window                       └──────────────────────┘   one to two minutes with frequent scrapes
  */
 import type { Histogram, Millis } from '@tidelog/core';
 
 const bucketsPerOctave = 4;
-/** Everything up to this is in the first bucket. */
+/** The upper bound of the first bucket. */
 const smallest = 2 ** -10;
-/** Up to 2^28, which is 3 days in milliseconds, or 256 MiB. */
+/** Covers values up to 2^28, which is 3 days in milliseconds or 256 MiB. */
 const bucketCount = 38 * bucketsPerOctave + 1;
 const windowMs: Millis = 60_000;
 
-/** As Kafka's percentiles are called after the rules that make them Prometheus'. */
+/** The `quantile` label values that JMX exporter rules produce for Kafka's percentiles. */
 export const quantiles = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
 
 export class Distribution implements Histogram {
@@ -34,7 +35,7 @@ export class Distribution implements Histogram {
     counts[Math.min(bucket, bucketCount - 1)]!++;
   }
 
-  /** In the order of `quantiles`; none while there were no values lately. */
+  /** Returns the values in the order of `quantiles`, or an empty array if the window has no observations. */
   recent(now: Millis): number[] {
     const counts = this.#counts;
     if (counts === undefined) return [];
@@ -50,7 +51,7 @@ export class Distribution implements Histogram {
   }
 }
 
-/** Where so many values are at most as large, taken as evenly spread within their bucket. */
+/** Estimates the value with the given rank by linear interpolation within its bucket. */
 function valueAt(counts: Uint32Array, rank: number): number {
   let below = 0;
   for (const [i, count] of counts.entries()) {

@@ -1,6 +1,6 @@
 /**
- * What the log store counts by itself, above all that consumers at the tail cause no file reads, and how it stands with
- * the disks.
+ * Exports the log store's I/O counters and the state of its log directories. The read counters show whether consumers
+ * are served from the tail cache or from disk.
  */
 import type { Labels, Metrics } from '@tidelog/core';
 import type { DirectoryStatus, LogStore } from '@tidelog/log';
@@ -9,13 +9,13 @@ export function exposeLogStore(metrics: Metrics, store: LogStore): void {
   const { stats } = store;
   exposeDirectories(metrics, store);
   const counts = {
-    tidelog_log_file_reads_total: ['Reads of segment files for fetches.', () => stats.fileReads],
+    tidelog_log_file_reads_total: ['Number of segment file reads for fetches.', () => stats.fileReads],
     tidelog_log_file_read_bytes_total: ['Bytes read from segment files for fetches.', () => stats.bytesFromFiles],
-    tidelog_log_memory_reads_total: ['Reads served from the tail in memory.', () => stats.memoryReads],
-    tidelog_log_memory_read_bytes_total: ['Bytes served from the tail in memory.', () => stats.bytesFromMemory],
-    tidelog_log_writes_total: ['Gathering writes to segment files.', () => stats.writes],
+    tidelog_log_memory_reads_total: ['Number of reads served from the tail cache.', () => stats.memoryReads],
+    tidelog_log_memory_read_bytes_total: ['Bytes served from the tail cache.', () => stats.bytesFromMemory],
+    tidelog_log_writes_total: ['Number of vectored writes to segment files.', () => stats.writes],
     tidelog_log_written_bytes_total: ['Bytes written to segment files.', () => stats.bytesWritten],
-    tidelog_log_syncs_total: ['Syncs of segment files.', () => stats.syncs],
+    tidelog_log_syncs_total: ['Number of fsync calls on segment files.', () => stats.syncs],
   } as const;
   for (const [name, [help, read]] of Object.entries(counts)) metrics.counterOf({ name, help }, read);
 }
@@ -26,10 +26,14 @@ function exposeDirectories(metrics: Metrics, store: LogStore): void {
   const labels = ['path'];
   const size = {
     name: 'tidelog_log_directory_size_bytes',
-    help: 'Size of the disk that a log directory is on.',
+    help: 'Total size of the disk that holds the log directory, in bytes.',
     labels,
   };
-  const free = { name: 'tidelog_log_directory_free_bytes', help: 'What is free of it for this process.', labels };
+  const free = {
+    name: 'tidelog_log_directory_free_bytes',
+    help: 'Free space available to the broker in the log directory, in bytes.',
+    labels,
+  };
   metrics.gaugeOf(
     size,
     byPath(({ totalBytes }) => totalBytes),
@@ -41,13 +45,16 @@ function exposeDirectories(metrics: Metrics, store: LogStore): void {
   metrics.gaugeOf(
     {
       name: 'tidelog_log_directory_nearly_full',
-      help: '1 while less of the disk is free than log.min.free.space says, and producers are rejected.',
+      help: '1 if free disk space is below log.min.free.space and produce requests are rejected, otherwise 0.',
       labels,
     },
     byPath(({ freeSpace }) => (freeSpace === 'normal' ? 0 : 1)),
   );
   metrics.gaugeOf(
-    { name: 'kafka_log_logmanager_offlinelogdirectorycount', help: 'Log directories whose disks have failed.' },
+    {
+      name: 'kafka_log_logmanager_offlinelogdirectorycount',
+      help: 'Number of log directories that are offline because of a disk failure.',
+    },
     () => store.directories().filter(({ offline }) => offline).length,
   );
 }

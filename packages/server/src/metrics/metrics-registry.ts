@@ -1,131 +1,143 @@
 /**
- * Core's Metrics with the numbers kept in plain maps, so that counting costs an addition, and written as text when
- * somebody looks. What there is a lot of (partitions, groups) is no metric with labels that somebody keeps up to date
- * but a section, which is asked for its lines.
+ * The server's implementation of `Metrics`. Values are recorded in plain maps rather than in prom-client's metric
+ * classes, because those validate and hash the labels on every call and would have to be loaded before startup.
+ * `MetricsExporter` passes the collected values to prom-client for rendering.
  */
 import type { Counter, Gauge, Histogram, Labels, MetricOptions, Metrics, Millis, Reading } from '@tidelog/core';
 import { Distribution, quantiles } from './distribution.ts';
-import { labelText, type MetricsText } from './metrics-text.ts';
 
-/** Writes its families in steps, and may yield a promise that has to be waited for. */
-export type MetricsSection = (out: MetricsText) => Iterable<unknown>;
+/** The value of one series of a metric family. */
+export interface Sample {
+  readonly labels: Labels;
+  readonly value: number;
+  /** Overrides the family name, for the `_sum` and `_count` series of a summary. */
+  readonly metricName?: string;
+}
 
-interface Family extends MetricOptions {
+export interface MetricFamily {
+  readonly name: string;
+  readonly help: string;
+  readonly type: 'counter' | 'gauge' | 'summary';
+  /** May be lazy. Iterate it once, before requesting the next family. */
+  readonly samples: Iterable<Sample>;
+}
+
+/** Yields metric families, a promise that the caller must await, or undefined where the caller may pause. */
+export type Collection<Result = void> = Generator<MetricFamily | Promise<unknown> | undefined, Result, undefined>;
+
+interface Scalar extends MetricOptions {
   readonly type: 'counter' | 'gauge';
   readonly read: () => Reading;
 }
 
 export class MetricsRegistry implements Metrics {
-  readonly #families = new Map<string, Family>();
-  readonly #histograms = new Map<string, MetricOptions & { readonly series: Series<Distribution> }>();
-  readonly #sections: MetricsSection[] = [];
+  readonly #scalars = new Map<string, Scalar>();
+  readonly #histograms = new Map<string, MetricOptions & { readonly series: SeriesMap<Distribution> }>();
+  readonly #collectors: (() => Collection)[] = [];
 
   counter(options: MetricOptions): Counter {
-    const series = this.#keep(options, 'counter');
+    const series = this.#register(options, 'counter');
     return { add: (amount = 1, labels) => void (series.at(labels).value += amount) };
   }
 
   gauge(options: MetricOptions): Gauge {
-    const series = this.#keep(options, 'gauge');
+    const series = this.#register(options, 'gauge');
     return { set: (value, labels) => void (series.at(labels).value = value) };
   }
 
   gaugeOf(options: MetricOptions, read: () => Reading): void {
-    this.#families.set(options.name, { ...options, type: 'gauge', read });
+    this.#scalars.set(options.name, { ...options, type: 'gauge', read });
   }
 
   counterOf(options: MetricOptions, read: () => Reading): void {
-    this.#families.set(options.name, { ...options, type: 'counter', read });
+    this.#scalars.set(options.name, { ...options, type: 'counter', read });
   }
 
   histogram(options: MetricOptions, labels?: Labels): Histogram {
     let histogram = this.#histograms.get(options.name);
     if (histogram === undefined) {
-      histogram = { ...options, series: new Series(() => new Distribution()) };
+      histogram = { ...options, series: new SeriesMap(() => new Distribution()) };
       this.#histograms.set(options.name, histogram);
     }
     return histogram.series.at(labels);
   }
 
-  addSection(section: MetricsSection): void {
-    this.#sections.push(section);
+  /** Adds a function that computes high-cardinality families (per partition, per group) on each scrape. */
+  addCollector(collector: () => Collection): void {
+    this.#collectors.push(collector);
   }
 
-  /** The current value of one series, for tests; undefined when it was never touched. */
+  /** Returns the current value of a counter or gauge series, or undefined if it does not exist. Used by tests. */
   value(name: string, labels: Labels = {}): number | undefined {
-    const now = this.#families.get(name)?.read() ?? [];
-    if (typeof now === 'number') return now;
-    const wanted = labelText(labels);
-    return Array.from(now).find(([one]) => labelText(one) === wanted)?.[1];
+    const samples = samplesOf(this.#scalars.get(name)?.read() ?? []);
+    return samples.find((sample) => keyOf(sample.labels) === keyOf(labels))?.value;
   }
 
-  /** Everything that is known now. Each step is short. */
-  *write(out: MetricsText, now: Millis): Generator<unknown, void, undefined> {
-    for (const family of this.#families.values()) {
-      const { name, read } = family;
-      out.family(family);
-      const reading = read();
-      if (typeof reading === 'number') out.line(name, '', reading);
-      else for (const [labels, value] of reading) out.line(name, labelText(labels), value);
-      yield;
+  /** Reads all metrics, one family at a time. `now` is a monotonic time that selects the quantile window. */
+  *collect(now: Millis): Collection {
+    for (const { name, help, type, read } of this.#scalars.values()) {
+      yield { name, help, type, samples: samplesOf(read()) };
     }
     for (const { name, help, series } of this.#histograms.values()) {
-      out.family({ name, help, type: 'summary' });
-      for (const [labels, distribution] of series) writeSummary(out, name, { labels, distribution, now });
-      yield;
+      yield { name, help, type: 'summary', samples: summarySamples(name, series, now) };
     }
-    for (const section of this.#sections) yield* section(out);
+    for (const collector of this.#collectors) yield* collector();
   }
 
-  #keep(options: MetricOptions, type: Family['type']): Series<{ value: number }> {
-    const series = new Series(() => ({ value: 0 }));
+  #register(options: MetricOptions, type: Scalar['type']): SeriesMap<{ value: number }> {
+    const series = new SeriesMap(() => ({ value: 0 }));
     const read = (): Reading => Array.from(series, ([labels, { value }]) => [labels, value] as const);
-    this.#families.set(options.name, { ...options, type, read });
+    this.#scalars.set(options.name, { ...options, type, read });
     if (options.labels === undefined) series.at(undefined);
     return series;
   }
 }
 
-interface Summary {
-  readonly labels: Labels;
-  readonly distribution: Distribution;
-  readonly now: Millis;
+function samplesOf(reading: Reading): Sample[] {
+  if (typeof reading === 'number') return [{ labels: noLabels, value: reading }];
+  return Array.from(reading, ([labels, value]) => ({ labels, value }));
 }
 
-function writeSummary(out: MetricsText, name: string, { labels, distribution, now }: Summary): void {
-  if (distribution.count === 0) return;
-  const values = distribution.recent(now);
-  for (const [i, value] of values.entries()) {
-    out.line(name, labelText({ ...labels, quantile: quantiles[i] ?? '' }), value);
+function* summarySamples(name: string, series: SeriesMap<Distribution>, now: Millis): Generator<Sample> {
+  for (const [labels, distribution] of series) {
+    const { sum, count } = distribution;
+    if (count === 0) continue;
+    for (const [i, value] of distribution.recent(now).entries()) {
+      yield { labels: { ...labels, quantile: quantiles[i] ?? '' }, value };
+    }
+    yield { metricName: `${name}_sum`, labels, value: sum };
+    yield { metricName: `${name}_count`, labels, value: count };
   }
-  const text = labelText(labels);
-  out.line(`${name}_sum`, text, distribution.sum);
-  out.line(`${name}_count`, text, distribution.count);
 }
 
-class Series<One> {
-  readonly #make: () => One;
-  readonly #byKey = new Map<string, readonly [Labels, One]>();
-  /** Who counts per request keeps its labels and hands in the same object: no key has to be made of it again. */
-  readonly #known = new WeakMap<Labels, One>();
+/** The series of one metric, by label set. A series is created on first use. */
+class SeriesMap<Series> {
+  readonly #create: () => Series;
+  readonly #byKey = new Map<string, readonly [Labels, Series]>();
+  /** Hot paths pass the same labels object on every call, so this lookup avoids building a key. */
+  readonly #byIdentity = new WeakMap<Labels, Series>();
 
-  constructor(make: () => One) {
-    this.#make = make;
+  constructor(create: () => Series) {
+    this.#create = create;
   }
 
-  at(labels: Labels = noLabels): One {
-    const known = this.#known.get(labels);
+  at(labels: Labels = noLabels): Series {
+    const known = this.#byIdentity.get(labels);
     if (known !== undefined) return known;
-    const key = labelText(labels);
+    const key = keyOf(labels);
     let entry = this.#byKey.get(key);
-    if (entry === undefined) this.#byKey.set(key, (entry = [labels, this.#make()]));
-    this.#known.set(labels, entry[1]);
+    if (entry === undefined) this.#byKey.set(key, (entry = [labels, this.#create()]));
+    this.#byIdentity.set(labels, entry[1]);
     return entry[1];
   }
 
-  [Symbol.iterator](): MapIterator<readonly [Labels, One]> {
+  [Symbol.iterator](): MapIterator<readonly [Labels, Series]> {
     return this.#byKey.values();
   }
+}
+
+function keyOf(labels: Labels): string {
+  return JSON.stringify(labels);
 }
 
 const noLabels: Labels = {};

@@ -1,14 +1,10 @@
 import { expect, test } from 'vitest';
 import { MetricsRegistry } from './metrics-registry.ts';
-import { MetricsText } from './metrics-text.ts';
 import { exposeProcess } from './process-metrics.ts';
 
-test("a process that cannot read the kernel's account of it has all other metrics", () => {
+test('the disk I/O metrics are omitted if /proc/self/io is unreadable', () => {
   const metrics = new MetricsRegistry();
   exposeProcess(metrics, '/proc/self/no-such-file');
-  const out = new MetricsText();
-  Array.from(metrics.write(out, 0));
-  const text = Buffer.concat(out.end()).toString();
-  expect(text).toContain('networkprocessoravgidle_percent ');
-  expect(text).not.toContain('linux_disk');
+  expect(metrics.value('kafka_network_socketserver_networkprocessoravgidle_percent')).toBeDefined();
+  expect(metrics.value('kafka_server_kafkaserver_linux_disk_read_bytes')).toBeUndefined();
 });

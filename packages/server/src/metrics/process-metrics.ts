@@ -1,12 +1,12 @@
 /**
- * What Kafka tells of its threads and of the kernel's account of its process. One loop does the work of network threads
- * and request handlers here, so both are as idle as the loop is.
+ * Exports Kafka's thread idle and disk I/O metrics. One event loop does the work of both the network threads and the
+ * request handlers, so both idle metrics report the event loop's idle ratio.
  */
 import { readFileSync } from 'node:fs';
 import { performance, type EventLoopUtilization } from 'node:perf_hooks';
 import type { Metrics } from '@tidelog/core';
 
-/** An idle share of less time than this would jump about. */
+/** The minimum measurement window. A shorter one would make the idle ratio noisy. */
 const windowMs = 5000;
 
 export function exposeProcess(metrics: Metrics, account = '/proc/self/io'): void {
@@ -19,19 +19,19 @@ export function exposeProcess(metrics: Metrics, account = '/proc/self/io'): void
     since = now;
     return idle;
   };
-  const help = 'The share of time in which the event loop had nothing to do, from 0 to 1.';
+  const help = 'Fraction of time that the event loop was idle, from 0 to 1.';
   metrics.gaugeOf({ name: 'kafka_network_socketserver_networkprocessoravgidle_percent', help }, idleShare);
   metrics.gaugeOf({ name: 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent', help }, idleShare);
   if (!isReadable(account)) return;
   for (const kind of ['read', 'write'] as const) {
     const name = `kafka_server_kafkaserver_linux_disk_${kind}_bytes`;
-    metrics.counterOf({ name, help: `Bytes that the kernel had to ${kind} for this process.` }, () =>
+    metrics.counterOf({ name, help: `Disk ${kind} bytes of this process, as counted by the kernel.` }, () =>
       diskBytes(account, kind),
     );
   }
 }
 
-/** Only Linux keeps the account, not each of its kernels, and not for a program that has capabilities of its own. */
+/** `/proc/self/io` exists only on some Linux kernels, and is unreadable for an executable with file capabilities. */
 function isReadable(account: string): boolean {
   try {
     readFileSync(account);
@@ -41,7 +41,7 @@ function isReadable(account: string): boolean {
   }
 }
 
-/** What came from and went to disks, not to page caches. */
+/** Returns the bytes read from or written to storage devices, excluding page cache hits. */
 function diskBytes(account: string, kind: 'read' | 'write'): number {
   const text = readFileSync(account, 'latin1');
   return Number(new RegExp(`^${kind}_bytes: (\\d+)`, 'm').exec(text)?.[1] ?? 0);

@@ -8,7 +8,7 @@ import { MetricsRegistry } from './metrics-registry.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 
-test('an open transaction is counted, and whoever waits for it finds out whose it is', async () => {
+test('an open transaction appears in the metrics with its transactional ID and producer ID', async () => {
   const [port = 0, controllerPort = 0] = await freePorts(2);
   const address = { nodeId: 1, host: '127.0.0.1', port, controllerPort };
   const texts = toProperties({ ...combinedNodeSettings(address, [address], '/data'), ...replicationSettings(1) });

@@ -1,4 +1,4 @@
-/** The broker role: replicas, coordinators and handlers, behind the listeners that clients and other brokers use. */
+/** Starts the broker role: replicas, coordinators, request handlers, and the client and inter-broker listeners. */
 import { Broker } from '@tidelog/broker';
 import { ConfigResourceType } from '@tidelog/config';
 import { resourceOfKey, type MetadataImage } from '@tidelog/metadata';
@@ -16,9 +16,9 @@ import { afterFirstImage, firstImageOf } from './first-image.ts';
 
 export interface RunningBroker {
   readonly broker: Broker;
-  /** Resolves when the controller has unfenced the broker; rejects when it never will. */
+  /** Resolves when the controller has unfenced the broker. Rejects if that can no longer happen. */
   readonly ready: Promise<void>;
-  /** By listener name, as bound: tells the port where the configuration says 0. */
+  /** The bound address of each listener, by name. Gives the actual port where port 0 is configured. */
   readonly listeners: ReadonlyMap<string, { readonly host: string; readonly port: number }>;
   notReady(): string | undefined;
 }
@@ -47,7 +47,7 @@ export async function startBroker(parts: NodeParts): Promise<RunningBroker> {
     config: brokerConfig(config),
     controllerTime: () => controllerTime({ nodeId: config.nodeId, raft, loader }),
     controller: controllerLink('controller', () => broker.controllerLost()),
-    // Forwarded requests wait for commits; heartbeats must not wait behind them.
+    // Forwarded requests wait for commits, so they use a separate connection that cannot block heartbeats.
     forwardingController: controllerLink('forwarding'),
     peers: new Peers({
       world,
@@ -79,7 +79,7 @@ export async function startBroker(parts: NodeParts): Promise<RunningBroker> {
         securityProtocol: parts.security.protocolNumber(listenerName),
       })),
     features: supportedFeatures,
-    // A metadata.log.dir of its own holds the quorum's log and no partitions.
+    // A dedicated metadata.log.dir holds only the metadata log and is not registered for partitions.
     logDirs: parts.identities.filter(({ path }) => config.logDirs.includes(path)).map(({ directoryId }) => directoryId),
     previousBrokerEpoch: store.previousBrokerEpoch,
   });
@@ -103,12 +103,12 @@ async function startListeners(
     identity: { clusterId: parts.realClusterId, nodeId: config.nodeId },
     features: () => advertisedFeatures(loader.image, parts.raft.kraftVersion),
   });
-  // Where the clients of all listeners count.
+  // The broker-wide limiter, shared by all client listeners.
   const clients = gateOf(parts, (image) => connectionLimits(config, image));
   const bound = new Map<string, { host: string; port: number }>();
   for (const { listenerName, host, port } of config.brokerListeners) {
     const isPrivileged = listenerName === config.interBrokerListenerName;
-    // Where nodes have a listener of their own, no client can take their place on it.
+    // A dedicated inter-broker listener is exempt from client limits, so clients cannot lock out other brokers.
     const isForClients = !isPrivileged || config.brokerListeners.length === 1;
     const listener = new KafkaListener({
       world,
@@ -136,7 +136,7 @@ async function startListeners(
   return bound;
 }
 
-/** Its limits can be changed while the broker runs. */
+/** Creates a connection limiter that follows dynamic configuration changes. */
 function gateOf(
   { loader }: NodeParts,
   limitsBy: (image: MetadataImage) => ConnectionLimits,
@@ -144,7 +144,7 @@ function gateOf(
 ): ConnectionLimiter {
   const gate = new ConnectionLimiter(limitsBy(loader.image), behind);
   loader.addPublisher({
-    name: 'limits on connections',
+    name: 'connection limits',
     onMetadata(image, { changes }) {
       const isBrokers = (key: string): boolean => resourceOfKey(key).resourceType === ConfigResourceType.BROKER;
       if ([...changes.configs.keys()].some(isBrokers)) gate.limits = limitsBy(image);

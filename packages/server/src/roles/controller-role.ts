@@ -1,4 +1,4 @@
-/** The controller role: decides while its node leads the quorum, and serves the controller listener. */
+/** Starts the controller role: the controller, which is active while this node leads the quorum, and its listeners. */
 import { Controller, quorumHandlers } from '@tidelog/controller';
 import { ConnectionLimiter, Dispatcher, KafkaListener } from '@tidelog/net';
 import { readBootstrapUsers } from '@tidelog/security';

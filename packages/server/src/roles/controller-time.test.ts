@@ -8,15 +8,15 @@ function timeIn(leaderEpoch: number, leaderId: number): ReturnType<typeof contro
   return controllerTime({ nodeId: 1, raft, loader });
 }
 
-test('another node has the time that it has written', () => {
+test('a broker uses the timestamp written by an active controller on another node', () => {
   expect(timeIn(4, 2)).toEqual({ saidBy: 'another node', nodeId: 2, time: loader.lastLoadedTimestamp });
 });
 
-test('a controller does not take its own word for another one, but goes by what was there before it', () => {
+test('the active controller uses the timestamp from before its election, not its own', () => {
   expect(timeIn(4, 1)).toEqual({ saidBy: 'earlier controller', time: loader.earlierTimestamp });
 });
 
-test('what the controller before it wrote is not its word: that may have been this node, with a wrong clock', () => {
+test('no time is reported without a record from the current controller epoch', () => {
   expect(timeIn(5, 2)).toBeUndefined();
   expect(timeIn(4, -1)).toBeUndefined();
 });

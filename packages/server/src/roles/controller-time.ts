@@ -1,7 +1,9 @@
 /**
- * What the metadata log says of the time, for a broker that judges its own wall clock. The newest record of the active
- * controller has the clock of another node. Where this node is the controller there is only what was written before it
- * was elected: that says how late it was at least, and may be this node's own word from an earlier time.
+ * Derives a reference time from the metadata log, which a broker uses to check its own wall clock.
+ *
+ * If another node is the active controller, its latest record carries an independent clock reading. If this node is the
+ * active controller, only records from before its election can be used. They give a lower bound on the current time,
+ * and this node may have written them itself.
  */
 import type { ControllerTime } from '@tidelog/broker';
 import type { MetadataLoader } from '@tidelog/metadata';
@@ -15,7 +17,7 @@ export interface ControllerTimeDeps {
 
 export function controllerTime({ nodeId, raft, loader }: ControllerTimeDeps): ControllerTime | undefined {
   const { leaderId, leaderEpoch } = raft.state();
-  // In the epoch that this node led there is no leader after it has resigned.
+  // After this node resigns, its epoch has no leader.
   if (leaderId < 0 || leaderEpoch !== loader.lastLoadedEpoch) return undefined;
   if (leaderId === nodeId) return { saidBy: 'earlier controller', time: loader.earlierTimestamp };
   return { saidBy: 'another node', nodeId: leaderId, time: loader.lastLoadedTimestamp };

@@ -1,7 +1,7 @@
 /**
- * Requests wait until the broker knows the cluster that it serves: until its image of the metadata holds its own
- * registration, and with that everything committed before it. A broker that answered earlier would say of every topic
- * that there is no such thing, which clients take for the truth (Kafka, too, serves only after its first catching up).
+ * Delays requests until the broker's metadata image contains its own registration, and therefore everything committed
+ * before it. Otherwise the broker would report existing topics as unknown, and clients would trust that. Kafka also
+ * serves requests only after it has caught up with the metadata log.
  */
 import type { Uuid } from '@tidelog/core';
 import type { MetadataLoader } from '@tidelog/metadata';
@@ -28,7 +28,7 @@ export function firstImageOf({ loader, nodeId, incarnationId }: FirstImageOption
   return first;
 }
 
-/** The handlers, each holding its requests back until then. */
+/** Wraps the handlers so that they delay requests until the first image has been loaded. */
 export function afterFirstImage(handlers: readonly BoundHandler[], first: FirstImage): BoundHandler[] {
   return handlers.map((bound) => ({
     ...bound,

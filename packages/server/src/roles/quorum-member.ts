@@ -1,4 +1,4 @@
-/** This node's membership in the metadata quorum: its log and its transport. */
+/** Creates this node's Raft replica of the metadata log, with its storage and network transport. */
 import { metadataTopicId } from '@tidelog/core';
 import { defaultLogConfig, type LogStore } from '@tidelog/log';
 import { createRaftNode, type RaftNode } from '@tidelog/raft';
@@ -46,7 +46,7 @@ export function createQuorumMember(
   });
 }
 
-/** The quorum's own log: synced before it counts, never deleted by retention (raft cuts it at snapshots). */
+/** Opens or creates the metadata log. It is flushed before acknowledging, and snapshots replace retention. */
 function metadataLog(store: LogStore, directory: string): ReturnType<LogStore['create']> {
   const config = { ...defaultLogConfig, flushBeforeAck: true, retentionMs: -1, retentionBytes: -1 };
   const existing = store.get(metadataTopic, 0);

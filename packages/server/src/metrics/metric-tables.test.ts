@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { TableCollector, type MetricTable } from './metric-tables.ts';
+
+interface Item {
+  readonly name: string;
+  readonly size: number | undefined;
+}
+
+const tables: readonly MetricTable<Item>[] = [
+  { set: 'tidelog', labels: ({ name }) => ({ name }), metrics: { size_bytes: ['Size.', ({ size }) => size] } },
+  { set: 'kminion', labels: (_item, { clusterId }) => ({ clusterId }), metrics: { items_total: ['Items.', () => 1] } },
+];
+
+function collect(sets: readonly string[], items: readonly Item[]): unknown[] {
+  return Array.from(new TableCollector({ clusterId: 'c', nodeId: 1 }, sets).collect(tables, items), (step) => {
+    return step === undefined || step instanceof Promise ? step : [step.name, step.type, [...step.samples]];
+  });
+}
+
+test('an item without a value has no series', () => {
+  const items = [
+    { name: 'a', size: undefined },
+    { name: 'b', size: 0 },
+  ];
+  expect(collect([], items)).toEqual([['size_bytes', 'gauge', [{ labels: { name: 'b' }, value: 0 }]]]);
+});
+
+test("the metrics of an enabled naming convention are exported in addition to Tidelog's own", () => {
+  expect(collect(['kminion'], [{ name: 'a', size: 5 }])).toEqual([
+    ['size_bytes', 'gauge', [{ labels: { name: 'a' }, value: 5 }]],
+    ['items_total', 'counter', [{ labels: { clusterId: 'c' }, value: 1 }]],
+  ]);
+});

@@ -1,0 +1,107 @@
+/**
+ * Renders the response of `/metrics` with prom-client's registry.
+ *
+ * `Registry.metrics()` renders everything in one event loop iteration, which would stall a broker with thousands of
+ * partitions. The exporter therefore renders one family at a time and yields to the event loop in between.
+ */
+import type { Millis, World } from '@tidelog/core';
+import type { Metric, Registry } from 'prom-client';
+import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.ts';
+
+/** The exporter yields to the event loop after it has run for this long. */
+const timeSliceMs: Millis = 4;
+/** A family with more samples is rendered in several batches, so that the exporter can also yield within it. */
+const samplesPerBatch = 500;
+/** Without a constant `sharedLabels` object, prom-client adds a WeakMap entry per sample, which doubles the CPU time. */
+const sharedLabels = {};
+
+type Time = Pick<World, 'clock' | 'timers'>;
+
+export class MetricsExporter {
+  readonly #metrics: MetricsRegistry;
+  readonly #world: Time;
+  /** Holds prom-client's default Node.js process metrics, and each of our families while it is being rendered. */
+  readonly #registry: Registry;
+  #inFlight: Promise<readonly Buffer[]> | undefined;
+  #sliceStart: Millis = 0;
+
+  private constructor(metrics: MetricsRegistry, world: Time, registry: Registry) {
+    this.#metrics = metrics;
+    this.#world = world;
+    this.#registry = registry;
+  }
+
+  /** Loads prom-client. The import is dynamic so that it does not delay startup. */
+  static async open(metrics: MetricsRegistry, world: Time): Promise<MetricsExporter> {
+    const { default: prometheus } = await import('prom-client');
+    const register = new prometheus.Registry();
+    prometheus.collectDefaultMetrics({ register });
+    return new MetricsExporter(metrics, world, register);
+  }
+
+  get contentType(): string {
+    return this.#registry.contentType;
+  }
+
+  /** Returns all metrics in the Prometheus text format, in chunks. Concurrent calls share one result. */
+  scrape(): Promise<readonly Buffer[]> {
+    return (this.#inFlight ??= this.#renderAll().finally(() => (this.#inFlight = undefined)));
+  }
+
+  async #renderAll(): Promise<Buffer[]> {
+    this.#sliceStart = this.#world.clock.monotonic();
+    const chunks = [Buffer.from(await this.#registry.metrics())];
+    for (const step of this.#metrics.collect(this.#world.clock.monotonic())) {
+      if (step === undefined || step instanceof Promise) {
+        await step;
+        await this.#yieldIfDue();
+        continue;
+      }
+      let isFirst = true;
+      for (const batch of batchesOf(step.samples)) {
+        const text = await this.#render(step, batch);
+        chunks.push(Buffer.from(isFirst ? text : withoutHeader(text)));
+        isFirst = false;
+        await this.#yieldIfDue();
+      }
+    }
+    return chunks;
+  }
+
+  async #render({ name, help, type }: MetricFamily, samples: readonly Sample[]): Promise<string> {
+    const values = samples.map(({ labels, value, metricName }) => ({ labels, value, metricName, sharedLabels }));
+    // The registry uses only `name` and `get()`, but its types accept only prom-client's own metric classes.
+    const metric = { name, get: () => ({ name, help, type, values }) } as unknown as Metric;
+    this.#registry.registerMetric(metric);
+    try {
+      return `${await this.#registry.getSingleMetricAsString(name)}\n`;
+    } finally {
+      this.#registry.removeSingleMetric(name);
+    }
+  }
+
+  async #yieldIfDue(): Promise<void> {
+    const { clock, timers } = this.#world;
+    if (clock.monotonic() - this.#sliceStart < timeSliceMs) return;
+    await new Promise<void>((resolve) => void timers.after(0, resolve));
+    this.#sliceStart = clock.monotonic();
+  }
+}
+
+/** Splits samples into batches. Yields at least one, so that a family without samples still gets its header. */
+function* batchesOf(samples: Iterable<Sample>): Generator<Sample[]> {
+  let batch: Sample[] = [];
+  for (const sample of samples) {
+    if (batch.length === samplesPerBatch) {
+      yield batch;
+      batch = [];
+    }
+    batch.push(sample);
+  }
+  yield batch;
+}
+
+/** Removes the HELP and TYPE lines, which may appear only once per family. */
+function withoutHeader(text: string): string {
+  return text.slice(text.indexOf('\n', text.indexOf('\n') + 1) + 1);
+}

@@ -1,0 +1,133 @@
+/**
+ * Metrics about a broker's replicas. Each broker exports log metrics for its own replicas, and only the leader exports
+ * partition metrics, so sums across brokers are correct. The `kafka` set uses the names that Strimzi's JMX exporter
+ * rules produce for Kafka's own metrics.
+ */
+import type { Replica } from '@tidelog/broker';
+import type { PartitionLog } from '@tidelog/log';
+import type { MetricTable } from './metric-tables.ts';
+
+export const byPartition = ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {
+  return { topic, partition: String(partition) };
+};
+const topicAndId = ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {
+  return { topic_name: topic, partition_id: String(partition) };
+};
+
+const highWatermark = (replica: Replica): number => replica.highWatermark;
+const logStartOffset = (replica: Replica): number => replica.logStartOffset;
+
+export const logTables: readonly MetricTable<PartitionLog>[] = [
+  {
+    set: 'kafka',
+    labels: byPartition,
+    metrics: {
+      kafka_log_log_size: ["Size of the replica's log in bytes.", ({ sizeInBytes }) => sizeInBytes],
+      kafka_log_log_numlogsegments: ["Number of segments in the replica's log.", ({ segmentCount }) => segmentCount],
+      kafka_log_log_logstartoffset: ['Log start offset of the replica.', ({ logStartOffset }) => logStartOffset],
+      kafka_log_log_logendoffset: ['Log end offset of the replica.', ({ logEndOffset }) => logEndOffset],
+    },
+  },
+];
+
+export type FollowedPartition = Pick<Replica, 'topic' | 'partition' | 'leaderId' | 'lag'>;
+
+export const followerTables: readonly MetricTable<FollowedPartition>[] = [
+  {
+    set: 'kafka',
+    labels: (replica) => ({ clientId: `ReplicaFetcherThread-0-${replica.leaderId}`, ...byPartition(replica) }),
+    metrics: {
+      kafka_server_fetcherlagmetrics_consumerlag: [
+        'Number of committed records that the follower has not replicated yet.',
+        ({ lag }) => lag,
+      ],
+    },
+  },
+];
+
+export const leaderTables: readonly MetricTable<Replica>[] = [
+  {
+    set: 'kafka',
+    labels: byPartition,
+    metrics: {
+      kafka_cluster_partition_replicascount: [
+        'Number of replicas of the partition.',
+        ({ core }) => (core.leader?.followers.size ?? 0) + 1,
+      ],
+      kafka_cluster_partition_insyncreplicascount: [
+        'Number of in-sync replicas of the partition.',
+        ({ inSyncReplicas }) => inSyncReplicas.length,
+      ],
+      kafka_cluster_partition_underreplicated: [
+        '1 if the partition is under-replicated, otherwise 0.',
+        ({ core }) => Number((core.leader?.inSync.committed.length ?? 0) <= (core.leader?.followers.size ?? 0)),
+      ],
+      kafka_cluster_partition_atminisr: [
+        '1 if the ISR size equals min.insync.replicas, otherwise 0.',
+        ({ core }) => Number(core.leader?.inSync.committed.length === core.leader?.effectiveMinInsyncReplicas),
+      ],
+      kafka_cluster_partition_underminisr: [
+        '1 if the ISR is smaller than min.insync.replicas, so acks=all writes are rejected.',
+        ({ core }) => Number(core.leader?.hasEnoughReplicas === false),
+      ],
+      kafka_cluster_partition_laststableoffsetlag: [
+        'Number of offsets between the last stable offset and the high watermark.',
+        (replica) => replica.highWatermark - replica.lastStableOffset,
+      ],
+    },
+  },
+  {
+    set: 'kafka-exporter',
+    labels: byPartition,
+    metrics: {
+      kafka_topic_partition_current_offset: ['High watermark of the partition.', highWatermark],
+      kafka_topic_partition_oldest_offset: ['Log start offset of the partition.', logStartOffset],
+    },
+  },
+  {
+    set: 'kminion',
+    labels: topicAndId,
+    metrics: {
+      kminion_kafka_topic_partition_high_water_mark: ['High watermark of the partition.', highWatermark],
+      kminion_kafka_topic_partition_low_water_mark: ['Log start offset of the partition.', logStartOffset],
+    },
+  },
+  {
+    set: 'kafka-lag-exporter',
+    labels: ({ topic, partition }, { clusterId }) => ({ cluster_name: clusterId, topic, partition: String(partition) }),
+    metrics: {
+      kafka_partition_latest_offset: ['High watermark of the partition.', highWatermark],
+      kafka_partition_earliest_offset: ['Log start offset of the partition.', logStartOffset],
+    },
+  },
+];
+
+/** A topic's totals on this broker. Summing them across brokers gives the totals for the cluster. */
+export interface LocalTopic {
+  readonly topic: string;
+  size: number;
+  /** The watermark sums include only the partitions that this broker leads. */
+  lowWatermarks: number;
+  highWatermarks: number;
+}
+
+export const localTopicTables: readonly MetricTable<LocalTopic>[] = [
+  {
+    set: 'kminion',
+    labels: ({ topic }) => ({ topic_name: topic }),
+    metrics: {
+      kminion_kafka_topic_log_dir_size_total_bytes: [
+        "Size of the topic's replicas on this broker in bytes.",
+        ({ size }) => size,
+      ],
+      kminion_kafka_topic_high_water_mark_sum: [
+        "Sum of the high watermarks of the topic's partitions that this broker leads.",
+        (topic) => topic.highWatermarks,
+      ],
+      kminion_kafka_topic_low_water_mark_sum: [
+        "Sum of the log start offsets of the topic's partitions that this broker leads.",
+        (topic) => topic.lowWatermarks,
+      ],
+    },
+  },
+];
