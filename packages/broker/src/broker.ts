@@ -3,7 +3,7 @@
  * metadata as a publisher; what it wants changed it asks the controller for, on the wire.
  */
 import {
-  amountsToKeep,
+  minFreeSpaceOf,
   cleanerConfigOf,
   ConfigResourceType,
   effectiveBrokerConfig,
@@ -270,7 +270,7 @@ export class Broker {
     const effective = this.#effectiveConfig(image);
     store.cleaner.reconfigure(cleanerConfigOf(effective));
     Object.assign(store.producerRules, producerRulesOf(effective));
-    store.logDirs.setMinFreeSpace(amountsToKeep(effective));
+    store.logDirs.setMinFreeSpace(minFreeSpaceOf(effective));
     const cordoned = effective.get('cordoned.log.dirs')?.value ?? '';
     if (store.logDirs.cordon(cordoned.split(','))) this.#lifecycle?.directoriesChanged();
   }

@@ -7,9 +7,9 @@ import type { ConfigDefinition, ConfigValue } from './config-definition.ts';
 import { brokerDefinition, configDefinitions, isListenerKey, type ConfigTable } from './config-tables.ts';
 import { ConfigError, defaultValue, parseConfigValue } from './config-value.ts';
 import { effectiveBrokerValue, type ConfigContext } from './effective-config.ts';
+import { ignoredKey } from './ignored-keys.ts';
 import { limitsByAddress, overridesKey } from './limits-by-address.ts';
 import { hintFor } from './nearest-key.ts';
-import { unreadKey } from './unread-keys.ts';
 
 export type ConfigValues = ReadonlyMap<string, ConfigValue>;
 
@@ -34,7 +34,7 @@ export function validateTopicConfig(texts: ReadonlyMap<string, string>): ConfigV
 }
 
 /** The listener settings that can change dynamically. SASL settings are read only at startup. */
-const changeableOfListener = /^listener\.name\.[^.]+\.(ssl\..+|max\.connections|max\.connection\.creation\.rate)$/;
+const dynamicListenerKeys = /^listener\.name\.[^.]+\.(ssl\..+|max\.connections|max\.connection\.creation\.rate)$/;
 
 /**
  * Validates the dynamic configuration of one broker, or of all brokers if `clusterDefault` is true. `below` holds the
@@ -50,7 +50,7 @@ export function validateDynamicBrokerConfig(
     if (definition === undefined) throw unknownKey(configDefinitions.broker, name, 'broker');
     // A node validates the principal builder class only at startup, where it rejects classes that it cannot emulate.
     const isReadAtStart = definition.update === 'read-only' || name === 'principal.builder.class';
-    if (isReadAtStart || (isListenerKey(name) && !changeableOfListener.test(name))) {
+    if (isReadAtStart || (isListenerKey(name) && !dynamicListenerKeys.test(name))) {
       throw new ConfigError(
         name,
         `Cannot update these configs dynamically: ${name}; restart the broker with it instead`,
@@ -120,9 +120,9 @@ function parseAll(table: ConfigTable, texts: ReadonlyMap<string, string>, kind: 
 /** Parses a value. A protective setting that Tidelog does not enforce accepts only its default. */
 function enforcedValue(definition: ConfigDefinition, text: string): ConfigValue {
   const { name } = definition;
-  const unread = unreadKey(name);
-  if (unread?.protects === true && text !== definition.default) {
-    throw new ConfigError(name, `${name} cannot be set: ${unread.why}`);
+  const ignored = ignoredKey(name);
+  if (ignored?.protects === true && text !== definition.default) {
+    throw new ConfigError(name, `${name} cannot be set: ${ignored.why}`);
   }
   return parseConfigValue(definition, text);
 }

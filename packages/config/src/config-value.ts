@@ -19,8 +19,8 @@ export class ConfigError extends Error {
  */
 export function parseConfigValue(definition: ConfigDefinition, text: string): ConfigValue {
   const value = parseType(definition, text);
-  const objection = objectionTo(definition, value);
-  if (objection !== undefined) throw invalid(definition, text, objection);
+  const problem = validationError(definition, value);
+  if (problem !== undefined) throw invalid(definition, text, problem);
   return value;
 }
 
@@ -97,7 +97,7 @@ function parseLong(definition: ConfigDefinition, text: string, value: bigint): n
 }
 
 /** Returns the reason why a value is invalid, or undefined if it is valid. */
-function objectionTo({ name, validator }: ConfigDefinition, value: ConfigValue): string | undefined {
+function validationError({ name, validator }: ConfigDefinition, value: ConfigValue): string | undefined {
   if (Array.isArray(value)) {
     const items: readonly string[] = value;
     if (items.includes('')) return 'a list must not have empty items';

@@ -22,9 +22,9 @@ export {
 } from './effective-config.ts';
 export { limitsByAddress } from './limits-by-address.ts';
 export { logConfigOf, topicConfigValues } from './log-config.ts';
-export { amountsToKeep, cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
+export { minFreeSpaceOf, cleanerConfigOf, producerRulesOf } from './log-store-config.ts';
 export { Checks, SettingsError } from './node/checks.ts';
-export { completed } from './node/completed-settings.ts';
+export { withImpliedSettings } from './node/implied-settings.ts';
 export { ConfigReader } from './node/config-reader.ts';
 export {
   parseEndpoints,
@@ -46,5 +46,5 @@ export {
   type NodeSettings,
 } from './node/local-cluster.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
-export { rejectUnprotected } from './node/protection.ts';
+export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';

@@ -12,7 +12,7 @@ export function limitsByAddress(text: string): ReadonlyMap<string, number> {
   return new Map(
     entries.map((entry) => {
       const [, address = '', count] = /^(.*):(\d+)$/.exec(entry) ?? [];
-      if (isAddress(address)) return [asSocketsTell(address), Number(count)];
+      if (isAddress(address)) return [normalizeAddress(address), Number(count)];
       throw new ConfigError(
         overridesKey,
         `${overridesKey}: invalid entry "${entry}": expected <address>:<limit>, for example 10.0.0.7:100`,
@@ -28,7 +28,7 @@ function isAddress(text: string): boolean {
 }
 
 /** Returns the address as Node.js sockets report it: IPv6 compressed (unlike Java), and IPv4-mapped as plain IPv4. */
-function asSocketsTell(address: string): string {
+function normalizeAddress(address: string): string {
   if (!address.includes(':')) return address;
   const [bare, ...zone] = address.split('%');
   const shortest = new URL(`http://[${bare}]`).hostname.slice(1, -1);

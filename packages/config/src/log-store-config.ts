@@ -31,7 +31,7 @@ export function producerRulesOf(effective: EffectiveConfigs) {
 }
 
 /** Returns the items of `log.min.free.space` from the result of `effectiveBrokerConfig`. */
-export function amountsToKeep(effective: EffectiveConfigs): readonly string[] {
+export function minFreeSpaceOf(effective: EffectiveConfigs): readonly string[] {
   const amounts = valueOf(effective, 'log.min.free.space');
   return Array.isArray(amounts) ? amounts : [];
 }

@@ -26,7 +26,7 @@ export interface HttpEndpoint {
   close(): Promise<void>;
 }
 
-export interface LateHttpOptions {
+export interface DeferredHttpOptions {
   readonly world: World;
   readonly logger: Logger;
   readonly metrics: MetricsRegistry;
@@ -37,10 +37,10 @@ export interface LateHttpOptions {
 }
 
 /** If startup takes longer than this, the HTTP server opens without waiting for it. */
-const dueAfterMs = 1000;
+const maxDeferralMs = 1000;
 
 /** Starts HTTP when `open` is called or after a delay. A failure, such as a port in use, is logged but not fatal. */
-export function openHttpWhenDue(options: LateHttpOptions): { open(): void; close(): Promise<void> } {
+export function createDeferredHttp(options: DeferredHttpOptions): { open(): void; close(): Promise<void> } {
   const { world, logger, metrics, listener, notReady, findings } = options;
   if (listener === undefined) return { open: () => undefined, close: () => Promise.resolve() };
   const { host, port } = listener;
@@ -55,7 +55,7 @@ export function openHttpWhenDue(options: LateHttpOptions): { open(): void; close
       return undefined;
     });
   };
-  const timer = world.timers.after(dueAfterMs, open);
+  const timer = world.timers.after(maxDeferralMs, open);
   const close = async (): Promise<void> => {
     timer.cancel();
     await (await opened)?.close();

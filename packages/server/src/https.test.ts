@@ -10,10 +10,13 @@ import { createCluster, freePorts } from '@tidelog/testing';
 import { fastify } from 'fastify';
 import { expect, test } from 'vitest';
 
-const patiently = { timeout: 60_000 };
+const pollOptions = { timeout: 60_000 };
 
 /** Sends a GET request and returns the response body and the serial number of the server's certificate. */
-function ask(url: string, headers: Readonly<Record<string, string>> = {}): Promise<{ body: string; serial: string }> {
+function httpsGet(
+  url: string,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<{ body: string; serial: string }> {
   return new Promise((resolve, reject) => {
     const request = get(url, { ca: testCa, headers, agent: false }, (response) => {
       const serial = (response.socket as TLSSocket).getPeerX509Certificate()?.serialNumber ?? '';
@@ -37,14 +40,15 @@ test('metrics, health checks and the console are served over TLS on https listen
   await using cluster = await createCluster({ settings });
   expect(cluster.bootstrap).not.toBe('');
   await expect
-    .poll(() => ask(`https://127.0.0.1:${metrics}/healthz`).catch(() => ({ body: '' })), patiently)
+    .poll(() => httpsGet(`https://127.0.0.1:${metrics}/healthz`).catch(() => ({ body: '' })), pollOptions)
     .toMatchObject({
       body: '{"status":"ok"}',
     });
-  const { body } = await ask(`https://127.0.0.1:${metrics}/metrics`);
+  const { body } = await httpsGet(`https://127.0.0.1:${metrics}/metrics`);
   expect(body).toContain('tidelog_certificate_expiry_timestamp_seconds{listener="http"}');
-  const topics = (): Promise<string> => ask(`https://127.0.0.1:${admin}/api/topics`).then(({ body }) => body, String);
-  await expect.poll(topics, patiently).toMatch(/^[{[]/);
+  const topics = (): Promise<string> =>
+    httpsGet(`https://127.0.0.1:${admin}/api/topics`).then(({ body }) => body, String);
+  await expect.poll(topics, pollOptions).toMatch(/^[{[]/);
   await expect(fetch(`http://127.0.0.1:${metrics}/healthz`)).rejects.toThrow();
 });
 
@@ -84,9 +88,9 @@ test('a replaced certificate is used for new connections', async () => {
   app.get('/', () => 'hello');
   const url = `https://127.0.0.1:${await listen(app, listener)}/`;
   const serialOf = ({ cert }: typeof testNode): string => new X509Certificate(cert).serialNumber;
-  expect((await ask(url)).serial).toBe(serialOf(testNode));
+  expect((await httpsGet(url)).serial).toBe(serialOf(testNode));
   write(testRenewedNode);
   await certificates.refresh();
-  expect((await ask(url)).serial).toBe(serialOf(testRenewedNode));
+  expect((await httpsGet(url)).serial).toBe(serialOf(testRenewedNode));
   await app.close();
 });

@@ -1,6 +1,6 @@
 /** The Tidelog server: wires configuration, storage, roles, HTTP, metrics and logging into one node. */
 export { supportedFeatures } from './features.ts';
-export { formatNode, type FirstVoters } from './first-voters.ts';
+export { formatNode, type InitialVoters } from './initial-voters.ts';
 export { lineOfJson, logText, type LogLine } from './log-text.ts';
 export { createLogger, logLevelOf, nodeIdOf, type LoggingOptions, type ServerLogger } from './logging.ts';
 export { MetricsRegistry } from './metrics/metrics-registry.ts';

@@ -1,7 +1,7 @@
 import { MemoryDisk } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { isOfKafka } from './kafka-metadata.ts';
+import { hasKafkaMetadata } from './kafka-metadata.ts';
 
 /** A FeatureLevelRecord in Kafka's metadata record framing, as `kafka-storage format` writes it. */
 const featureLevel = Buffer.concat([
@@ -21,7 +21,7 @@ function directory(identity: string, value: Buffer): MemoryDisk {
 }
 
 test("distinguishes Apache Kafka's metadata log from Tidelog's", () => {
-  expect(isOfKafka(directory(byJava, featureLevel), '/data')).toBe(true);
-  expect(isOfKafka(directory(byJava, Buffer.from([0x62, 0])), '/data')).toBe(false);
-  expect(isOfKafka(new MemoryDisk(), '/data')).toBe(false);
+  expect(hasKafkaMetadata(directory(byJava, featureLevel), '/data')).toBe(true);
+  expect(hasKafkaMetadata(directory(byJava, Buffer.from([0x62, 0])), '/data')).toBe(false);
+  expect(hasKafkaMetadata(new MemoryDisk(), '/data')).toBe(false);
 });

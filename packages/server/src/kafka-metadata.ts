@@ -9,7 +9,7 @@ import { batchesOf, recordsOf } from '@tidelog/protocol';
 const kafkaFrame = 1;
 const headBytes = 64 * 1024;
 
-export function isOfKafka(disk: Disk, directory: string): boolean {
+export function hasKafkaMetadata(disk: Disk, directory: string): boolean {
   const identity = `${directory}/meta.properties`;
   const metadata = `${directory}/__cluster_metadata-0`;
   if (disk.stat(identity) === undefined || disk.stat(metadata) === undefined) return false;

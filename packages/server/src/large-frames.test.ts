@@ -48,7 +48,7 @@ test('a controller response larger than 100 MiB is returned for a forwarded requ
   const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c', maxResponseBytes: maxBytes };
   const connection = new Connection({ ...options, host, port: Number(port) });
   const topicNames = Array.from({ length: 3300 }, (_, i) => String(i).padEnd(32_000, 'x'));
-  const asked = connection.send(DeleteTopics, { topicNames, timeoutMs: 1000 }, { version: 4, timeoutMs: 100_000 });
-  const { responses } = await asked.finally(() => connection.close());
+  const pending = connection.send(DeleteTopics, { topicNames, timeoutMs: 1000 }, { version: 4, timeoutMs: 100_000 });
+  const { responses } = await pending.finally(() => connection.close());
   expect(responses[0]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 });

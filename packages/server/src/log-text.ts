@@ -25,8 +25,8 @@ export function logText({ level, time, fields, message }: LogLine): string {
   const at = new Date(time).toTimeString().slice(0, 8);
   const shown = Object.entries(others).map(([key, value]) => `${key}=${valueText(value)}`);
   // In a line parsed from JSON, the error's message has its causes appended.
-  const isTold = err instanceof Error && (message.includes(err.message) || err.message.startsWith(message));
-  const cause = err instanceof Error && !isTold ? [err.message] : [];
+  const isRedundant = err instanceof Error && (message.includes(err.message) || err.message.startsWith(message));
+  const cause = err instanceof Error && !isRedundant ? [err.message] : [];
   const details = [...cause, ...shown].join(' ');
   const text = escapeForTerminals(`${message}${details === '' ? '' : ` (${details})`}`);
   const stack = isDefect(err) ? `\n${err.stack ?? ''}` : '';

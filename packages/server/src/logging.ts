@@ -2,7 +2,7 @@
  * The server's logger, which writes JSON lines through pino or human-readable text. Loading pino takes 30 ms, so it is
  * deferred. Earlier lines are buffered and written with their original timestamps once pino has loaded.
  */
-import { completed, type Properties } from '@tidelog/config';
+import { withImpliedSettings, type Properties } from '@tidelog/config';
 import type { LogFields, Logger, LogLevel } from '@tidelog/core';
 import { escapeForTerminals, logText, type LogLine } from './log-text.ts';
 
@@ -27,13 +27,13 @@ const levels = ['debug', 'info', 'warn', 'error'] as const;
 
 /** Reads `log.level` before the configuration is validated. An invalid value yields `info` and is rejected later. */
 export function logLevelOf(texts: Properties): LogLevel {
-  const asked = texts.get('log.level');
-  return levels.find((level) => level === asked) ?? 'info';
+  const configured = texts.get('log.level');
+  return levels.find((level) => level === configured) ?? 'info';
 }
 
 /** Reads `node.id` before the configuration is validated. Returns -1 if it is not set. */
 export function nodeIdOf(texts: Properties): number {
-  return Number(completed(texts).get('node.id') ?? -1);
+  return Number(withImpliedSettings(texts).get('node.id') ?? -1);
 }
 
 export function createLogger({ level: first, base, isText = false }: LoggingOptions): ServerLogger {

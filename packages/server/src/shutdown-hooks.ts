@@ -3,11 +3,11 @@
  * example, the logs are still closed cleanly if a listener fails to close.
  */
 export class ShutdownHooks {
-  readonly #stops: (() => Promise<void> | void)[] = [];
+  readonly #hooks: (() => Promise<void> | void)[] = [];
   #running: Promise<void> | undefined;
 
   add(stop: () => Promise<void> | void): void {
-    this.#stops.push(stop);
+    this.#hooks.push(stop);
   }
 
   /** Runs all hooks once. If any of them failed, rejects after the last one has finished. */
@@ -18,7 +18,7 @@ export class ShutdownHooks {
 
   async #runAll(): Promise<void> {
     const failures: unknown[] = [];
-    for (const stop of this.#stops.toReversed()) {
+    for (const stop of this.#hooks.toReversed()) {
       try {
         await stop();
       } catch (error) {

@@ -17,9 +17,9 @@ import type { RaftNode } from '@tidelog/raft';
 import { allowAll, ClientQuotas, NodeSecurity, StandardAuthorizer, type Authorizer } from '@tidelog/security';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
 import { logStoreConfig, networkLimits, quotaWindows } from './config/settings.ts';
-import { formatNode, isOnlyController, isOwnQuorum } from './first-voters.ts';
-import { openHttpWhenDue } from './http-endpoint.ts';
-import { isOfKafka } from './kafka-metadata.ts';
+import { createDeferredHttp } from './http-endpoint.ts';
+import { formatNode, isOnlyController, isSoleStaticVoter } from './initial-voters.ts';
+import { hasKafkaMetadata } from './kafka-metadata.ts';
 import { countedNetwork } from './links/counted-network.ts';
 import { maxResponseBytes } from './links/peers.ts';
 import { ClusterMetrics } from './metrics/cluster-metrics.ts';
@@ -39,14 +39,14 @@ export class TidelogNode {
   readonly clusterId: string;
   readonly broker: RunningBroker | undefined;
   readonly raft: RaftNode;
-  readonly #stops: ShutdownHooks;
+  readonly #shutdownHooks: ShutdownHooks;
 
-  private constructor(parts: NodeParts, broker: RunningBroker | undefined, stops: ShutdownHooks) {
+  private constructor(parts: NodeParts, broker: RunningBroker | undefined, hooks: ShutdownHooks) {
     this.config = parts.config;
     this.clusterId = parts.realClusterId;
     this.broker = broker;
     this.raft = parts.raft;
-    this.#stops = stops;
+    this.#shutdownHooks = hooks;
   }
 
   /**
@@ -55,25 +55,25 @@ export class TidelogNode {
    */
   static async start(options: NodeOptions): Promise<TidelogNode> {
     const { logger, signal } = options;
-    const stops = new ShutdownHooks();
+    const hooks = new ShutdownHooks();
     const { promise: aborted, reject: abort } = Promise.withResolvers<never>();
     aborted.catch(() => undefined);
     signal?.addEventListener('abort', () => abort(signal.reason), { once: true });
     try {
       const config = nodeConfigOf(options.texts);
       const security = await NodeSecurity.open({ ...options, config });
-      stops.add(() => security.close());
+      hooks.add(() => security.close());
       let notReady = (): string | undefined => 'the node is loading its logs';
       const listener = config.httpListener && security.http(config.httpListener, 'http');
       let findings = (): readonly Finding[] => [];
-      const http = openHttpWhenDue({
+      const http = createDeferredHttp({
         ...options,
         listener,
         notReady: () => notReady(),
         findings: () => findings(),
       });
-      stops.add(() => http.close());
-      const parts = await assemble(options, { config, security }, (stop) => stops.add(stop));
+      hooks.add(() => http.close());
+      const parts = await assemble(options, { config, security }, (stop) => hooks.add(stop));
       findings = () => [
         ...findingsIn(parts.loader.image.cluster, config.interBrokerListenerName),
         ...(parts.store.directories().some(({ freeSpace }) => freeSpace !== 'normal')
@@ -90,10 +90,10 @@ export class TidelogNode {
       signal?.throwIfAborted();
       logger.info({ nodeId: config.nodeId, clusterId: parts.realClusterId }, 'ready');
       http.open();
-      if (broker !== undefined) showConsole(parts, broker, stops);
-      return new TidelogNode(parts, broker, stops);
+      if (broker !== undefined) startConsole(parts, broker, hooks);
+      return new TidelogNode(parts, broker, hooks);
     } catch (error) {
-      await stops
+      await hooks
         .run()
         .catch((failure: unknown) => logger.error({ err: failure }, 'the node did not shut down cleanly'));
       throw error;
@@ -102,7 +102,7 @@ export class TidelogNode {
 
   /** Performs a controlled shutdown: moves partition leadership away, flushes the logs and marks them as clean. */
   stop(): Promise<void> {
-    return this.#stops.run();
+    return this.#shutdownHooks.run();
   }
 }
 
@@ -124,7 +124,7 @@ function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): vo
 }
 
 /** Starts the web console and admin API. They connect to this broker as a client, on the inter-broker listener. */
-function showConsole(parts: NodeParts, { listeners }: RunningBroker, stops: ShutdownHooks): void {
+function startConsole(parts: NodeParts, { listeners }: RunningBroker, hooks: ShutdownHooks): void {
   const { world, logger, config, authorizer, history } = parts;
   const { reader, interBrokerListenerName: name } = config;
   const security = parts.security.outbound(name);
@@ -132,7 +132,7 @@ function showConsole(parts: NodeParts, { listeners }: RunningBroker, stops: Shut
   // With TLS, use the advertised host, because it must match the certificate.
   const named = security.tls && config.advertised.find(({ listenerName }) => listenerName === name)?.host;
   const host = named ?? bound;
-  const isEverywhere = ['', '0.0.0.0', '::'].includes(host);
+  const isWildcard = ['', '0.0.0.0', '::'].includes(host);
   const token = reader.optionalString('admin.token');
   // Without a token, requests are unauthenticated.
   const principal = token === undefined ? 'User:ANONYMOUS' : reader.string('admin.principal');
@@ -141,8 +141,8 @@ function showConsole(parts: NodeParts, { listeners }: RunningBroker, stops: Shut
   const findings = (): readonly Finding[] => findingsIn(parts.loader.image.cluster, name);
   const drained = (): ReadonlySet<number> => drainedIn(parts.loader.image);
   const options = { world, logger, listener, token, identity, history, findings, drained, security };
-  const opened = openAdmin(options, `${isEverywhere ? '127.0.0.1' : host}:${port}`);
-  stops.add(async () => await (await opened)?.close());
+  const opened = openAdmin(options, `${isWildcard ? '127.0.0.1' : host}:${port}`);
+  hooks.add(async () => await (await opened)?.close());
 }
 
 async function assemble(
@@ -152,8 +152,8 @@ async function assemble(
 ): Promise<NodeParts> {
   const { world, logger } = options;
   for (const warning of config.warnings) logger.warn({}, warning);
-  if (beginsCluster(options, config)) {
-    await formatNode({ world, config, clusterId: randomUuid(world.random), firstVoters: { kind: 'standalone' } });
+  if (shouldBootstrapCluster(options, config)) {
+    await formatNode({ world, config, clusterId: randomUuid(world.random), initialVoters: { kind: 'standalone' } });
   }
   const { identities, failed } = openDirectories(options, config);
   const store = await LogStore.open({
@@ -235,10 +235,10 @@ function writeSnapshot(raft: RaftNode, image: MetadataImage, logger: Logger): vo
  * a cluster ID is configured, the node may have lost its disk, so bootstrapping must be requested explicitly with
  * `tidelog storage format --standalone`.
  */
-function beginsCluster(options: NodeOptions, config: NodeConfig): boolean {
+function shouldBootstrapCluster(options: NodeOptions, config: NodeConfig): boolean {
   return (
     mayFormat(options, config) &&
-    namedCluster(options, config) === undefined &&
+    configuredClusterId(options, config) === undefined &&
     isOnlyController(config) &&
     isUnformatted({ disk: options.world.disk, logDirs: [...config.logDirs, config.metadataLogDir] })
   );
@@ -248,7 +248,7 @@ function mayFormat(options: NodeOptions, { reader }: NodeConfig): boolean {
   return options.format && reader.boolean('storage.format.on.start');
 }
 
-function namedCluster({ clusterId }: NodeOptions, { reader }: NodeConfig): string | undefined {
+function configuredClusterId({ clusterId }: NodeOptions, { reader }: NodeConfig): string | undefined {
   // Treat an empty value as unset: Compose passes an undefined variable as an empty string.
   return clusterId?.trim() || reader.optionalString('storage.cluster.id');
 }
@@ -256,18 +256,18 @@ function namedCluster({ clusterId }: NodeOptions, { reader }: NodeConfig): strin
 /** Opens the log directories. A failed directory takes its partitions offline, but not the node (KIP-112). */
 function openDirectories(options: NodeOptions, config: NodeConfig): OpenedStorage {
   const { world } = options;
-  if (isOfKafka(world.disk, config.metadataLogDir)) {
+  if (hasKafkaMetadata(world.disk, config.metadataLogDir)) {
     throw new StorageError(
       `${config.metadataLogDir} contains an Apache Kafka metadata log, which Tidelog cannot read. No data was ` +
         'modified. Set log.dirs to an empty directory and migrate the topics from the running Kafka cluster (see ' +
         'docs/migrating-from-kafka.md)',
     );
   }
-  const clusterId = namedCluster(options, config);
+  const clusterId = configuredClusterId(options, config);
   const logDirs = [...new Set([...config.logDirs, config.metadataLogDir])];
   const storage = { disk: world.disk, random: world.random, logDirs, nodeId: config.nodeId, clusterId };
   const mayFormatNow = mayFormat(options, config);
-  if (mayFormatNow && clusterId === undefined && !isOwnQuorum(config) && isUnformatted(storage)) {
+  if (mayFormatNow && clusterId === undefined && !isSoleStaticVoter(config) && isUnformatted(storage)) {
     throw new StorageError(
       `cannot format ${config.metadataLogDir}: a multi-node cluster needs a cluster ID. Generate one with ` +
         '"tidelog storage random-uuid" and set it on all nodes as storage.cluster.id or CLUSTER_ID',

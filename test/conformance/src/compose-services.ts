@@ -49,7 +49,7 @@ export function objectionsTo({ environment }: ComposeService): readonly string[]
     nodeConfigOf(collectProperties({ environment }));
     return [];
   } catch (error) {
-    if (error instanceof SettingsError) return error.objections.map(({ message }) => message);
+    if (error instanceof SettingsError) return error.errors.map(({ message }) => message);
     throw error;
   }
 }

@@ -103,7 +103,7 @@ function stopSignal(logger: ServerLogger): AbortSignal {
 async function die(logger: ServerLogger, error: unknown): Promise<void> {
   const told = sentenceOf(error);
   if (told instanceof SettingsError) {
-    for (const { key, message } of told.objections) logger.error({ key }, message);
+    for (const { key, message } of told.errors) logger.error({ key }, message);
     for (const warning of told.warnings) logger.warn({}, warning);
   } else logger.error({ err: told }, told.message);
   await logger.open();

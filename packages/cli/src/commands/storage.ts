@@ -8,7 +8,7 @@ import {
   nodeConfigOf,
   readIdentity,
   supportedFeatures,
-  type FirstVoters,
+  type InitialVoters,
   type NodeConfig,
 } from '@tidelog/server';
 import type { Command } from 'commander';
@@ -65,7 +65,7 @@ async function format(flags: FormatFlags): Promise<void> {
   const world = createNodeWorld();
   const config = readConfig(flags.config);
   const { nodeId, logDirs, metadataLogDir } = config;
-  const firstVoters = firstVotersOf(flags, config);
+  const initialVoters = firstVotersOf(flags, config);
   const users = await Promise.all(flags.addScram.map((text) => parseBootstrapUser(text, () => world.random.bytes(20))));
   checkFirstLevels(wantedLevels(flags), { 'kraft.version': config.quorum.kind === 'static' ? 0 : 1 });
   const directories = [...new Set([...logDirs, metadataLogDir])];
@@ -75,7 +75,7 @@ async function format(flags: FormatFlags): Promise<void> {
     throw new Error(`${formatted.join(', ')} is formatted already: use --ignore-formatted to leave it as it is`);
   }
   if (formatted.length === 0) writeBootstrapUsers(world.disk, metadataLogDir, users);
-  const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, firstVoters }).finally(
+  const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, initialVoters }).finally(
     () => {
       // The users come first, so that no node has an identity without them. Alone they would go to the next attempt.
       if (users.length > 0 && !directories.some(isFormatted)) removeBootstrapUsers(world.disk, metadataLogDir);
@@ -101,7 +101,7 @@ function checkFirstLevels(wanted: readonly FeatureLevel[], own: Readonly<Record<
   }
 }
 
-function firstVotersOf({ standalone, initialControllers }: FormatFlags, config: NodeConfig): FirstVoters {
+function firstVotersOf({ standalone, initialControllers }: FormatFlags, config: NodeConfig): InitialVoters {
   const given = [standalone === true, initialControllers !== undefined].filter(Boolean).length;
   if (given > 1) throw new Error('give one of --standalone, --initial-controllers and --no-initial-controllers');
   if (given === 0 && config.isController && config.quorum.kind === 'bootstrap') {

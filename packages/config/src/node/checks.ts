@@ -8,28 +8,28 @@ import { originOf, type PropertySources } from './properties.ts';
 /** Thrown when a node's settings are invalid. Holds every error, each with the key that it concerns. */
 export class SettingsError extends Error {
   override readonly name = 'SettingsError';
-  readonly objections: readonly ConfigError[];
+  readonly errors: readonly ConfigError[];
   /** Non-fatal problems. They often explain an error, for example a misspelled key. */
   readonly warnings: readonly string[];
 
-  constructor(objections: readonly ConfigError[], warnings: readonly string[] = []) {
-    super(objections.map(({ message }) => message).join('; '));
-    this.objections = objections;
+  constructor(errors: readonly ConfigError[], warnings: readonly string[] = []) {
+    super(errors.map(({ message }) => message).join('; '));
+    this.errors = errors;
     this.warnings = warnings;
   }
 
   /** Returns a copy in which each error is prefixed with the file, variable or option that set the key. */
   withOrigins(sources: PropertySources): SettingsError {
-    const told = this.objections.map(({ key, message }) => {
+    const located = this.errors.map(({ key, message }) => {
       const origin = originOf(key, sources);
       return new ConfigError(key, origin === undefined ? message : `${origin}: ${message}`);
     });
-    return new SettingsError(told, this.warnings);
+    return new SettingsError(located, this.warnings);
   }
 }
 
 export class Checks {
-  readonly #objections = new Set<ConfigError>();
+  readonly #errors = new Set<ConfigError>();
 
   /** Runs a check and returns a getter for its result. If the check failed, the getter aborts the calling check. */
   run<T>(check: () => T): () => T {
@@ -38,7 +38,7 @@ export class Checks {
       return () => value;
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      this.#objections.add(error);
+      this.#errors.add(error);
       return () => {
         throw error;
       };
@@ -47,6 +47,6 @@ export class Checks {
 
   /** Throws a SettingsError if any check has failed. */
   finish(warnings: readonly string[]): void {
-    if (this.#objections.size > 0) throw new SettingsError([...this.#objections], warnings);
+    if (this.#errors.size > 0) throw new SettingsError([...this.#errors], warnings);
   }
 }

@@ -12,12 +12,12 @@ import { parse } from 'dot-properties';
 import { ConfigError } from '../config-value.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
-type Provide = (place: string, name: string, environment: Environment) => string | undefined;
+type Provide = (path: string, name: string, environment: Environment) => string | undefined;
 
 const providers: Readonly<Record<string, Provide>> = {
-  env: (_place, name, environment) => environment[name],
-  file: (place, name) => (parse(readFileSync(place, 'utf8')) as Record<string, string>)[name],
-  directory: (place, name) => readFileSync(join(place, name), 'utf8'),
+  env: (_path, name, environment) => environment[name],
+  file: (path, name) => (parse(readFileSync(path, 'utf8')) as Record<string, string>)[name],
+  directory: (path, name) => readFileSync(join(path, name), 'utf8'),
 };
 /** The supported Kafka provider classes, by simple class name. */
 const classes: Readonly<Record<string, Provide | undefined>> = {
@@ -51,9 +51,9 @@ export function withProvidedValues(texts: ReadonlyMap<string, string>, environme
     if (key.startsWith('config.providers.')) continue;
     resolved.set(
       key,
-      text.replaceAll(reference, (whole, name: string, place: string | undefined, what: string) => {
+      text.replaceAll(reference, (whole, name: string, path: string | undefined, field: string) => {
         const provide = named[name];
-        return provide === undefined ? whole : valueOf(key, whole, () => provide(place ?? '', what, environment));
+        return provide === undefined ? whole : valueOf(key, whole, () => provide(path ?? '', field, environment));
       }),
     );
   }

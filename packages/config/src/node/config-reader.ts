@@ -7,8 +7,8 @@
 import type { ConfigValue } from '../config-definition.ts';
 import { brokerDefinition, configDefinitions } from '../config-tables.ts';
 import { ConfigError, defaultValue, parseConfigValue } from '../config-value.ts';
+import { ignoredKey } from '../ignored-keys.ts';
 import { nearestKey } from '../nearest-key.ts';
-import { unreadKey } from '../unread-keys.ts';
 import type { Checks } from './checks.ts';
 import { authorizerKeys } from './extra-keys.ts';
 import { imageSecretKeys } from './image-secrets.ts';
@@ -102,19 +102,19 @@ const otherKeys: readonly string[] = [...authorizerKeys, ...imageSecretKeys];
 function warningsOf(texts: Properties): string[] {
   const known = [...configDefinitions.broker.keys()];
   const unknown: string[] = [];
-  const unread = new Map<string, string[]>();
+  const ignored = new Map<string, string[]>();
   for (const [key, text] of texts) {
     const definition = brokerDefinition(key);
-    const why = unreadKey(key)?.why;
+    const why = ignoredKey(key)?.why;
     if (definition === undefined && !otherKeys.includes(key)) {
       const nearest = nearestKey(key, known);
       unknown.push(nearest === undefined ? key : `${key} (did you mean ${nearest}?)`);
     } else if (why !== undefined && text.trim() !== definition?.default) {
-      unread.set(why, [...(unread.get(why) ?? []), key]);
+      ignored.set(why, [...(ignored.get(why) ?? []), key]);
     }
   }
   return [
     ...(unknown.length === 0 ? [] : [`ignoring unknown settings: ${unknown.join(', ')}`]),
-    ...Array.from(unread, ([why, keys]) => `ignoring settings because ${why}: ${keys.join(', ')}`),
+    ...Array.from(ignored, ([why, keys]) => `ignoring settings because ${why}: ${keys.join(', ')}`),
   ];
 }

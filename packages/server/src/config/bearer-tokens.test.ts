@@ -98,18 +98,18 @@ test('the JWKS can be loaded over HTTP, and tokens are rejected if it is unavail
 });
 
 test('an OAUTHBEARER listener without a JWKS URL, audience or issuer is a configuration error', () => {
-  const objection = (changes: Settings): unknown => {
+  const configError = (changes: Settings): unknown => {
     try {
       return nodeConfigOf(new Map(Object.entries({ ...settings, ...changes })));
     } catch (error) {
       return (error as Error).message;
     }
   };
-  expect(objection({ 'sasl.oauthbearer.jwks.endpoint.url': '' })).toContain('cannot verify token signatures');
-  expect(objection({ 'sasl.oauthbearer.expected.audience': '' })).toContain('tokens meant for other services');
-  expect(objection({ 'sasl.oauthbearer.expected.issuer': '' })).toContain('tokens meant for other services');
+  expect(configError({ 'sasl.oauthbearer.jwks.endpoint.url': '' })).toContain('cannot verify token signatures');
+  expect(configError({ 'sasl.oauthbearer.expected.audience': '' })).toContain('tokens meant for other services');
+  expect(configError({ 'sasl.oauthbearer.expected.issuer': '' })).toContain('tokens meant for other services');
   const any = { 'sasl.oauthbearer.expected.issuer': '', 'sasl.oauthbearer.allow.unverified.issuer': 'true' };
-  expect(objection(any)).toHaveProperty('sasl');
+  expect(configError(any)).toHaveProperty('sasl');
 });
 
 test("a listener's expected audience overrides the node-wide setting", async () => {

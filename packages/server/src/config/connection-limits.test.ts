@@ -4,7 +4,7 @@ import { Kafka } from '@tidelog/client';
 import { SettingsError } from '@tidelog/config';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { connectionLimits, ownConnectionLimits } from './connection-limits.ts';
+import { connectionLimits, listenerConnectionLimits } from './connection-limits.ts';
 import { nodeConfigOf } from './node-config.ts';
 
 const settings = {
@@ -28,8 +28,11 @@ test('a listener can have its own connection limits in addition to the broker-wi
     ['10.0.0.7', 50],
     ['::1', 5],
   ]);
-  expect(ownConnectionLimits(config, 'CLIENTS')).toMatchObject({ maxConnections: 80, maxConnectionsPerIp: Infinity });
-  expect(ownConnectionLimits(config, 'BROKERS')).toMatchObject({
+  expect(listenerConnectionLimits(config, 'CLIENTS')).toMatchObject({
+    maxConnections: 80,
+    maxConnectionsPerIp: Infinity,
+  });
+  expect(listenerConnectionLimits(config, 'BROKERS')).toMatchObject({
     maxConnections: Infinity,
     maxConnectionCreationRate: 5,
   });

@@ -23,7 +23,7 @@ export function connectionLimits(
 }
 
 /** Returns the limits of one listener, which apply in addition to the broker-wide limits. */
-export function ownConnectionLimits(
+export function listenerConnectionLimits(
   { reader, nodeId }: Pick<NodeConfig, 'reader' | 'nodeId'>,
   listenerName: string,
   { configs }: MetadataImage = emptyMetadataImage,

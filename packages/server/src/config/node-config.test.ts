@@ -12,19 +12,19 @@ const combined = {
 
 const texts = (settings: Readonly<Record<string, string>>): Map<string, string> => new Map(Object.entries(settings));
 
-function objections(settings: Readonly<Record<string, string>>): readonly string[] {
+function invalidKeys(settings: Readonly<Record<string, string>>): readonly string[] {
   try {
     nodeConfigOf(texts(settings));
     return [];
   } catch (error) {
-    if (error instanceof SettingsError) return error.objections.map(({ key }) => key);
+    if (error instanceof SettingsError) return error.errors.map(({ key }) => key);
     throw error;
   }
 }
 
 test('a listener on 0.0.0.0 needs an advertised address on a broker, but not on a controller', () => {
   expect(nodeConfigOf(texts(combined)).advertised[1]).toEqual({ listenerName: 'CONTROLLER', host: '', port: 9093 });
-  expect(objections({ ...combined, listeners: 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093' })).toEqual([
+  expect(invalidKeys({ ...combined, listeners: 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093' })).toEqual([
     'advertised.listeners',
   ]);
 });
@@ -37,13 +37,13 @@ test('all configuration errors are reported together, without follow-up errors',
     'controller.quorum.voters': 'one:9093',
     'num.partitions': '0',
   };
-  expect(objections(settings)).toEqual(['node.id', 'listeners', 'controller.quorum.voters', 'num.partitions']);
+  expect(invalidKeys(settings)).toEqual(['node.id', 'listeners', 'controller.quorum.voters', 'num.partitions']);
 });
 
 test('broker.id is an alias of node.id and must not conflict with it', () => {
   const { 'node.id': _, ...older } = combined;
   expect(nodeConfigOf(texts({ ...older, 'broker.id': '7' })).nodeId).toBe(7);
-  expect(objections({ ...combined, 'broker.id': '7' })).toEqual(['broker.id']);
+  expect(invalidKeys({ ...combined, 'broker.id': '7' })).toEqual(['broker.id']);
 });
 
 test('an unknown key causes a warning that suggests the closest known key', () => {
@@ -63,7 +63,7 @@ test('a node without cluster settings becomes a single-node cluster', () => {
   const config = nodeConfigOf(texts({ 'advertised.listeners': 'PLAINTEXT://kafka:9092' }));
   expect(config).toMatchObject({ nodeId: 1, isBroker: true, isController: true });
   expect(config.advertised[0]).toEqual({ listenerName: 'PLAINTEXT', host: 'kafka', port: 9092 });
-  expect(objections({ 'zookeeper.connect': 'zookeeper:2181' })).toContain('process.roles');
+  expect(invalidKeys({ 'zookeeper.connect': 'zookeeper:2181' })).toContain('process.roles');
 });
 
 test('a single-node cluster uses the CONTROLLER listener if one is configured', () => {
@@ -128,7 +128,7 @@ test.each([
   ['authorizer.class.name', { 'authorizer.class.name': 'org.example.Mine', 'allow.everyone.if.no.acl.found': 'true' }],
   ['create.topic.policy.class.name', { 'create.topic.policy.class.name': 'org.example.Policy' }],
 ])('a security setting that would not be enforced prevents startup: %s', (key, settings) => {
-  expect(objections({ ...combined, ...settings })).toEqual([key]);
+  expect(invalidKeys({ ...combined, ...settings })).toEqual([key]);
 });
 
 test('an ignored key causes a warning that gives the reason', () => {
@@ -144,13 +144,13 @@ test('a listener must use one of the four security protocols', () => {
   const settings = { ...combined, [map]: 'PLAINTEXT:plaintext, CONTROLLER:PLAINTEXT,' };
   expect(nodeConfigOf(texts(settings)).securityProtocols.get('PLAINTEXT')).toBe('PLAINTEXT');
   for (const protocol of ['TLS', 'SASL']) {
-    expect(objections({ ...combined, [map]: `PLAINTEXT:${protocol},CONTROLLER:PLAINTEXT` })).toEqual([map]);
+    expect(invalidKeys({ ...combined, [map]: `PLAINTEXT:${protocol},CONTROLLER:PLAINTEXT` })).toEqual([map]);
   }
 });
 
 test('security.inter.broker.protocol=SSL never falls back to a plaintext listener', () => {
   const key = 'security.inter.broker.protocol';
-  expect(objections({ ...combined, [key]: 'SSL' })).toEqual([key]);
+  expect(invalidKeys({ ...combined, [key]: 'SSL' })).toEqual([key]);
   const settings = {
     ...combined,
     listeners: 'OPEN://one:9092,CLOSED://one:9094,CONTROLLER://one:9093',
@@ -168,7 +168,7 @@ test.each([
   ['controller.quorum.voters', { 'controller.quorum.voters': '1@one:9093,2@two:9093,2@three:9093' }],
   ['node.id', { 'process.roles': 'broker', listeners: 'PLAINTEXT://one:9092' }],
 ])('an unusable value prevents startup: %s', (key, settings) => {
-  expect(objections({ ...combined, ...settings })).toEqual([key]);
+  expect(invalidKeys({ ...combined, ...settings })).toEqual([key]);
 });
 
 test('a setting for a listener that does not exist causes a warning', () => {
@@ -182,7 +182,7 @@ test('a setting for a listener that does not exist causes a warning', () => {
 test('if other listeners use TLS, a plaintext controller listener must be mapped explicitly', () => {
   const map = 'listener.security.protocol.map';
   const settings = { ...combined, listeners: 'SSL://one:9092,CONTROLLER://:9093' };
-  expect(objections(settings)).toEqual([map]);
-  expect(objections({ ...settings, [map]: 'SSL:SSL,CONTROLLER:PLAINTEXT' })).toEqual([]);
-  expect(objections({ listeners: 'SSL://one:9092' })).toEqual([]);
+  expect(invalidKeys(settings)).toEqual([map]);
+  expect(invalidKeys({ ...settings, [map]: 'SSL:SSL,CONTROLLER:PLAINTEXT' })).toEqual([]);
+  expect(invalidKeys({ listeners: 'SSL://one:9092' })).toEqual([]);
 });

@@ -4,7 +4,7 @@
  */
 import {
   Checks,
-  completed,
+  withImpliedSettings,
   ConfigError,
   ConfigReader,
   limitsByAddress,
@@ -12,7 +12,7 @@ import {
   parseHostPorts,
   parsePort,
   parseVoters,
-  rejectUnprotected,
+  rejectUnenforcedSetting,
   type Endpoint,
   type Properties,
   type Voter,
@@ -51,7 +51,7 @@ export interface NodeConfig extends SecurityConfig {
  * @throws {SettingsError} listing every invalid setting.
  */
 export function nodeConfigOf(texts: Properties): NodeConfig {
-  const reader = new ConfigReader(completed(texts), texts);
+  const reader = new ConfigReader(withImpliedSettings(texts), texts);
   const checks = new Checks();
   const roles = checks.run(() => rolesOf(reader));
   const nodeId = checks.run(() => nodeIdOf(reader));
@@ -76,7 +76,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const adminListener = checks.run(() => httpListenerOf(reader, 'admin.listeners'));
   const authorizer = checks.run(() => authorizerSettingsOf(reader));
   checks.run(() => limitsByAddress(reader.optionalString('max.connections.per.ip.overrides') ?? ''));
-  for (const key of reader.texts.keys()) checks.run(() => rejectUnprotected(reader, key));
+  for (const key of reader.texts.keys()) checks.run(() => rejectUnenforcedSetting(reader, key));
   reader.checkAll(checks);
   checks.finish(reader.warnings);
   const nodeListeners = [controllerListenerNames()[0] ?? '', interBrokerListenerName()].filter((name) => {
@@ -110,11 +110,11 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
 
 function listenerWarnings(texts: Properties, protocols: SecurityProtocols): string[] {
   const names = ['http', 'admin', ...Array.from(protocols.keys(), (name) => name.toLowerCase())];
-  const lost = [...texts.keys()].filter((key) => {
+  const unmatched = [...texts.keys()].filter((key) => {
     return key.startsWith('listener.name.') && !names.some((name) => key.startsWith(`listener.name.${name}.`));
   });
   const why = 'no listener has that name (write the name in lowercase; in an environment variable, write _ as __)';
-  return lost.length === 0 ? [] : [`ignoring settings because ${why}: ${lost.join(', ')}`];
+  return unmatched.length === 0 ? [] : [`ignoring settings because ${why}: ${unmatched.join(', ')}`];
 }
 
 type Roles = Pick<NodeConfig, 'isBroker' | 'isController'>;
@@ -168,7 +168,7 @@ function splitListeners(
   return { broker, controller };
 }
 
-const everywhere = ['0.0.0.0', '::'];
+const wildcardHosts = ['0.0.0.0', '::'];
 
 /**
  * Returns `advertised.listeners`, plus every listener that it omits. An empty host stands for this machine's host name.
@@ -185,7 +185,7 @@ function advertisedOf(
     if (!listeners.some((listener) => listener.listenerName === listenerName)) {
       throw new ConfigError(key, `${key} contains the listener ${listenerName}, which is not defined in listeners`);
     }
-    if (everywhere.includes(host))
+    if (wildcardHosts.includes(host))
       throw new ConfigError(
         key,
         `${key}: clients cannot connect to ${host}; use a host name or address that they can reach`,
@@ -194,7 +194,7 @@ function advertisedOf(
   return listeners.map((listener) => {
     const named = advertised.find(({ listenerName }) => listenerName === listener.listenerName);
     if (named !== undefined) return named;
-    if (!everywhere.includes(listener.host)) return listener;
+    if (!wildcardHosts.includes(listener.host)) return listener;
     if (controllerNames.includes(listener.listenerName)) return { ...listener, host: '' };
     const example = `${listener.listenerName}://localhost:${listener.port}`;
     throw new ConfigError(key, `cannot advertise ${listener.host} to clients: set ${key}, for example to ${example}`);
@@ -219,8 +219,8 @@ function interBrokerListener(
     const protocol = reader.string(protocolKey).toUpperCase();
     if (has(protocol)) return protocol;
     if (protocol === 'PLAINTEXT' || brokerListeners.length === 0) return brokerListeners[0]?.listenerName ?? '';
-    const speaking = brokerListeners.find(({ listenerName }) => protocols().get(listenerName) === protocol);
-    if (speaking !== undefined) return speaking.listenerName;
+    const matching = brokerListeners.find(({ listenerName }) => protocols().get(listenerName) === protocol);
+    if (matching !== undefined) return matching.listenerName;
     throw new ConfigError(protocolKey, `${protocolKey} is ${protocol}, but no entry in listeners uses that protocol`);
   }
   if (brokerListeners.length > 0 && !has(named))

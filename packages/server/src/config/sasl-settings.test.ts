@@ -35,23 +35,26 @@ async function open(settings: Readonly<Record<string, string>>): Promise<NodeSas
   return await NodeSasl.open({ world, reader, settings: sasl });
 }
 
-async function objection(settings: Readonly<Record<string, string>>): Promise<string> {
+async function configError(settings: Readonly<Record<string, string>>): Promise<string> {
   const error: unknown = await open(settings).catch((reason: unknown) => reason);
   if (error instanceof SettingsError || error instanceof ConfigError) return error.message;
   throw new Error('expected a configuration error');
 }
 
 /** Runs a SASL exchange and returns 'authenticated' or the server's reason for the failure. */
-async function meet(client: ClientMechanism | undefined, mechanisms: readonly ServerMechanism[] = []): Promise<string> {
+async function authenticate(
+  client: ClientMechanism | undefined,
+  mechanisms: readonly ServerMechanism[] = [],
+): Promise<string> {
   const exchange = mechanisms.find(({ name }) => name === client?.name)?.begin();
   const steps = client?.login({ host: 'localhost', port: 9092 });
-  let answer = Buffer.alloc(0);
+  let challenge = Buffer.alloc(0);
   for (;;) {
-    const sent = await steps?.next(answer);
+    const sent = await steps?.next(challenge);
     if (sent?.value === undefined) return 'authenticated';
     const step = await exchange?.respond(Buffer.from(sent.value));
     if (step === undefined || step.kind === 'failed') return step?.detail ?? 'not offered';
-    answer = Buffer.from(step.bytes);
+    challenge = Buffer.from(step.bytes);
   }
 }
 
@@ -66,9 +69,9 @@ test('nodes authenticate to each other with standard Kafka JAAS settings', async
   const sasl = await open(secured);
   expect(sasl.inbound('CLIENT')?.mechanisms.map(({ name }) => name)).toEqual(['SCRAM-SHA-512']);
   for (const listener of ['BROKER', 'CONTROLLER']) {
-    expect(await meet(sasl.outbound(listener), sasl.inbound(listener)?.mechanisms)).toBe('authenticated');
+    expect(await authenticate(sasl.outbound(listener), sasl.inbound(listener)?.mechanisms)).toBe('authenticated');
   }
-  expect(await meet(sasl.outbound('CONTROLLER'), sasl.inbound('CLIENT')?.mechanisms)).toContain('unknown user');
+  expect(await authenticate(sasl.outbound('CONTROLLER'), sasl.inbound('CLIENT')?.mechanisms)).toContain('unknown user');
   expect(sasl.outbound('CLIENT')).toBeUndefined();
 });
 
@@ -76,34 +79,34 @@ test('PLAIN and SCRAM credentials can come from sasl.users.file or from a JAAS f
   const { 'listener.name.broker.plain.sasl.jaas.config': _, ...others } = secured;
   const { 'listener.name.controller.scram-sha-512.sasl.jaas.config': __, ...bare } = others;
   const simple = await open({ ...bare, 'sasl.users.file': fileOf('admin=hush\nbob=b'), 'sasl.node.user': 'admin' });
-  expect(await meet(simple.outbound('BROKER'), simple.inbound('BROKER')?.mechanisms)).toBe('authenticated');
-  expect(await meet(simple.outbound('CONTROLLER'), simple.inbound('CLIENT')?.mechanisms)).toBe('authenticated');
+  expect(await authenticate(simple.outbound('BROKER'), simple.inbound('BROKER')?.mechanisms)).toBe('authenticated');
+  expect(await authenticate(simple.outbound('CONTROLLER'), simple.inbound('CLIENT')?.mechanisms)).toBe('authenticated');
   const jaas = `KafkaServer {
     org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";
     org.apache.kafka.common.security.scram.ScramLoginModule required username="a" password="b";
   };`;
   const old = await open({ ...bare, 'sasl.jaas.file': fileOf(jaas) });
-  expect(await meet(old.outbound('BROKER'), old.inbound('BROKER')?.mechanisms)).toBe('authenticated');
-  expect(await meet(old.outbound('CONTROLLER'), old.inbound('CONTROLLER')?.mechanisms)).toBe('authenticated');
+  expect(await authenticate(old.outbound('BROKER'), old.inbound('BROKER')?.mechanisms)).toBe('authenticated');
+  expect(await authenticate(old.outbound('CONTROLLER'), old.inbound('CONTROLLER')?.mechanisms)).toBe('authenticated');
 });
 
 test('unsupported or incomplete SASL settings are rejected with an explanation', async () => {
   const jaas = 'listener.name.broker.plain.sasl.jaas.config';
-  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not supported');
-  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('lacks PLAIN');
-  expect(await objection({ ...secured, 'sasl.enabled.mechanisms': 'PLAIN,DIGEST-MD5' })).toContain('no DIGEST-MD5');
-  expect(await objection({ ...secured, [jaas]: 'org.example.OwnModule required;' })).toContain('PlainLoginModule');
-  expect(await objection({ ...secured, [jaas]: 'PlainLoginModule required user_a="hush";' })).toMatch(
+  expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not supported');
+  expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('lacks PLAIN');
+  expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'PLAIN,DIGEST-MD5' })).toContain('no DIGEST-MD5');
+  expect(await configError({ ...secured, [jaas]: 'org.example.OwnModule required;' })).toContain('PlainLoginModule');
+  expect(await configError({ ...secured, [jaas]: 'PlainLoginModule required user_a="hush";' })).toMatch(
     /must have a username and a password(?!.*hush)/,
   );
-  expect(await objection({ ...secured, [jaas]: 'PlainLoginModule password="hush"' })).toMatch(
+  expect(await configError({ ...secured, [jaas]: 'PlainLoginModule password="hush"' })).toMatch(
     /invalid JAAS configuration(?!.*hush)/,
   );
-  expect(await objection({ ...secured, 'sasl.users.file': '/nowhere/users' })).toContain(
+  expect(await configError({ ...secured, 'sasl.users.file': '/nowhere/users' })).toContain(
     '/nowhere/users cannot be read',
   );
   const handler = 'listener.name.broker.plain.sasl.server.callback.handler.class';
-  expect(await objection({ ...secured, [handler]: 'org.example.Own' })).toContain('are not supported');
+  expect(await configError({ ...secured, [handler]: 'org.example.Own' })).toContain('are not supported');
 });
 
 test('connections.max.reauth.ms is resolved per mechanism, then per listener, then per node', async () => {
@@ -142,7 +145,7 @@ test.each([
   ['listener.name.ssl.principal.builder.class', { listeners: 'SSL://localhost:9092' }],
   ['listener.name.ssl.ssl.engine.factory.class', { listeners: 'SSL://localhost:9092' }],
 ])('a custom Java class in %s is rejected', async (key, settings) => {
-  expect(await objection({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*are not supported`));
+  expect(await configError({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*are not supported`));
 });
 
 test("Kafka's built-in class names are accepted", async () => {
@@ -155,7 +158,7 @@ test("Kafka's built-in class names are accepted", async () => {
 
 test("the SCRAM salt of an unknown user cannot be used to verify a guess of the node's password", async () => {
   const saltAt = async (node: NodeSasl): Promise<string | undefined> => {
-    const step = await node.inbound('CLIENT')?.mechanisms[0]?.begin().respond(Buffer.from('n,,n=nobody,r=abc'));
+    const step = await node.inbound('CLIENT')?.mechanisms[0]?.begin().respond(Buffer.from('n,,n=unknown,r=abc'));
     return step?.kind === 'challenge' ? /,s=([^,]+)/.exec(step.bytes.toString())?.[1] : undefined;
   };
   const [node, guessedRight] = [await open(secured), await open(secured)];

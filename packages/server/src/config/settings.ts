@@ -1,7 +1,7 @@
 /** Maps Kafka's configuration keys to the configuration objects of the other packages, one function per component. */
 import type { BrokerConfig, ReplicationConfig } from '@tidelog/broker';
 import {
-  amountsToKeep,
+  minFreeSpaceOf,
   cleanerConfigOf,
   effectiveBrokerConfig,
   effectiveTopicConfig,
@@ -115,7 +115,7 @@ export function logStoreConfig({ reader, nodeId }: NodeConfig): LogStoreConfig {
       enabled: reader.boolean('log.cleaner.enable'),
       ...cleanerConfigOf(ofBroker),
     },
-    minFreeSpace: amountsToKeep(ofBroker),
+    minFreeSpace: minFreeSpaceOf(ofBroker),
   };
 }
 

@@ -14,17 +14,17 @@ test('a request forwarded to an unreachable controller is retried on the new con
   await using kafka = new Kafka({ brokers: servers.bootstrap, requestTimeoutMs: timeoutMs });
   await expect.poll(() => servers.controllerId, { timeout: 60_000 }).toBeDefined();
   const controller = must(servers.controllerId);
-  const [asked = 0, third = 0] = [1, 2, 3].filter((id) => id !== controller);
+  const [forwarder = 0, third = 0] = [1, 2, 3].filter((id) => id !== controller);
   const create = async (name: string): Promise<number | undefined> => {
     const request = {
       topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
       timeoutMs,
     };
-    return (await kafka.cluster.requestOnce(routeTo.broker(asked), CreateTopics, request)).topics[0]?.errorCode;
+    return (await kafka.cluster.requestOnce(routeTo.broker(forwarder), CreateTopics, request)).topics[0]?.errorCode;
   };
   // Establish the controller connection first, because connection setup has its own short timeout.
   expect(await create('before')).toBe(ErrorCode.NONE);
-  servers.partition([controller], [asked, third]);
+  servers.partition([controller], [forwarder, third]);
   expect(await create('after')).toBe(ErrorCode.NONE);
   servers.heal();
 });

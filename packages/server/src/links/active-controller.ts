@@ -22,21 +22,21 @@ export interface ActiveControllerOptions {
   readonly timeoutMs: Millis;
 }
 
-interface Unanswered {
+interface InFlightRequest {
   readonly to: Endpoint;
-  givingUp?: Timer;
+  abortTimer?: Timer;
 }
 
-const lookAgainMs = 20;
+const pollIntervalMs = 20;
 /**
  * Grace period for a former controller that is still alive. It responds to all pending requests when it resigns, and
  * such a response may be final, for example after it removed itself from the voter set.
  */
-const lastAnswersMs = 1000;
+const formerControllerGraceMs = 1000;
 
 export class ActiveController implements ControllerChannel {
   readonly #options: ActiveControllerOptions;
-  readonly #unanswered = new Set<Unanswered>();
+  readonly #inFlight = new Set<InFlightRequest>();
 
   constructor(options: ActiveControllerOptions) {
     this.#options = options;
@@ -55,31 +55,30 @@ export class ActiveController implements ControllerChannel {
       const left = deadline - world.clock.monotonic();
       if (left <= 0)
         throw new NetworkError('timeout', `timed out after ${timeoutMs} ms waiting for an active controller`);
-      if (to !== undefined)
-        return this.#answerOf(to, connections.send(to, api, request, { ...options, timeoutMs: left }));
-      await new Promise<void>((resolve) => void world.timers.after(Math.min(lookAgainMs, left), resolve));
+      if (to !== undefined) return this.#track(to, connections.send(to, api, request, { ...options, timeoutMs: left }));
+      await new Promise<void>((resolve) => void world.timers.after(Math.min(pollIntervalMs, left), resolve));
     }
   }
 
   controllerChanged(): void {
     const { world, raft, connections } = this.#options;
-    for (const request of this.#unanswered) {
-      request.givingUp?.cancel();
-      request.givingUp = world.timers.after(lastAnswersMs, () => {
+    for (const request of this.#inFlight) {
+      request.abortTimer?.cancel();
+      request.abortTimer = world.timers.after(formerControllerGraceMs, () => {
         const active = raft.leaderEndpoint();
         if (active?.host !== request.to.host || active.port !== request.to.port) connections.drop(request.to);
       });
     }
   }
 
-  async #answerOf<T>(to: Endpoint, answer: Promise<T>): Promise<T> {
-    const request: Unanswered = { to };
-    this.#unanswered.add(request);
+  async #track<T>(to: Endpoint, response: Promise<T>): Promise<T> {
+    const request: InFlightRequest = { to };
+    this.#inFlight.add(request);
     try {
-      return await answer;
+      return await response;
     } finally {
-      request.givingUp?.cancel();
-      this.#unanswered.delete(request);
+      request.abortTimer?.cancel();
+      this.#inFlight.delete(request);
     }
   }
 }

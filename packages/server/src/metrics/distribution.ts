@@ -45,9 +45,9 @@ export class Distribution implements Histogram {
       this.#newerSince = now;
     }
     const older = this.#older;
-    const lately = older === undefined ? counts : counts.map((count, i) => count - (older[i] ?? 0));
-    const total = lately.reduce((sum, count) => sum + count, 0);
-    return total === 0 ? [] : quantiles.map((quantile) => valueAt(lately, Number(quantile) * total));
+    const inWindow = older === undefined ? counts : counts.map((count, i) => count - (older[i] ?? 0));
+    const total = inWindow.reduce((sum, count) => sum + count, 0);
+    return total === 0 ? [] : quantiles.map((quantile) => valueAt(inWindow, Number(quantile) * total));
   }
 }
 

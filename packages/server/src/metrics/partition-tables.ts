@@ -22,8 +22,8 @@ export const logTables: readonly MetricTable<PartitionLog>[] = [
     set: 'kafka',
     labels: byPartition,
     metrics: {
-      kafka_log_log_size: ["Size of the replica's log in bytes.", ({ sizeInBytes }) => sizeInBytes],
-      kafka_log_log_numlogsegments: ["Number of segments in the replica's log.", ({ segmentCount }) => segmentCount],
+      kafka_log_log_size: ['Log size of the replica in bytes.', ({ sizeInBytes }) => sizeInBytes],
+      kafka_log_log_numlogsegments: ['Number of log segments of the replica.', ({ segmentCount }) => segmentCount],
       kafka_log_log_logstartoffset: ['Log start offset of the replica.', ({ logStartOffset }) => logStartOffset],
       kafka_log_log_logendoffset: ['Log end offset of the replica.', ({ logEndOffset }) => logEndOffset],
     },

@@ -32,9 +32,9 @@ export function exposeProcess(metrics: Metrics, account = '/proc/self/io'): void
 }
 
 /** `/proc/self/io` exists only on some Linux kernels, and is unreadable for an executable with file capabilities. */
-function isReadable(account: string): boolean {
+function isReadable(ioStatsPath: string): boolean {
   try {
-    readFileSync(account);
+    readFileSync(ioStatsPath);
     return true;
   } catch {
     return false;
@@ -42,7 +42,7 @@ function isReadable(account: string): boolean {
 }
 
 /** Returns the bytes read from or written to storage devices, excluding page cache hits. */
-function diskBytes(account: string, kind: 'read' | 'write'): number {
-  const text = readFileSync(account, 'latin1');
+function diskBytes(ioStatsPath: string, kind: 'read' | 'write'): number {
+  const text = readFileSync(ioStatsPath, 'latin1');
   return Number(new RegExp(`^${kind}_bytes: (\\d+)`, 'm').exec(text)?.[1] ?? 0);
 }

@@ -4,7 +4,7 @@ import { ConfigResourceType } from '@tidelog/config';
 import { resourceOfKey, type MetadataImage } from '@tidelog/metadata';
 import { ConnectionLimiter, Dispatcher, KafkaListener, type BoundHandler, type ConnectionLimits } from '@tidelog/net';
 import { withCertificateChecks, type FirstImage } from '@tidelog/security';
-import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
+import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { brokerConfig, networkLimits } from '../config/settings.ts';
 import { advertisedFeatures, supportedFeatures } from '../features.ts';
 import { ActiveController } from '../links/active-controller.ts';
@@ -104,7 +104,7 @@ async function startListeners(
     features: () => advertisedFeatures(loader.image, parts.raft.kraftVersion),
   });
   // The broker-wide limiter, shared by all client listeners.
-  const clients = gateOf(parts, (image) => connectionLimits(config, image));
+  const clients = createConnectionLimiter(parts, (image) => connectionLimits(config, image));
   const bound = new Map<string, { host: string; port: number }>();
   for (const { listenerName, host, port } of config.brokerListeners) {
     const isPrivileged = listenerName === config.interBrokerListenerName;
@@ -119,9 +119,9 @@ async function startListeners(
       port,
       name: listenerName,
       limits: networkLimits(config),
-      gate: gateOf(
+      gate: createConnectionLimiter(
         parts,
-        (image) => ownConnectionLimits(config, listenerName, image),
+        (image) => listenerConnectionLimits(config, listenerName, image),
         isForClients ? clients : undefined,
       ),
       ...(isForClients && { pace: parts.quotas }),
@@ -137,12 +137,12 @@ async function startListeners(
 }
 
 /** Creates a connection limiter that follows dynamic configuration changes. */
-function gateOf(
+function createConnectionLimiter(
   { loader }: NodeParts,
   limitsBy: (image: MetadataImage) => ConnectionLimits,
-  behind?: ConnectionLimiter,
+  parent?: ConnectionLimiter,
 ): ConnectionLimiter {
-  const gate = new ConnectionLimiter(limitsBy(loader.image), behind);
+  const gate = new ConnectionLimiter(limitsBy(loader.image), parent);
   loader.addPublisher({
     name: 'connection limits',
     onMetadata(image, { changes }) {

@@ -2,7 +2,7 @@
 import { Controller, quorumHandlers } from '@tidelog/controller';
 import { ConnectionLimiter, Dispatcher, KafkaListener } from '@tidelog/net';
 import { readBootstrapUsers } from '@tidelog/security';
-import { connectionLimits, ownConnectionLimits } from '../config/connection-limits.ts';
+import { connectionLimits, listenerConnectionLimits } from '../config/connection-limits.ts';
 import { controllerConfig, networkLimits } from '../config/settings.ts';
 import { advertisedFeatures } from '../features.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -45,7 +45,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
       name: listenerName,
       limits: networkLimits(config),
       gate: new ConnectionLimiter(
-        ownConnectionLimits(config, listenerName),
+        listenerConnectionLimits(config, listenerName),
         new ConnectionLimiter(connectionLimits(config)),
       ),
       budgets: parts.budgets,

@@ -4,7 +4,7 @@
  */
 import type { Properties } from '@tidelog/config';
 import { randomUuid, type SeededRandom } from '@tidelog/core';
-import type { FirstVoters } from '@tidelog/server';
+import type { InitialVoters } from '@tidelog/server';
 import { groupProperties, pickGroups, type GroupKind } from '../groups/group-settings.ts';
 import { pickTransactions, transactionProperties, type TransactionKind } from '../transactions/transaction-settings.ts';
 
@@ -195,7 +195,7 @@ function quorumProperties({ quorum }: ClusterSettings): Readonly<Record<string, 
 export function firstVotersOf(
   { quorum }: ClusterSettings,
   random: SeededRandom,
-): (nodeId: number) => FirstVoters | undefined {
+): (nodeId: number) => InitialVoters | undefined {
   if (quorum === 'static' || quorum === 'raised') return () => undefined;
   if (quorum === 'auto-join') return (nodeId) => ({ kind: nodeId === 1 ? 'standalone' : 'none' });
   const voters = controllerIds.map((nodeId) => {

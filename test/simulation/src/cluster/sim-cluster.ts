@@ -76,12 +76,12 @@ export class SimCluster {
         this.budget.onEnd(node);
       },
     };
-    const firstVoters = firstVotersOf(settings, random);
+    const initialVoters = firstVotersOf(settings, random);
     this.nodes = Array.from({ length: settings.brokers }, (_, i) => {
       return new SimNode({
         id: i + 1,
         texts: propertiesOf(i + 1, settings),
-        firstVoters: firstVoters(i + 1),
+        initialVoters: initialVoters(i + 1),
         mountPoints: mountPointsOf(settings),
         random: random.fork(),
         wall: { offsetMs: (random.next() - 0.5) * 2000, drift: 1 + (random.next() - 0.5) * worstDrift, lookMs: 0 },

@@ -14,7 +14,7 @@ import {
   nodeConfigOf,
   readIdentity,
   TidelogNode,
-  type FirstVoters,
+  type InitialVoters,
   type ServerLogger,
 } from '@tidelog/server';
 import { createOwner, type Owner, type Scheduler } from '../scheduler.ts';
@@ -45,7 +45,7 @@ export interface SimNodeOptions {
   readonly texts: Properties;
   readonly mountPoints: readonly string[];
   /** What the machine is formatted with before its first start; undefined: the first start formats it. */
-  readonly firstVoters: FirstVoters | undefined;
+  readonly initialVoters: InitialVoters | undefined;
   readonly random: SeededRandom;
   readonly wall: WallClock;
   readonly host: NodeHost;
@@ -173,10 +173,10 @@ export class SimNode {
   }
 
   async #run(world: World, owner: Owner): Promise<TidelogNode> {
-    const { host, texts, firstVoters } = this.#options;
+    const { host, texts, initialVoters } = this.#options;
     const { clusterId } = host;
-    if (this.life === 1 && firstVoters !== undefined) {
-      await formatNode({ world, config: nodeConfigOf(texts), clusterId, firstVoters });
+    if (this.life === 1 && initialVoters !== undefined) {
+      await formatNode({ world, config: nodeConfigOf(texts), clusterId, initialVoters });
     }
     return await TidelogNode.start({
       world,

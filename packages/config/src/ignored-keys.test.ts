@@ -2,12 +2,12 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { configDefinitions } from './config-tables.ts';
-import { unreadKey } from './unread-keys.ts';
+import { ignoredKey } from './ignored-keys.ts';
 
 /** Files that declare, validate or set keys. A mention in these files does not count as a use. */
 const elsewhere = [
   /\.test\.ts$|\/testing\/|packages\/cli\//,
-  /config\/src\/(broker\/|unread|.*-configs|config-validation)/,
+  /config\/src\/(broker\/|ignored|.*-configs|config-validation)/,
 ];
 
 /** Returns a predicate that tests whether a key appears in the source, as `'num.partitions'` or `${side}.some.key`. */
@@ -37,7 +37,7 @@ test('every key is either used by the code or listed as ignored, but not both', 
   }
   const wrong = Object.values(configDefinitions).flatMap((table) =>
     [...table.keys()].flatMap((name) => {
-      const why = unreadKey(name)?.why;
+      const why = ignoredKey(name)?.why;
       if (read.has(name) === (why === undefined)) return [];
       return [
         why === undefined ? `${name} is neither used nor listed as ignored` : `${name} is used, but listed: ${why}`,

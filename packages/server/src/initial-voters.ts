@@ -11,7 +11,7 @@ import { controllerEndpoints } from './controller-endpoints.ts';
 import { formatStorage, readIdentity, StorageError, type OpenedStorage } from './storage.ts';
 
 /** The initial voters of a new dynamic quorum. `none` applies to a joining node and to a static quorum. */
-export type FirstVoters =
+export type InitialVoters =
   | { readonly kind: 'none' }
   /** This node is the only voter. */
   | { readonly kind: 'standalone' }
@@ -21,17 +21,22 @@ export interface NodeFormatOptions {
   readonly world: World;
   readonly config: NodeConfig;
   readonly clusterId: string;
-  readonly firstVoters: FirstVoters;
+  readonly initialVoters: InitialVoters;
 }
 
 /** Formats all unformatted directories. The snapshot is written first, so a formatted node always knows its voters. */
-export async function formatNode({ world, config, clusterId, firstVoters }: NodeFormatOptions): Promise<OpenedStorage> {
+export async function formatNode({
+  world,
+  config,
+  clusterId,
+  initialVoters,
+}: NodeFormatOptions): Promise<OpenedStorage> {
   const { nodeId, metadataLogDir } = config;
   const { disk, random } = world;
   const directories = [...new Set([...config.logDirs, metadataLogDir])];
   const storage = { disk, random, nodeId, logDirs: directories, clusterId };
-  if (firstVoters.kind === 'none' || readIdentity(disk, metadataLogDir) !== undefined) return formatStorage(storage);
-  const { directoryId, voters } = votersOf(config, firstVoters, randomUuid(random));
+  if (initialVoters.kind === 'none' || readIdentity(disk, metadataLogDir) !== undefined) return formatStorage(storage);
+  const { directoryId, voters } = votersOf(config, initialVoters, randomUuid(random));
   const metadataDir = `${metadataLogDir}/__cluster_metadata-0`;
   await formatMetadataDirectory({ world, metadataDir, voters, isDynamic: true, records: [] });
   return formatStorage({ ...storage, directoryIds: new Map([[metadataLogDir, directoryId]]) });
@@ -48,13 +53,13 @@ export function isOnlyController({ isController, quorum, controllerListeners }: 
 }
 
 /** Returns true if this node is the only voter of a static quorum. Only then may it generate a cluster ID. */
-export function isOwnQuorum({ nodeId, quorum }: NodeConfig): boolean {
+export function isSoleStaticVoter({ nodeId, quorum }: NodeConfig): boolean {
   return quorum.kind === 'static' && quorum.voters.every((voter) => voter.nodeId === nodeId);
 }
 
 function votersOf(
   config: NodeConfig,
-  firstVoters: Exclude<FirstVoters, { kind: 'none' }>,
+  initialVoters: Exclude<InitialVoters, { kind: 'none' }>,
   freshId: Uuid,
 ): { readonly directoryId: Uuid; readonly voters: FormatOptions['voters'] } {
   const { nodeId, controllerListenerNames } = config;
@@ -66,14 +71,14 @@ function votersOf(
   }
   if (!config.isController)
     throw new StorageError('only a controller can be an initial voter: add controller to process.roles');
-  if (firstVoters.kind === 'standalone') {
+  if (initialVoters.kind === 'standalone') {
     const voter = { id: nodeId, directoryId: freshId, endpoints: controllerEndpoints(config) };
     return { directoryId: freshId, voters: [voter] };
   }
-  const own = firstVoters.voters.find((voter) => voter.nodeId === nodeId);
+  const own = initialVoters.voters.find((voter) => voter.nodeId === nodeId);
   if (own === undefined) throw new StorageError(`the initial controllers must include this node (node.id ${nodeId})`);
   const name = controllerListenerNames[0] ?? '';
-  const voters = firstVoters.voters.map(({ nodeId: id, host, port, directoryId }) => {
+  const voters = initialVoters.voters.map(({ nodeId: id, host, port, directoryId }) => {
     if (directoryId === zeroUuid)
       throw new StorageError(`initial controller ${id} has no directory ID: expected id@host:port:directoryId`);
     return { id, directoryId, endpoints: [{ name, host, port }] };

@@ -3,12 +3,12 @@
  * such a setting would give a false sense of security.
  */
 import { ConfigError } from '../config-value.ts';
-import { unreadKey } from '../unread-keys.ts';
+import { ignoredKey } from '../ignored-keys.ts';
 import type { ConfigReader } from './config-reader.ts';
 
 /** Throws a ConfigError if `key` is a protective setting that is set but not enforced. */
-export function rejectUnprotected(reader: ConfigReader, key: string): void {
-  const unread = unreadKey(key);
-  if (unread?.protects !== true || reader.texts.get(key)?.trim() === '') return;
-  throw new ConfigError(key, `${key} cannot be set: ${unread.why}`);
+export function rejectUnenforcedSetting(reader: ConfigReader, key: string): void {
+  const ignored = ignoredKey(key);
+  if (ignored?.protects !== true || reader.texts.get(key)?.trim() === '') return;
+  throw new ConfigError(key, `${key} cannot be set: ${ignored.why}`);
 }

@@ -6,7 +6,7 @@
  */
 import { unprefixedKey } from './config-tables.ts';
 
-export interface UnreadKey {
+export interface IgnoredKey {
   readonly why: string;
   /** True if ignoring the key would allow something that it is meant to prevent, so setting it must be an error. */
   readonly protects: boolean;
@@ -21,7 +21,7 @@ interface Reason {
 
 const reasons: readonly Reason[] = [
   {
-    why: 'Tidelog cannot run Java plugins, so this restriction would not be enforced',
+    why: 'Java plugins are not supported, so this restriction would not be enforced',
     keys: [
       'alter.config.policy.class.name',
       'create.topic.policy.class.name',
@@ -117,7 +117,7 @@ const reasons: readonly Reason[] = [
 ];
 
 /** Returns the reason why a key (with or without a listener prefix) is ignored, or undefined if it has an effect. */
-export function unreadKey(name: string): UnreadKey | undefined {
+export function ignoredKey(name: string): IgnoredKey | undefined {
   const unprefixed = unprefixedKey(name);
   const reason = reasons.find(({ keys }) => keys.some((key) => matches(key, unprefixed)));
   return reason && { why: reason.why, protects: reason.protects ?? false };

@@ -7,11 +7,11 @@ import { parse } from 'dot-properties';
 import type { Properties } from './properties.ts';
 
 /** If any of these keys is set, missing cluster settings are errors and the single-node defaults do not apply. */
-const aboutCluster = /^(process\.roles|controller\..+|node\.id|broker\.id|zookeeper\.connect)$/;
+const clusterKeys = /^(process\.roles|controller\..+|node\.id|broker\.id|zookeeper\.connect)$/;
 /** A ZooKeeper on localhost indicates a single broker, usually in tests. It is treated as a single-node cluster. */
-const ownZookeeper = /^(localhost|127\.0\.0\.1)(:\d+)?$/;
+const localZookeeper = /^(localhost|127\.0\.0\.1)(:\d+)?$/;
 
-const alone = parse(`
+const singleNodeDefaults = parse(`
 process.roles = broker,controller
 node.id = 1
 controller.listener.names = CONTROLLER
@@ -22,23 +22,23 @@ share.coordinator.state.topic.replication.factor = 1
 share.coordinator.state.topic.min.isr = 1
 `) as Readonly<Record<string, string>>;
 
-export function completed(texts: Properties): Properties {
+export function withImpliedSettings(texts: Properties): Properties {
   const older = texts.get('broker.id');
   const named = older === undefined ? texts : new Map([['node.id', older], ...texts]);
-  return isAlone(texts) ? withController(named) : named;
+  return isSingleNode(texts) ? withController(named) : named;
 }
 
-function isAlone(texts: Properties): boolean {
-  const about = [...texts.keys()].filter((key) => aboutCluster.test(key));
-  if (!ownZookeeper.test(texts.get('zookeeper.connect') ?? '')) return about.length === 0;
-  return about.every((key) => !key.startsWith('controller.') && key !== 'process.roles');
+function isSingleNode(texts: Properties): boolean {
+  const clusterSettings = [...texts.keys()].filter((key) => clusterKeys.test(key));
+  if (!localZookeeper.test(texts.get('zookeeper.connect') ?? '')) return clusterSettings.length === 0;
+  return clusterSettings.every((key) => !key.startsWith('controller.') && key !== 'process.roles');
 }
 
 /** Adds the controller role, on the listener named CONTROLLER or else on a port that no other listener uses. */
 function withController(texts: Properties): Properties {
   const listeners = texts.get('listeners') ?? 'PLAINTEXT://:9092';
   const protocols = texts.get('listener.security.protocol.map');
-  const settings = new Map([...Object.entries(alone), ...texts]);
+  const settings = new Map([...Object.entries(singleNodeDefaults), ...texts]);
   let [, host = '', port = ''] = /(?:^|,)\s*CONTROLLER:\/\/([^,]*):(\d+)/.exec(listeners) ?? [];
   if (port === '') {
     port = ['9093', '9094', '9095', '9096'].find((port) => !listeners.includes(`:${port}`)) ?? '0';

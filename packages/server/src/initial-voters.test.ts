@@ -1,7 +1,7 @@
 import { createNodeWorld, MemoryDisk, SeededRandom, type World } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
-import { formatNode, type FirstVoters } from './first-voters.ts';
+import { formatNode, type InitialVoters } from './initial-voters.ts';
 import { readIdentity } from './storage.ts';
 
 const checkpoint = '/meta/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
@@ -25,21 +25,21 @@ function config(settings: Readonly<Record<string, string>> = {}): NodeConfig {
   return nodeConfigOf(new Map(Object.entries(texts)));
 }
 
-const initial = (...ids: number[]): FirstVoters => ({
+const initial = (...ids: number[]): InitialVoters => ({
   kind: 'initialControllers',
   voters: ids.map((nodeId) => ({ nodeId, host: 'one', port: 9093, directoryId })),
 });
 
 test('a standalone controller is formatted as the initial voter of its quorum', async () => {
   const on = world();
-  await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: { kind: 'standalone' } });
+  await formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: { kind: 'standalone' } });
   expect(on.disk.stat(checkpoint)).toBeDefined();
   expect(readIdentity(on.disk, '/data')).toMatchObject({ clusterId: 'cluster', nodeId: 1 });
 });
 
 test("an initial controller's metadata directory gets the directory ID from the voter list", async () => {
   const on = world();
-  await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: initial(1) });
+  await formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: initial(1) });
   expect(on.disk.stat(checkpoint)).toBeDefined();
   expect(readIdentity(on.disk, '/meta')?.directoryId).toBe(directoryId);
   expect(readIdentity(on.disk, '/data')?.directoryId).not.toBe(directoryId);
@@ -47,15 +47,15 @@ test("an initial controller's metadata directory gets the directory ID from the 
 
 test('a controller that joins an existing quorum gets no bootstrap snapshot', async () => {
   const on = world();
-  await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: { kind: 'none' } });
+  await formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: { kind: 'none' } });
   expect(on.disk.stat(checkpoint)).toBeUndefined();
 });
 
 test('formatting again does not change the directory ID or the voters', async () => {
   const on = world();
-  await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: { kind: 'none' } });
+  await formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: { kind: 'none' } });
   const before = readIdentity(on.disk, '/meta');
-  await formatNode({ world: on, config: config(), clusterId: 'cluster', firstVoters: initial(1) });
+  await formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: initial(1) });
   expect(readIdentity(on.disk, '/meta')).toEqual(before);
   expect(on.disk.stat(checkpoint)).toBeUndefined();
 });
@@ -66,7 +66,12 @@ test.each([
   ['a node that is not in the list', { 'node.id': '2' }, 'must include this node (node.id 2)'],
 ])('initial controllers are rejected for %s, and nothing is formatted', async (_what, settings, message) => {
   const on = world();
-  const asked = formatNode({ world: on, config: config(settings), clusterId: 'cluster', firstVoters: initial(1) });
-  await expect(asked).rejects.toThrow(message);
+  const formatting = formatNode({
+    world: on,
+    config: config(settings),
+    clusterId: 'cluster',
+    initialVoters: initial(1),
+  });
+  await expect(formatting).rejects.toThrow(message);
   expect(on.disk.stat('/meta/meta.properties')).toBeUndefined();
 });
