@@ -55,7 +55,7 @@ test.each([
 
 test('the users of a format that failed are not those of the next', async () => {
   const user = ['--add-scram', 'SCRAM-SHA-256=[name=alice,password=secret]'];
-  await expect(format('--standalone', ...user)).rejects.toThrow('controller.quorum.voters names the voters');
+  await expect(format('--standalone', ...user)).rejects.toThrow('controller.quorum.voters defines a static quorum');
   await format();
   expect(readdirSync(join(directory, 'data'))).toEqual(['meta.properties']);
 });
