@@ -1,4 +1,4 @@
-/** The records of a batch as bytes: at once where that is quick, through the thread pool where it may take long. */
+/** Compresses and decompresses batch payloads: small ones synchronously, large ones in the thread pool. */
 import { Chunks } from '@tidelog/core';
 import {
   batchHeaderLength,
@@ -11,12 +11,12 @@ import {
 } from '@tidelog/protocol';
 import type { SourceBatch } from './source-reader.ts';
 
-/** Compressed bytes that are decompressed on the loop. */
+/** The largest compressed batch that is decompressed on the event loop. */
 const maxSyncDecompressBytes = 16 * 1024;
-/** Bytes that are compressed on the loop. */
+/** The largest payload that is compressed on the event loop. */
 const maxSyncCompressBytes = 64 * 1024;
 
-/** Throws or rejects with ProtocolError for bytes that are not of their codec. */
+/** Returns the decompressed records of a batch. Throws or rejects with ProtocolError if decompression fails. */
 export function payloadOf({ header, bytes }: SourceBatch): Buffer | Promise<Buffer> {
   const { codec } = header;
   if (codec === 'none' || codec === 'unknown' || bytes.length <= maxSyncDecompressBytes) {
@@ -25,7 +25,7 @@ export function payloadOf({ header, bytes }: SourceBatch): Buffer | Promise<Buff
   return decompressAsync(codec, bytes.subarray(batchHeaderLength), defaultMaxRecordsBytes);
 }
 
-/** The records compressed with the codec that their batch had. */
+/** Compresses records with the codec of their original batch. */
 export function compressPayload(payload: Buffer, { codec }: BatchHeader): Buffer | Promise<Buffer> {
   if (codec === 'none' || codec === 'unknown') return payload;
   return payload.length <= maxSyncCompressBytes ? compress(codec, payload) : compressAsync(codec, payload);

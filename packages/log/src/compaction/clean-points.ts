@@ -1,8 +1,7 @@
 /**
- * `cleaner-offset-checkpoint` of a log directory: up to where each of its logs is clean. It must never say more than
- * is so: a tombstone in a part that is wrongly taken for clean would go and leave what it deletes. So it is written
- * at once when a point moves back or its log is deleted, and when a cleaning has ended; otherwise only when something
- * changed.
+ * Maintains the `cleaner-offset-checkpoint` file, which records the offset up to which each log is compacted. An entry
+ * must never be too high: the cleaner would remove a tombstone but keep the record that it deletes. The file is
+ * therefore written immediately when an offset decreases, a log is deleted or a cleaning ends.
  */
 import type { Disk } from '@tidelog/core';
 import { encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';
@@ -13,7 +12,7 @@ import type { LogState } from '../partition/log-state.ts';
 export class CleanPoints {
   readonly #disk: Disk;
   readonly #logs: () => Iterable<LogState>;
-  /** What is in the file; undefined before it was looked at. */
+  /** The current content of each directory's file, if known. */
   readonly #written = new Map<DirectoryHealth, string>();
 
   constructor(disk: Disk, logs: () => Iterable<LogState>) {
@@ -21,7 +20,7 @@ export class CleanPoints {
     this.#logs = logs;
   }
 
-  /** What the last process has left, so that an unchanged file is not written again. */
+  /** Records the offsets loaded at startup, so that an unchanged file is not rewritten. */
   onLoaded(directory: DirectoryHealth, offsets: ReadonlyMap<string, number>): void {
     let same = true;
     let known = 0;
@@ -34,7 +33,7 @@ export class CleanPoints {
     else this.write(directory);
   }
 
-  /** Throws DiskError. */
+  /** Writes the directory's checkpoint if it has changed. Throws DiskError. */
   write(directory: DirectoryHealth): void {
     const text = this.#text(directory);
     const before = this.#written.get(directory);

@@ -1,7 +1,7 @@
 /**
- * The segment that a cleaning writes: `<base>.log.cleaned` with indexes of its own, which nobody reads before it takes
- * the place of others. Batches are gathered in one buffer and written off the loop; the indexes stay in memory until
- * the end (5 MB for a segment of 1 GiB), because each write on the loop may have to wait for the disk.
+ * The cleaner's output segment: `<base>.log.cleaned` and its indexes, which are invisible to readers until the swap.
+ * Batches are buffered and written asynchronously. The indexes stay in memory until the end (5 MB for a 1 GiB segment),
+ * because index writes are synchronous and could block on the disk.
  */
 import type { AbortedEntry } from '../core/transaction-index.ts';
 import { suffixes } from '../core/segment-names.ts';
@@ -12,7 +12,7 @@ import { Segment } from '../segment/segment.ts';
 export interface CleanedBatch {
   readonly bytes: Buffer;
   readonly lastOffset: number;
-  /** -1 for a batch without records. */
+  /** The largest record timestamp, or -1 for an empty batch. */
   readonly maxTimestamp: number;
 }
 
@@ -44,7 +44,7 @@ export class CleanedSegment {
     this.segment.create();
   }
 
-  /** The bytes are copied; a promise where the buffer had to be written first. */
+  /** Copies a batch into the buffer. Returns a promise if the buffer must be flushed first. */
   add(batch: CleanedBatch): Promise<void> | undefined {
     if (this.#filled + batch.bytes.length > this.#buffer.length) return this.#addSlowly(batch);
     this.#put(batch);
@@ -55,7 +55,7 @@ export class CleanedSegment {
     this.segment.transactions.add(entry);
   }
 
-  /** Everything is on stable storage when this resolves, the names included. */
+  /** Writes and syncs the segment's files and their directory. */
   async finish(modifiedAt: number): Promise<void> {
     await this.#flush();
     const { segment } = this;
@@ -71,7 +71,7 @@ export class CleanedSegment {
     await world.disk.syncDirectory(this.#state.path);
   }
 
-  /** Removes what there is of it. */
+  /** Removes the segment's files. */
   discard(): void {
     this.segment.close();
     for (const path of this.segment.paths()) removeIfExists(this.#state, path);
@@ -111,9 +111,9 @@ export class CleanedSegment {
 }
 
 export interface CleanedTarget {
-  /** The first of the segments whose place it will take. */
+  /** The first of the segments that the cleaned segment replaces. */
   readonly first: Segment;
   readonly buffer: Buffer;
-  /** After every write; throws to end it all. */
+  /** Called after every write. It may throw to abort. */
   readonly onWritten: (bytes: number) => Promise<void>;
 }

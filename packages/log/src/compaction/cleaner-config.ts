@@ -1,16 +1,16 @@
-/** The settings of the cleaner, `log.cleaner.*`; what belongs to a topic is in its LogConfig. */
+/** The `log.cleaner.*` broker settings. Per-topic settings are in LogConfig. */
 export interface CleanerConfig {
   /** log.cleaner.enable */
   readonly enabled: boolean;
-  /** How long it rests when there was nothing to clean. */
+  /** How long the cleaner sleeps when there is nothing to clean. */
   readonly backoffMs: number;
-  /** The most that the map of keys takes. */
+  /** The maximum size of the key map. */
   readonly dedupeBufferBytes: number;
-  /** How full the map may become. */
+  /** The maximum load factor of the key map. */
   readonly loadFactor: number;
-  /** Read and written at a time. */
+  /** The buffer size for reads and writes. */
   readonly ioBufferBytes: number;
-  /** Read and written together; Infinity for no limit. */
+  /** The limit for reads and writes combined, or Infinity for no limit. */
   readonly ioMaxBytesPerSecond: number;
 }
 

@@ -1,11 +1,11 @@
-/** What the cleaner tells about itself, under the names that Kafka's MBeans have in Prometheus form. */
+/** The log cleaner's metrics, named after Kafka's MBeans in their Prometheus form. */
 import type { Counter, Labels, Metrics } from '@tidelog/core';
 import type { CleaningResult } from './log-cleaning.ts';
 
 export interface CleanerMetricSources {
-  /** By log directory: logs that are left alone because something in them is damaged. */
+  /** Returns the number of uncleanable logs per log directory. */
   uncleanable(): Iterable<readonly [Labels, number]>;
-  /** Milliseconds since a look over all logs has ended. */
+  /** Returns the time since the cleaner last finished checking all logs. */
   sinceLastRunMs(): number;
 }
 
@@ -29,48 +29,48 @@ export class CleanerMetrics {
     metrics.gaugeOf(
       {
         name: 'kafka_log_logcleanermanager_uncleanable_partitions_count',
-        help: 'Compacted logs that are left alone because something in them is damaged',
+        help: 'Number of compacted logs that the cleaner skips because they are corrupt',
         labels: directoryLabel,
       },
       () => facts.uncleanable(),
     );
     gauge(
       'kafka_log_logcleanermanager_max_dirty_percent',
-      'The largest dirty part of a compacted log at the last look',
+      'Highest dirty ratio of any compacted log at the last cleaner run, in percent',
       () => Math.round(this.maxDirtyRatio * 100),
     );
-    gauge('kafka_log_logcleanermanager_time_since_last_run_ms', 'Milliseconds since the last look over all logs', () =>
-      Math.round(facts.sinceLastRunMs()),
-    );
     gauge(
-      'kafka_log_logcleaner_cleaner_recopy_percent',
-      'What the last cleaning left of what it read, in percent',
-      () => (this.#last === undefined ? 0 : recopyPercent(this.#last.result)),
+      'kafka_log_logcleanermanager_time_since_last_run_ms',
+      'Milliseconds since the cleaner last checked all logs',
+      () => Math.round(facts.sinceLastRunMs()),
     );
-    gauge('kafka_log_logcleaner_max_clean_time_secs', 'Seconds that the last cleaning took', () =>
+    gauge('kafka_log_logcleaner_cleaner_recopy_percent', 'Percentage of bytes that the last cleaning retained', () =>
+      this.#last === undefined ? 0 : recopyPercent(this.#last.result),
+    );
+    gauge('kafka_log_logcleaner_max_clean_time_secs', 'Duration of the last cleaning, in seconds', () =>
       this.#last === undefined ? 0 : this.#last.tookMs / 1000,
     );
     gauge(
       'kafka_log_logcleaner_max_buffer_utilization_percent',
-      'How full the map of keys of the last cleaning became',
+      'Utilization of the deduplication buffer in the last cleaning, in percent',
       () => Math.round((this.#last?.result.bufferUtilization ?? 0) * 100),
     );
     gauge(
       'kafka_log_logcleaner_max_compaction_delay_secs',
-      'By how much a record had outlived max.compaction.lag.ms at the last look',
+      'Largest delay beyond max.compaction.lag.ms at the last cleaner run, in seconds',
       () => this.maxOverdueMs / 1000,
     );
     this.#bytesRead = metrics.counter({
       name: 'kafka_log_logcleaner_bytes_read_total',
-      help: 'Bytes read by cleanings',
+      help: 'Bytes read by the log cleaner',
     });
     this.#bytesWritten = metrics.counter({
       name: 'kafka_log_logcleaner_bytes_written_total',
-      help: 'Bytes written by cleanings',
+      help: 'Bytes written by the log cleaner',
     });
     this.#cleanings = metrics.counter({
       name: 'kafka_log_logcleaner_cleanings_total',
-      help: 'Cleanings that came to their end',
+      help: 'Number of completed log cleanings',
     });
   }
 

@@ -1,13 +1,13 @@
 /**
- * What every step of one cleaning shares: the log, the pace, what was counted, and the reasons to give up at once.
- * Giving up is always safe: what was replaced stays, what was not is found again from the clean point.
+ * The state that all steps of one cleaning share: the log, the throttler, the byte counters and the abort conditions.
+ * Aborting is always safe. Completed swaps remain, and the next cleaning resumes from the cleaner checkpoint.
  */
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { CleanerConfig } from './cleaner-config.ts';
 import type { Throttler } from './pacer.ts';
 
-/** The log was closed, deleted, truncated, or has another leader: the cleaning was given up. */
+/** The cleaning was aborted because the log was closed, deleted or truncated, or its leader changed. */
 export class CleaningInterrupted extends Error {
   override readonly name = 'CleaningInterrupted';
 }
@@ -32,19 +32,19 @@ export class CleaningRun {
     this.#leaderEpoch = state.epochs.latest;
   }
 
-  /** Throws CleaningInterrupted when the log is not any more what the cleaning has begun with. */
+  /** Throws CleaningInterrupted if the cleaner is stopping or the log has changed since the cleaning started. */
   check(segments: readonly Segment[]): void {
     const { state } = this;
     const reason = this.#reasonToStop(segments);
     if (reason !== undefined) throw new CleaningInterrupted(`${state.name}: ${reason}`);
   }
 
-  /** Whether what was cleaned is still what the log holds. */
+  /** True if the log has not been closed or truncated since the cleaning started. */
   get isIntact(): boolean {
     return !this.state.closed && this.state.truncations === this.#truncations;
   }
 
-  /** How these segments are read: counted, paced, and given up where that has to be. */
+  /** Returns the options for `readBatches` that count and throttle reads and check the abort conditions. */
   reader(segments: readonly Segment[]): {
     readonly bufferBytes: number;
     onRead(bytes: number): Promise<void>;
@@ -74,8 +74,8 @@ export class CleaningRun {
 
   #reasonToStop(segments: readonly Segment[]): string | undefined {
     const { state, throttler } = this;
-    if (throttler.stopped) return 'the cleaner stops';
-    if (state.closed || state.offline !== undefined) return 'the log is gone';
+    if (throttler.stopped) return 'the cleaner is shutting down';
+    if (state.closed || state.offline !== undefined) return 'the log is closed or offline';
     if (state.truncations !== this.#truncations) return 'the log was truncated';
     if (state.epochs.latest !== this.#leaderEpoch) return 'the leader has changed';
     const at = state.segments.indexOf(segments[0] as Segment);

@@ -1,6 +1,6 @@
 /**
- * The process dies, or power fails, at every single file operation of a compaction in turn: after the restart each
- * key's last value is there, the log ends where it ended, and the next compaction comes to its end.
+ * Injects a process crash or power failure at every file operation of a compaction. After the restart, every key must
+ * have its latest value, the log end offset must be unchanged, and the next compaction must complete.
  */
 import { DiskError, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
@@ -40,7 +40,7 @@ async function compactAll(fixture: LogFixture): Promise<void> {
   while (await fixture.world.run(fixture.store.cleaner.cleanFilthiest()));
 }
 
-/** Has the process die at the n-th operation on the disk; false when compaction needs fewer. */
+/** Fails all disk operations from the nth on. Returns false if the compaction finished before that. */
 async function dieAt(fixture: LogFixture, n: number): Promise<boolean> {
   let count = 0;
   fixture.world.disk.fault = () => (count++ >= n ? 'OTHER' : undefined);
@@ -61,38 +61,42 @@ async function revive(fixture: LogFixture, death: Death): Promise<PartitionLog> 
 const deaths = (['process', 'power', 'power, torn'] as const).flatMap((death) =>
   [0, 60_000].map((delay) => ({ death, delay })),
 );
-/** Every operation is tried in every way with STEP=1; an ordinary run takes each of them in one of the six. */
+/** STEP=1 tests every operation in every scenario. By default each operation is tested in one of the six. */
 const step = Number(process.env['STEP'] ?? deaths.length);
 
 for (const [index, { death, delay }] of deaths.entries()) {
-  test(`${death} fails at every step of a compaction, files go after ${delay} ms`, { timeout: 120_000 }, async () => {
-    let operations = 0;
-    for (let n = index % step; ; n += step) {
-      const { fixture, model } = await filled(delay);
-      const end = fixture.log().logEndOffset;
-      if (!(await dieAt(fixture, n))) break;
-      operations++;
-      let log = await revive(fixture, death);
-      log.updateHighWatermark(log.logEndOffset);
-      expect(log.logEndOffset, `the end, operation ${n}`).toBe(end);
-      expect(latestOf((await readBack(fixture, log)).entries), `operation ${n}`).toEqual(model.latest());
-      await compactAll(fixture);
-      expect(latestOf((await readBack(fixture, log)).entries), `compacted, operation ${n}`).toEqual(model.latest());
-      const names = fixture.world.disk.list('/data/t-0');
-      expect(names.filter((name) => /cleaned|swap/.test(name))).toEqual([]);
-      const indexed = log.segments().slice(0, -1);
-      for (const { path, sizeInBytes } of indexed) {
-        const index = path.replace(/log$/, 'index');
-        if (sizeInBytes > 400) expect(fixture.world.disk.stat(index), `${index}, operation ${n}`).toBeDefined();
+  test(
+    `compaction survives a crash at every step (${death}, delete delay ${delay} ms)`,
+    { timeout: 120_000 },
+    async () => {
+      let operations = 0;
+      for (let n = index % step; ; n += step) {
+        const { fixture, model } = await filled(delay);
+        const end = fixture.log().logEndOffset;
+        if (!(await dieAt(fixture, n))) break;
+        operations++;
+        let log = await revive(fixture, death);
+        log.updateHighWatermark(log.logEndOffset);
+        expect(log.logEndOffset, `log end offset, operation ${n}`).toBe(end);
+        expect(latestOf((await readBack(fixture, log)).entries), `operation ${n}`).toEqual(model.latest());
+        await compactAll(fixture);
+        expect(latestOf((await readBack(fixture, log)).entries), `compacted, operation ${n}`).toEqual(model.latest());
+        const names = fixture.world.disk.list('/data/t-0');
+        expect(names.filter((name) => /cleaned|swap/.test(name))).toEqual([]);
+        const indexed = log.segments().slice(0, -1);
+        for (const { path, sizeInBytes } of indexed) {
+          const index = path.replace(/log$/, 'index');
+          if (sizeInBytes > 400) expect(fixture.world.disk.stat(index), `${index}, operation ${n}`).toBeDefined();
+        }
+        log = await revive(fixture, 'power');
+        expect(latestOf((await readBack(fixture, log)).entries), `again, operation ${n}`).toEqual(model.latest());
       }
-      log = await revive(fixture, 'power');
-      expect(latestOf((await readBack(fixture, log)).entries), `again, operation ${n}`).toEqual(model.latest());
-    }
-    expect(operations * step).toBeGreaterThan(100);
-  });
+      expect(operations * step).toBeGreaterThan(100);
+    },
+  );
 }
 
-test('a renaming that fails leaves a log that has everything, or is offline until the next start', async () => {
+test('a failed rename during compaction leaves the log intact or offline until the next restart', async () => {
   let offline = 0;
   for (let n = 0; ; n++) {
     const { fixture, model } = await filled(60_000);

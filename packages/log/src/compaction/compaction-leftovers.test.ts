@@ -1,8 +1,8 @@
-/** A start that clears away what a compaction has left is cut short itself. */
+/** Tests a crash while startup removes the files of an interrupted compaction. */
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
-test('the index of a cleaned segment that is thrown away never becomes that of the old one', async () => {
+test('the index of a discarded cleaned segment never replaces the index of the original segment', async () => {
   const fixture = await LogFixture.open();
   const { disk } = fixture.world;
   fixture.put(fixture.log(), ['a']);

@@ -1,6 +1,6 @@
 /**
- * Random topics against a model: whatever is compacted, crashed and compacted again, the last committed value of every
- * key is there, at the offset it always had, and nothing beyond the cleanable part is touched.
+ * Compares random topics with a model. After any sequence of compactions and crashes, the last committed value of every
+ * key must be at its original offset, and the uncleanable section must be unchanged.
  */
 import { modelSeeds, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
@@ -40,11 +40,11 @@ async function run(seed: number): Promise<void> {
     const active = log.segments().at(-1)?.baseOffset ?? 0;
     while (await fixture.world.run(fixture.store.cleaner.cleanFilthiest()));
     const after = await readBack(fixture, log);
-    expect(latestOf(after.entries), 'the last values').toEqual(model.latest());
-    expect(after.end, 'the end').toBe(before.end);
+    expect(latestOf(after.entries), 'latest values').toEqual(model.latest());
+    expect(after.end, 'log end offset').toBe(before.end);
     const from = Math.min(stable, active);
     const young = (entries: readonly Entry[]): Entry[] => entries.filter(({ offset }) => offset >= from);
-    expect(young(after.entries), 'what is not cleanable').toEqual(young(before.entries));
+    expect(young(after.entries), 'uncleanable section').toEqual(young(before.entries));
     for (const entry of after.entries) expect(model.written[indexOf(model, entry)]).toMatchObject(withoutFate(entry));
     const producers = log.activeProducers();
     await fixture.world.advance(random.below(2500));
@@ -57,11 +57,11 @@ async function run(seed: number): Promise<void> {
     if (dice <= 1) {
       log.updateHighWatermark(log.logEndOffset);
       const again = await readBack(fixture, log);
-      expect(latestOf(again.entries), 'the last values after a restart').toEqual(model.latest());
-      expect(again.bytes.equals(after.bytes), 'the same bytes after a restart').toBe(true);
+      expect(latestOf(again.entries), 'latest values after a restart').toEqual(model.latest());
+      expect(again.bytes.equals(after.bytes), 'log bytes after a restart').toBe(true);
       for (const { producerId, lastSequence } of producers) {
         const found = log.activeProducers().find((other) => other.producerId === producerId);
-        expect(found?.lastSequence, `the last sequence of ${producerId}`).toBe(lastSequence);
+        expect(found?.lastSequence, `last sequence of producer ${producerId}`).toBe(lastSequence);
       }
     }
   }
@@ -76,10 +76,9 @@ function withoutFate({ offset, key, value, timestamp }: Entry): Partial<Entry> {
   return { offset, key, value, timestamp };
 }
 
-test('seed 110: a transaction that ended before the dirty part does not make later data of its producer aborted', () =>
-  run(110));
+test('an abort before the dirty section does not affect later records of its producer (seed 110)', () => run(110));
 
-test('compaction keeps what the model says', async () => {
+test('compaction of random topics matches the model', async () => {
   for (const seed of modelSeeds(8)) {
     try {
       await run(seed);

@@ -1,4 +1,4 @@
-/** What a restart makes of compacted segments together with files that are older than they. */
+/** Tests recovery when compacted segments are newer than the checkpoints and snapshots. */
 import { Chunks } from '@tidelog/core';
 import { buildBatch, buildEndTxnMarker, type BatchInput } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -33,7 +33,7 @@ async function cleanThrice(fixture: LogFixture): Promise<void> {
   }
 }
 
-test('a transaction whose marker was compacted away is not open again after a crash', async () => {
+test('a transaction whose marker was compacted away is not reopened after a crash', async () => {
   const fixture = await LogFixture.open({ config });
   put(fixture, ['k', 'old'], { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true });
   put(fixture, ['l', 'fills the first segment']);
@@ -48,7 +48,7 @@ test('a transaction whose marker was compacted away is not open again after a cr
   expect(log.lastStableOffset).toBe(log.logEndOffset);
 });
 
-test('a key that was deleted below the log start is not back after a crash', async () => {
+test('a key deleted below the log start offset does not reappear after a crash', async () => {
   const fixture = await LogFixture.open({ config });
   put(fixture, ['k', 'deleted'.padEnd(100)]);
   put(fixture, ['k', null]);

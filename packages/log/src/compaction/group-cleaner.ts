@@ -1,7 +1,7 @@
 /**
- * Second pass of a cleaning: rewrites a group of adjacent segments into one. A batch that loses nothing is copied as
- * bytes; one that loses some records is built anew; one that loses all is left out, or kept without records where a
- * producer's sequence or the end of the group hangs on it.
+ * The second pass of a cleaning: rewrites a group of adjacent segments into one. A batch that keeps all its records is
+ * copied, and one that loses some is rebuilt. A batch that loses all is dropped, unless an empty batch is needed to
+ * preserve a producer's last sequence or the group's last offset.
  */
 import { Chunks } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
@@ -25,14 +25,14 @@ import { readBatches, type SourceBatch } from './source-reader.ts';
 
 export interface GroupSource {
   readonly segments: readonly Segment[];
-  /** Base offset of the segment behind the group. */
+  /** The base offset of the segment after the group. */
   readonly endOffset: number;
   readonly map: KeyMap;
   readonly transactions: CleanedTransactions;
   readonly lastRecords: ReadonlyMap<number, LastRecord>;
-  /** What has grown old by now may go; the same for the whole cleaning. */
+  /** The time that delete horizons are compared with. It is fixed for the whole cleaning. */
   readonly wallNow: number;
-  /** For tombstones that are first seen clean now. */
+  /** The delete horizon for tombstones that are cleaned for the first time. */
   readonly deleteHorizon: number;
 }
 
@@ -43,7 +43,7 @@ interface Filtered {
   readonly ranges: readonly number[];
   readonly kept: number;
   readonly maxTimestamp: number;
-  /** The delete horizon that the batch gets. */
+  /** The delete horizon to set on the batch, if any. */
   readonly horizon: number | undefined;
 }
 
@@ -92,7 +92,7 @@ export class GroupCleaner {
   #isRemovable({ header, bytes }: SourceBatch): boolean {
     const { transactions } = this.#source;
     if (!header.isControl) return transactions.onData(header);
-    // Control batches that end no transaction are the quorum's, and are never removed.
+    // Non-transactional control batches belong to Raft and are never removed.
     if (!header.isTransactional) return false;
     const type = header.recordCount === 0 ? undefined : readMarker(Chunks.of(bytes), 0, header)?.type;
     if (type === undefined && header.recordCount > 0) return false;
@@ -114,7 +114,7 @@ export class GroupCleaner {
     return this.#target.add({ bytes: empty, lastOffset, maxTimestamp: -1 });
   }
 
-  /** A marker that may go later; every other control batch stays as it is. */
+  /** Retains a control batch. A removable transaction marker gets a delete horizon; all others are copied. */
   #keep(batch: SourceBatch, { needsHorizon }: BatchRetention): Done {
     const { header } = batch;
     if (!needsHorizon || header.hasDeleteHorizon) return this.#copy(batch);

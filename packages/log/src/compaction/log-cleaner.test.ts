@@ -1,4 +1,4 @@
-/** When the cleaner works, when it gives up, and what it remembers. */
+/** Tests when the cleaner runs, when it aborts, and what it checkpoints. */
 import { Chunks, must } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -32,7 +32,7 @@ function put(fixture: LogFixture, log: PartitionLog, count: number): void {
 const clean = ({ store, world }: LogFixture): Promise<boolean> => world.run(store.cleaner.cleanFilthiest());
 const checkpointOf = ({ world }: LogFixture): string => world.disk.readFile(checkpoint).toString();
 
-test('a log is cleaned once, and again when there is enough that is new', async () => {
+test('a cleaned log is cleaned again only after enough new records are appended', async () => {
   const { fixture, log } = await filled();
   expect(await clean(fixture)).toBe(true);
   const active = log.segments().at(-1)?.baseOffset;
@@ -42,7 +42,7 @@ test('a log is cleaned once, and again when there is enough that is new', async 
   expect(await clean(fixture)).toBe(true);
 });
 
-test('what was removed is not served from memory either', async () => {
+test('the tail cache does not serve records that compaction removed', async () => {
   const { fixture, log } = await filled(1_000_000);
   const { length } = (await readBack(fixture, log)).entries;
   expect(length).toBe(20);
@@ -52,21 +52,21 @@ test('what was removed is not served from memory either', async () => {
   expect(offsets.filter((offset) => offset < active)).toHaveLength(2);
 });
 
-test('a truncation below the clean point moves it back at once', async () => {
+test('truncating below the cleaner checkpoint lowers the checkpoint immediately', async () => {
   const { fixture, log } = await filled();
   await clean(fixture);
   await fixture.world.run(log.truncateTo(6));
   expect(checkpointOf(fixture)).toBe('0\n1\nt 0 6\n');
 });
 
-test('a log that was deleted leaves nothing that the next one of its name could be taken for clean by', async () => {
+test('deleting a log removes its cleaner checkpoint entry', async () => {
   const { fixture } = await filled();
   await clean(fixture);
   await fixture.world.run(fixture.store.delete('t', 0));
   expect(checkpointOf(fixture)).toBe('0\n0\n');
 });
 
-test('a log whose owner has not spoken since the start is left alone', async () => {
+test('the cleaner skips a log until its topic config is set after a restart', async () => {
   const { fixture } = await filled();
   await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
   await fixture.openStore();
@@ -76,7 +76,7 @@ test('a log whose owner has not spoken since the start is left alone', async () 
   expect(await clean(fixture)).toBe(true);
 });
 
-test('a truncation in the middle ends the cleaning and leaves no file behind', async () => {
+test('a truncation during a cleaning aborts it and leaves no temporary files', async () => {
   const { fixture, log } = await filled();
   const cleaning = fixture.store.cleaner.cleanFilthiest();
   await fixture.world.flushMicrotasks();
@@ -86,7 +86,7 @@ test('a truncation in the middle ends the cleaning and leaves no file behind', a
   expect((await readBack(fixture, log)).entries.map(({ offset }) => offset)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
 });
 
-test('what is damaged makes a log uncleanable and changes nothing', async () => {
+test('a corrupt batch makes the log uncleanable and leaves it unchanged', async () => {
   const { fixture, log } = await filled();
   fixture.world.disk.flipBit('/data/t-0/00000000000000000000.log', { position: 70, bit: 1 });
   expect(await clean(fixture)).toBe(false);
@@ -95,20 +95,20 @@ test('what is damaged makes a log uncleanable and changes nothing', async () => 
   expect(log.offline).toBeUndefined();
 });
 
-test('damage in what was clean already is told, and not copied into a segment that counts as sound', async () => {
+test('corruption in the clean section is reported instead of being copied into a new segment', async () => {
   const { fixture } = await filled();
   await clean(fixture);
   const log = await fixture.restart();
   const { baseOffset, sizeInBytes } = must(log.segments().at(-2));
   const path = `/data/t-0/${String(baseOffset).padStart(20, '0')}.log`;
-  // In the key of the last record: no later record replaces it.
+  // Corrupt the key of the last record, so that no later record supersedes it.
   fixture.world.disk.flipBit(path, { position: sizeInBytes - 7, bit: 1 });
   put(fixture, log, 20);
   expect(await clean(fixture)).toBe(false);
   expect(log.corruption).toMatchObject({ path });
 });
 
-test('a rate that is set while it runs holds from then on', async () => {
+test('a reconfigured I/O rate limit throttles the cleaner', async () => {
   const { fixture } = await filled();
   fixture.store.cleaner.reconfigure({ ioMaxBytesPerSecond: 1000 });
   const cleaned = fixture.store.cleaner.cleanFilthiest();
@@ -120,7 +120,7 @@ test('a rate that is set while it runs holds from then on', async () => {
   expect(await cleaned).toBe(true);
 });
 
-test('a rate that is raised ends the wait for the low one before it', async () => {
+test('raising the I/O rate limit wakes a throttled cleaner', async () => {
   const { fixture } = await filled();
   fixture.store.cleaner.reconfigure({ ioMaxBytesPerSecond: 1 });
   const state = { done: false };
@@ -131,7 +131,7 @@ test('a rate that is raised ends the wait for the low one before it', async () =
   expect(state.done).toBe(true);
 });
 
-test('a log that is deleted while it is cleaned leaves no file open, which would keep its room', async () => {
+test('deleting a log during a cleaning leaves no file open', async () => {
   const { fixture } = await filled();
   const { disk } = fixture.world;
   disk.fault = (operation, path) => {
@@ -143,7 +143,7 @@ test('a log that is deleted while it is cleaned leaves no file open, which would
   expect(disk.openFiles).toBe(0);
 });
 
-test('a tombstone that is kept for ever keeps its timestamp', async () => {
+test('a tombstone keeps its timestamp when delete.retention.ms is unlimited', async () => {
   const config = { cleanupPolicy: ['compact'], segmentBytes: 100, deleteRetentionMs: Number.MAX_SAFE_INTEGER } as const;
   const fixture = await LogFixture.open({ config });
   const log = fixture.log();

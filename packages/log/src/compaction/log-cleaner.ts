@@ -1,9 +1,9 @@
 /**
- * Compacts the logs of a store, one at a time, the filthiest first (KIP-58, KIP-354, KIP-534). A log takes part once
- * its owner has said how it is to be cleaned up. What a cleaning finds damaged makes the log uncleanable until the
- * next start; lack of room and every interruption only end the cleaning, and a later one begins where it began.
+ * Compacts the logs of a store one at a time, dirtiest first (KIP-58, KIP-354, KIP-534). A log is eligible once its
+ * topic config is set. Corruption makes a log uncleanable until the next restart. A full disk or an interruption only
+ * aborts the current cleaning, which is retried later.
  *
- *   look over all logs ─ one is due ─▶ clean it ─▶ look again        none is due ─▶ rest for log.cleaner.backoff.ms
+ *   check all logs ─ one is due ─▶ clean it ─▶ check again        none is due ─▶ sleep for log.cleaner.backoff.ms
  */
 import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
@@ -39,12 +39,12 @@ export class LogCleaner {
   #config: CleanerConfig;
   readonly #throttler: Throttler;
   readonly #metrics: CleanerMetrics;
-  /** Logs that a cleaning has failed for since the last rest. */
+  /** The logs whose cleaning has failed since the last backoff. */
   #failed = new Set<LogState>();
   #lastRun: number;
   #running: Promise<void> | undefined;
 
-  /** Made by LogStore only. */
+  /** Only LogStore calls this constructor. */
   constructor(options: LogCleanerOptions) {
     const { world, logs, metrics = noMetrics } = options;
     this.#options = options;
@@ -58,24 +58,24 @@ export class LogCleaner {
     });
   }
 
-  /** What is under way keeps its settings, but for the rate. */
+  /** Updates the config. A cleaning in progress keeps its settings, except for the I/O rate limit. */
   reconfigure(config: Partial<Omit<CleanerConfig, 'enabled'>>): void {
     this.#config = { ...this.#config, ...config };
     this.#throttler.setRate(this.#config.ioMaxBytesPerSecond);
   }
 
-  /** Begins to look over the logs again and again; once. Does nothing where log.cleaner.enable is false. */
+  /** Starts the cleaner loop. Does nothing if it is already running or log.cleaner.enable is false. */
   start(): void {
     if (this.#config.enabled) this.#running ??= this.#loop();
   }
 
-  /** Gives up what is under way, and resolves when nothing is touched any more. */
+  /** Aborts any cleaning in progress and resolves when the cleaner has stopped. */
   async stop(): Promise<void> {
     this.#throttler.stop();
     await this.#running;
   }
 
-  /** Cleans the log that needs it most; false when none is due, or it could not be cleaned. */
+  /** Cleans the dirtiest log. Returns false if no log is due or the cleaning failed. */
   async cleanFilthiest(): Promise<boolean> {
     const candidate = await this.#choose();
     return candidate !== undefined && this.#clean(candidate);
@@ -89,12 +89,12 @@ export class LogCleaner {
       try {
         while (!this.#throttler.stopped && (await this.#cleanNext()));
       } catch (error) {
-        logger.error({ err: error }, 'the cleaner failed and tries again');
+        logger.error({ err: error }, 'the log cleaner failed; retrying after the backoff');
       }
     }
   }
 
-  /** Whether there was something to clean; a log that failed waits for the next round. */
+  /** Cleans the next log and returns false if none is due. A log that fails is skipped until the next backoff. */
   async #cleanNext(): Promise<boolean> {
     const candidate = await this.#choose();
     if (candidate === undefined) return false;
@@ -123,10 +123,10 @@ export class LogCleaner {
     return best !== undefined && isCleanable(best.state) ? best : undefined;
   }
 
-  /** Whether the log is clean now. */
+  /** Cleans one log and returns true on success. */
   async #clean({ state }: Candidate): Promise<boolean> {
     const { world, logger } = this.#options;
-    // Choosing may have taken a while: what is true now counts.
+    // Plan again, because the log may have changed while the candidate was chosen.
     const plan = planOf(state);
     if (plan === undefined || plan.cleanableBytes === 0) return false;
     const run = new CleaningRun(state, { throttler: this.#throttler, config: this.#config });
@@ -154,10 +154,10 @@ export class LogCleaner {
       logger.debug({ log: state.name, reason: String(error) }, 'compaction was interrupted');
     } else if (error instanceof LogOfflineError || error instanceof ProtocolError) {
       state.uncleanable = error.message;
-      logger.error({ log: state.name }, `the log is not compacted any more: ${error.message}`);
+      logger.error({ log: state.name }, `marked the log as uncleanable until the next restart: ${error.message}`);
       if (error instanceof CorruptLogError) reportCorruption(state, error);
     } else if (error instanceof DiskError && (error.isResourceExhausted || error.code === 'ENOENT')) {
-      logger.warn({ log: state.name, path: error.path, code: error.code }, 'the log could not be compacted now');
+      logger.warn({ log: state.name, path: error.path, code: error.code }, 'failed to compact the log; retrying later');
     } else if (error instanceof DiskError) {
       state.directory.takeOffline(toOfflineError(error, 'compacting'));
     } else {
@@ -173,7 +173,7 @@ function isCleanable(state: LogState): boolean {
   return config.cleanupPolicy.includes('compact') && configured && !closed && !(offline ?? uncleanable);
 }
 
-/** Undefined where a file that has to be looked at cannot be read; whoever serves the log will notice. */
+/** Plans a cleaning. Returns undefined if a file cannot be read; normal reads will report that error. */
 function planOf(state: LogState): CleaningPlan | undefined {
   const { offsets, cleanPoint, config } = state;
   const segments = state.segments.map((segment) => ({

@@ -1,6 +1,6 @@
 /**
- * One cleaning of one log: builds the map of keys over the dirty part, rewrites every segment from the log's start to
- * where the map came, group by group, and says where the next cleaning begins.
+ * Cleans one log. It builds the key map over the dirty section, then rewrites all segments up to the end of the map in
+ * groups, and returns the offset where the next cleaning starts.
  */
 import { lastRecordsOfProducers } from '../core/compaction/batch-fate.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
@@ -17,15 +17,15 @@ import { MapBuilder } from './map-builder.ts';
 import { replaceSegments } from './replace-segments.ts';
 
 export interface CleaningResult {
-  /** Everything below is clean now. */
+  /** The log is compacted up to this offset (exclusive). */
   readonly cleanPoint: number;
-  /** How full the map became, 0 to 1. */
+  /** The utilization of the key map, from 0 to 1. */
   readonly bufferUtilization: number;
   readonly bytesBefore: number;
   readonly bytesAfter: number;
 }
 
-/** Timestamps count from a delete horizon, and are exact only within 2^52 of it. This is in 70,000 years. */
+/** Caps the delete horizon at about 70,000 years. Timestamps are stored relative to it and are exact within 2^52. */
 const horizonMax = 2 ** 51;
 
 interface Part {
@@ -33,15 +33,15 @@ interface Part {
   readonly endOffset: number;
 }
 
-/** Throws CleaningInterrupted, DiskError, ProtocolError or LogOfflineError (damage); the log is whole all the same. */
+/** Throws CleaningInterrupted, DiskError, ProtocolError or LogOfflineError (corruption). The log stays consistent. */
 export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<CleaningResult> {
   const { state, config } = run;
   const all = state.segments.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
   const aborted = abortedIn(state, plan.firstUncleanableOffset);
   run.throttler.startSlice();
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
-  // A restart from older checkpoints would miss what goes now: the marker of a transaction that a snapshot has as open,
-  // or a tombstone below the log start, whose key is not in the map.
+  // Checkpoint first. Recovery from older checkpoints could need data that this cleaning removes: the marker of a
+  // transaction that is open in a snapshot, or a tombstone below the log start offset, whose key is not in the map.
   await state.directory.saveCheckpoints?.();
   const cleanPoint = map.latestOffset + 1;
   const segments = all.filter(({ baseOffset }) => baseOffset < cleanPoint);
@@ -62,7 +62,7 @@ export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<Cl
 
 type PartSource = ConstructorParameters<typeof GroupCleaner>[1];
 
-/** Answers the bytes that are left. */
+/** Cleans one group of segments and returns the size of the result in bytes. */
 async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): Promise<number> {
   const { state } = run;
   const { segments, endOffset } = source;
@@ -81,13 +81,13 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
     else cleaned.discard();
     throw error;
   }
-  // The tail in memory still holds what was removed.
+  // The tail cache still contains the removed records.
   state.tail.dropBelow(endOffset);
   await replaceSegments(state, segments, cleaned.segment);
   return cleaned.segment.writtenBytes;
 }
 
-/** Every aborted transaction that has data below the offset; all of them have ended. */
+/** Returns every aborted transaction that has records below the offset. */
 function abortedIn(state: LogState, to: number): AbortedEntry[] {
   const found: AbortedEntry[] = [];
   for (const segment of state.segments) if (collectAborted(abortedOf(state, segment), { from: 0, to }, found)) break;

@@ -1,6 +1,6 @@
 /**
- * First pass of a cleaning: reads the dirty part once and notes the last offset of every key. Markers and data of
- * aborted transactions have no say.
+ * The first pass of a cleaning: reads the dirty section and records the last offset of every key. It ignores
+ * transaction markers and the records of aborted transactions.
  */
 import { Chunks } from '@tidelog/core';
 import { readMarker } from '../core/admission.ts';
@@ -15,7 +15,7 @@ import { payloadOf } from './batch-payload.ts';
 import type { CleaningRun } from './cleaning-run.ts';
 import { readBatches, type SourceBatch } from './source-reader.ts';
 
-/** Records that are looked at between two glances at the clock. */
+/** The number of records to process between checks of the time slice. */
 export const recordsPerStep = 512;
 
 export class MapBuilder {
@@ -30,7 +30,7 @@ export class MapBuilder {
     this.#run = run;
     this.#plan = plan;
     this.#segments = segments;
-    // A transaction whose marker is not read here must not be taken for one that goes on.
+    // Skip transactions that end before the dirty section. Their markers are not read, so they would seem open.
     const ending = aborted.filter(({ lastOffset }) => lastOffset >= plan.firstDirtyOffset);
     this.#transactions = new CleanedTransactions(ending);
     this.#map = new KeyMap({
@@ -54,14 +54,14 @@ export class MapBuilder {
     return this.#map;
   }
 
-  /** Aborted transactions may have begun before the dirty part, in the segment that it begins in. */
+  /** Returns the index of the segment that contains the first dirty offset. */
   #firstDirty(): number {
     const { firstDirtyOffset } = this.#plan;
     const next = this.#segments.findIndex(({ baseOffset }) => baseOffset > firstDirtyOffset);
     return Math.max(0, (next < 0 ? this.#segments.length : next) - 1);
   }
 
-  /** False when the map is full. */
+  /** Adds the keys of one batch to the map. Returns false if the map is full. */
   #onBatch({ header, bytes }: SourceBatch): boolean | Promise<boolean> {
     if (header.isControl) {
       if (header.isTransactional) this.#transactions.onMarker(header, readMarker(Chunks.of(bytes), 0, header)?.type);

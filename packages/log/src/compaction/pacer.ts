@@ -1,23 +1,23 @@
 /**
- * Keeps the cleaner from holding the loop and from taking more of the disk than it may: work goes in slices, between
- * two of which everybody else has a turn, and bytes beyond the rate are slept off. `stop` ends every rest.
+ * Limits the cleaner's CPU and disk usage. The cleaner works in time slices and yields to the event loop between them,
+ * and it sleeps when it exceeds the I/O rate. `stop` ends any sleep.
  */
 import type { Timer, World } from '@tidelog/core';
 
-/** How long a slice of work holds the loop, in milliseconds. */
+/** How long the cleaner may run before it yields to the event loop. */
 const sliceMs = 2;
-/** Bytes ahead of the rate are let run up to this many milliseconds' worth. */
+/** The cleaner may get this far ahead of its I/O rate before it sleeps. */
 const aheadMsMax = 20;
 
 export class Throttler {
   readonly #world: World;
-  /** Infinity for no limit. */
+  /** The I/O rate limit, or Infinity for no limit. */
   #bytesPerSecond: number;
   #sliceEnd = 0;
-  /** When all bytes so far are paid for. */
+  /** The time at which the bytes processed so far are within the rate limit. */
   #throttledUntil = 0;
   #currentSleep: { readonly timer: Timer; readonly resolve: () => void } | undefined;
-  /** The rest is one for bytes beyond the rate. */
+  /** True while sleeping because of the rate limit. */
   #isThrottled = false;
   #stopped = false;
 
@@ -26,7 +26,7 @@ export class Throttler {
     this.#bytesPerSecond = bytesPerSecond;
   }
 
-  /** What is owed by the rate before is forgotten: by a very low one that may be days. */
+  /** Changes the rate limit and cancels the accumulated delay, which can be days under a very low limit. */
   setRate(bytesPerSecond: number): void {
     if (bytesPerSecond === this.#bytesPerSecond) return;
     this.#bytesPerSecond = bytesPerSecond;
@@ -38,23 +38,23 @@ export class Throttler {
     return this.#stopped;
   }
 
-  /** The loop has just had its turn. */
+  /** Starts a new time slice. Call it after the event loop has run. */
   startSlice(): void {
     this.#sliceEnd = this.#world.clock.monotonic() + sliceMs;
   }
 
-  /** Whether this slice is over: pause before going on. */
+  /** True if the time slice has ended and the caller should call `pause`. */
   get shouldYield(): boolean {
     return this.#world.clock.monotonic() >= this.#sliceEnd;
   }
 
-  /** Gives everybody else a turn. */
+  /** Yields to the event loop and starts a new time slice. */
   async pause(): Promise<void> {
     await this.sleep(0);
     this.startSlice();
   }
 
-  /** Takes note of bytes that were read or written, and waits while that was too many. */
+  /** Records bytes that were read or written, and sleeps if they exceed the rate limit. */
   async onBytes(bytes: number): Promise<void> {
     this.startSlice();
     if (this.#bytesPerSecond === Infinity || this.#stopped) return;
@@ -67,7 +67,7 @@ export class Throttler {
     this.startSlice();
   }
 
-  /** Rests; `stop` ends it. One rest at a time. */
+  /** Sleeps until the time elapses or `stop` is called. Calls must not overlap. */
   sleep(ms: number): Promise<void> {
     if (this.#stopped) return Promise.resolve();
     return new Promise((resolve) => {

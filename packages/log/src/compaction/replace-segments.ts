@@ -1,11 +1,11 @@
 /**
- * Puts a cleaned segment, which is on stable storage, in the place of those it was made of. All of it happens in one
- * turn, so that nobody meets a log in between; a crash at any step leaves the old segments or the new one:
+ * Replaces segments with the cleaned segment that was built from them and is already synced. The swap is synchronous,
+ * so no other operation sees an intermediate state. A crash at any step leaves either the old segments or the new one:
  *
- *   1  .cleaned -> .swap, the log last        while a .cleaned is there, a restart throws away both
- *   2  old files -> .deleted                  from here on a restart completes the swap
- *   3  .swap -> its name, the log first       so that a restart in between still finds the indexes
- *   4  the directory is synced; old files are removed after file.delete.delay.ms, for readers that are under way
+ *   1  .cleaned -> .swap, .log file last      while a .cleaned file exists, startup discards both kinds
+ *   2  old files -> .deleted                  from here on, startup completes the swap
+ *   3  .swap -> final name, .log file first   so that startup after a crash still finds the indexes
+ *   4  sync the directory; remove the old files after file.delete.delay.ms, so that reads in flight finish
  */
 import { DiskError, must } from '@tidelog/core';
 import { suffixes } from '../core/segment-names.ts';
@@ -14,7 +14,7 @@ import type { LogState } from '../partition/log-state.ts';
 import { removeIfExists, removeLater, removeSnapshots, renameSegment } from '../partition/segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 
-/** Throws DiskError; when that happens between the first step and the end of the third the log is offline. */
+/** Throws DiskError. An error in step 2 or 3 also takes the log offline. */
 export async function replaceSegments(state: LogState, old: readonly Segment[], fresh: Segment): Promise<void> {
   const at = state.segments.indexOf(must(old[0]));
   prepareSwap(state, fresh);
@@ -26,7 +26,7 @@ export async function replaceSegments(state: LogState, old: readonly Segment[], 
   await state.context.world.disk.syncDirectory(state.path);
 }
 
-/** Step 1; undone when it fails, because a restart takes the .swap files that it finds alone for the new segment. */
+/** Performs step 1. It is undone on failure, because startup treats leftover .swap files as a complete segment. */
 function prepareSwap(state: LogState, fresh: Segment): void {
   try {
     renameSegment(state, fresh, { suffix: suffixes.swap, logFirst: false });
@@ -38,7 +38,7 @@ function prepareSwap(state: LogState, fresh: Segment): void {
   }
 }
 
-/** Steps 2 and 3; answers the old files. In between only a restart knows which files are the log's. */
+/** Performs steps 2 and 3 and returns the paths of the old files. Only a restart can recover from a failure here. */
 function swap(state: LogState, old: readonly Segment[], fresh: Segment): string[] {
   try {
     const toRemove = old.flatMap((segment) =>
@@ -47,7 +47,7 @@ function swap(state: LogState, old: readonly Segment[], fresh: Segment): string[
     renameSegment(state, fresh, { suffix: '', logFirst: true });
     return toRemove;
   } catch (error) {
-    if (error instanceof DiskError) state.fail(toOfflineError(error, 'replacing compacted segments of'));
+    if (error instanceof DiskError) state.fail(toOfflineError(error, 'swapping the compacted segment'));
     throw error;
   }
 }

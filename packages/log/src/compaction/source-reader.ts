@@ -1,9 +1,9 @@
 /**
- * Reads the batches of a segment that is cleaned, a buffer at a time off the loop, and hands them out one after the
- * other. What is no whole batch is damage: a segment that takes no more batches ends with one.
+ * Reads the batches of a segment for the cleaner, asynchronously and one buffer at a time. An inactive segment must end
+ * with a complete batch, so a partial batch is corruption.
  *
- * Every checksum is verified. Nothing may be dropped for the sake of a damaged record, and what the cleaner writes
- * counts as sound: neither readers nor the scrub would look at it again.
+ * Every CRC is verified. A corrupt record must not cause other records to be dropped, and neither reads nor the
+ * scrubber verify the cleaner's output again.
  */
 import { Chunks } from '@tidelog/core';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
@@ -12,23 +12,23 @@ import type { Segment } from '../segment/segment.ts';
 
 export interface SourceBatch {
   readonly header: BatchHeader;
-  /** The whole batch. */
+  /** The complete batch, including its header. */
   readonly bytes: Buffer;
 }
 
 export interface SourceRead {
   readonly bufferBytes: number;
-  /** A position that a batch begins at. */
+  /** The position to start at, which must be the start of a batch. */
   readonly from: number;
-  /** After every read; throws to end it all. */
+  /** Called after every read. It may throw to abort. */
   onRead(bytes: number): Promise<void>;
-  /** After every batch: a promise to wait for where a pause is due. */
+  /** Called after every batch. It returns a promise if the reader should pause. */
   afterBatch(): Promise<void> | undefined;
-  /** False ends the reading. */
+  /** Called for every batch. Returning false stops the reading. */
   onBatch(batch: SourceBatch): boolean | Promise<boolean>;
 }
 
-/** Answers whether it came to the end of the segment. Throws DiskError, and DamagedBatchError. */
+/** Returns true if it reached the end of the segment. Throws DiskError or CorruptLogError. */
 export async function readBatches(segment: Segment, read: SourceRead): Promise<boolean> {
   const size = segment.writtenBytes;
   let position = read.from;
@@ -47,7 +47,7 @@ export async function readBatches(segment: Segment, read: SourceRead): Promise<b
       needed = header.sizeInBytes;
       checkHeader(segment, header, start + at);
       if (at + needed > buffer.length) break;
-      if (!verifyCrc(whole, at, header)) throw corruptBatch(segment, start + at, 'has a wrong checksum');
+      if (!verifyCrc(whole, at, header)) throw corruptBatch(segment, start + at, 'has an invalid CRC');
       const shouldContinue = read.onBatch({ header, bytes: buffer.subarray(at, at + needed) });
       if (!(shouldContinue === true || shouldContinue === false ? shouldContinue : await shouldContinue)) return false;
       at += needed;
@@ -55,7 +55,7 @@ export async function readBatches(segment: Segment, read: SourceRead): Promise<b
       if (pause !== undefined) await pause;
     }
     if (at === 0 && (buffer.length < wanted || start + wanted >= size))
-      throw corruptBatch(segment, start, 'is cut off');
+      throw corruptBatch(segment, start, 'is incomplete');
     length = at === 0 ? Math.max(read.bufferBytes, needed, length * 2) : read.bufferBytes;
     position += at;
   }
@@ -63,12 +63,12 @@ export async function readBatches(segment: Segment, read: SourceRead): Promise<b
 }
 
 function corruptBatch(segment: Segment, position: number, problem: string): CorruptLogError {
-  return corruptionAt(segment.path, position, `the batch there ${problem}`);
+  return corruptionAt(segment.path, position, `the batch ${problem}`);
 }
 
 function checkHeader(segment: Segment, header: BatchHeader, position: number): void {
   const { magic, batchLength, lastOffsetDelta, baseOffset } = header;
   if (magic !== 2 || batchLength < 49 || lastOffsetDelta < 0 || baseOffset < segment.baseOffset) {
-    throw corruptBatch(segment, position, 'has a header that none can have');
+    throw corruptBatch(segment, position, 'has an invalid header');
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Whether bytes may enter the log, and as which batches. What a client or a coordinator brings is validated and stamped
- * with offset, epoch and, where the topic says so, the broker's time or codec; what a leader sent is taken as it is
- * after its checksum. Nothing is changed here but the bytes of an admitted batch.
+ * Validates batches before they enter the log, like Kafka's LogValidator. Batches from clients and coordinators get an
+ * offset and a leader epoch, and the broker's timestamp or codec if the topic requires it. Replicated batches are
+ * accepted unchanged after a CRC check. These functions modify nothing except the bytes of the batch.
  */
 import { Chunks } from '@tidelog/core';
 import {
@@ -26,19 +26,19 @@ import type { LogConfig } from './log-config.ts';
 import type { AppendOptions, RecordError, Rejected } from './outcomes.ts';
 import type { TransactionMarker } from './producer-entry.ts';
 
-/** A batch on its way into the log. */
+/** A validated batch with its final offsets. */
 export interface AdmittedBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly sizeInBytes: number;
   readonly maxTimestamp: number;
   readonly leaderEpoch: number;
-  /** As it was read: for assigned batches baseOffset and partitionLeaderEpoch are not the ones above. */
+  /** The header as received. If the log assigned them, its base offset and epoch differ from the fields above. */
   readonly header: BatchHeader;
   readonly marker: TransactionMarker | undefined;
 }
 
-/** One batch that has passed every check that needs only the batch and the configuration. */
+/** A batch that has passed all checks that do not depend on the log's state. */
 export interface CheckedBatch {
   readonly kind: 'checked';
   readonly records: Chunks;
@@ -53,20 +53,21 @@ export function reject(error: ErrorCode, detail: string, recordErrors = noRecord
 }
 
 /**
- * How many times max.message.bytes the records of one batch may become when they are decompressed to be validated. That
- * happens on the loop: a bomb must not hold it for longer than a large batch that means well.
+ * The maximum decompressed size of a batch, as a multiple of max.message.bytes. Validation decompresses on the event
+ * loop, so a decompression bomb must not block it longer than a legitimate large batch.
  */
 const decompressedGrowthMax = 32;
 const decompressedBytesMin = 16 * 1024 * 1024;
 
-/** Checks a client's batch, and applies the topic's timestamp type and codec to it. */
+/** Validates a client's batch and applies the topic's timestamp type and compression codec. */
 export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Rejected {
   const header = options.header ?? readBatchHeader(records, 0);
-  if (header === undefined) return reject(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes hold no batch`);
+  if (header === undefined)
+    return reject(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes are too few for a record batch`);
   const { maxMessageBytes } = config;
   const unframed = validateClientFrame(header, { available: records.byteLength, maxMessageBytes });
   if (unframed !== undefined) return reject(unframed.error, unframed.detail);
-  if (!verifyCrc(records, 0, header)) return reject(ErrorCode.CORRUPT_MESSAGE, 'the checksum is not that of the bytes');
+  if (!verifyCrc(records, 0, header)) return reject(ErrorCode.CORRUPT_MESSAGE, 'the batch has an invalid CRC');
   const wrong = validateClientHeader(header);
   if (wrong !== undefined) return reject(wrong.error, wrong.detail);
   const byCreateTime = config.messageTimestampType === 'CreateTime';
@@ -86,7 +87,7 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
   return fits(recompressed(stamped, config), config);
 }
 
-/** Checks what a coordinator of this process made; its records need no validation. */
+/** Checks a batch from a coordinator in this process. Its records are trusted and not validated. */
 export function checkCoordinatorBatch(
   records: Chunks,
   config: LogConfig,
@@ -94,7 +95,10 @@ export function checkCoordinatorBatch(
 ): CheckedBatch | Rejected {
   const header = readBatchHeader(records, 0);
   if (header?.magic !== 2 || header.sizeInBytes !== records.byteLength || header.recordCount < 1) {
-    return reject(ErrorCode.INVALID_RECORD, `${records.byteLength} bytes are not exactly one batch`);
+    return reject(
+      ErrorCode.INVALID_RECORD,
+      `expected exactly one non-empty record batch in ${records.byteLength} bytes`,
+    );
   }
   return fits(recompressed(stampTime(records, header, config, options, header.maxTimestamp), config), config);
 }
@@ -117,7 +121,7 @@ function stampTime(
   return { kind: 'checked', records, header: patched, logAppendTimeMs: byAppendTime ? time : -1 };
 }
 
-/** The batch in the topic's codec, where that is not the producer's. Control batches stay as they are. */
+/** Recompresses the batch if the topic's codec differs from the producer's. Control batches are unchanged. */
 function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch {
   const { header, records } = batch;
   if (config.compressionType === 'producer' || header.isControl) return batch;
@@ -142,16 +146,19 @@ function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch {
 function fits(batch: CheckedBatch, config: LogConfig): CheckedBatch | Rejected {
   const size = batch.header.sizeInBytes;
   if (size > config.maxMessageBytes) {
-    const detail = `batch of ${size} bytes; max.message.bytes is ${config.maxMessageBytes}`;
+    const detail = `the batch is ${size} bytes, but max.message.bytes is ${config.maxMessageBytes}`;
     return reject(ErrorCode.MESSAGE_TOO_LARGE, detail);
   }
   if (size > config.segmentBytes) {
-    return reject(ErrorCode.RECORD_LIST_TOO_LARGE, `batch of ${size} bytes; segment.bytes is ${config.segmentBytes}`);
+    return reject(
+      ErrorCode.RECORD_LIST_TOO_LARGE,
+      `the batch is ${size} bytes, but segment.bytes is ${config.segmentBytes}`,
+    );
   }
   return batch;
 }
 
-/** Gives a checked batch its place, in its bytes too. */
+/** Assigns the base offset and leader epoch, and writes them into the batch's bytes. */
 export function assign(
   { records, header }: CheckedBatch,
   { firstOffset, leaderEpoch, marker }: Pick<AdmittedBatch, 'firstOffset' | 'leaderEpoch' | 'marker'>,
@@ -177,7 +184,7 @@ function admitted(
   };
 }
 
-/** The batches of a leader as far as they are whole and of no later epoch than asked for; `byteLength` is theirs. */
+/** The leading batches of a replicated append that are complete and within the epoch limit, with their total size. */
 export interface ReplicatedRun {
   readonly kind: 'run';
   readonly batches: readonly AdmittedBatch[];
@@ -195,7 +202,7 @@ export function checkReplicated(records: Chunks, options: AppendOptions, nextOff
     const wrong = wrongWithReplicated(header, expected);
     if (wrong !== undefined) return wrong;
     if (!verifyCrc(records, at, header)) {
-      return reject(ErrorCode.CORRUPT_MESSAGE, `the checksum of the batch at offset ${header.baseOffset} is wrong`);
+      return reject(ErrorCode.CORRUPT_MESSAGE, `the batch at offset ${header.baseOffset} has an invalid CRC`);
     }
     const marker = readMarker(records, at, header);
     batches.push(admitted(header, header.baseOffset, header.partitionLeaderEpoch, marker));
@@ -208,15 +215,18 @@ export function checkReplicated(records: Chunks, options: AppendOptions, nextOff
 function wrongWithReplicated(header: BatchHeader, expected: number): Rejected | undefined {
   const { baseOffset, lastOffsetDelta, magic, batchLength } = header;
   if (magic !== 2 || batchLength < 49 || lastOffsetDelta < 0 || !Number.isSafeInteger(baseOffset)) {
-    return reject(ErrorCode.CORRUPT_MESSAGE, `a malformed batch header where offset ${expected} was expected`);
+    return reject(ErrorCode.CORRUPT_MESSAGE, `invalid batch header at expected offset ${expected}`);
   }
   if (baseOffset < expected) {
-    return reject(ErrorCode.OFFSET_OUT_OF_RANGE, `batch at offset ${baseOffset}; the log goes on at ${expected}`);
+    return reject(
+      ErrorCode.OFFSET_OUT_OF_RANGE,
+      `the batch starts at offset ${baseOffset}, but the log's next offset is ${expected}`,
+    );
   }
   return undefined;
 }
 
-/** The marker in a transactional control batch; undefined for every other batch. */
+/** Returns the transaction marker in a control batch, or undefined for any other batch. */
 export function readMarker(records: Chunks, at: number, header: BatchHeader): TransactionMarker | undefined {
   if (!header.isControl || !header.isTransactional) return undefined;
   try {

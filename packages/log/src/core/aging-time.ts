@@ -1,15 +1,14 @@
 /**
- * The time by which things grow old: that of the wall clock, as long as it goes on evenly. When the wall clock jumps
- * forward by more than an hour, nobody can tell from here whether it is right now or was right before, and what is
- * deleted is gone for good. So this time goes on from where it was, until the wall clock comes back or is confirmed. A
- * process that was down for long cannot tell that from a jump. One that remembers nothing goes by its wall clock, until
- * another node knows of an earlier time.
+ * The time that retention uses to compute ages. It follows the wall clock, except that it ignores a forward jump of
+ * more than an hour: the new value may be wrong, and deletion is irreversible. It then advances from its old value
+ * until the wall clock returns or is confirmed. A long downtime is indistinguishable from a jump. A process without a
+ * checkpoint uses its wall clock until another node reports an earlier time.
  *
- *   even ──ahead by over an hour──▶ held back ──back within the hour, or confirmed──▶ even
+ *   following ──wall clock over an hour ahead──▶ ignoring the jump ──back within an hour, or confirmed──▶ following
  */
 import type { Millis } from '@tidelog/core';
 
-/** Above what summer time and a clock that is set by hand make; below any retention that matters. */
+/** The jump threshold. It tolerates daylight saving and manual adjustments, and is below typical retention times. */
 const jumpMs = 3_600_000;
 
 export interface Clocks {
@@ -18,48 +17,48 @@ export interface Clocks {
 }
 
 export class AgingTime {
-  /** What the time was, and when; undefined before anything is known. */
+  /** The last known time and the monotonic time at which it was valid. Undefined until the first reading. */
   #known: { readonly time: Millis; readonly at: Millis } | undefined;
   #isTrusted = false;
 
-  /** An earlier process, another node or an operator has vouched for this time, or nobody can. */
+  /** True if a checkpoint, another node or an operator confirmed the time, or if no confirmation is possible. */
   get isTrusted(): boolean {
     return this.#isTrusted;
   }
 
-  /** What the time was when the last process stopped; the latest one counts. */
+  /** Resumes from a checkpointed time. If there are several checkpoints, the latest time wins. */
   resume(time: Millis, { monotonic }: Clocks): void {
     this.#isTrusted = true;
     if (this.#known === undefined || time > this.#known.time) this.#known = { time, at: monotonic };
   }
 
-  /** How far the wall clock is ahead of this time; 0 while it is believed. */
+  /** Returns how far the wall clock has jumped ahead of this time, or 0 if the wall clock is accepted. */
   leadOf({ wall, monotonic }: Clocks): Millis {
     const { time, at } = this.#known ?? { time: wall, at: monotonic };
     const lead = wall - (time + monotonic - at);
     if (lead > jumpMs) return lead;
-    // A clock that is set back makes nothing older, and may be set forward again.
+    // Keep the baseline if the clock was set back. That expires nothing, and the clock may be corrected again.
     if (lead >= 0) this.#known = { time: wall, at: monotonic };
     return 0;
   }
 
-  /** The wall clock is right, also where a later time was believed before. */
+  /** Accepts the wall clock as correct, even if it is earlier than the last known time. */
   confirm({ wall, monotonic }: Clocks): void {
     this.#isTrusted = true;
     this.#known = { time: wall, at: monotonic };
   }
 
-  /** There is nothing else to go by. */
+  /** Marks the current time as trusted because no other source is available. */
   trust(): void {
     this.#isTrusted = true;
   }
 
-  /** Another node, or the past, knows an earlier time, which counts where there is nothing else to go by. */
+  /** Adopts an earlier time from another node or from stored data, unless the current time is trusted. */
   adoptIfUntrusted(otherWall: Millis, { monotonic }: Clocks): void {
     if (!this.#isTrusted) this.#known = { time: otherWall, at: monotonic };
   }
 
-  /** Whether two clocks say the same, as far as this is concerned. */
+  /** Returns true if two clocks differ by no more than the jump threshold. */
   static agree(one: Millis, other: Millis): boolean {
     return Math.abs(one - other) <= jumpMs;
   }

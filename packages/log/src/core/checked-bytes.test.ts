@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CheckedBytes } from './checked-bytes.ts';
 
-test('what is read once is not checked again, from the front and from elsewhere', () => {
+test('verified ranges are remembered and merged, from the start and from the middle of a segment', () => {
   const checked = new CheckedBytes(100);
   expect(checked.has(0, 10)).toBe(false);
   checked.add(0, 10);
@@ -14,7 +14,7 @@ test('what is read once is not checked again, from the front and from elsewhere'
   expect([checked.has(0, 100), checked.next]).toEqual([true, undefined]);
 });
 
-test('what this process has written is sound, also behind a cut', () => {
+test('bytes written by this process count as verified, also after a truncation', () => {
   const checked = new CheckedBytes(100);
   expect(checked.has(100, 200)).toBe(true);
   expect(checked.has(90, 200)).toBe(false);

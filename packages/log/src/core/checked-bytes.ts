@@ -1,13 +1,12 @@
 /**
- * Which bytes of a segment are known to be sound. What this process has written was checked when it came; what stood in
- * the file when it was opened may have changed while nobody looked, and a clean stop says nothing about that. It is
- * checked when it is first read. Who reads goes from front to back, so two ranges are remembered: the one from the
- * front, and the newest one elsewhere.
+ * Tracks which bytes of a segment have verified CRCs. Data that this process wrote was verified on append. Data that
+ * was already in the file may have been corrupted on disk, even after a clean shutdown, so it is verified on first
+ * read. Reads are sequential, so two ranges suffice: one from the start of the file, and the latest other one.
  *
- *   0 ======= front ------- from ======= to ------- found | written since
+ *   0 ======= front ------- from ======= to ------- found | written by this process
  */
 export class CheckedBytes {
-  /** Bytes in the file when it was opened. */
+  /** The size of the file when it was opened. */
   #found: number;
   #front = 0;
   #from = 0;
@@ -17,7 +16,7 @@ export class CheckedBytes {
     this.#found = found;
   }
 
-  /** Where the first byte stands that nobody has checked; undefined when there is none. */
+  /** The position of the first unverified byte, or undefined if all are verified. */
   get next(): number | undefined {
     return this.#front < this.#found ? this.#front : undefined;
   }
@@ -34,7 +33,7 @@ export class CheckedBytes {
     if (this.#from <= this.#front) this.#front = Math.max(this.#front, this.#to);
   }
 
-  /** The file is cut there; what follows is written anew. */
+  /** Records a truncation. Bytes after `size` will be written by this process and need no verification. */
   truncate(size: number): void {
     this.#found = Math.min(this.#found, size);
   }

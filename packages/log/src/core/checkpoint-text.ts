@@ -1,7 +1,6 @@
 /**
- * The text files that hold a few numbers: the checkpoints of a log directory, the leader epochs and the topic id of a
- * partition, the clean shutdown marker. Line 0 is the version, line 1 the count, then one entry per line. A file that
- * does not parse reads as undefined.
+ * Encodes and decodes the small text files: checkpoints, leader epochs, partition.metadata and the clean shutdown
+ * marker. A checkpoint has a version line, a count line and one line per entry. An invalid file decodes as undefined.
  */
 import type { Millis, TopicPartition } from '@tidelog/core';
 import type { EpochStart } from './leader-epochs.ts';
@@ -15,7 +14,7 @@ export function encodeOffsets(entries: readonly CheckpointEntry[]): string {
   return encodeLines(entries.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`));
 }
 
-/** Offsets by directory name, `<topic>-<partition>`. */
+/** Returns the offsets keyed by `<topic>-<partition>`. */
 export function decodeOffsets(text: string): Map<string, number> | undefined {
   const lines = decodeLines(text);
   if (lines === undefined) return undefined;
@@ -65,7 +64,7 @@ export function encodeCleanShutdown(brokerEpoch: number): string {
   return JSON.stringify({ version: 0, brokerEpoch });
 }
 
-/** The broker epoch of the marker; -1 for one that tells none. */
+/** Returns the broker epoch in a clean shutdown marker, or -1 if it has none. */
 export function decodeCleanShutdown(text: string): number {
   const epoch = Number(/"brokerEpoch"\s*:\s*(-?\d+)/.exec(text)?.[1] ?? -1);
   return Number.isSafeInteger(epoch) ? epoch : -1;

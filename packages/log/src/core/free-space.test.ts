@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { minFreeBytes, bytesUntilNextLevel, nextFreeSpaceLevel, type FreeSpaceLevel } from './free-space.ts';
 
-test('of what is to stay free the least counts: a share of a small disk, bytes of a large one', () => {
+test('the minimum free space is the smallest of the configured percentages and byte counts', () => {
   const amounts = ['1%', '1000'];
   expect(minFreeBytes(amounts, 20_000)).toBe(200);
   expect(minFreeBytes(amounts, 1_000_000)).toBe(1000);
@@ -9,7 +9,7 @@ test('of what is to stay free the least counts: a share of a small disk, bytes o
   expect(minFreeBytes([], 1_000_000)).toBe(0);
 });
 
-test('room ends and comes back at different amounts', () => {
+test('the free space level changes with hysteresis', () => {
   const seen: string[] = [];
   let level: FreeSpaceLevel = 'normal';
   for (const free of [101, 100, 99, 140, 150, 99, 49, 74, 75, 149, 150, 10, 150]) {
@@ -33,12 +33,12 @@ test('room ends and comes back at different amounts', () => {
   ]);
 });
 
-test('where nothing is to stay free, a full disk has room until a write fails', () => {
+test('with no minimum free space, the level stays normal on a full disk', () => {
   expect(nextFreeSpaceLevel('normal', { free: 0, keep: 0 })).toBe('normal');
   expect(bytesUntilNextLevel('normal', { free: 0, keep: 0 })).toBe(Infinity);
 });
 
-test('until the next limit nobody has to look at the disk', () => {
+test('bytesUntilNextLevel returns the distance to the next lower threshold', () => {
   expect(bytesUntilNextLevel('normal', { free: 150, keep: 100 })).toBe(50);
   expect(bytesUntilNextLevel('low', { free: 90, keep: 100 })).toBe(40);
   expect(bytesUntilNextLevel('critical', { free: 10, keep: 100 })).toBe(Infinity);

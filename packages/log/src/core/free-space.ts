@@ -1,15 +1,15 @@
 /**
- * Whether a disk has room for more records, told by what is free of it and what is to stay free.
+ * Classifies a disk's free space relative to the configured minimum (log.min.free.space).
  *
- *   ample ──less is free than is to stay──▶ scarce ──less than half of that──▶ spent
- *     ▲                                      │  ▲                                │
- *     └──────────── half as much again ──────┘  └───────── three quarters ───────┘
+ *   normal ──free < minimum──▶ low ──free < 0.5 x minimum──▶ critical
+ *     ▲                        │ ▲                              │
+ *     └── free ≥ 1.5 x minimum ┘ └──── free ≥ 0.75 x minimum ───┘
  *
- * It begins and ends at different amounts, so that a disk at the limit does not change with every write.
+ * The thresholds have hysteresis, so that a disk near a limit does not change its level with every write.
  */
 export type FreeSpaceLevel = 'normal' | 'low' | 'critical';
 
-/** What is to stay free of a disk: bytes ("1073741824") or a share of it ("5%"), and of several the least. */
+/** Returns the smallest of the amounts in bytes. Each is a byte count ("1073741824") or a share of the disk ("5%"). */
 export function minFreeBytes(amounts: readonly string[], totalBytes: number): number {
   const bytes = amounts.map((amount) => {
     return amount.endsWith('%') ? (totalBytes * Number(amount.slice(0, -1))) / 100 : Number(amount);
@@ -25,7 +25,7 @@ export function nextFreeSpaceLevel(
   return free < keep || (before !== 'normal' && free < keep * 1.5) ? 'low' : 'normal';
 }
 
-/** How much can be written before there may be less room. */
+/** Returns how many bytes can be written before the free space level may drop. */
 export function bytesUntilNextLevel(
   level: FreeSpaceLevel,
   { free, keep }: { readonly free: number; readonly keep: number },

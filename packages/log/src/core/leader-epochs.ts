@@ -1,6 +1,6 @@
 /**
- * Which leader epoch begins at which offset (KIP-101). Entries ascend in both; a new one removes those that it
- * contradicts. Kept in `leader-epoch-checkpoint` by the shell.
+ * The leader epoch cache, which maps each epoch to its start offset (KIP-101). Epochs and offsets both increase, and a
+ * new entry removes any that conflict with it. EpochFile persists it in `leader-epoch-checkpoint`.
  */
 import type { EpochEndOffset } from './outcomes.ts';
 
@@ -28,7 +28,7 @@ export class LeaderEpochs {
     return this.#entries[0]?.epoch ?? -1;
   }
 
-  /** True when the entries changed. */
+  /** Records the start offset of an epoch. Returns true if the entries changed. */
   assign(epoch: number, startOffset: number): boolean {
     const last = this.#entries.at(-1);
     if (last !== undefined && last.epoch === epoch && startOffset >= last.startOffset) return false;
@@ -37,7 +37,7 @@ export class LeaderEpochs {
     return true;
   }
 
-  /** Forgets epochs that begin at or above the offset. */
+  /** Removes the epochs that start at or after the offset. Returns true if the entries changed. */
   truncateFromEnd(endOffset: number): boolean {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset);
     const changed = kept.length !== this.#entries.length;
@@ -45,7 +45,7 @@ export class LeaderEpochs {
     return changed;
   }
 
-  /** Forgets epochs that end below the offset; the one that holds it begins there from now on. */
+  /** Removes the epochs that end before the offset, and moves the start of the epoch that contains it to the offset. */
   truncateFromStart(startOffset: number): boolean {
     const removed = this.#entries.filter((entry) => entry.startOffset <= startOffset);
     const holder = removed.at(-1);
@@ -59,7 +59,7 @@ export class LeaderEpochs {
     this.#entries = [];
   }
 
-  /** Where an epoch ends: the start of the next one, or the log's end for the latest. */
+  /** Returns the end offset of an epoch: the start of the next epoch, or the log end offset for the latest epoch. */
   endOffsetFor(epoch: number, logEndOffset: number): EpochEndOffset {
     if (epoch < 0) return unknownEnd;
     if (epoch === this.latest) return { epoch, endOffset: logEndOffset };
@@ -69,7 +69,7 @@ export class LeaderEpochs {
     return { epoch: floor?.epoch ?? epoch, endOffset: higher.startOffset };
   }
 
-  /** The epoch that holds an offset; -1 when unknown. */
+  /** Returns the leader epoch of an offset, or -1 if it is unknown. */
   epochAt(offset: number): number {
     return this.#entries.findLast((entry) => entry.startOffset <= offset)?.epoch ?? -1;
   }

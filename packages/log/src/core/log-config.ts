@@ -1,6 +1,6 @@
 /**
- * The settings of one partition's log: Kafka's topic configuration keys in camel case, already resolved (topic over
- * broker over default) by whoever opens the log. -1 and Infinity both mean "no limit" where Kafka allows none.
+ * The config of one partition's log: Kafka's topic config keys in camel case, already resolved against the broker
+ * config and the defaults. Where Kafka allows an unlimited value, it is -1 or Infinity.
  */
 export type CleanupPolicy = 'delete' | 'compact';
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
@@ -12,29 +12,29 @@ export interface LogConfig {
   readonly segmentJitterMs: number;
   readonly indexIntervalBytes: number;
   readonly segmentIndexBytes: number;
-  /** -1: kept for ever. */
+  /** -1 means no time limit. */
   readonly retentionMs: number;
-  /** -1: no limit. */
+  /** -1 means no size limit. */
   readonly retentionBytes: number;
-  /** Empty: nothing is deleted but what DeleteRecords asks for (KIP-1161). */
+  /** If empty, only DeleteRecords removes data (KIP-1161). */
   readonly cleanupPolicy: readonly CleanupPolicy[];
   readonly maxMessageBytes: number;
   readonly messageTimestampType: MessageTimestampType;
   readonly messageTimestampBeforeMaxMs: number;
   readonly messageTimestampAfterMaxMs: number;
   readonly compressionType: CompressionType;
-  /** Levels of `compression.<codec>.level`; the codec's default where absent. */
+  /** The value of `compression.<codec>.level`. Defaults to the codec's default level. */
   readonly compressionLevel?: number;
   readonly deleteRetentionMs: number;
   readonly minCompactionLagMs: number;
   readonly maxCompactionLagMs: number;
   readonly minCleanableDirtyRatio: number;
   readonly fileDeleteDelayMs: number;
-  /** Records between two forced syncs; Infinity for never. */
+  /** The number of unsynced records that forces a sync, or Infinity to disable this trigger. */
   readonly flushMessages: number;
-  /** Age of the oldest unsynced record that forces a sync; Infinity for never. */
+  /** The age of the oldest unsynced record that forces a sync, or Infinity to disable this trigger. */
   readonly flushMs: number;
-  /** Appends are acknowledged (observer.onAppended) only once they are on stable storage. */
+  /** If true, appends are acknowledged (`observer.onAppended`) only after they are synced to disk. */
   readonly flushBeforeAck: boolean;
 }
 

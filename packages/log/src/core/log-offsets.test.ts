@@ -7,7 +7,7 @@ function offsetsOf(start: number, highWatermark: number, end: number): LogOffset
   return offsets;
 }
 
-test('a cut below the high watermark takes it and the recovery point along', () => {
+test('truncating below the high watermark lowers the high watermark and the recovery point', () => {
   const offsets = offsetsOf(10, 40, 50);
   offsets.accepted(60);
   offsets.truncatedTo(30);
@@ -22,13 +22,13 @@ test('a cut below the high watermark takes it and the recovery point along', () 
 });
 
 test.each<[string, (offsets: LogOffsets) => void]>([
-  ['committed beyond the end', (offsets) => offsets.committed(51)],
-  ['committed again below the high watermark', (offsets) => offsets.committed(39)],
-  ['written before it was accepted', (offsets) => offsets.written(51)],
-  ['synced beyond the end', (offsets) => offsets.synced(51)],
-  ['begun above the high watermark', (offsets) => offsets.startMoved(41)],
-  ['cut below its start', (offsets) => offsets.truncatedTo(9)],
-  ['accepted at an offset that is taken', (offsets) => offsets.accepted(49)],
-])('a log is never %s', (_, change) => {
+  ['a high watermark above the log end offset', (offsets) => offsets.committed(51)],
+  ['a decreasing high watermark', (offsets) => offsets.committed(39)],
+  ['a write of records that were not accepted', (offsets) => offsets.written(51)],
+  ['a recovery point above the log end offset', (offsets) => offsets.synced(51)],
+  ['a log start offset above the high watermark', (offsets) => offsets.startMoved(41)],
+  ['a truncation below the log start offset', (offsets) => offsets.truncatedTo(9)],
+  ['an append at an offset that is already assigned', (offsets) => offsets.accepted(49)],
+])('LogOffsets rejects %s', (_, change) => {
   expect(() => change(offsetsOf(10, 40, 50))).toThrow(/behind|out of order/);
 });

@@ -1,11 +1,11 @@
 /**
- * The offsets of one log, and the only place that changes them. Each change is one of the things that happen to a log,
- * and each is checked: an order that is broken would lose records, or show some that may still go.
+ * Owns the offsets of one log and asserts their order when they change. A violation would lose records or expose
+ * uncommitted ones.
  *
  *     start ≤ highWatermark ≤ end ≤ next            recoveryPoint ≤ end
  *
- *   ──┼───────────────┼─────────┼───────┼──▶        everything below recoveryPoint is on stable storage
- *   deleted   committed    written    accepted, on its way to the file
+ *   ──┼───────────────┼─────────┼───────┼──▶        everything below recoveryPoint is synced to disk
+ *   deleted   committed    written    accepted but not yet written
  */
 import { assert } from '@tidelog/core';
 
@@ -23,7 +23,7 @@ export class LogOffsets {
   #next = 0;
   #recoveryPoint = 0;
 
-  /** Kafka's log start offset: the first record that may be read. */
+  /** The log start offset: the first offset that can be read. */
   get start(): number {
     return this.#start;
   }
@@ -32,12 +32,12 @@ export class LogOffsets {
     return this.#highWatermark;
   }
 
-  /** Kafka's log end offset: the end of what is written. */
+  /** The log end offset: the offset after the last written record. */
   get end(): number {
     return this.#end;
   }
 
-  /** The end of what is accepted: where the next batch goes. */
+  /** The offset after the last accepted record, where the next batch starts. */
   get next(): number {
     return this.#next;
   }
@@ -46,7 +46,7 @@ export class LogOffsets {
     return this.#recoveryPoint;
   }
 
-  /** What a start finds in the files and checkpoints. */
+  /** Sets the offsets that startup found in the files and checkpoints. */
   loaded({ start, highWatermark, end, recoveryPoint }: FoundOffsets): void {
     this.#start = start;
     this.#highWatermark = highWatermark;
@@ -57,17 +57,17 @@ export class LogOffsets {
   }
 
   accepted(next: number): void {
-    assert(next >= this.#next, () => `accepted to ${next}, which is behind ${this.#next}`);
+    assert(next >= this.#next, () => `the next offset cannot decrease from ${this.#next} to ${next}`);
     this.#next = next;
   }
 
   written(end: number): void {
-    assert(end >= this.#end, () => `written to ${end}, which is behind ${this.#end}`);
+    assert(end >= this.#end, () => `the log end offset cannot decrease from ${this.#end} to ${end}`);
     this.#end = end;
     this.#check();
   }
 
-  /** What was accepted and not written is lost. */
+  /** Discards the appends that were accepted but not written. */
   lost(): void {
     this.#next = this.#end;
   }
@@ -77,24 +77,27 @@ export class LogOffsets {
     this.#check();
   }
 
-  /** Syncs no longer vouch for what is at and above the offset: it is about to go. */
+  /** Lowers the recovery point to the offset before a truncation. */
   unsynced(offset: number): void {
     this.#recoveryPoint = Math.min(this.#recoveryPoint, offset);
   }
 
   committed(offset: number): void {
-    assert(offset >= this.#highWatermark, () => `committed to ${offset}, which is behind ${this.#highWatermark}`);
+    assert(
+      offset >= this.#highWatermark,
+      () => `the high watermark cannot decrease from ${this.#highWatermark} to ${offset}`,
+    );
     this.#highWatermark = offset;
     this.#check();
   }
 
   startMoved(offset: number): void {
-    assert(offset >= this.#start, () => `the start moved to ${offset}, which is behind ${this.#start}`);
+    assert(offset >= this.#start, () => `the log start offset cannot decrease from ${this.#start} to ${offset}`);
     this.#start = offset;
     this.#check();
   }
 
-  /** The log ends there now; what was committed above was never so (an unclean election). */
+  /** Truncates the log to the offset. After an unclean election, this may lower the high watermark. */
   truncatedTo(offset: number): void {
     this.#end = offset;
     this.#next = offset;
@@ -103,7 +106,7 @@ export class LogOffsets {
     this.#check();
   }
 
-  /** The log is empty and goes on at the offset. */
+  /** Resets the offsets for an empty log that starts at `offset`. */
   restartedAt(offset: number): void {
     this.#start = offset;
     this.#highWatermark = offset;
@@ -118,7 +121,7 @@ export class LogOffsets {
       this.#highWatermark <= this.#end &&
       this.#end <= this.#next &&
       this.#recoveryPoint <= this.#end;
-    assert(inOrder, () => `the offsets of a log are out of order: ${this.#describe()}`);
+    assert(inOrder, () => `log offsets are out of order: ${this.#describe()}`);
   }
 
   #describe(): string {

@@ -9,7 +9,7 @@ interface Item extends LruNode<Item> {
 const itemsOf = (length: number): Item[] =>
   Array.from({ length }, (_, id) => ({ id, older: undefined, newer: undefined }));
 
-test('keeps the order of a Set in which what is used is taken out and put back', () => {
+test('LruList keeps the same order as a Set that reinserts each used item', () => {
   const random = new SeededRandom(1);
   const [items, order, model] = [itemsOf(4), new LruList<Item>(), new Set<number>()];
   for (let step = 0; step < 500; step++) {
@@ -24,7 +24,7 @@ test('keeps the order of a Set in which what is used is taken out and put back',
   }
 });
 
-test('goes on behind what is removed on the way', () => {
+test('LruList iteration continues after the current item is removed', () => {
   const order = new LruList<Item>();
   for (const item of itemsOf(4)) order.touch(item);
   for (const item of order) if (item.id !== 2) order.remove(item);

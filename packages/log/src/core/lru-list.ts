@@ -1,11 +1,11 @@
 /**
- * Things in the order of their last use, for caches that are used with every append. To take one out of a Map or a Set
- * and put it back has V8 make new tables all the time, which outlive the young generation; this allocates nothing.
+ * An intrusive least-recently-used list for caches on the append path. It allocates nothing. Deleting and reinserting
+ * Map or Set entries instead makes V8 keep allocating tables that survive the young generation.
  *
  *   oldest ◀─▶ ... ◀─▶ newest
  */
 
-/** Its neighbors are the order's to write; both are undefined while it is in none. */
+/** The links of a list item. Only LruList writes them. Both are undefined while the item is in no list. */
 export interface LruNode<T> {
   older: T | undefined;
   newer: T | undefined;
@@ -15,7 +15,7 @@ export class LruList<T extends LruNode<T>> {
   #oldest: T | undefined;
   #newest: T | undefined;
 
-  /** Makes it the newest, whether it was there or not. */
+  /** Inserts the item or moves it to the most recently used position. */
   touch(item: T): void {
     if (item === this.#newest) return;
     this.remove(item);
@@ -35,7 +35,7 @@ export class LruList<T extends LruNode<T>> {
     item.newer = undefined;
   }
 
-  /** The oldest first. The one that was given last may be removed meanwhile. */
+  /** Iterates from the least recently used item. The caller may remove the current item. */
   *[Symbol.iterator](): Generator<T> {
     for (let item = this.#oldest; item !== undefined;) {
       const { newer } = item;

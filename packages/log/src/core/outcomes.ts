@@ -1,39 +1,39 @@
 /**
- * What a partition's log answers: data, never exceptions. A rejection carries the protocol's error code, a detail for the
- * log and the console, and Kafka's per-batch record errors (KIP-467).
+ * The options and results of partition log operations. Failures are returned as data, never thrown. A rejection carries
+ * the protocol error code, a detail for logs and the console, and per-record errors (KIP-467).
  */
 import type { Chunks, Millis } from '@tidelog/core';
 import type { BatchHeader, Decompressed, ErrorCode } from '@tidelog/protocol';
 
 /**
- * Who appends, which decides what is checked and what is assigned:
- *  - client: one batch, every check, offsets and epoch are assigned
- *  - coordinator: group, transaction or share coordinator, and transaction markers: producer epochs are checked,
- *    sequences are not
- *  - replication: batches of the leader, offsets and epochs as they are
- *  - raft: the quorum's own log; a leader's appends come with offsets and epochs as well
+ * The source of an append, which determines the validation and the offset assignment:
+ * - client: one batch, fully validated. The log assigns offsets and the leader epoch.
+ * - coordinator: records of the group, transaction or share coordinator, and transaction markers. Producer epochs are
+ *   validated, but sequence numbers are not.
+ * - replication: batches fetched from the leader. Their offsets and epochs are kept.
+ * - raft: the metadata quorum's log. Batches already have offsets and epochs, even on the leader.
  */
 export type AppendOrigin = 'client' | 'coordinator' | 'replication' | 'raft';
 
 export interface AppendOptions {
   readonly origin: AppendOrigin;
-  /** Stamped on the batches of clients and coordinators; for replication the highest epoch that may be appended. */
+  /** The epoch to write into client and coordinator batches. For replication, the highest epoch to accept. */
   readonly leaderEpoch: number;
-  /** Wall clock: timestamps windows and LogAppendTime. */
+  /** The current wall clock time, used for timestamp validation and LogAppendTime. */
   readonly wallNow: Millis;
-  /** When the request came in (wall clock), for LogAppendTime; wallNow when absent. */
+  /** The wall clock time at which the request arrived, used for LogAppendTime. Defaults to `wallNow`. */
   readonly requestTime?: Millis;
-  /** KIP-890: proof that the coordinator knows of the transaction; needed for the first batch of one. */
+  /** Proof that the transaction was verified with its coordinator (KIP-890). Required for its first batch. */
   readonly verificationGuard?: VerificationGuard | undefined;
-  /** Of a client's batch, where the caller has read it already. */
+  /** The header of a client batch, if the caller has already parsed it. */
   readonly header?: BatchHeader | undefined;
-  /** Shared by the appends of one request, for which it bounds what their compressed batches become. */
+  /** Shared by all appends of one request, to limit their total decompressed size. */
   readonly decompressed?: Decompressed;
-  /** The transaction.version of a marker (KIP-1228): 2 and up demand a higher epoch than the log's. Default 0. */
+  /** A marker's transaction.version (KIP-1228). From 2 on, the marker must bump the producer epoch. Default 0. */
   readonly transactionVersion?: number;
 }
 
-/** Handed out by `startVerification`, given back with the append it was asked for. Compared by identity. */
+/** A token that `startVerification` returns and the verified append must present. It is compared by identity. */
 export interface VerificationGuard {
   readonly producerId: number;
 }
@@ -47,12 +47,12 @@ export interface Accepted {
   readonly kind: 'accepted';
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** -1 under CreateTime. */
+  /** The timestamp that the broker assigned, or -1 if the topic uses CreateTime. */
   readonly logAppendTimeMs: number;
   readonly sizeInBytes: number;
 }
 
-/** An idempotent producer's repetition: nothing is appended, the first answer is given again. */
+/** A retried batch of an idempotent producer. Nothing was appended; the offsets are those of the original append. */
 export interface Duplicate {
   readonly kind: 'duplicate';
   readonly firstOffset: number;
@@ -72,21 +72,21 @@ export type AppendOutcome = Accepted | Duplicate | Rejected;
 export interface ReadOptions {
   readonly offset: number;
   readonly maxBytes: number;
-  /** The first batch is returned whole even if it is larger than maxBytes. */
+  /** If true, the first batch is returned even if it is larger than `maxBytes`. */
   readonly minOneBatch: boolean;
-  /** Exclusive: records at and above it are not returned (high watermark, last stable offset or log end offset). */
+  /** The exclusive upper bound of the read: the high watermark, last stable offset or log end offset. */
   readonly upTo: number;
 }
 
 export interface ReadData {
   readonly kind: 'data';
-  /** From the batch that holds the offset on; the last batch may be cut. Empty when there is nothing (yet). */
+  /** The batches, starting with the one that contains the offset. The last may be partial. Empty if there are none. */
   readonly records: Chunks;
-  /** Base offset of the first batch; the asked offset when there are no records. */
+  /** The base offset of the first batch, or the requested offset if there are no records. */
   readonly firstOffset: number;
   readonly logStartOffset: number;
   readonly fromMemory: boolean;
-  /** For a reader who is done with the records: their memory may then be used for others. */
+  /** Releases the records' memory for reuse. The caller must not access the records afterward. */
   readonly release?: (() => void) | undefined;
 }
 
@@ -95,15 +95,18 @@ export type ReadOutcome =
   | { readonly kind: 'outOfRange' }
   | { readonly kind: 'error'; readonly error: ErrorCode; readonly detail: string };
 
-/** What the owner of a log hears about its appends. Called at the end of a turn, or from a completed write or sync. */
+/** Receives the events of one log, at the end of an event loop iteration or when a write or fsync completes. */
 export interface LogObserver {
-  /** All accepted records below the offset are written and, with flushBeforeAck, on stable storage. */
+  /** All records below the offset are written and, with `flushBeforeAck`, synced to disk. */
   onAppended(logEndOffset: number): void;
-  /** They are written and readable but, with flushBeforeAck, not synced yet: followers may fetch them. */
+  /** With `flushBeforeAck`, records below the offset are written but not yet synced. Followers may fetch them. */
   onWritten?(logEndOffset: number): void;
-  /** Accepted but unwritten appends are lost: logEndOffset is the last value reported by onWritten or onAppended. */
+  /**
+   * The accepted but unwritten appends were lost. The log ends at the offset last passed to `onWritten` or
+   * `onAppended`.
+   */
   onFailed(error: ErrorCode, detail: string): void;
-  /** Somebody came upon bytes that are not what was written: what is sound is still served. */
+  /** Corrupt data was found. The log continues to serve its intact records. */
   onCorruption?(detail: string): void;
 }
 
@@ -119,19 +122,19 @@ export interface TimestampedOffset {
 }
 
 export interface EpochEndOffset {
-  /** -1 when unknown. */
+  /** The leader epoch, or -1 if it is unknown. */
   readonly epoch: number;
   readonly endOffset: number;
 }
 
-/** One producer as DescribeProducers shows it. */
+/** The state of one producer, as returned by DescribeProducers. */
 export interface ProducerState {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly lastSequence: number;
   readonly lastTimestamp: number;
   readonly coordinatorEpoch: number;
-  /** -1 when no transaction is open. */
+  /** The first offset of the producer's open transaction, or -1 if it has none. */
   readonly currentTxnStartOffset: number;
 }
 

@@ -1,9 +1,10 @@
 /**
- * Whether a batch of an idempotent or transactional producer may be appended. Order of the checks: repetition (asked by
- * the caller), epoch, transaction verification (KIP-890), sequence. A producer that the partition has never seen, or
- * has forgotten, may begin with any sequence. UNKNOWN_PRODUCER_ID is never the answer, and neither is
- * DUPLICATE_SEQUENCE_NUMBER, which clients take for an acknowledgement: that a sequence is below the last one does not
- * say that it was ever stored, because what came before it may have been rejected.
+ * Validates batches of idempotent and transactional producers. The checks run in this order: duplicates (by the
+ * caller), producer epoch, transaction verification (KIP-890), sequence number. An unknown or expired producer may
+ * start with any sequence number.
+ *
+ * The log never returns UNKNOWN_PRODUCER_ID. It also never returns DUPLICATE_SEQUENCE_NUMBER, which clients treat as an
+ * acknowledgment: a sequence number below the last one may belong to a batch that was rejected and never stored.
  */
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import type { VerificationGuard } from './outcomes.ts';
@@ -14,7 +15,7 @@ export interface Rejection {
   readonly detail: string;
 }
 
-/** A transaction that the coordinator has been asked about and that has no batch in the log yet. */
+/** The verification state of a transaction that has no batch in the log yet. */
 export interface Verification {
   readonly guard: VerificationGuard;
   readonly lowestSequence: number;
@@ -26,14 +27,21 @@ export interface Verification {
 export interface BatchContext {
   readonly entry: ProducerEntry | undefined;
   readonly verification: Verification | undefined;
-  /** Only a client's sequences are checked. */
+  /** True for client batches. Sequence numbers of other batches are not validated. */
   readonly checkSequence: boolean;
 }
 
-/** Before all else: a producer whose transaction was ended over its head is to know that it was, and may go on. */
+/**
+ * Rejects a stale producer epoch. It runs first, so that a producer whose transaction the coordinator ended gets an
+ * error that it can recover from.
+ */
 export function checkEpoch(header: BatchHeader, entry: ProducerEntry | undefined): Rejection | undefined {
   if (entry === undefined || header.producerEpoch >= entry.producerEpoch) return undefined;
-  return rejection(ErrorCode.INVALID_PRODUCER_EPOCH, header, `epoch is below the log's ${entry.producerEpoch}`);
+  return rejection(
+    ErrorCode.INVALID_PRODUCER_EPOCH,
+    header,
+    `the epoch is lower than the current producer epoch ${entry.producerEpoch}`,
+  );
 }
 
 export function checkDataBatch(header: BatchHeader, context: BatchContext): Rejection | undefined {
@@ -41,7 +49,7 @@ export function checkDataBatch(header: BatchHeader, context: BatchContext): Reje
   const wrong = context.checkSequence ? checkSequence(header, context) : undefined;
   if (wrong !== undefined) return wrong;
   if (entry !== undefined && entry.currentTxnFirstOffset >= 0 && !header.isTransactional) {
-    return rejection(ErrorCode.INVALID_TXN_STATE, header, 'a batch outside the transaction that is open');
+    return rejection(ErrorCode.INVALID_TXN_STATE, header, 'non-transactional batch during an open transaction');
   }
   return undefined;
 }
@@ -49,21 +57,26 @@ export function checkDataBatch(header: BatchHeader, context: BatchContext): Reje
 function checkSequence(header: BatchHeader, { entry, verification }: BatchContext): Rejection | undefined {
   const first = header.baseSequence;
   if (entry === undefined) {
-    // Only here: where the log knows what comes next, the lowest one may be of a late repetition of what it has.
+    // Only checked for unknown producers. For a known one, the lowest sequence may come from a delayed retry.
     if (verification !== undefined && first > verification.lowestSequence) {
-      return outOfOrder(header, `sequence ${first} is above ${verification.lowestSequence}, which is being verified`);
+      return outOfOrder(
+        header,
+        `sequence ${first} is higher than sequence ${verification.lowestSequence}, which is still being verified`,
+      );
     }
     if (verification?.supportsEpochBump !== true || first === 0) return undefined;
-    return outOfOrder(header, `sequence ${first} is the first of an unknown producer; must be 0`);
+    return outOfOrder(header, `the first sequence of an unknown producer must be 0, got ${first}`);
   }
   if (header.producerEpoch !== entry.producerEpoch) {
-    return first === 0 ? undefined : outOfOrder(header, `sequence ${first} is the first of a new epoch; must be 0`);
+    return first === 0 ? undefined : outOfOrder(header, `the first sequence of a new epoch must be 0, got ${first}`);
   }
   const last = lastSequenceOf(entry);
-  return isNextSequence(last, first) ? undefined : outOfOrder(header, `sequence ${first} does not follow ${last}`);
+  return isNextSequence(last, first)
+    ? undefined
+    : outOfOrder(header, `out-of-order sequence ${first}: the last sequence is ${last}`);
 }
 
-/** Since transaction.version 2 each transaction has an epoch of its own, so its marker must be above the log's. */
+/** Validates a transaction marker. From transaction.version 2 on, the marker must bump the producer epoch. */
 export function checkMarker(
   header: BatchHeader,
   marker: TransactionMarker,
@@ -74,10 +87,16 @@ export function checkMarker(
   const isRepetition = header.producerEpoch === entry.producerEpoch && entry.currentTxnFirstOffset < 0;
   const lowest = transactionVersion >= 2 && !isRepetition ? entry.producerEpoch + 1 : entry.producerEpoch;
   if (header.producerEpoch < lowest) {
-    return rejection(ErrorCode.INVALID_PRODUCER_EPOCH, header, `marker's epoch is below ${lowest}`);
+    return rejection(
+      ErrorCode.INVALID_PRODUCER_EPOCH,
+      header,
+      `the transaction marker's epoch must be at least ${lowest}`,
+    );
   }
   if (marker.coordinatorEpoch < entry.coordinatorEpoch) {
-    const detail = `coordinator epoch ${marker.coordinatorEpoch} is below ${entry.coordinatorEpoch}`;
+    const detail =
+      `coordinator epoch ${marker.coordinatorEpoch} is lower than the current coordinator epoch ` +
+      `${entry.coordinatorEpoch}`;
     return rejection(ErrorCode.TRANSACTION_COORDINATOR_FENCED, header, detail);
   }
   return undefined;

@@ -1,17 +1,17 @@
 /**
- * What a partition remembers of one producer: its epoch, its last five batches, its open transaction. Values are never
- * changed, only replaced, so that an append whose write fails is undone by putting the old value back.
+ * The state that a partition keeps for one producer: its epoch, its last five batches and its open transaction. Entries
+ * are immutable, so a failed write is undone by restoring the previous entry.
  */
 import type { BatchHeader } from '@tidelog/protocol';
 
-/** How many batches a repetition is recognized by; no client has more than five requests in flight. */
+/** The number of batches kept for duplicate detection. Producers have at most five requests in flight. */
 const cachedBatches = 5;
 const sequenceMax = 0x7fff_ffff;
 
 export interface CachedBatch {
   readonly lastSequence: number;
   readonly lastOffset: number;
-  /** lastOffset - firstOffset, and the same between the sequences. */
+  /** lastOffset - firstOffset, which also equals the difference between the last and first sequence numbers. */
   readonly offsetDelta: number;
   readonly timestamp: number;
 }
@@ -19,12 +19,12 @@ export interface CachedBatch {
 export interface ProducerEntry {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** -1 before the first marker. */
+  /** The coordinator epoch of the last transaction marker, or -1 if there was none. */
   readonly coordinatorEpoch: number;
   readonly lastTimestamp: number;
-  /** -1 when no transaction is open. */
+  /** The first offset of the producer's open transaction, or -1 if it has none. */
   readonly currentTxnFirstOffset: number;
-  /** Oldest first, at most five, all of this epoch. */
+  /** The last five batches of the current producer epoch, oldest first. */
   readonly batches: readonly CachedBatch[];
 }
 
@@ -36,19 +36,19 @@ export function lastOffsetOf(entry: ProducerEntry): number {
   return entry.batches.at(-1)?.lastOffset ?? -1;
 }
 
-/** The cached batch that has exactly these sequences in this epoch. */
+/** Returns the cached batch with the same producer epoch and sequence range, if there is one. */
 export function findDuplicate(entry: ProducerEntry, header: BatchHeader): CachedBatch | undefined {
   if (entry.producerEpoch !== header.producerEpoch) return undefined;
   const { lastSequence, lastOffsetDelta } = header;
   return entry.batches.find((batch) => batch.lastSequence === lastSequence && batch.offsetDelta === lastOffsetDelta);
 }
 
-/** Whether a sequence follows another; 0 follows 2^31-1. */
+/** Returns true if `next` directly follows `last`. Sequence numbers wrap from 2^31-1 to 0. */
 export function isNextSequence(last: number, next: number): boolean {
   return next === last + 1 || (next === 0 && last === sequenceMax);
 }
 
-/** The entry after a data batch at an offset. A new epoch forgets the batches of the old one. */
+/** Returns the entry after a data batch is appended. A new producer epoch clears the cached batches. */
 export function withBatch(entry: ProducerEntry | undefined, header: BatchHeader, firstOffset: number): ProducerEntry {
   const lastOffset = firstOffset + header.lastOffsetDelta;
   const batch: CachedBatch = {
@@ -74,7 +74,7 @@ export interface TransactionMarker {
   readonly coordinatorEpoch: number;
 }
 
-/** The entry after the marker that ends its transaction. */
+/** Returns the entry after a transaction marker is appended. */
 export function withMarker(
   entry: ProducerEntry | undefined,
   header: BatchHeader,

@@ -1,27 +1,27 @@
 /**
- * What each producer was before every batch that may still be taken back: by a write that fails, or by the next leader,
- * who need not have what is above the high watermark. Whatever lies below the floor cannot be taken back any more.
+ * An undo log for producer state. It records the previous entry for every batch that may still be removed, by a failed
+ * write or by truncation above the high watermark. Changes below the floor can no longer be undone.
  *
  *   ──────────┼──────────────────────┼───────────▶
  *           floor    one change for each batch    end
  */
 import type { ProducerEntry } from './producer-entry.ts';
 
-/** So many changes by batches that are written, in one log: a high watermark may stand still for days. */
+/** The maximum number of changes kept per log for written batches, because the high watermark may stall for days. */
 const writtenMax = 10_000;
 
 export interface ProducerChange {
-  /** Of the batch. */
+  /** The last offset of the batch that caused the change. */
   readonly lastOffset: number;
   readonly producerId: number;
-  /** Undefined when the producer was not known. */
+  /** The entry before the change, or undefined if the producer was unknown. */
   readonly before: ProducerEntry | undefined;
 }
 
 export class ProducerHistory {
-  /** Oldest first. */
+  /** The changes in offset order. */
   #changes: ProducerChange[] = [];
-  /** How many of them are forgotten; their places are cut off now and then. */
+  /** The number of discarded changes at the front of the array, which is compacted periodically. */
   #forgotten = 0;
   #floor: number;
 
@@ -37,13 +37,13 @@ export class ProducerHistory {
     this.#changes.push(change);
   }
 
-  /** The newest change by a batch that reaches to or beyond the offset, which is taken out. */
+  /** Removes and returns the latest change if its batch ends at or after the offset. */
   popChange(offset: number): ProducerChange | undefined {
     const last = this.#changes.length > this.#forgotten ? this.#changes.at(-1) : undefined;
     return last !== undefined && last.lastOffset >= offset ? this.#changes.pop() : undefined;
   }
 
-  /** What lies below the offset stays for good. */
+  /** Discards the changes below the offset, which makes them permanent. */
   forgetBelow(offset: number): void {
     if (offset <= this.#floor) return;
     this.#floor = offset;
@@ -52,7 +52,7 @@ export class ProducerHistory {
     this.#forget(index);
   }
 
-  /** Everything below the offset is written: it is kept in memory up to a limit. */
+  /** Reports that all batches below the offset are written. Their changes are then subject to `writtenMax`. */
   onWritten(offset: number): void {
     const surplus = this.#changes.length - this.#forgotten - writtenMax;
     if (surplus <= 0) return;

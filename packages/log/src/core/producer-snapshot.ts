@@ -1,13 +1,13 @@
 /**
- * The producer state file `<offset>.snapshot`: the producers as of that offset, in Kafka's bytes.
+ * The producer state snapshot file `<offset>.snapshot` in Kafka's format. It holds the producer state at that offset.
  *
  *   0 version i16 = 1 | 2 crc32c u32 of all that follows | 6 count i32 | 10 entries of 46 bytes
  *   entry: producerId i64, epoch i16, lastSequence i32, lastOffset i64, offsetDelta i32, timestamp i64,
  *          coordinatorEpoch i32, currentTxnFirstOffset i64 (-1 none)
  *
- * A producer has one entry per remembered batch, oldest first, so that a restart still knows every repetition. Kafka
- * writes the last one only and takes the last one that it reads, so either reads the other's files. A file that does
- * not check out reads as undefined: it is rebuilt.
+ * Tidelog writes one entry per cached batch, oldest first, so that duplicate detection survives a restart. Kafka writes
+ * one entry per producer and uses the last one it reads, so the files are compatible in both directions. An invalid
+ * file decodes as undefined, and the state is rebuilt from the log.
  */
 import { crc32c } from '@tidelog/core';
 import type { CachedBatch, ProducerEntry } from './producer-entry.ts';
@@ -15,7 +15,7 @@ import type { CachedBatch, ProducerEntry } from './producer-entry.ts';
 const headerBytes = 10;
 const entryBytes = 46;
 
-/** Encodes in parts: there may be hundreds of thousands of producers. */
+/** Encodes a snapshot incrementally, because a partition may have hundreds of thousands of producers. */
 export class SnapshotEncoder {
   readonly bytes: Buffer;
   readonly #producers: readonly ProducerEntry[];
@@ -31,7 +31,7 @@ export class SnapshotEncoder {
     this.bytes.writeInt32BE(count, 6);
   }
 
-  /** Encodes so many more producers; true when all of them are. */
+  /** Encodes up to `count` more producers. Returns true when the snapshot is complete. */
   advance(count: number): boolean {
     const end = Math.min(this.#done + count, this.#producers.length);
     for (; this.#done < end; this.#done++) this.#encode(this.#producers[this.#done] as ProducerEntry);
@@ -40,7 +40,7 @@ export class SnapshotEncoder {
     return true;
   }
 
-  /** The producer as of each of its batches; what is no batch's is the last one's. */
+  /** Writes one entry per cached batch. The last one also carries the last timestamp and the open transaction. */
   #encode(entry: ProducerEntry): void {
     const { batches, lastTimestamp, currentTxnFirstOffset } = entry;
     const last = batches.length - 1;
@@ -68,7 +68,7 @@ export class SnapshotEncoder {
 
 const noBatch: CachedBatch = { lastSequence: -1, lastOffset: -1, offsetDelta: 0, timestamp: -1 };
 
-/** Ten times as fast as by way of a BigInt. */
+/** Writes an int64 without a BigInt, which is about ten times faster. */
 function writeInt64(bytes: Buffer, value: number, at: number): void {
   bytes.writeInt32BE(Math.floor(value / 0x1_0000_0000), at);
   bytes.writeUInt32BE(value >>> 0, at + 4);

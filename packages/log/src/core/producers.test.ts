@@ -5,7 +5,7 @@ import type { VerificationGuard } from './outcomes.ts';
 import { Producers } from './producers.ts';
 
 const producerId = 7;
-const headerOf = (bytes: Buffer): BatchHeader => must(readBatchHeader(Chunks.of(bytes)), 'a whole batch');
+const headerOf = (bytes: Buffer): BatchHeader => must(readBatchHeader(Chunks.of(bytes)), 'expected a complete batch');
 
 function data(producerEpoch: number, baseSequence = 0, isTransactional = true): BatchHeader {
   const records = [{ key: null, value: Buffer.from('v'), timestamp: 1 }];
@@ -19,7 +19,7 @@ function markerOf(producerEpoch: number): BatchHeader {
   return headerOf(buildEndTxnMarker(end));
 }
 
-/** Ends the producer's transaction with a marker of this epoch. */
+/** Ends the producer's transaction with a marker that has the given epoch. */
 function end(producers: Producers, producerEpoch: number, offset: number): void {
   producers.onMarker(markerOf(producerEpoch), marker, offset);
 }
@@ -31,26 +31,26 @@ function errorOf(producers: Producers, header: BatchHeader, verificationGuard: V
 
 test.each([
   {
-    name: 'the next transaction, which has an epoch of its own, stays verified (KAFKA-18575, KAFKA-18654)',
+    name: 'the next transaction stays verified if epochs are bumped (KAFKA-18575, KAFKA-18654)',
     epoch: 1,
     bumps: true,
     error: ErrorCode.NONE,
   },
-  // Not INVALID_TXN_STATE, which a producer whose transaction took too long could not go on after.
+  // A producer whose transaction timed out could not recover from INVALID_TXN_STATE.
   {
-    name: 'the transaction that it ends is over (KAFKA-19690)',
+    name: 'a batch of the ended transaction is rejected (KAFKA-19690)',
     epoch: 0,
     bumps: true,
     error: ErrorCode.INVALID_PRODUCER_EPOCH,
   },
-  { name: 'a repeated one leaves a later transaction verified', epoch: 2, bumps: true, error: ErrorCode.NONE },
+  { name: 'a retried marker leaves a later transaction verified', epoch: 2, bumps: true, error: ErrorCode.NONE },
   {
-    name: 'without epochs of their own nothing stays verified',
+    name: 'the verification is cleared if epochs are not bumped',
     epoch: 1,
     bumps: false,
     error: ErrorCode.INVALID_TXN_STATE,
   },
-])('a marker comes after a verification: $name', ({ epoch, bumps, error }) => {
+])('when a marker follows a verification, $name', ({ epoch, bumps, error }) => {
   const producers = new Producers();
   producers.onBatch(data(0), 0);
   const batch = { producerId, producerEpoch: epoch, baseSequence: 0, supportsEpochBump: bumps, wallNow: 1 };
@@ -59,7 +59,7 @@ test.each([
   expect(errorOf(producers, data(epoch), guard)).toBe(error);
 });
 
-test('a producer that was replaced does not take the verification from its successor', () => {
+test('a fenced producer does not invalidate the verification of the current producer epoch', () => {
   const producers = new Producers();
   const batch = { producerId, producerEpoch: 6, baseSequence: 0, supportsEpochBump: true, wallNow: 1 };
   const guard = producers.startVerification(batch);
@@ -68,19 +68,19 @@ test('a producer that was replaced does not take the verification from its succe
   expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.NONE);
 });
 
-test('a batch that comes again after its transaction does not hold up the next one of the same epoch', () => {
+test('a delayed retry from an ended transaction does not block the next transaction of the same epoch', () => {
   const producers = new Producers();
   producers.onBatch(data(0, 0), 0);
   end(producers, 0, 1);
   const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
-  // Its producer gave the request up long ago. It is never appended, so nothing ends its verification.
+  // This request timed out long ago. Its batch is never appended, so its verification state remains.
   producers.startVerification({ ...batch, baseSequence: 0 });
   const guard = producers.startVerification({ ...batch, baseSequence: 1 });
   expect(errorOf(producers, data(0, 2), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   expect(errorOf(producers, data(0, 1), guard)).toBe(ErrorCode.NONE);
 });
 
-test('the first batch of an unknown producer does not overtake one that is being verified', () => {
+test("an unknown producer's batch is rejected while a lower sequence is being verified", () => {
   const producers = new Producers();
   const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
   producers.startVerification({ ...batch, baseSequence: 3 });
@@ -89,7 +89,7 @@ test('the first batch of an unknown producer does not overtake one that is being
   expect(errorOf(producers, data(0, 3), guard)).toBe(ErrorCode.NONE);
 });
 
-test('a late marker does not end the next transaction (KAFKA-19446), a repeated one is taken (KAFKA-19999)', () => {
+test('a late marker does not end the next transaction (KAFKA-19446), but a retry is accepted (KAFKA-19999)', () => {
   const producers = new Producers();
   const checks = { origin: 'coordinator', verificationRequired: false, verificationGuard: undefined } as const;
   const errorOfMarker = (producerEpoch: number): number =>
@@ -98,13 +98,13 @@ test('a late marker does not end the next transaction (KAFKA-19446), a repeated 
   expect(errorOfMarker(0)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
   expect(errorOfMarker(1)).toBe(ErrorCode.NONE);
   end(producers, 1, 1);
-  // Its answer was lost, or another coordinator has taken over.
+  // The response was lost, or a new coordinator sends the marker again.
   expect(errorOfMarker(1)).toBe(ErrorCode.NONE);
   producers.onBatch(data(1), 2);
   expect(errorOfMarker(1)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
 });
 
-test('a coordinator that was replaced ends no transaction', () => {
+test('a marker from a fenced coordinator is rejected', () => {
   const producers = new Producers();
   const checks = { origin: 'coordinator', verificationRequired: false, verificationGuard: undefined } as const;
   end(producers, 0, 0);
@@ -114,26 +114,26 @@ test('a coordinator that was replaced ends no transaction', () => {
   expect(rejection?.error).toBe(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
 });
 
-test('a late batch begins no transaction where its producer was forgotten (KAFKA-18202)', () => {
+test('a delayed batch cannot start a transaction after its producer has expired (KAFKA-18202)', () => {
   const producers = new Producers();
   const batch = { producerId, producerEpoch: 3, baseSequence: 5, supportsEpochBump: true, wallNow: 1 };
   const guard = producers.startVerification(batch);
   expect(errorOf(producers, data(3, 5), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
 });
 
-test('a producer of old records is forgotten when it is silent, not when its records are old', () => {
+test('a producer expires when it is idle, not when its record timestamps are old', () => {
   const producers = new Producers();
   const dayMs = 86_400_000;
   const sent = data(0, 0, false);
   producers.onBatch(sent, 0);
   producers.expire(100 * dayMs, dayMs);
-  // Its answer was lost: it comes again.
+  // The response was lost, so the producer retries.
   expect(producers.duplicateOf(sent)?.lastOffset).toBe(0);
   producers.expire(100 * dayMs, dayMs);
   expect(producers.size).toBe(0);
 });
 
-test('of the verifications that no batch follows only the newest are kept', () => {
+test('only the most recently used pending verifications are kept', () => {
   const producers = new Producers();
   const start = (id: number): VerificationGuard | undefined =>
     producers.startVerification({

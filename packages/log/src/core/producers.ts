@@ -1,13 +1,12 @@
 /**
- * The producers of one partition: who has appended what, which transactions are open, and how far a reader of committed
- * data may read. Owns no file; a snapshot of it is written at each roll and each clean stop.
+ * The producer state of one partition, like Kafka's ProducerStateManager: the last batches of each producer, the open
+ * transactions and the first unstable offset. It does no I/O. The log saves a snapshot at each roll and clean shutdown.
  *
- *   batch ─▶ entry (last five batches)        lastStableOffset = first offset of the oldest transaction that is open,
- *   first transactional batch ─▶ open ─▶ marker ─▶ ended ─▶ high watermark passes the marker ─▶ forgotten
- *                                └─────── both hold the last stable offset back ───────┘
+ *   first transactional batch ─▶ open ─▶ marker ─▶ ended ─▶ high watermark passes the marker ─▶ removed
+ *                                └─── both states limit the last stable offset ───┘
  *
- * Accepted batches are remembered before they are written. `revertTo` takes back those whose write has failed, and
- * those that a truncation removes; where it cannot, the producers are lost and have to be read from the log again.
+ * A batch updates the state when it is accepted, before it is written. `revertTo` undoes batches after a failed write
+ * or a truncation. If it cannot, the state is marked as lost and must be rebuilt from the log.
  */
 import { must } from '@tidelog/core';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
@@ -24,7 +23,7 @@ import {
   type TransactionMarker,
 } from './producer-entry.ts';
 
-/** No batch follows one that the coordinator rejects, and a client can invent any number of producer ids. */
+/** Limits pending verifications. A rejected one is never cleared by a batch, and clients can send any producer ID. */
 const verificationsMax = 10_000;
 
 export interface OpenTransaction {
@@ -37,36 +36,36 @@ export interface EndedTransaction extends OpenTransaction {
   /** The marker's offset. */
   readonly lastOffset: number;
   readonly aborted: boolean;
-  /** The last stable offset once this transaction is over, for the transaction index. */
+  /** The last stable offset after this transaction ends. It is stored in the transaction index. */
   readonly lastStableOffset: number;
 }
 
 export interface ProducerChecks {
   readonly origin: AppendOrigin;
   readonly verificationGuard: VerificationGuard | undefined;
-  /** The first batch of a transaction needs the guard. */
+  /** If true, the first batch of a transaction must present its verification guard. */
   readonly verificationRequired: boolean;
   readonly transactionVersion: number;
-  /** Present for a transaction marker. */
+  /** The marker, if the batch is a transaction marker. */
   readonly marker: TransactionMarker | undefined;
 }
 
 export class Producers {
   readonly #entries = new Map<number, ProducerEntry>();
-  /** The one that was asked for last is the last. */
+  /** Pending verifications by producer ID, least recently used first. */
   readonly #verifications = new Map<number, Verification>();
-  /** As they were at the last `expire`, which would have forgotten them by their timestamps. */
+  /** The entries whose timestamps had expired at the last `expire` call. The next call removes them if unchanged. */
   #expiryCandidates = new Set<ProducerEntry>();
-  /** By first offset, ascending. */
+  /** The open transactions, sorted by first offset. */
   #open: OpenTransaction[] = [];
-  /** Ended, but the high watermark has not passed the marker; by first offset, ascending. */
+  /** Ended transactions whose marker is not yet below the high watermark, sorted by first offset. */
   #ended: EndedTransaction[] = [];
   #history = new ProducerHistory(0);
-  /** No batch above it has changed anything here; -1 when none has. */
+  /** An upper bound for the last offset of any batch that changed this state, or -1 if none did. */
   #lastChange = -1;
   #lost = false;
 
-  /** Nobody knows who has sent what: nothing may be appended, and nothing counts as committed by a transaction. */
+  /** True if the state must be rebuilt from the log. Until then, appends are rejected and no offset is stable. */
   get isLost(): boolean {
     return this.#lost;
   }
@@ -79,13 +78,13 @@ export class Producers {
     return this.#entries.values();
   }
 
-  /** Who has the oldest transaction open, behind which readers of committed data wait. */
+  /** The producer of the oldest open transaction, which blocks read_committed consumers. */
   get oldestOpen(): ProducerEntry | undefined {
     const open = this.#open[0];
     return open === undefined ? undefined : this.#entries.get(open.producerId);
   }
 
-  /** The first offset that a reader of committed data must not see; undefined when no transaction holds it back. */
+  /** The first offset that read_committed consumers must not read, or undefined if no transaction limits them. */
   get firstUnstableOffset(): number | undefined {
     if (this.#lost) return 0;
     const open = this.#open[0]?.firstOffset;
@@ -114,7 +113,7 @@ export class Producers {
     return checkDataBatch(header, { entry, verification, checkSequence: checks.origin === 'client' });
   }
 
-  /** Takes note of a data batch that was accepted at an offset. */
+  /** Updates the state for a data batch that was accepted at `firstOffset`. */
   onBatch(header: BatchHeader, firstOffset: number): void {
     const before = this.#entries.get(header.producerId);
     const after = withBatch(before, header, firstOffset);
@@ -125,7 +124,7 @@ export class Producers {
     }
   }
 
-  /** Takes note of a marker; answers the transaction it ended, if one was open. */
+  /** Updates the state for a transaction marker. Returns the transaction that it ended, if one was open. */
   onMarker(header: BatchHeader, marker: TransactionMarker, offset: number): EndedTransaction | undefined {
     const before = this.#entries.get(header.producerId);
     this.#put(withMarker(before, header, marker), before, offset);
@@ -145,21 +144,21 @@ export class Producers {
     return ended;
   }
 
-  /** Ended transactions whose marker is replicated no longer hold the last stable offset back. */
+  /** Removes ended transactions whose marker is replicated, which lets the last stable offset advance. */
   onHighWatermark(highWatermark: number): void {
     this.#history.forgetBelow(highWatermark);
     if (this.#ended.length === 0) return;
     this.#ended = this.#ended.filter((transaction) => transaction.lastOffset >= highWatermark);
   }
 
-  /** Batches below the offset are written. */
+  /** Reports that all batches below the offset are written. */
   onWritten(offset: number): void {
     this.#history.onWritten(offset);
   }
 
   /**
-   * Takes back every batch at and above the offset. Such as are neither written nor replicated can be taken back for
-   * certain; after others the producers may be lost.
+   * Undoes every batch at or above the offset. This always succeeds for batches that are neither written nor
+   * replicated. For other batches it may mark the state as lost.
    */
   revertTo(offset: number): void {
     if (this.#lastChange < offset) return;
@@ -174,12 +173,12 @@ export class Producers {
     this.#findOpen();
   }
 
-  /** Replaces everything by what a snapshot of that offset holds. */
+  /** Replaces the state with the entries of a snapshot taken at `offset`. */
   load(entries: Iterable<ProducerEntry>, offset: number): void {
     this.clear();
     this.#history = new ProducerHistory(offset);
     for (const entry of entries) this.#entries.set(entry.producerId, entry);
-    // Where the last marker was a snapshot does not say.
+    // A snapshot does not record the offset of the last marker, so assume the latest possible one.
     if (this.#entries.size > 0) this.#lastChange = offset - 1;
     this.#findOpen();
   }
@@ -195,8 +194,8 @@ export class Producers {
   }
 
   /**
-   * Forgets producers that were silent for so long, unless a transaction of theirs is open. Who writes records that are
-   * older than that is not silent: whoever has written since the last call stays.
+   * Removes producers that have been idle for `expirationMs` and have no open transaction. A producer that has written
+   * since the previous call is kept, even if its record timestamps are older than that.
    */
   expire(wallNow: number, expirationMs: number): void {
     const before = this.#expiryCandidates;
@@ -211,13 +210,13 @@ export class Producers {
     }
   }
 
-  /** A guard for the first batch of a transaction; undefined when one of this producer is open already (KIP-890). */
+  /** Returns a guard for the first batch of a transaction (KIP-890), or undefined if it is already open. */
   startVerification(batch: VerificationStart): VerificationGuard | undefined {
     const { producerId, producerEpoch, baseSequence, supportsEpochBump, wallNow } = batch;
     const entry = this.#entries.get(producerId);
     if (entry?.producerEpoch === producerEpoch && entry.currentTxnFirstOffset >= 0) return undefined;
     const known = this.#verifications.get(producerId);
-    // A producer that was replaced takes nothing away from its successor: this guard opens nothing.
+    // A fenced producer must not replace the verification of a newer epoch. It gets a guard that matches nothing.
     if (known !== undefined && known.producerEpoch > producerEpoch) return { producerId };
     const same = known?.producerEpoch === producerEpoch ? known : undefined;
     const verification: Verification = {
@@ -246,9 +245,8 @@ export class Producers {
   }
 
   /**
-   * What was verified for the transaction that a marker ends is worth nothing any more. Where each transaction has an
-   * epoch of its own (KIP-890), the marker comes with that of the next one, which may be verified already. One that
-   * is repeated may find a later one still.
+   * Clears the verification of the transaction that a marker ends. With epoch bumps (KIP-890), the marker carries the
+   * epoch of the next transaction, whose verification must be kept. A retried marker may find an even later one.
    */
   #endVerification({ producerId, producerEpoch }: BatchHeader): void {
     const verification = this.#verifications.get(producerId);

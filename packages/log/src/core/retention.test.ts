@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { defaultLogConfig } from './log-config.ts';
 import { planRetention, type RetentionHold } from './retention.ts';
 
-/** Five segments of ten records and 100 bytes each, and an active one; all of them are old. */
+/** Plans retention for five expired segments of 10 records and 100 bytes each, plus an empty active segment. */
 function plan(hold?: RetentionHold, logStartOffset = 0): object {
   const segments = [0, 10, 20, 30, 40, 50].map((baseOffset) => {
     return { baseOffset, sizeInBytes: baseOffset === 50 ? 0 : 100, largestTimestamp: 0, modifiedAt: 0 };
@@ -16,23 +16,23 @@ function plan(hold?: RetentionHold, logStartOffset = 0): object {
   return { count, waitingBytes, unreadBytes };
 }
 
-test('what is old goes where nobody is waited for', () => {
+test('all expired segments are deleted if there is no retention hold', () => {
   expect(plan()).toEqual({ count: 5, waitingBytes: 0, unreadBytes: 0 });
 });
 
-test('a segment stays until all of it has been read', () => {
+test('a retention hold keeps a segment until it has been read completely', () => {
   expect(plan({ readUpTo: 0, maxBytes: Infinity })).toEqual({ count: 0, waitingBytes: 500, unreadBytes: 0 });
   expect(plan({ readUpTo: 19, maxBytes: Infinity })).toEqual({ count: 1, waitingBytes: 400, unreadBytes: 0 });
   expect(plan({ readUpTo: 20, maxBytes: Infinity })).toEqual({ count: 2, waitingBytes: 300, unreadBytes: 0 });
   expect(plan({ readUpTo: 50, maxBytes: 0 })).toEqual({ count: 5, waitingBytes: 0, unreadBytes: 0 });
 });
 
-test('the oldest of what is unread goes when it is more than is kept', () => {
+test('the oldest unread segments are deleted when the hold exceeds its size limit', () => {
   expect(plan({ readUpTo: 10, maxBytes: 250 })).toEqual({ count: 3, waitingBytes: 200, unreadBytes: 200 });
   expect(plan({ readUpTo: 0, maxBytes: 0 })).toEqual({ count: 5, waitingBytes: 0, unreadBytes: 500 });
 });
 
-test('the reason is that of the segments whose records there still were', () => {
+test('the reported reason is that of the last deleted segment', () => {
   const segments = [0, 10, 20].map((baseOffset) => {
     return { baseOffset, sizeInBytes: 100, largestTimestamp: 0, modifiedAt: 0 };
   });
@@ -45,6 +45,6 @@ test('the reason is that of the segments whose records there still were', () => 
   expect(reasonFor(200)).toBe('log start');
 });
 
-test('what DeleteRecords took away waits for nobody', () => {
+test('a retention hold does not keep segments below the log start offset', () => {
   expect(plan({ readUpTo: 0, maxBytes: Infinity }, 30)).toEqual({ count: 3, waitingBytes: 200, unreadBytes: 0 });
 });

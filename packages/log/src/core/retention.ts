@@ -1,16 +1,17 @@
 /**
- * Which of the oldest segments go: whole segments from the oldest on, only while all of the segment is below the high
- * watermark, by log start always, by time and size where the policy says delete. The active segment may go too; its
- * owner rolls a new one first. What readers have yet to see can be left for them, up to a limit.
+ * Decides which segments retention deletes. It deletes only whole segments that are below the high watermark, oldest
+ * first. Segments below the log start offset are always deleted. The time and size limits apply if cleanup.policy
+ * includes delete. The plan may include the active segment, in which case the caller rolls first. A retention hold
+ * keeps unread segments, up to a size limit.
  */
 import type { LogConfig } from './log-config.ts';
 
 export interface RetainedSegment {
   readonly baseOffset: number;
   readonly sizeInBytes: number;
-  /** Of its records; -1 when none has one. */
+  /** The largest record timestamp, or -1 if no record has one. */
   readonly largestTimestamp: number;
-  /** Wall clock; stands in where no record has a timestamp. */
+  /** The last modification time. It is used if no record has a timestamp. */
   readonly modifiedAt: number;
 }
 
@@ -21,29 +22,29 @@ export interface RetentionState {
   readonly highWatermark: number;
 }
 
-/** For readers that time and size wait for. */
+/** Delays time-based and size-based retention for consumers that have not read the data yet. */
 export interface RetentionHold {
-  /** They have seen everything below. */
+  /** The consumers have read all records below this offset. */
   readonly readUpTo: number;
-  /** The most that is kept for them alone. */
+  /** The maximum size of the expired segments that the hold may keep. */
   readonly maxBytes: number;
-  /** Told with each run. */
+  /** Called after each retention run. */
   readonly onStats?: (stats: RetentionHoldStats) => void;
 }
 
 export interface RetentionHoldStats {
-  /** Kept for readers alone. */
+  /** The size of the expired segments that were kept only because of the hold. */
   readonly waitingBytes: number;
-  /** Deleted although they have yet to see it: it was more than is kept for them. */
+  /** The size of the unread segments that were deleted because the hold exceeded `maxBytes`. */
   readonly unreadBytes: number;
 }
 
 export type RetentionReason = 'log start' | 'retention.ms' | 'retention.bytes';
 
 export interface RetentionPlan extends RetentionHoldStats {
-  /** How many of the oldest segments go. */
+  /** The number of segments to delete, starting with the oldest. */
   readonly count: number;
-  /** Why the last of them goes, and with it whatever the log still had: those before may lie below its start. */
+  /** The reason for deleting the last of these segments. Earlier ones may already be below the log start offset. */
   readonly reason: RetentionReason | undefined;
 }
 
@@ -74,7 +75,7 @@ export function planRetention(state: RetentionState, { config, wallNow, hold }: 
   };
 }
 
-/** Of the oldest segments, why each may go. */
+/** Returns the deletion reason for each deletable segment, oldest first. */
 function reasonsOf(state: RetentionState, config: LogConfig, wallNow: number): RetentionReason[] {
   const { segments, logStartOffset, logEndOffset, highWatermark } = state;
   const byPolicy = config.cleanupPolicy.includes('delete');

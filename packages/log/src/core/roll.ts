@@ -1,15 +1,15 @@
-/** When the active segment ends and the next one begins. */
+/** Decides when to roll a new active segment. */
 import type { LogConfig } from './log-config.ts';
 
 const int32Max = 0x7fff_ffff;
 
-/** The active segment as accepted so far, written or not. */
+/** The state of the active segment, including accepted batches that are not written yet. */
 export interface ActiveSegment {
   readonly baseOffset: number;
   readonly sizeInBytes: number;
-  /** Wall clock. */
+  /** The creation time on the wall clock. */
   readonly createdAt: number;
-  /** The largest timestamp of its first batch; -1 when it has none. */
+  /** The largest timestamp of the first batch, or -1 if there is none. */
   readonly firstTimestamp: number;
   readonly jitterMs: number;
   readonly indexEntries: number;
@@ -28,7 +28,7 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   if (active.sizeInBytes + incoming.sizeInBytes > config.segmentBytes) return true;
   const knowsTime = active.firstTimestamp >= 0 && incoming.maxTimestamp >= 0;
   const age = knowsTime ? incoming.maxTimestamp - active.firstTimestamp : wallNow - active.createdAt;
-  // What has to be compacted in time must not stay in the active segment for longer (KIP-354).
+  // The active segment is never compacted, so it must roll within max.compaction.lag.ms (KIP-354).
   const lagMax = config.cleanupPolicy.includes('compact') ? config.maxCompactionLagMs : Infinity;
   if (age > Math.min(config.segmentMs - active.jitterMs, lagMax)) return true;
   return (

@@ -1,4 +1,4 @@
-/** The names of files and directories as Kafka gives them. Pure text; nothing here touches a disk. */
+/** Builds and parses Kafka's file and directory names. It does no I/O. */
 import type { TopicPartition } from '../../../core/src/topic-partition.ts';
 
 export const suffixes = {
@@ -12,7 +12,7 @@ export const suffixes = {
   swap: '.swap',
 } as const;
 
-/** Files of a log directory that belong to nobody's log. */
+/** The files in a log directory that do not belong to a single partition. */
 export const directoryFiles = {
   lock: '.lock',
   cleanShutdown: '.kafka_cleanshutdown',
@@ -26,12 +26,12 @@ export const directoryFiles = {
 export const epochFileName = 'leader-epoch-checkpoint';
 export const partitionMetadataFileName = 'partition.metadata';
 
-/** `00000000000000012345`, which sorts as the number does. */
+/** Pads an offset to 20 digits, such as `00000000000000012345`, so that file names sort numerically. */
 export function offsetName(offset: number): string {
   return String(offset).padStart(20, '0');
 }
 
-/** The offset that a file name begins with and the suffix that follows it; undefined for any other name. */
+/** Splits a file name into its offset and suffix. Returns undefined if the name does not start with an offset. */
 export function parseFileName(name: string): { readonly offset: number; readonly suffix: string } | undefined {
   const match = /^(\d{20})(\..+)$/.exec(name);
   if (match === null) return undefined;
@@ -43,7 +43,7 @@ export function partitionDirectoryName({ topic, partition }: TopicPartition): st
   return `${topic}-${partition}`;
 }
 
-/** Topic and partition of a directory's name; undefined for files of the log directory and renamed directories. */
+/** Parses a `<topic>-<partition>` directory name. Returns undefined for other names, such as deleted or stray logs. */
 export function parsePartitionDirectory(name: string): TopicPartition | undefined {
   const match = /^([a-zA-Z0-9._-]{1,249})-(\d{1,10})$/.exec(name);
   if (match === null || match[1] === undefined) return undefined;
@@ -51,12 +51,12 @@ export function parsePartitionDirectory(name: string): TopicPartition | undefine
   return partition <= 0x7fff_ffff && match[2] === String(partition) ? { topic: match[1], partition } : undefined;
 }
 
-/** What the directory of a deleted log is called until its files are gone; `unique` is 32 characters at most. */
+/** Returns the name of a deleted log's directory until its files are removed. `unique` has at most 32 characters. */
 export function deletedDirectoryName(log: TopicPartition, unique: string): string {
   return suffixed(log, `.${unique}-delete`);
 }
 
-/** What the directory of a log that the cluster does not place here is called until the operator removes it. */
+/** Returns the directory name for a stray log, which is not assigned to this broker. An operator removes it. */
 export function strayDirectoryName(log: TopicPartition, unique: string): string {
   return suffixed(log, `.${unique}-stray`);
 }

@@ -1,10 +1,10 @@
 /**
- * The transaction index of a segment: one entry per aborted transaction whose marker lies in it.
+ * The format of a segment's transaction index. It has one entry per aborted transaction whose marker is in the segment.
  *
  *   34 bytes: version i16 = 0, producerId i64, firstOffset i64, lastOffset i64 (the marker), lastStableOffset i64
  *
- * A reader of committed data collects what overlaps its range, going on into later segments until an entry's last
- * stable offset lies at or beyond the end of the range.
+ * A read_committed fetch collects the entries that overlap its range. It continues into later segments until an entry's
+ * last stable offset is at or after the end of the range.
  */
 import type { EndedTransaction } from './producers.ts';
 
@@ -26,7 +26,7 @@ export function encodeAborted(ended: EndedTransaction | AbortedEntry): Buffer {
   return out;
 }
 
-/** All whole entries; undefined when one has another version or the length is odd. */
+/** Decodes an index file. Returns undefined if it has a partial entry or an entry with an unknown version. */
 export function decodeAborted(bytes: Buffer): AbortedEntry[] | undefined {
   if (bytes.length % txnEntryBytes !== 0) return undefined;
   const entries: AbortedEntry[] = [];
@@ -42,7 +42,7 @@ export function decodeAborted(bytes: Buffer): AbortedEntry[] | undefined {
   return entries;
 }
 
-/** Adds what overlaps [from, to) to `out`; true when later segments cannot add anything. */
+/** Adds the entries that overlap [from, to) to `out`. Returns true if later segments need not be searched. */
 export function collectAborted(
   entries: readonly AbortedEntry[],
   range: { readonly from: number; readonly to: number },

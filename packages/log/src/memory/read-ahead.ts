@@ -1,28 +1,28 @@
 /**
- * Reads ahead of those who go through a log in order. Once a reader was sent what it asked for, and is busy with it,
- * what it will ask for next is read: its next request is answered in the turn in which it comes, not after the disk.
+ * Prefetches data for consumers that read a log sequentially. After a response is sent, the next chunk is read, so that
+ * the consumer's next fetch does not wait for the disk.
  *
- * What was read waits under the place that it is for: a segment and the offset that the reader will ask for. Over all
- * logs it is at most so many bytes; the oldest go first, and what nobody came for in a few seconds.
+ * Prefetched chunks are keyed by segment and expected fetch offset. Their total size is limited: the oldest are evicted
+ * first, and unclaimed chunks expire after a few seconds.
  *
- * A reader with several requests under way asks for the next part while the last one is still being sent. It has read
- * that part itself by then, and nothing is read ahead.
+ * A consumer with several fetches in flight requests the next chunk before the previous one is sent. That chunk is then
+ * not prefetched.
  */
 import type { Millis, Timer, World } from '@tidelog/core';
 import type { Segment } from '../segment/segment.ts';
 
-/** Who does not come back in this time does something else. */
+/** How long an unclaimed chunk is kept. */
 const expiryMs: Millis = 5000;
 const earlyMax = 64;
 
-/** Bytes of a segment, from the position on that a batch begins at. */
+/** A prefetched chunk of a segment. `position` is the start of a batch. */
 export interface AheadRead {
   readonly position: number;
-  /** Undefined when they could not be read: whoever wants them reads them anew, and hears why. */
+  /** Resolves to undefined if the read failed. The consumer's own read then reports the error. */
   readonly bytes: Promise<FileBytes | undefined>;
 }
 
-/** What was read, and the buffer that it was read into where that one may be used again. */
+/** The bytes of a file read, and the pooled buffer that backs them, if any. */
 export interface FileBytes {
   readonly bytes: Buffer;
   readonly pooled: Buffer | undefined;
@@ -32,7 +32,7 @@ interface Waiting extends AheadRead {
   readonly segment: Segment;
   readonly offset: number;
   readonly length: number;
-  /** How often the log had been truncated: after that the file holds other records. */
+  /** The log's truncation count at the time of the read. A later truncation invalidates the chunk. */
   readonly truncations: number;
   readonly since: Millis;
 }
@@ -43,16 +43,16 @@ export interface AheadOf {
   readonly truncations: number;
 }
 
-/** A reader that came before anything was read for it. */
+/** A read that arrived before its chunk was prefetched. */
 type Early = Pick<AheadOf, 'segment' | 'offset'>;
 
 export class ReadAhead {
   readonly #world: Pick<World, 'clock' | 'timers'>;
   readonly #maxBytes: number;
-  /** The oldest first. */
+  /** The prefetched chunks, oldest first. */
   #waiting: Waiting[] = [];
   #bytes = 0;
-  /** The newest last. One that began in the middle of a log stays until others push it out. */
+  /** The most recent reads that found no prefetched chunk, oldest first. */
   readonly #early: Early[] = [];
   #timer: Timer | undefined;
 
@@ -61,7 +61,7 @@ export class ReadAhead {
     this.#maxBytes = maxBytes;
   }
 
-  /** What was read for a reader of that offset, which it is given alone. */
+  /** Removes and returns the chunk that was prefetched for this offset, if it is still valid. */
   take({ segment, offset, truncations }: AheadOf): AheadRead | undefined {
     const index = this.#waiting.findIndex((one) => one.segment === segment && one.offset === offset);
     const found = this.#waiting[index];

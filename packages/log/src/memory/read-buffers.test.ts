@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ReadData } from '../core/outcomes.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 
-test('memory of file reads is used again when it was given back, and never before', async () => {
+test('a read buffer is reused only after it has been released', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
   for (let i = 0; i < 40; i++) fixture.put(log, [`${i % 10}`.repeat(100_000)]);
@@ -22,7 +22,7 @@ test('memory of file reads is used again when it was given back, and never befor
     used.add(memoryOf(given));
     given.release?.();
   }
-  // One on its way to the reader, one that is read ahead meanwhile.
+  // One buffer holds the response and one holds the prefetched chunk.
   expect(used.size).toBeLessThan(4);
   expect(used.has(memoryOf(kept))).toBe(false);
   expect(kept.records.toBuffer().equals(before)).toBe(true);

@@ -1,16 +1,13 @@
 /**
- * The large buffers that files are read into, used again once what was read has been sent. New ones of a mebibyte for
- * every read would cost the pages of each, and garbage collections to get rid of them.
- *
- * A buffer comes back only from a reader who says that it is done with it, which is an offer: whoever keeps what was
- * read, or loses it, leaves it to the garbage collector.
+ * A pool of large buffers for file reads. Allocating 1 MiB for every read would cause page faults and garbage
+ * collections. Releasing a buffer is optional: the garbage collector frees any buffer that is not released.
  */
 import type { Millis, Timer, World } from '@tidelog/core';
 
-/** Below this a new one costs little. */
+/** Smaller buffers are cheap to allocate and are not pooled. */
 const minPooledBytes = 256 * 1024;
 const roundedTo = 64 * 1024;
-/** Unused for so long: nobody reads files any more. */
+/** The pool is emptied after it has been unused for this long. */
 const idleTimeoutMs: Millis = 5000;
 
 export class ReadBufferPool {
@@ -26,7 +23,7 @@ export class ReadBufferPool {
     this.#maxBytes = maxBytes;
   }
 
-  /** One of at least that length, and not much more; undefined where it would not be worth it. */
+  /** Returns a buffer of at least `length` bytes, or undefined if the length is too small to pool. */
   acquire(length: number): Buffer | undefined {
     if (length < minPooledBytes) return undefined;
     this.#isUsed = true;
@@ -37,7 +34,7 @@ export class ReadBufferPool {
     return buffer;
   }
 
-  /** Nobody reads what is in it any more. */
+  /** Returns a buffer to the pool. The caller must not access it afterward. */
   release(buffer: Buffer): void {
     if (this.#freeBytes + buffer.length > this.#maxBytes) return;
     this.#free.push(buffer);

@@ -24,7 +24,7 @@ async function filled(count: number) {
 const offsetsOf = (records: Chunks): number[] => Array.from(batchesOf(records), ({ header }) => header.baseOffset);
 const memoryOf = ({ records }: ReadData): ArrayBufferLike | undefined => records.pieces[0]?.buffer;
 
-test('the memory of a tail is used again for what is appended later', async () => {
+test('tail cache memory is reused for later appends', async () => {
   const { put, read } = await filled(5);
   const used = new Set<ArrayBufferLike | undefined>();
   for (let i = 5; i < 60; i++) {
@@ -37,7 +37,7 @@ test('the memory of a tail is used again for what is appended later', async () =
   expect(used.size).toBeLessThan(12);
 });
 
-test('what a reader has not given back stays as it was read', async () => {
+test('tail cache memory is not reused until every reader has released it', async () => {
   const { put, read } = await filled(5);
   const kept = await read(4);
   const before = Buffer.from(kept.records.toBuffer());
@@ -51,7 +51,7 @@ test('what a reader has not given back stays as it was read', async () => {
   expect(kept.records.toBuffer().equals(before)).toBe(true);
 });
 
-test('a log that nobody reads keeps nothing, until somebody does', async () => {
+test('a log without readers is not cached until it is read again', async () => {
   const { put, read } = await filled(20);
   expect((await read(19)).fromMemory).toBe(false);
   put(20);
@@ -59,7 +59,7 @@ test('a log that nobody reads keeps nothing, until somebody does', async () => {
   expect((await read(19)).fromMemory).toBe(false);
 });
 
-test('what is large is kept as it came', () => {
+test('large appends are cached without copying', () => {
   const memory = new TailMemory(1_000_000);
   const records = Chunks.from([Buffer.alloc(200_000), Buffer.alloc(100_000)]);
   const block = memory.keep(records);
@@ -67,7 +67,7 @@ test('what is large is kept as it came', () => {
   expect(block.bytes).toBe(records);
 });
 
-test('small appends share memory, and are read in one piece where they stand one behind the other', async () => {
+test('small appends share a block, and adjacent ones are read as one buffer', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 2000; i++) fixture.put(log, [`record ${i}`]);
@@ -77,7 +77,7 @@ test('small appends share memory, and are read in one piece where they stand one
   expect(records.pieces.length).toBeLessThan(12);
 });
 
-test('what was cut off a log is not written over while somebody reads it', async () => {
+test('truncated records in the tail cache are not overwritten while a reader holds them', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 5; i++) fixture.put(log, [`before ${i}`]);
@@ -88,12 +88,12 @@ test('what was cut off a log is not written over while somebody reads it', async
   const kept = await read(0);
   const before = Buffer.from(kept.records.toBuffer());
   await fixture.world.run(log.truncateTo(3));
-  for (let i = 3; i < 9; i++) fixture.put(log, [`behind ${i}`]);
+  for (let i = 3; i < 9; i++) fixture.put(log, [`after ${i}`]);
   expect(kept.records.toBuffer().equals(before)).toBe(true);
   expect(offsetsOf((await read(0)).records)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
 });
 
-test('of large appends a log keeps no more than the last 4 MiB', async () => {
+test('the tail cache keeps at most 4 MiB of large appends per log', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 8; i++) fixture.put(log, ['x'.repeat(1_000_000)]);

@@ -1,37 +1,36 @@
 /**
- * The memory that the tails of all logs are copied into, used again and again. What comes off a socket lives for a
- * moment then, and V8 gets rid of it in passing; kept for seconds it would be old by its reckoning, and every 64 MiB of
- * it would cost a collection of the whole heap. Large appends are kept as they came: copying them costs more than that.
+ * The pooled memory of the tail cache. Appends are copied into it so that socket buffers die young. Cached for seconds,
+ * they would be promoted to V8's old generation, and every 64 MiB would trigger a full garbage collection. Large
+ * appends are not copied, because copying them costs more than that.
  *
- * Small appends of a log share blocks, which grow with what the log is sent: memory of its own would cost each of them
- * a kilobyte of objects, which V8 copies twice before it takes them for old.
+ * The small appends of a log share blocks, which grow with its traffic. A separate buffer per append would cost a
+ * kilobyte of objects, which V8 copies twice before promoting them.
  *
- * A block whose records were given out is used again only if every reader has said that it is done with them. Whoever
- * keeps what was read, or loses it, leaves the block to the garbage collector.
+ * A block is reused only if all its readers have released it. Otherwise the garbage collector frees it.
  */
 import { Chunks } from '@tidelog/core';
 
-/** Smaller ones share blocks. */
+/** Appends below this size share blocks. */
 const smallBytes = 4096;
 const sharedBytesMin = 1024;
 const sharedBytesMax = 65_536;
-/** From here on nothing is copied. */
+/** Appends of this size or more are cached without copying. */
 export const largeBytes = 262_144;
-/** Sizes from one power of two to the next. */
+/** The number of block size classes between two powers of two. */
 const sizesPerDoubling = 4;
 
-/** What appends of one log are in, one behind the other. */
+/** A block of memory that holds consecutive appends of one log. */
 export class Block {
   readonly bytes: Chunks;
-  /** Where the bytes can be used again. */
+  /** The reusable buffer, or undefined if the block wraps an append that was not copied. */
   readonly memory: Buffer | undefined;
-  /** Memory that is in use for it. */
+  /** The amount of memory that the block retains. */
   readonly heldBytes: number;
-  /** What is in it is never written over while the block is in use. */
+  /** The number of bytes filled. They are never overwritten while the block is in use. */
   usedBytes = 0;
-  /** How many appends the tail keeps in it. */
+  /** The number of cached appends in the block. */
   appends = 0;
-  /** Readers that have records of it and have not said that they are done. */
+  /** The number of readers that have not released the block yet. */
   readers = 0;
 
   constructor(bytes: Chunks, memory?: Buffer) {
@@ -51,8 +50,8 @@ export class TailMemory {
   }
 
   /**
-   * The block that the records are in now, at its end: the log's newest one where they are small and there is room in
-   * it, otherwise another. No block of small appends is larger than said.
+   * Stores the records and returns the block that ends with them. Small records go into the log's newest block if they
+   * fit. `sharedMaxBytes` limits the size of a new shared block.
    */
   keep(records: Chunks, newest?: Block, sharedMaxBytes = sharedBytesMax): Block {
     const size = records.byteLength;
@@ -72,7 +71,7 @@ export class TailMemory {
     return copyInto(new Block(Chunks.of(fresh), fresh), fresh, records);
   }
 
-  /** The tail needs it no longer. */
+  /** Returns a block's memory to the pool, unless a reader still holds it or the pool is full. */
   release({ memory, heldBytes, readers }: Block): void {
     if (memory === undefined || readers > 0 || this.#freeBytes + heldBytes > this.#maxFreeBytes) return;
     const free = this.#free.get(heldBytes);
@@ -81,7 +80,7 @@ export class TailMemory {
     this.#freeBytes += heldBytes;
   }
 
-  /** One of that size, or of up to twice as much. */
+  /** Takes a free buffer that has between one and two times the wanted size. */
   #take(wanted: number): Buffer | undefined {
     for (let size = wanted; size <= 2 * wanted && this.#freeBytes >= size; size = blockSizeOf(size + 1)) {
       const memory = this.#free.get(size)?.pop();
@@ -101,7 +100,7 @@ function copyInto(block: Block, memory: Buffer, records: Chunks): Block {
   return block;
 }
 
-/** The buffers that the pieces are in, in full. */
+/** Returns the total size of the ArrayBuffers that back the pieces. */
 function backingBytes({ pieces }: Chunks): number {
   let bytes = 0;
   for (const buffer of new Set(pieces.map((piece) => piece.buffer))) bytes += buffer.byteLength;

@@ -1,29 +1,28 @@
 /**
- * The end of a log in memory: what was appended last, exactly as it was written, so that followers and consumers at the
- * tail are served without a read. Each log has a cap, all logs together a budget; the log that was not appended to or
- * read from for the longest time gives its memory back first. A log that nobody reads, as most followers' are, keeps
- * nothing until somebody does.
+ * The tail cache: the most recent appends of each log, kept in memory so that caught-up followers and consumers need no
+ * disk read. There is a limit per log and a budget for all logs. The least recently used log is evicted first. A log
+ * without readers, such as most follower replicas, is not cached until it is read.
  */
 import { Chunks } from '@tidelog/core';
 import type { AdmittedBatch } from '../core/admission.ts';
 import { LruList, type LruNode } from '../core/lru-list.ts';
 import { largeBytes, TailMemory, type Block } from './tail-memory.ts';
 
-/** Of the budget, what may lie ready for the next appends. */
+/** The fraction of the budget that may be kept as free blocks for reuse. */
 const shareFree = 1 / 8;
-/** What a log keeps is in so many blocks at least, since they are given back one by one. */
+/** The minimum number of blocks in a full cache of one log, because eviction frees whole blocks. */
 const blocksPerLogMin = 8;
 
 /**
- * A log whose appends are large keeps no more: they are in memory of V8's, outlive its young generation here, and are
- * gone only after a collection of the whole heap.
+ * The cache limit for a log with large appends. These are not copied, so they survive V8's young generation and are
+ * freed only by a full garbage collection.
  */
 const largeAppendsMaxBytes = 4 * 1024 * 1024;
 
-/** However small they are: each is an object that the garbage collector has to move. */
+/** The limit for cached appends since the last read. Even a tiny append is an object for the garbage collector. */
 const unreadAppendsMax = 4096;
 
-/** What one append brought, once it is written. */
+/** The batches of one written append. */
 export interface Appended {
   readonly firstOffset: number;
   readonly lastOffset: number;
@@ -31,15 +30,15 @@ export interface Appended {
   readonly batches: readonly AdmittedBatch[];
 }
 
-/** One append: a small object, since there may be hundreds of thousands. */
+/** One cached append. The object is kept small because there may be hundreds of thousands. */
 interface TailEntry {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly block: Block;
-  /** Where its records are in the block. */
+  /** The position of the records in the block. */
   readonly position: number;
   readonly byteLength: number;
-  /** Undefined when it is one batch. */
+  /** The batches of the append, or undefined if there is only one. */
   readonly batches: readonly AdmittedBatch[] | undefined;
 }
 
@@ -53,7 +52,7 @@ export interface TailRead {
 export interface TailData {
   readonly records: Chunks;
   readonly firstOffset: number;
-  /** For a reader who is done with the records: their memory may then be used for others. */
+  /** Releases the records' memory for reuse. The caller must not access the records afterward. */
   readonly release?: () => void;
 }
 
@@ -70,7 +69,7 @@ export class TailBudget {
     this.memory = new TailMemory(total * shareFree);
   }
 
-  /** What a log may keep that ends with these records. */
+  /** Returns the cache limit for a log whose latest append is these records. */
   maxBytesWith({ byteLength }: Chunks): number {
     return byteLength < largeBytes ? this.maxPerLog : Math.min(this.maxPerLog, largeAppendsMaxBytes);
   }
@@ -102,10 +101,10 @@ export class Tail implements LruNode<Tail> {
   newer: Tail | undefined;
   readonly #budget: TailBudget;
   #kept: (TailEntry | undefined)[] = [];
-  /** Entries before it are gone; their slots are cut off now and then. */
+  /** The index of the first live entry. The array is compacted periodically. */
   #start = 0;
   #heldBytes = 0;
-  /** Appended since the last read. */
+  /** The bytes appended since the last read. */
   #unreadBytes = 0;
   #unreadAppends = 0;
 
@@ -139,7 +138,7 @@ export class Tail implements LruNode<Tail> {
     this.#budget.grow(this, block.heldBytes);
   }
 
-  /** Records from the batch that holds the offset on, or undefined when it is not in memory. */
+  /** Returns records starting with the batch that contains the offset, or undefined if the offset is not cached. */
   read({ offset, maxBytes, minOneBatch, upTo }: TailRead): TailData | undefined {
     this.#unreadBytes = 0;
     this.#unreadAppends = 0;
@@ -147,7 +146,7 @@ export class Tail implements LruNode<Tail> {
     if (first === undefined || offset < first.firstOffset) return undefined;
     let index = this.#find(offset);
     let kept = this.#kept[index];
-    // An offset between two appends (compacted away at the leader) is answered with what follows it.
+    // If the offset is in a gap that compaction left on the leader, start at the next append.
     if (kept !== undefined && offset > kept.lastOffset) kept = this.#kept[++index];
     if (kept === undefined) return undefined;
     this.#budget.touch(this);
@@ -171,8 +170,8 @@ export class Tail implements LruNode<Tail> {
   }
 
   /**
-   * Forgets what reaches to or beyond the offset. An append that is cut in its middle takes all before it along: what
-   * follows would else stand behind a gap, and readers take gaps for records that were compacted away.
+   * Evicts the appends that end at or after the offset. If the offset is inside an append, the whole cache is cleared.
+   * Otherwise there would be a gap before the next append, which readers would mistake for compacted records.
    */
   truncateTo(offset: number): void {
     const straddling = this.#kept[this.#find(offset)];
@@ -189,7 +188,7 @@ export class Tail implements LruNode<Tail> {
     }
   }
 
-  /** Forgets what begins below the offset. */
+  /** Evicts the appends that start below the offset. */
   dropBelow(offset: number): void {
     for (let first = this.#kept[this.#start]; first !== undefined && first.firstOffset < offset;) {
       this.dropFirst();
@@ -204,7 +203,7 @@ export class Tail implements LruNode<Tail> {
     this.#budget.forget(this);
   }
 
-  /** Forgets the oldest append; false when there was none. */
+  /** Evicts the oldest append. Returns false if the cache was empty. */
   dropFirst(): boolean {
     const first = this.#kept[this.#start];
     if (first === undefined) return false;
@@ -237,7 +236,7 @@ export class Tail implements LruNode<Tail> {
   }
 }
 
-/** What a reader is given: a piece for each run of appends that stand one behind the other in a block. */
+/** Assembles the result of a read. Appends that are adjacent in a block become one buffer. */
 class ReadResultBuilder {
   readonly #pieces: Buffer[] = [];
   readonly #pinned: Block[] = [];
@@ -245,7 +244,7 @@ class ReadResultBuilder {
   #start = 0;
   #end = 0;
 
-  /** Part of an append; gives how long it is. */
+  /** Adds part of an append and returns its length. */
   add({ block, position }: TailEntry, start: number, length: number): number {
     const from = position + start;
     if (block !== this.#block || from !== this.#end) {
@@ -275,7 +274,7 @@ class ReadResultBuilder {
   }
 }
 
-/** Where in one append the batch that holds the offset begins, and how much from there on lies below `upTo`. */
+/** Locates the batch that contains the offset within an append, and the length from there up to `upTo`. */
 function rangeOf(
   kept: TailEntry,
   offset: number,

@@ -1,13 +1,13 @@
 /**
- * `leader-epoch-checkpoint`: replaced whole at every change, synced only together with the log. What a crash loses
- * of it is found again in the batches above the recovery point.
+ * The `leader-epoch-checkpoint` file. It is replaced on every change, but synced only with the log. Recovery restores
+ * lost entries from the batches above the recovery point.
  */
 import { encodeEpochs } from '../core/checkpoint-text.ts';
 import type { LeaderEpochs } from '../core/leader-epochs.ts';
 import { epochFileName } from '../core/segment-names.ts';
 import type { LogContext } from '../shared/log-context.ts';
 
-/** The state of the log that the file is written from. */
+/** The parts of the log's state that EpochFile needs. */
 interface EpochFileOwner {
   readonly path: string;
   readonly context: LogContext;
@@ -28,7 +28,7 @@ export class EpochFile {
     return `${this.#state.path}/${epochFileName}`;
   }
 
-  /** The epochs have changed: the file is written before the next batch is, or at the next sync. */
+  /** Marks the file as stale. It is written before the next batch, or at the next sync. */
   onChange(): void {
     this.#changed = true;
   }
@@ -50,13 +50,13 @@ export class EpochFile {
     this.#unsynced = true;
   }
 
-  /** Makes the last write durable; true when there was one, so that the directory has to be synced too. */
+  /** Writes and syncs the file if needed. Returns true if the caller must also sync the directory. */
   async sync(): Promise<boolean> {
-    // The name may be another log's by now.
+    // The path may now belong to another log.
     if (this.#state.closed) return false;
     this.writeIfChanged();
     if (!this.#unsynced) return false;
-    // It may be written again meanwhile.
+    // Clear the flag first, because the file may be written again during the sync.
     this.#unsynced = false;
     const { handles } = this.#state.context;
     try {

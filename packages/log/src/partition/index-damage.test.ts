@@ -1,4 +1,4 @@
-/** A bit that flips in an offset index costs a longer search, and neither a record nor an answer. */
+/** Tests that a bit flip in an offset index only slows down lookups and never affects their results. */
 import { DiskError } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from './partition-log.ts';
@@ -8,7 +8,7 @@ const count = 12;
 const index = '/data/t-0/00000000000000000000.index';
 const start = 1_700_000_000_000;
 
-/** A log of one sealed segment of twelve batches, each with an index entry, and an active one. */
+/** Creates a log with one sealed segment of 12 indexed batches, and an active segment. */
 async function sealed(): Promise<LogFixture> {
   const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 }, store: { tailBytes: 0 } });
   const log = fixture.log();
@@ -26,7 +26,7 @@ async function sealed(): Promise<LogFixture> {
 async function eachFlip(check: (fixture: LogFixture, log: PartitionLog) => Promise<void>): Promise<void> {
   const { size = 0 } = (await sealed()).world.disk.stat(index) ?? {};
   expect(size).toBe(8 * (count - 1));
-  // The highest and the lowest bits of both fields of every entry.
+  // Flip high and low bits in both fields of every entry.
   for (let at = 0; at < size; at++) {
     if (at % 4 === 1) continue;
     for (const bit of [0, 3, 6]) {
@@ -37,7 +37,7 @@ async function eachFlip(check: (fixture: LogFixture, log: PartitionLog) => Promi
   }
 }
 
-test('reads find every batch', async () => {
+test('reads return the right batch despite a corrupt offset index', async () => {
   await eachFlip(async (fixture, log) => {
     for (const offset of [9, 2, 11, 6]) {
       const options = { offset, maxBytes: 1, minOneBatch: true, upTo: count };
@@ -47,21 +47,21 @@ test('reads find every batch', async () => {
   });
 });
 
-test('a truncation cuts where it was told to', async () => {
+test('truncation uses the right position despite a corrupt offset index', async () => {
   await eachFlip(async (fixture, log) => {
     await fixture.world.run(log.truncateTo(8));
     expect((await readAll(fixture.world, log)).next).toBe(8);
   });
 });
 
-test('times are found', async () => {
+test('timestamp lookups return the right offset despite a corrupt offset index', async () => {
   await eachFlip(async (fixture, log) => {
     const found = await fixture.world.run(log.offsetForTimestamp(start + 7, { upTo: count }));
     expect(found).toMatchObject({ offset: 7 });
   });
 });
 
-test('a lookup by time does not pass over damage in the log', async () => {
+test('a timestamp lookup fails instead of skipping a corrupt batch', async () => {
   const fixture = await sealed();
   const path = '/data/t-0/00000000000000000000.log';
   const { size = 0 } = fixture.world.disk.stat(path) ?? {};
@@ -70,7 +70,7 @@ test('a lookup by time does not pass over damage in the log', async () => {
   await expect(found).rejects.toThrow(DiskError);
 });
 
-test('a truncation that damage hides the place of takes the log offline and cuts nothing off', async () => {
+test('if corruption hides the truncation point, the log goes offline and is not truncated', async () => {
   const fixture = await sealed();
   const path = '/data/t-0/00000000000000000000.log';
   const { disk } = fixture.world;
@@ -83,12 +83,12 @@ test('a truncation that damage hides the place of takes the log offline and cuts
   expect(disk.stat(path)?.size).toBe(size);
 });
 
-test('a wrong offset index does not cost a segment its times after a restart', async () => {
+test('timestamp lookups work after a corrupt offset index is discarded and the log restarts', async () => {
   const fixture = await sealed();
   const { world } = fixture;
   const log = fixture.log();
   world.disk.flipBit(index, { position: 8 * 2 + 7, bit: 3 });
-  // The segment is sealed anew, and its indexes wait to be written.
+  // Truncation seals the segment again and leaves its index entries unwritten.
   await world.run(log.truncateTo(8));
   await world.run(Promise.resolve(log.read({ offset: 3, maxBytes: 1, minOneBatch: true, upTo: 8 })));
   const again = await fixture.restart();

@@ -1,6 +1,6 @@
 /**
- * Accepts appends: asks the core whether the bytes may enter, rolls where the core says so, gives offsets, and hands
- * the batches to the writer. Synchronous and without a file operation but for the first append after a start.
+ * Accepts appends: validates the batches, rolls the segment if necessary, assigns offsets and queues the batches for
+ * LogWriter. It is synchronous and normally does no file I/O, except in the first append after startup.
  */
 import { type Chunks, DiskError } from '@tidelog/core';
 import { ErrorCode, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
@@ -37,11 +37,13 @@ export class LogAppender {
     if (offline !== undefined) return reject(ErrorCode.KAFKA_STORAGE_ERROR, offline.message);
     if (this.#state.closed) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the log was closed or deleted');
     if (this.#state.producers.isLost) {
-      return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'after a truncation the producers are being read from the log');
+      return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, 'the producer state is being rebuilt after a truncation');
     }
     const { limits, pendingBytes } = context;
     if (this.#writer.pendingBytes > limits.pendingBytesMax || pendingBytes > limits.pendingBytesTotalMax) {
-      const detail = `${this.#writer.pendingBytes} bytes, ${pendingBytes} of all logs, wait for the disk to keep up`;
+      const detail =
+        `the disk is too slow: ${this.#writer.pendingBytes} bytes of this log and ${pendingBytes} bytes of all ` +
+        'logs are waiting to be written';
       return reject(ErrorCode.KAFKA_STORAGE_ERROR, detail);
     }
     try {
@@ -82,7 +84,7 @@ export class LogAppender {
     };
   }
 
-  /** A repetition's answer, or a rejection; undefined when the batch may be appended. */
+  /** Checks the producer state. Returns a duplicate or rejected outcome, or undefined if the batch may be appended. */
   #validateProducer(
     header: BatchHeader,
     marker: TransactionMarker | undefined,
@@ -137,8 +139,8 @@ export class LogAppender {
   }
 
   /**
-   * Where the log goes on. An empty one may begin within a batch: the leader has deleted the first records of it
-   * (DeleteRecords), and goes on having it whole.
+   * Returns the lowest base offset that a replicated batch may have. An empty log may start inside a batch, because the
+   * leader keeps the whole batch after DeleteRecords removes its first records.
    */
   #expectedFirst(records: Chunks): number {
     const { offsets, segments, active } = this.#state;
@@ -149,22 +151,25 @@ export class LogAppender {
     return isWithin ? header.baseOffset : next;
   }
 
-  /** Of an empty log. What is below the start of the log stays deleted. */
+  /** Replaces the segment of an empty log with one that starts at the batch. The log start offset is unchanged. */
   #beginAt({ firstOffset, sizeInBytes }: AdmittedBatch, records: Chunks): void {
     const state = this.#state;
     const fresh = state.newSegment(firstOffset);
     removeSegments(state, state.segments, 0);
-    // The checkpoints may vouch for an offset within the batch: a file without all of it would be taken for damaged.
+    // The recovery point may be inside the batch. Write it atomically, or recovery would report corruption.
     if (state.offsets.recoveryPoint > firstOffset) {
       state.context.world.disk.replaceFile(fresh.path, records.slice(0, sizeInBytes).toBuffer());
     }
-    // Last: after a failure the next append does all of this again.
+    // Do this last, so that the next append repeats all steps after a failure.
     state.segments = [fresh];
   }
 
   #rejectGap(firstOffset: number): Rejected {
     const { next } = this.#state.offsets;
-    return reject(ErrorCode.OFFSET_OUT_OF_RANGE, `batch at offset ${firstOffset}; the log goes on at ${next}`);
+    return reject(
+      ErrorCode.OFFSET_OUT_OF_RANGE,
+      `the batch starts at offset ${firstOffset}, but the log's next offset is ${next}`,
+    );
   }
 
   #rollFor(firstOffset: number, incoming: Incoming & { readonly wallNow: number }): void {
@@ -183,7 +188,7 @@ export class LogAppender {
     const follows = incoming.lastOffset - state.offsets.next <= 0x7fff_ffff;
     const fresh = state.newSegment(follows && active.sizeInBytes > 0 ? state.offsets.next : firstOffset);
     if (active.sizeInBytes === 0) {
-      // An empty segment whose base offset is too far below: there is nothing in it to keep.
+      // The active segment is empty and its base offset is too low for the batch, so replace it.
       state.segments = [...state.segments.slice(0, -1), fresh];
       removeSegments(state, [active], 0);
     } else {

@@ -1,4 +1,4 @@
-/** A byte that changes while a log is closed reaches no reader; the rest of the log does. */
+/** Tests that data corrupted while a log is closed is never returned, and that the rest of the log stays readable. */
 import { expect, test } from 'vitest';
 import type { ReadOutcome } from '../core/outcomes.ts';
 import type { PartitionLog } from './partition-log.ts';
@@ -6,7 +6,7 @@ import { LogFixture } from '../testing/log-fixture.ts';
 
 const path = '/data/t-0/00000000000000000000.log';
 
-/** Six batches of which the fourth has changed on the disk between a clean stop and the next start. */
+/** Creates a log of six batches and corrupts the fourth after a clean restart. */
 async function corruptedLog(position = 'value'): Promise<{ fixture: LogFixture; log: PartitionLog; at: number }> {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const first = fixture.log();
@@ -25,34 +25,32 @@ function read({ world }: LogFixture, log: PartitionLog, offset: number): Promise
   return world.run(Promise.resolve(log.read({ offset, maxBytes: 10_000, minOneBatch: true, upTo: 6 })));
 }
 
-test('a damaged batch is an error that says where it is; what is before and behind it is served', async () => {
+test('reading a corrupt batch reports its position, and the other batches remain readable', async () => {
   const { fixture, log, at } = await corruptedLog();
   log.observer = { ...fixture.observer(), onCorruption: (detail) => fixture.events.push(detail) };
   const before = await read(fixture, log, 0);
   expect(before.kind === 'data' && before.records.byteLength).toBe(at);
   expect(log.corruption).toBeUndefined();
   expect(await read(fixture, log, 3)).toMatchObject({ kind: 'error' });
-  expect(fixture.events.at(-1)).toBe(
-    `${path} is damaged at byte ${at}: the checksum of the batch at offset 3 is wrong`,
-  );
+  expect(fixture.events.at(-1)).toBe(`${path} is corrupt at byte ${at}: the batch at offset 3 has an invalid CRC`);
   expect(log.offline).toBeUndefined();
   expect(await read(fixture, log, 4)).toMatchObject({ kind: 'data', firstOffset: 4 });
   expect(fixture.put(log, ['new']).kind).toBe('accepted');
 });
 
-test('a damaged length is no end of the log', async () => {
+test('a corrupt batch length causes a read error instead of ending the log', async () => {
   const { fixture, log } = await corruptedLog('length');
   expect(await read(fixture, log, 3)).toMatchObject({ kind: 'error' });
   expect(log.offline).toBeUndefined();
 });
 
-test('what nobody reads is checked too', async () => {
+test('scrubbing finds corruption in data that is never read', async () => {
   const { fixture, log, at } = await corruptedLog();
   while (await fixture.world.run(log.scrubNext()));
   expect(log.corruption).toMatchObject({ path, position: at });
 });
 
-test('a sound log is checked once', async () => {
+test('scrubbing verifies an intact log only once', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   fixture.put(fixture.log(), ['value']);
   const log = await fixture.restart();

@@ -1,6 +1,6 @@
 /**
- * Bytes that were sound when they were written, and are not any more. The log goes on with the rest: whoever wants what
- * is damaged gets an error, its owner is told, and the files stay as they are. What nobody reads is found by checkNext.
+ * Handles corruption in data that was valid when it was written. Reading corrupt data fails and notifies the observer,
+ * but the files are unchanged and the rest of the log stays available. `scrubNext` checks data that is never read.
  */
 import { suffixes } from '../core/segment-names.ts';
 import type { AbortedEntry } from '../core/transaction-index.ts';
@@ -12,7 +12,7 @@ import type { Segment } from '../segment/segment.ts';
 export class CorruptLogError extends LogOfflineError {}
 
 export function corruptionAt(path: string, position: number, problem: string): CorruptLogError {
-  return new CorruptLogError(`${path} is damaged at byte ${position}: ${problem}`, { path, position });
+  return new CorruptLogError(`${path} is corrupt at byte ${position}: ${problem}`, { path, position });
 }
 
 export function reportCorruption(state: LogState, error: CorruptLogError): void {
@@ -23,20 +23,20 @@ export function reportCorruption(state: LogState, error: CorruptLogError): void 
   state.onCorruption?.(error);
 }
 
-/** What the transaction index of a segment has. Throws DiskError, and DamagedBatchError. */
+/** Returns the entries of a segment's transaction index. Throws DiskError or CorruptLogError. */
 export function abortedOf(state: LogState, segment: Segment): readonly AbortedEntry[] {
   const entries = segment.transactions.entries();
   if (entries !== 'damaged') return entries;
   const path = segment.pathOf(suffixes.txnIndex);
-  const error = new CorruptLogError(`${path} is damaged: it does not say which transactions were aborted`, { path });
+  const error = new CorruptLogError(`${path} is corrupt: cannot determine the aborted transactions`, { path });
   reportCorruption(state, error);
   throw error;
 }
 
-/** Bytes that are checked in one step. */
+/** The number of bytes that one scrub step verifies. */
 const stepBytes = 1024 * 1024;
 
-/** Checks the next bytes that were in a file when the log was opened; false when there are none left. */
+/** Verifies the CRCs of the next chunk of data that predates this process. Returns false if nothing is left. */
 export async function scrubNext(state: LogState): Promise<boolean> {
   if (state.closed || state.offline !== undefined || state.corruption !== undefined) return false;
   const { truncations, segments } = state;

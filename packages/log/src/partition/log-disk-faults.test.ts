@@ -1,9 +1,9 @@
-/** What a log makes of a disk that is full, out of descriptors or failing; each test names what would be lost. */
+/** Tests a log on a disk that is full, out of file descriptors or failing. */
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { batch, LogFixture, readAll, topicId } from '../testing/log-fixture.ts';
 
-test('checkpoints that a full disk rejects leave no clean stop behind, and no record is lost', async () => {
+test('a shutdown that cannot write checkpoints is unclean and loses no records', async () => {
   const fixture = await LogFixture.open();
   fixture.put(fixture.log(), ['a', 'b']);
   fixture.put(await fixture.restart(), ['c', 'd']);
@@ -16,7 +16,7 @@ test('checkpoints that a full disk rejects leave no clean stop behind, and no re
   expect(fixture.store.previousBrokerEpoch).toBe(-1);
 });
 
-test('a clean stop whose recovery point is an older one is not believed', async () => {
+test('a stale recovery point after a clean shutdown does not hide records', async () => {
   const fixture = await LogFixture.open();
   fixture.put(fixture.log(), ['a', 'b']);
   const log = await fixture.restart();
@@ -30,7 +30,7 @@ test('a clean stop whose recovery point is an older one is not believed', async 
   expect(fixture.log().logEndOffset).toBe(4);
 });
 
-test('after a clean stop a file that ends in the middle of a batch is recovered', async () => {
+test('a segment that ends with a partial batch is recovered even after a clean shutdown', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -46,7 +46,7 @@ test('after a clean stop a file that ends in the middle of a batch is recovered'
   expect((await readAll(fixture.world, fixture.log())).next).toBe(2);
 });
 
-test('names that could not be synced for want of descriptors are synced before they count as durable', async () => {
+test('a directory sync that fails with EMFILE is retried before the data counts as durable', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -60,7 +60,7 @@ test('names that could not be synced for want of descriptors are synced before t
   expect((await fixture.crash()).logEndOffset).toBe(2);
 });
 
-test('leader epochs that could not be synced for want of descriptors are synced by the next attempt', async () => {
+test('a leader epoch sync that fails with EMFILE is retried by the next flush', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -80,28 +80,25 @@ test('leader epochs that could not be synced for want of descriptors are synced 
 test.each([
   ['syncDirectory', 'EMFILE'],
   ['name', 'ENOSPC'],
-] as const)(
-  'a topic that cannot be deleted now (%s, %s) is deleted later, and the directory serves on',
-  async (of, code) => {
-    const fixture = await LogFixture.open();
-    fixture.put(fixture.log(0), ['deleted']);
-    const other = fixture.log(1);
-    const { disk } = fixture.world;
-    disk.fault = (operation) => (operation === of ? code : undefined);
-    const deleted = fixture.store.delete('t', 0);
-    await fixture.world.settle();
-    expect(fixture.store.get('t', 0)).toBeUndefined();
-    disk.fault = undefined;
-    expect(fixture.put(other, ['served'])).toMatchObject({ kind: 'accepted' });
-    await fixture.world.advance(1000);
-    await fixture.world.run(deleted);
-    expect(disk.list('/data').filter((name) => name === 't-0')).toEqual([]);
-    await fixture.world.advance(fixture.config.fileDeleteDelayMs);
-    expect(disk.list('/data').filter((name) => name.startsWith('t-0'))).toEqual([]);
-  },
-);
+] as const)('a log deletion that fails (%s, %s) is retried while the directory stays online', async (of, code) => {
+  const fixture = await LogFixture.open();
+  fixture.put(fixture.log(0), ['deleted']);
+  const other = fixture.log(1);
+  const { disk } = fixture.world;
+  disk.fault = (operation) => (operation === of ? code : undefined);
+  const deleted = fixture.store.delete('t', 0);
+  await fixture.world.settle();
+  expect(fixture.store.get('t', 0)).toBeUndefined();
+  disk.fault = undefined;
+  expect(fixture.put(other, ['served'])).toMatchObject({ kind: 'accepted' });
+  await fixture.world.advance(1000);
+  await fixture.world.run(deleted);
+  expect(disk.list('/data').filter((name) => name === 't-0')).toEqual([]);
+  await fixture.world.advance(fixture.config.fileDeleteDelayMs);
+  expect(disk.list('/data').filter((name) => name.startsWith('t-0'))).toEqual([]);
+});
 
-test('no log is made among the files of a deleted one of its name', async () => {
+test('a log cannot be recreated until the directory of the deleted log is renamed', async () => {
   const fixture = await LogFixture.open();
   fixture.put(fixture.log(), ['deleted']);
   const { disk } = fixture.world;
@@ -109,13 +106,13 @@ test('no log is made among the files of a deleted one of its name', async () => 
   const deleted = fixture.store.delete('t', 0);
   await fixture.world.settle();
   disk.fault = undefined;
-  expect(() => fixture.log()).toThrow('not out of the way yet');
+  expect(() => fixture.log()).toThrow('has not been renamed yet');
   await fixture.world.advance(1000);
   await fixture.world.run(deleted);
   expect(fixture.log().logEndOffset).toBe(0);
 });
 
-test('the files of a deleted topic are removed off the loop and one log at a time', async () => {
+test('the directories of a deleted topic are removed asynchronously, one at a time', async () => {
   const fixture = await LogFixture.open();
   for (let partition = 0; partition < 5; partition++) fixture.put(fixture.log(partition), ['deleted']);
   for (let partition = 0; partition < 5; partition++) {
@@ -135,7 +132,7 @@ test('the files of a deleted topic are removed off the loop and one log at a tim
   expect(disk.list('/data').filter((name) => name.startsWith('t-'))).toEqual([]);
 });
 
-test('checkpoints are written off the loop, and an idle store writes none', async () => {
+test('checkpoints are written asynchronously, and only if they changed', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -155,7 +152,7 @@ test('checkpoints are written off the loop, and an idle store writes none', asyn
   expect([replaced, touched]).toEqual([[], []]);
 });
 
-test('a checkpoint that is under way does not overtake a recovery point that goes back', async () => {
+test('a checkpoint in flight does not overwrite a recovery point lowered by truncation', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (const value of ['a', 'b', 'c']) fixture.put(log, [value]);
@@ -167,7 +164,7 @@ test('a checkpoint that is under way does not overtake a recovery point that goe
   expect(fixture.world.disk.readFile('/data/recovery-point-offset-checkpoint').toString()).toContain('t 0 0');
 });
 
-test('a log whose former namesake is in the checkpoints cannot be made on a full disk, for now', async () => {
+test('recreating a log on a full disk fails transiently while stale checkpoint entries remain', async () => {
   const fixture = await LogFixture.open();
   const { disk } = fixture.world;
   fixture.put(fixture.log(), ['a']);
@@ -179,7 +176,7 @@ test('a log whose former namesake is in the checkpoints cannot be made on a full
   expect(fixture.log().logEndOffset).toBe(0);
 });
 
-test('a log whose process was killed before its first sync keeps its topic id over a power loss', async () => {
+test('a log that crashed before its first sync keeps its topic ID after a flush and power failure', async () => {
   const fixture = await LogFixture.open();
   const { world } = fixture;
   fixture.put(fixture.log(), ['a']);
@@ -192,7 +189,7 @@ test('a log whose process was killed before its first sync keeps its topic id ov
   expect(fixture.store.get('t', 0)).toMatchObject({ topicId, logEndOffset: 2 });
 });
 
-test('what waits for the disk is bounded over all logs, and a log that goes away gives its share back', async () => {
+test('pending bytes are limited across all logs, and deleting a log releases its share', async () => {
   const fixture = await LogFixture.open({ store: { pendingBytesTotalMax: 100 } });
   const [first, second, third] = [fixture.log(0), fixture.log(1), fixture.log(2)];
   expect(fixture.append(first, batch(['a'.repeat(100)]))).toMatchObject({ kind: 'accepted' });
@@ -204,7 +201,7 @@ test('what waits for the disk is bounded over all logs, and a log that goes away
   expect(fixture.append(third, batch(['c']))).toMatchObject({ kind: 'accepted' });
 });
 
-test('what a killed process had written is on stable storage after a flush, its names included', async () => {
+test('a flush after a crash syncs the files and directories that the previous process wrote', async () => {
   const fixture = await LogFixture.open();
   fixture.put(fixture.log(), ['a', 'b']);
   const log = await fixture.kill();
@@ -221,7 +218,7 @@ test('what a killed process had written is on stable storage after a flush, its 
   expect((await fixture.crash()).logEndOffset).toBe(2);
 });
 
-test('retention makes room on a disk that is full', async () => {
+test('retention frees space on a full disk', async () => {
   const config = { segmentBytes: 300, retentionBytes: 300, fileDeleteDelayMs: 0 };
   const fixture = await LogFixture.open({ config });
   const log = fixture.log();
@@ -239,7 +236,7 @@ test('retention makes room on a disk that is full', async () => {
   expect(disk.usedBytes()).toBeLessThan(before - 500);
 });
 
-test('a write that fails after its log was deleted does not cut the next log of that name', async () => {
+test('a write that fails after its log was deleted does not truncate the recreated log', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const { world } = fixture;
   world.disk.fault = () => void (world.now += 100);
@@ -255,7 +252,7 @@ test('a write that fails after its log was deleted does not cut the next log of 
   expect((await readAll(world, next)).next).toBe(3);
 });
 
-test('a time index that could not be opened once is not taken for empty', async () => {
+test('a time index that failed to open is not treated as empty afterward', async () => {
   const fixture = await LogFixture.open();
   const { world } = fixture;
   fixture.put(fixture.log(), ['a']);

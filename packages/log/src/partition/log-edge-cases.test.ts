@@ -1,4 +1,4 @@
-/** Regressions at the edges of a log's life: each test names what was lost, or would have been. */
+/** Regression tests for edge cases in the lifecycle of a log. */
 import { Chunks } from '@tidelog/core';
 import { buildEndTxnMarker, ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -20,7 +20,7 @@ function abort(fixture: LogFixture, log: PartitionLog, producerId: number): void
   fixture.world.turn();
 }
 
-test('a segment that is complete is synced, so that a restart does not scan the whole log', async () => {
+test('a rolled segment is synced, so that recovery does not scan the whole log', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
   const log = fixture.log();
   for (let i = 0; i < 20; i++) {
@@ -32,7 +32,7 @@ test('a segment that is complete is synced, so that a restart does not scan the 
   expect(log.recoveryPoint).toBeGreaterThanOrEqual(active?.baseOffset ?? Infinity);
 });
 
-test('a topic that is deleted and created again does not inherit the offsets of the old one in a crash', async () => {
+test('a recreated topic does not inherit the checkpointed offsets of the deleted topic after a crash', async () => {
   const fixture = await LogFixture.open();
   const old = fixture.log();
   for (let i = 0; i < 20; i++) fixture.put(old, [`old${i}`]);
@@ -51,7 +51,7 @@ test('a topic that is deleted and created again does not inherit the offsets of 
   expect([recreate().logStartOffset, recreate().logEndOffset, recreate().highWatermark]).toEqual([0, 1, 0]);
 });
 
-test('the offsets of a topic that went away before the last start are not given to a new one either', async () => {
+test('a new topic does not inherit the offsets of a topic deleted before the last restart', async () => {
   const fixture = await LogFixture.open();
   const old = fixture.log();
   for (let i = 0; i < 20; i++) fixture.put(old, [`old${i}`]);
@@ -67,7 +67,7 @@ test('the offsets of a topic that went away before the last start are not given 
   expect([log.logStartOffset, log.logEndOffset]).toEqual([0, 1]);
 });
 
-test('producers are known after retention has deleted every segment and the broker was restarted', async () => {
+test('producer state survives a restart after retention has deleted every segment', async () => {
   const fixture = await LogFixture.open({ config: { retentionMs: 1000 } });
   const log = fixture.log();
   fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
@@ -81,7 +81,7 @@ test('producers are known after retention has deleted every segment and the brok
   }
 });
 
-test('producers of an empty log are known after a crash that follows the deletion of all its segments', async () => {
+test('producer state survives a crash after retention has deleted every segment', async () => {
   const fixture = await LogFixture.open({ config: { retentionMs: 1000 } });
   const log = fixture.log();
   fixture.put(log, ['a'], { ...idempotent, baseSequence: 0 });
@@ -94,7 +94,7 @@ test('producers of an empty log are known after a crash that follows the deletio
   expect(repeated).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
 
-test('no room for the transaction index stops nothing: the aborted transaction is remembered', async () => {
+test('an aborted transaction is kept in memory while the disk is too full to write the index', async () => {
   const fixture = await LogFixture.open({ store: { transactionVerification: false } });
   const log = fixture.log();
   fixture.put(log, ['t'], { producerId: 4, producerEpoch: 0, isTransactional: true, baseSequence: 0 });
@@ -110,7 +110,7 @@ test('no room for the transaction index stops nothing: the aborted transaction i
   expect(restarted.abortedTransactions({ from: 0, to: 2 })).toEqual(aborted);
 });
 
-test('aborted transactions outlive a power failure in a log that has the name of a deleted one', async () => {
+test('aborted transactions survive a power failure in a log that reuses the name of a deleted log', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 }, store: { transactionVerification: false } });
   const { world, store } = fixture;
   const withAbort = async (): Promise<PartitionLog> => {
@@ -130,7 +130,7 @@ test('aborted transactions outlive a power failure in a log that has the name of
   expect(found.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 4, firstOffset: 0 }]);
 });
 
-test('a read that a truncation overtakes neither fails the log nor returns what was cut off', async () => {
+test('a truncation during a read does not fail the read or take the log offline', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, [`old${i}`]);
@@ -141,7 +141,7 @@ test('a read that a truncation overtakes neither fails the log nor returns what 
   expect(log.offline).toBeUndefined();
 });
 
-test('the tail does not serve a batch that begins at or above the limit, across a gap', async () => {
+test('the tail cache does not return a batch at or above the read limit after an offset gap', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const replicate = (baseOffset: number): void => {
@@ -154,7 +154,7 @@ test('the tail does not serve a batch that begins at or above the limit, across 
   expect(outcome).toMatchObject({ kind: 'data', records: { byteLength: 0 } });
 });
 
-test('after a truncation the newest timestamp is that of what is left', async () => {
+test('truncation resets the largest timestamp to that of the remaining records', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const start = fixture.world.clock.wall() - 10_000;
@@ -166,7 +166,7 @@ test('after a truncation the newest timestamp is that of what is left', async ()
   expect(await found).toMatchObject({ offset: 1, timestamp: start + 1 });
 });
 
-test('times are found after an unclean start that nothing was written in', async () => {
+test('the largest timestamp survives a recovery followed by a clean restart without appends', async () => {
   const fixture = await LogFixture.open();
   const start = fixture.world.clock.wall() - 10_000;
   for (let i = 0; i < 5; i++) fixture.append(fixture.log(), batch([`v${i}`], { timestamp: start + i }));
@@ -176,7 +176,7 @@ test('times are found after an unclean start that nothing was written in', async
   expect(log.segments()[0]?.largestTimestamp).toBe(start + 4);
 });
 
-test('a log that restarts below its old start keeps what it got there', async () => {
+test('a log truncated below its log start offset keeps the records appended afterward', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`]);
@@ -190,7 +190,7 @@ test('a log that restarts below its old start keeps what it got there', async ()
   expect([killed.logStartOffset, killed.logEndOffset]).toEqual([5, 6]);
 });
 
-test('what a failing disk makes unreadable is told to the owner of the log', async () => {
+test('a disk read error is reported to the observer', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -200,7 +200,7 @@ test('what a failing disk makes unreadable is told to the owner of the log', asy
   expect(fixture.events.at(-1)).toBe(`failed ${ErrorCode.KAFKA_STORAGE_ERROR}`);
 });
 
-test('a log that is set aside is out of the way and kept over restarts', async () => {
+test('a stray log is removed from the store and its files survive a restart', async () => {
   const fixture = await LogFixture.open();
   fixture.put(fixture.log(), ['kept']);
   const path = await fixture.world.run(fixture.store.markStray('t', 0));
@@ -213,7 +213,7 @@ test('a log that is set aside is out of the way and kept over restarts', async (
   expect(fixture.world.disk.stat(`${path}/00000000000000000000.log`)?.size).toBeGreaterThan(0);
 });
 
-test('nothing is deleted by the defaults before the settings of the topic are known', async () => {
+test('retention deletes nothing until the topic config is known', async () => {
   const fixture = await LogFixture.open({ config: { retentionMs: 1000 } });
   const keepForEver = { ...fixture.config, retentionMs: -1 };
   const create = (): PartitionLog => fixture.store.create({ topic: 't', topicId, partition: 0, config: keepForEver });
@@ -229,7 +229,7 @@ test('nothing is deleted by the defaults before the settings of the topic are kn
   expect(fixture.store.get('t', 0)?.logStartOffset).toBe(1);
 });
 
-test('a batch that was rejected is not taken for stored because a later one of its producer is', async () => {
+test('a retry of a failed batch is not treated as a duplicate after a later batch was stored', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.world.disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
@@ -241,7 +241,7 @@ test('a batch that was rejected is not taken for stored because a later one of i
   expect(again).toMatchObject({ error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER });
 });
 
-test('the sequence that follows the largest one is appended, however few batches are remembered', async () => {
+test('sequence 0 is accepted after the maximum sequence number', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['a'], { ...idempotent, baseSequence: 0x7fff_ffff });
@@ -249,7 +249,7 @@ test('the sequence that follows the largest one is appended, however few batches
   expect(fixture.put(log, ['b'], { ...idempotent, baseSequence: 0 })).toMatchObject({ kind: 'accepted' });
 });
 
-test('the repetitions of five batches in flight are known after the broker was killed', async () => {
+test('retries of the last five batches are detected as duplicates after a crash', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 200 } });
   const log = fixture.log();
   for (let i = 0; i < 6; i++) fixture.put(log, ['a'], { ...idempotent, baseSequence: i });
@@ -258,7 +258,7 @@ test('the repetitions of five batches in flight are known after the broker was k
   expect(answers.map((answer) => answer.kind === 'duplicate' && answer.firstOffset)).toEqual([1, 2, 3, 4, 5]);
 });
 
-test('the producers are saved in parts when a segment is full, whoever appends meanwhile', async () => {
+test('the producer snapshot at a roll is written incrementally and excludes later appends', async () => {
   const count = 5000;
   const fixture = await LogFixture.open({ config: { segmentBytes: count * batch(['v']).byteLength } });
   const log = fixture.log();
@@ -274,7 +274,7 @@ test('the producers are saved in parts when a segment is full, whoever appends m
   expect(saved?.map(({ producerId }) => producerId)).toEqual(Array.from({ length: count }, (_, i) => i));
 });
 
-test('lookups by time run a few at a time, and each gets its answer', async () => {
+test('timestamp lookups run with limited concurrency and all complete', async () => {
   const fixture = await LogFixture.open({ store: { tailBytes: 0 } });
   let most = 0;
   let running = 0;
@@ -301,8 +301,8 @@ test('lookups by time run a few at a time, and each gets its answer', async () =
   expect(most).toBeGreaterThan(0);
 });
 
-test.each(['at once', 'after a restart'])(
-  'what was aborted is known when power fails %s, with a recovery point where the next segment begins',
+test.each(['immediately', 'after a restart'])(
+  'aborted transactions survive a power failure (%s) with the recovery point at a segment boundary',
   async (when) => {
     for (let crash = 0; crash < 20; crash++) {
       const store = { transactionVerification: false };
@@ -312,7 +312,7 @@ test.each(['at once', 'after a restart'])(
       abort(fixture, log, idempotent.producerId);
       await fixture.world.run(log.flush());
       await fixture.world.run(fixture.store.checkpoint());
-      fixture.put(when === 'at once' ? log : await fixture.kill(), ['of the next segment'.padEnd(200)]);
+      fixture.put(when === 'immediately' ? log : await fixture.kill(), ['second segment'.padEnd(200)]);
       for (let i = 0; i < crash; i++) fixture.world.random.next();
       const found = await fixture.crash(0.1);
       expect(found.abortedTransactions({ from: 0, to: 2 })).toEqual([{ producerId: 8, firstOffset: 0 }]);
@@ -320,7 +320,7 @@ test.each(['at once', 'after a restart'])(
   },
 );
 
-test('a transaction index that cannot be decoded is damage until a recovery makes it anew', async () => {
+test('a corrupt transaction index causes errors until recovery rebuilds it', async () => {
   const fixture = await LogFixture.open({ store: { transactionVerification: false } });
   const path = '/data/t-0/00000000000000000000.txnindex';
   const writeAborted = (producerId: number): void => {
@@ -331,17 +331,17 @@ test('a transaction index that cannot be decoded is damage until a recovery make
   writeAborted(4);
   await fixture.restart();
   fixture.world.disk.flipBit(path, { position: 1, bit: 0 });
-  expect(() => aborted(fixture.log())).toThrow(`${path} is damaged`);
+  expect(() => aborted(fixture.log())).toThrow(`${path} is corrupt`);
   expect(fixture.log().corruption).toMatchObject({ path });
-  // The next entry must not make it look sound.
+  // Adding an entry must not hide the corruption.
   writeAborted(5);
   await fixture.restart();
-  expect(() => aborted(fixture.log())).toThrow(`${path} is damaged`);
+  expect(() => aborted(fixture.log())).toThrow(`${path} is corrupt`);
   fixture.put(fixture.log(), ['more']);
   expect(aborted(await fixture.kill())).toMatchObject([{ producerId: 4 }, { producerId: 5 }]);
 });
 
-test('a reader is told of an aborted transaction that begins and ends in other segments', async () => {
+test('a read reports an aborted transaction that starts and ends in other segments', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 }, store: { transactionVerification: false } });
   const log = fixture.log();
   for (const baseSequence of [0, 1, 2]) {

@@ -1,4 +1,3 @@
-/** What can be asked of a log without changing it: where it begins and ends, how far it is replicated and durable. */
 import type { Uuid } from '@tidelog/core';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
 import type { LogConfig } from '../core/log-config.ts';
@@ -23,7 +22,7 @@ export class LogFacts {
     return this.#state.identity.topicId;
   }
 
-  /** On the disk that it is on. */
+  /** The free space level of the log's disk. */
   get freeSpace(): FreeSpaceLevel {
     return this.#state.directory.freeSpace.level;
   }
@@ -36,12 +35,12 @@ export class LogFacts {
     return this.#state.offsets.start;
   }
 
-  /** The end of what is written and readable. */
+  /** The offset after the last written record. Records below it are readable. */
   get logEndOffset(): number {
     return this.#state.offsets.end;
   }
 
-  /** Where the next append goes: accepted appends that wait to be written included. */
+  /** The offset of the next append. It includes accepted appends that are not written yet. */
   get nextOffset(): number {
     return this.#state.offsets.next;
   }
@@ -50,12 +49,12 @@ export class LogFacts {
     return this.#state.offsets.highWatermark;
   }
 
-  /** How far a reader of committed transactions may read; never above the high watermark. */
+  /** The upper bound for read_committed consumers. It never exceeds the high watermark. */
   get lastStableOffset(): number {
     return lastStableOffsetOf(this.#state);
   }
 
-  /** Everything below is on stable storage. */
+  /** All records below this offset are synced to disk. */
   get recoveryPoint(): number {
     return this.#state.offsets.recoveryPoint;
   }
@@ -68,7 +67,7 @@ export class LogFacts {
     return this.#state.segments.length;
   }
 
-  /** -1 when the log knows no epoch. */
+  /** The latest leader epoch, or -1 if the log has none. */
   get latestEpoch(): number {
     return this.#state.epochs.latest;
   }
@@ -81,7 +80,7 @@ export class LogFacts {
     return this.#state.offline;
   }
 
-  /** What is wrong with a file of it, when something is: the rest can be read. */
+  /** The last corruption found in the log's files, if any. The rest of the log remains readable. */
   get corruption(): LogOfflineError | undefined {
     return this.#state.corruption;
   }
@@ -95,7 +94,7 @@ export class LogFacts {
     return this.#state.epochs.endOffsetFor(epoch, this.#state.offsets.end);
   }
 
-  /** The leader epoch that holds an offset; -1 when unknown. */
+  /** Returns the leader epoch of an offset, or -1 if it is unknown. */
   epochAt(offset: number): number {
     return this.#state.epochs.epochAt(offset);
   }
@@ -104,12 +103,12 @@ export class LogFacts {
     return this.#state.producers.describe();
   }
 
-  /** How many producers it remembers. */
+  /** The number of producers in the producer state. */
   get producerCount(): number {
     return this.#state.producers.size;
   }
 
-  /** Whose open transaction holds back the last stable offset, and when that producer has last written here. */
+  /** The producer whose open transaction limits the last stable offset, and the time of its last write. */
   get oldestOpenTransaction(): Pick<ProducerState, 'producerId' | 'lastTimestamp'> | undefined {
     return this.#state.producers.oldestOpen;
   }

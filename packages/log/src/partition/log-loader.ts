@@ -1,7 +1,7 @@
 /**
- * Opens a log from its directory. After a clean stop nothing is scanned: sizes come from the directory, the end from
- * the recovery point that the stop left, with a snapshot of producers at it. Where there is none the end is looked for
- * in the active segment. Everything else is for recovery (log-recovery.ts).
+ * Opens a log from its directory. After a clean shutdown nothing is scanned: segment sizes come from the file system,
+ * and the log end offset is the recovery point if a producer snapshot exists at that offset. Without one, only the end
+ * of the active segment is read. All other cases require recovery; see log-recovery.ts.
  */
 import { must } from '@tidelog/core';
 import { decodeEpochs } from '../core/checkpoint-text.ts';
@@ -14,7 +14,7 @@ import { readProducers } from './producer-files.ts';
 import { removeIfExists, removeSegments } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 
-/** What the checkpoints of the directory say about a log. */
+/** The entries for one log in its directory's checkpoint files. */
 export interface LogCheckpoints {
   readonly clean: boolean;
   readonly recoveryPoint: number | undefined;
@@ -22,7 +22,7 @@ export interface LogCheckpoints {
   readonly highWatermark: number | undefined;
 }
 
-/** Opens the log; synchronous in effect (no pause) when the stop was clean and the producers' snapshot is there. */
+/** Opens the log. It does not yield to the event loop if the shutdown was clean and the producer snapshot exists. */
 export async function loadLog(state: LogState, facts: LogCheckpoints): Promise<void> {
   try {
     await load(state, facts);
@@ -37,10 +37,10 @@ async function load(state: LogState, facts: LogCheckpoints): Promise<void> {
   const { recoveryPoint = 0, highWatermark = 0 } = facts;
   const { epochsKnown, newestSnapshot } = loadSegments(state, facts);
   const { start } = state.offsets;
-  // A stop does not sync a log that took no batch, so the power may have torn the file of its epochs all the same.
+  // Shutdown does not sync a log without appends, so a power failure can tear its epoch file despite a clean marker.
   const lacksEpochs = !epochsKnown && state.segments.some(({ sizeInBytes }) => sizeInBytes > 0);
   const cleanEnd = facts.clean && !lacksEpochs ? cleanEndOf(state, facts.recoveryPoint, newestSnapshot) : undefined;
-  // Nothing of a log is vouched for that begins above; its first batch may begin below the start.
+  // A recovery point at or below the log start offset guarantees nothing. The first batch may start before it.
   const durableEnd = recoveryPoint > start ? recoveryPoint : must(state.segments[0]).baseOffset;
   const found = cleanEnd ?? (await new LogRecovery(state, durableEnd).run({ epochsKnown }));
   if (start > found) restartAt(state, start);
@@ -57,9 +57,9 @@ async function load(state: LogState, facts: LogCheckpoints): Promise<void> {
 }
 
 interface FoundFiles {
-  /** Whether the leader epochs could be read. */
+  /** True if the leader epoch checkpoint was loaded. */
   readonly epochsKnown: boolean;
-  /** Its offset; -1 when there is none. */
+  /** The offset of the latest producer snapshot, or -1 if there is none. */
   readonly newestSnapshot: number;
 }
 
@@ -80,26 +80,26 @@ function loadSegments(state: LogState, facts: LogCheckpoints): FoundFiles {
   }
   for (const baseOffset of bases.sort((a, b) => a - b)) {
     const name = offsetName(baseOffset);
-    const stat = must(disk.stat(`${state.path}/${name}${suffixes.log}`), 'a segment that vanished');
+    const stat = must(disk.stat(`${state.path}/${name}${suffixes.log}`), 'a segment file disappeared during loading');
     const segment = state.newSegment(baseOffset, stat.size, others.has(`${name}${suffixes.txnIndex}`));
     segment.modifiedAt = stat.modifiedMs;
     state.segments.push(segment);
   }
   removeOrphans(state, others, bases);
   if (state.segments.length === 0) {
-    // Whatever has become of the files: an offset that was given is never given again.
+    // Even if all segments are lost, never assign the same offset twice.
     const first = state.newSegment(Math.max(logStartOffset, recoveryPoint));
     first.create();
     state.segments.push(first);
   }
-  // What the checkpoints say, which is what they go on saying of a log that turns out to be damaged.
+  // Start with the checkpointed offsets, so that they are preserved if the log turns out to be corrupt.
   const start = Math.max(logStartOffset, must(state.segments[0]).baseOffset);
   const highWatermark = Math.max(start, facts.highWatermark ?? 0);
   state.offsets.loaded({ start, highWatermark, end: Math.max(highWatermark, recoveryPoint), recoveryPoint });
   return { epochsKnown: hasEpochs && loadEpochs(state), newestSnapshot };
 }
 
-/** What a deletion or a compaction that did not finish has left behind. */
+/** Completes or rolls back interrupted deletions and compactions. Returns the remaining file names. */
 function finishInterruptedOperations(state: LogState, names: readonly string[]): string[] {
   const { disk } = state.context.world;
   const cleaned = names.filter((name) => name.endsWith(suffixes.cleaned));
@@ -113,7 +113,7 @@ function finishInterruptedOperations(state: LogState, names: readonly string[]):
     else if ((parseFileName(name)?.offset ?? Infinity) >= lowestCleaned) removeIfExists(state, `${state.path}/${name}`);
     else swaps.push(name);
   }
-  // These last: without them the next start would take what is left of their .swap files for good.
+  // Remove .cleaned files last. Without them, the next startup would treat remaining .swap files as complete.
   for (const name of cleaned) removeIfExists(state, `${state.path}/${name}`);
   if (swaps.length === 0) return kept;
   const replaced = completeSwaps(state, swaps, kept);
@@ -122,7 +122,7 @@ function finishInterruptedOperations(state: LogState, names: readonly string[]):
     .filter((name) => disk.stat(`${state.path}/${name}`) !== undefined);
 }
 
-/** A swap covers the originals from its base offset to the end of its last batch; those go, then it takes its name. */
+/** Deletes the segments in each .swap file's offset range, then renames it. Returns the deleted file names. */
 function completeSwaps(state: LogState, swaps: readonly string[], names: readonly string[]): Set<string> {
   const { disk } = state.context.world;
   const replaced = new Set<string>();
@@ -137,7 +137,7 @@ function completeSwaps(state: LogState, swaps: readonly string[], names: readonl
       removeIfExists(state, `${state.path}/${name}`);
     }
   }
-  // The log first: without it a restart in between would take its indexes for what it has to replace.
+  // Rename the .log file first. Otherwise a restart would delete the renamed indexes as part of the old segment.
   for (const swap of swaps.toSorted((a, b) => Number(isLog(b)) - Number(isLog(a)))) {
     disk.rename(`${state.path}/${swap}`, `${state.path}/${swap.slice(0, -suffixes.swap.length)}`);
   }
@@ -155,7 +155,7 @@ function lastOffsetIn(bytes: Buffer, base: number): number {
   return last;
 }
 
-/** An index without its log file belongs to nothing. */
+/** Removes index files that have no .log file. */
 function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: readonly number[]): void {
   const known = new Set(bases);
   const indexes: ReadonlySet<string> = new Set([suffixes.index, suffixes.timeIndex, suffixes.txnIndex]);
@@ -169,15 +169,15 @@ function removeOrphans(state: LogState, names: ReadonlySet<string>, bases: reado
 function loadEpochs(state: LogState): boolean {
   const path = `${state.path}/${epochFileName}`;
   const entries = decodeEpochs(state.context.world.disk.readFile(path).toString());
-  if (entries === undefined) state.context.logger.warn({ path }, 'a damaged leader epoch checkpoint is left out');
+  if (entries === undefined) state.context.logger.warn({ path }, 'ignoring a corrupt leader epoch checkpoint');
   if (entries === undefined || hasRecordsBelow(state, entries[0]?.startOffset ?? state.offsets.end)) return false;
   for (const { epoch, startOffset } of entries) state.epochs.assign(epoch, startOffset);
   return true;
 }
 
 /**
- * A crash can undo a move of the log start that the file of epochs has made already. Without the epochs of what is back
- * a leader would not see that a follower has other records there.
+ * Returns true if the log has records below the offset. A crash can undo a log start offset change that the epoch file
+ * already reflects. Without the epochs of the restored records, a leader could not detect a diverged follower.
  */
 function hasRecordsBelow({ offsets, segments }: LogState, offset: number): boolean {
   const first = offset > offsets.start ? segments.find(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
@@ -186,28 +186,28 @@ function hasRecordsBelow({ offsets, segments }: LogState, offset: number): boole
   return scan.readHeader() && scan.baseOffset < offset;
 }
 
-/** Epochs outside of the log are forgotten. */
+/** Removes the leader epochs that are outside the log's offset range. */
 function finishEpochs(state: LogState): void {
   const end = state.epochs.truncateFromEnd(state.offsets.end);
   const start = state.epochs.truncateFromStart(state.offsets.start);
   if (end || start) state.epochFile.write();
 }
 
-/** Undefined when the log does not end as a clean stop leaves it. */
+/** Returns the log end offset, or undefined if the files are inconsistent with a clean shutdown. */
 function cleanEndOf(
   { active }: LogState,
   recoveryPoint: number | undefined,
   newestSnapshot: number,
 ): number | undefined {
   if (active.sizeInBytes === 0) return (recoveryPoint ?? 0) > active.baseOffset ? undefined : active.baseOffset;
-  // The stop writes a snapshot at the end, so a recovery point without one, or below one, is not that stop's.
+  // A clean shutdown writes a snapshot at the log end offset, so any other recovery point is stale.
   const isEnd = recoveryPoint === newestSnapshot && recoveryPoint > active.baseOffset;
   if (isEnd) return recoveryPoint;
   const end = endOf(active);
   return end !== undefined && end >= (recoveryPoint ?? 0) ? end : undefined;
 }
 
-/** Where the last batch of a segment ends, found from the last index entry on; undefined when the file goes on. */
+/** Returns a segment's end offset by scanning from its last index entry, or undefined if it has a partial batch. */
 function endOf(segment: Segment): number | undefined {
   let end = segment.baseOffset;
   let position = segment.positionBefore(Number.MAX_SAFE_INTEGER).position;
@@ -230,6 +230,6 @@ function restartAt(state: LogState, offset: number): void {
   removeSegments(state, segments, 0);
   fresh.create();
   state.epochs.clear();
-  // The marker of a transaction that seems open may be among what was lost, and nobody sends it again.
+  // The marker of an open transaction may have been lost, and the coordinator will not resend it.
   state.producers.clear();
 }

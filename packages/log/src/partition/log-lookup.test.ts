@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
 
-test('a search by time that retention overtakes finds the first record that is left', async () => {
+test('a timestamp lookup during retention finds the first remaining record', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, retentionBytes: 300 } });
   const { world, store } = fixture;
   const log = fixture.log();
@@ -13,7 +13,7 @@ test('a search by time that retention overtakes finds the first record that is l
   expect(await world.run(found)).toMatchObject({ offset: 3 });
 });
 
-test.each([100, 10_000])('no deleted record has the largest timestamp, in segments of %i', async (segmentBytes) => {
+test.each([100, 10_000])('maxTimestamp ignores deleted records (segment.bytes %i)', async (segmentBytes) => {
   const fixture = await LogFixture.open({ config: { segmentBytes } });
   const log = fixture.log();
   for (const timestamp of [9, 2, 5, 5, 3]) fixture.append(log, batch(['a', 'b'], { timestamp }));

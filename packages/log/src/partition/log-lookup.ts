@@ -1,6 +1,6 @@
 /**
- * Finds records by time, through the time indexes and a look into the batches. Where a segment cannot be read as far as
- * the record there is no answer: a later record, or none, would have a consumer skip what is there.
+ * Finds records by timestamp, using the time indexes and a scan of the batches. If a segment is unreadable before the
+ * match, the lookup fails: returning a later offset, or none, would make the consumer skip records.
  */
 import { DiskError } from '@tidelog/core';
 import { recordsOf, type Record } from '@tidelog/protocol';
@@ -10,7 +10,7 @@ import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment, type ScannedBatch, type ScanOptions } from '../segment/segment-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 
-/** Runs a search when it is its turn, and again where a segment was taken away under it. */
+/** Runs a search under the concurrency limit, and retries it if a segment was deleted meanwhile. */
 export async function lookUp<T>(state: LogState, search: () => Promise<T>): Promise<T> {
   const { segments } = state;
   try {
@@ -21,7 +21,7 @@ export async function lookUp<T>(state: LogState, search: () => Promise<T>): Prom
   }
 }
 
-/** The first record at or after the log's start and below `upTo` whose timestamp is at least the one asked for. */
+/** Finds the first record between the log start offset and `upTo` with a timestamp at or after `timestamp`. */
 export async function findByTimestamp(
   state: LogState,
   timestamp: number,
@@ -57,12 +57,12 @@ async function findInSegment(
   return found;
 }
 
-/** The record at or after the log's start with the largest timestamp; the first of them where several have it. */
+/** Finds the first record with the largest timestamp, ignoring records below the log start offset. */
 export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffset | undefined> {
   const { start } = state.offsets;
   const segments = state.segments.slice(state.segmentIndexOf(start));
   let best: TimestampedOffset | undefined;
-  // The first one has it, unless its newest record was deleted.
+  // The first segment in this order has the result, unless its latest record was deleted.
   for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {
     if (!isLater({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
     const { timestamp, offset } = segment.newest;
@@ -85,7 +85,7 @@ function isLater({ timestamp, offset }: Pick<Record, 'timestamp' | 'offset'>, be
   return timestamp > best.timestamp || (timestamp === best.timestamp && offset < best.offset);
 }
 
-/** To the end, or to where the record was found. */
+/** Scans until `options.until` matches or the segment ends. Throws DiskError if the segment is corrupt. */
 async function scanWhole(segment: Segment, options: ScanOptions): Promise<void> {
   const { end, problem } = await scanSegment(segment, options);
   if (problem !== undefined) throw new DiskError('EIO', segment.path, new Error(`${problem}, at byte ${end}`));

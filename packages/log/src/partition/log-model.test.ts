@@ -1,6 +1,6 @@
 /**
- * Random operations on a log against a model that is a list: whatever is done to it, the log holds exactly what the
- * model says, and after a crash at least what was promised. A failure names its seed.
+ * Applies random operations to a log and to a simple model. The log must always match the model, and after a crash it
+ * must contain at least the durable records. A failure reports its seed.
  */
 import { Chunks, modelSeeds, SeededRandom } from '@tidelog/core';
 import { batchesOf, recordsOf, verifyCrc } from '@tidelog/protocol';
@@ -19,7 +19,7 @@ class Model {
   entries: Entry[] = [];
   start = 0;
   end = 0;
-  /** Everything below survives any crash. */
+  /** All records below this offset must survive any crash. */
   durable = 0;
   epoch = 0;
   sequence = 0;
@@ -85,7 +85,7 @@ class Run {
   async endTurn(): Promise<string> {
     await this.fixture.world.settle();
     if (this.fixture.config.flushBeforeAck) this.model.durable = this.model.end;
-    return 'end of turn';
+    return 'end of event loop iteration';
   }
 
   async flush(): Promise<string> {
@@ -205,15 +205,15 @@ class Run {
 }
 
 const seedsThatFailed = [
-  // A roll that failed for want of room left the producers as of there behind, and a cut made them wrong.
+  // A roll that failed on a full disk left pending producer state, which a truncation made stale.
   849960157,
-  // The checkpoint left out a start at which the first segment began, and the deleted ones came back with the power.
+  // The checkpoint omitted a log start offset equal to the first base offset, so deleted segments reappeared.
   1704257736,
-  // A batch that was taken back from a full disk came back with the power.
+  // A batch that was rolled back on a full disk reappeared after a power failure.
   1704250049,
 ];
 
-test('a log is its model', async () => {
+test('a log matches the model under random operations and crashes', async () => {
   for (const seed of [...seedsThatFailed, ...modelSeeds(30)]) {
     const run = new Run(seed);
     const trace: string[] = [];

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 test.each([
-  // Seed 12011500: its second read found no file, and it was given the first records that were left.
-  { what: 'that skip what was deleted', maxBytes: 100 },
-  { what: 'of which nobody knows any more whether they were aborted', maxBytes: 100_000 },
-])('a read that retention overtakes gives no records $what', async ({ maxBytes }) => {
+  // Seed 12011500: the second file read found no file, and the read skipped to the first remaining records.
+  { what: 'a small read', maxBytes: 100 },
+  { what: 'a large read', maxBytes: 100_000 },
+])('$what is out of range if retention deletes its segment meanwhile', async ({ maxBytes }) => {
   const config = { segmentBytes: 30_000, retentionBytes: 30_000, fileDeleteDelayMs: 0 };
   const fixture = await LogFixture.open({ config, store: { tailBytes: 0 } });
   const { world, store } = fixture;
@@ -23,7 +23,7 @@ test.each([
   expect((await world.run(read)).kind).toBe('outOfRange');
 });
 
-test('a read that a truncation overtakes does not cost the segment its indexes', async () => {
+test('a truncation during a read does not discard the indexes of the segment', async () => {
   const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 }, store: { tailBytes: 0 } });
   const { world } = fixture;
   const log = fixture.log();

@@ -1,7 +1,7 @@
 /**
- * Reads batches from the files of a log, for readers who are behind the tail in memory. One read of the file serves one
- * call in the common case: it begins where the last one ended, or at the place that the offset index names, and is cut
- * to whole batches below `upTo` where the log goes on beyond it.
+ * Reads batches from the tail cache or, for lagging consumers, from the segment files. A call usually needs one file
+ * read. It starts where the previous read ended or at a position from the offset index, and returns complete batches
+ * below `upTo`.
  */
 import { Chunks, DiskError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -13,15 +13,15 @@ import type { LogState } from './log-state.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 
-/** Read beyond what was asked for, because the index names a place somewhat before the offset. */
+/** Extra bytes to read, because the index points somewhat before the requested offset. */
 const slackBytes = 8 * 1024;
 /**
- * That place is mostly where the batch before begins, which may be as long as all that is wanted. Who wants so much has
- * a glance at it first.
+ * Reads of this size or more start with a small probe. The index usually points at the previous batch, which may be as
+ * large as the whole read.
  */
 const probeThresholdBytes = 256 * 1024;
 
-/** A read from memory, or of nothing; undefined when it takes the files. */
+/** Serves a read that needs no disk access. Returns undefined if the files must be read. */
 export function readFromMemory(state: LogState, options: ReadOptions): ReadOutcome | undefined {
   const { offset } = options;
   const { offsets, offline } = state;
@@ -52,7 +52,7 @@ export async function readFromFiles(state: LogState, options: ReadOptions): Prom
       reportCorruption(state, error);
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: error.message };
     }
-    // Compaction or retention has taken the segment away, and its files are gone already.
+    // Compaction or retention has already deleted the segment's files.
     if (isMissing(error) && segments !== state.segments) return readAgain(state, options);
     if (state.closed || options.offset < state.offsets.start || isMissing(error)) return { kind: 'outOfRange' };
     const failure = toOfflineError(error, 'reading');
@@ -62,8 +62,8 @@ export async function readFromFiles(state: LogState, options: ReadOptions): Prom
 }
 
 /**
- * The log has changed while it was read, and may not have the offset any more. After a truncation what was read may be
- * of two histories; of a segment that is gone nobody can say which records were aborted.
+ * Retries a read after the log changed during it. After a truncation, the data could mix old and new records. After a
+ * segment is deleted, its aborted transactions are no longer known.
  */
 function readAgain(state: LogState, options: ReadOptions): ReadOutcome | Promise<ReadOutcome> {
   return readFromMemory(state, options) ?? readFromFiles(state, options);
@@ -72,7 +72,7 @@ function readAgain(state: LogState, options: ReadOptions): ReadOutcome | Promise
 async function readSegments(state: LogState, options: ReadOptions): Promise<ReadOutcome> {
   const { offset } = options;
   const upTo = Math.min(options.upTo, state.offsets.end);
-  // As they are now: while a read is under way, others may take their place.
+  // Use a snapshot of the list, because segments may be replaced during the read.
   const { segments } = state;
   for (let index = state.segmentIndexOf(offset); index < segments.length; index++) {
     const segment = must(segments[index]);
@@ -95,11 +95,11 @@ class SegmentRead {
   readonly #segment: Segment;
   readonly #options: ReadOptions;
   readonly #truncations: number;
-  /** What was read for this reader before it came. */
+  /** The prefetched chunk for this read, if any. */
   #ahead: AheadRead | undefined;
-  /** What the newest read went into. */
+  /** The pooled buffer of the latest file read. */
   #pooled: Buffer | undefined;
-  /** An index named the place to begin at, which is checked: a flipped bit in it must not have us skip records. */
+  /** True if the start position came from the index and must be verified, so that corruption cannot skip records. */
   #mustPrecede = false;
 
   constructor(state: LogState, segment: Segment, options: ReadOptions) {
@@ -109,7 +109,7 @@ class SegmentRead {
     this.#truncations = state.truncations;
   }
 
-  /** Undefined when no batch of this segment reaches the offset. */
+  /** Returns undefined if no batch in this segment reaches the offset. */
   async run(): Promise<ReadData | undefined> {
     const { offset } = this.#options;
     const truncations = this.#truncations;
@@ -123,18 +123,21 @@ class SegmentRead {
     if (found !== 'lost') return found;
     const { path } = this.#segment;
     const { logger } = this.#state.context;
-    // What a truncation has taken away meanwhile is not the fault of an index.
+    // Do not blame the index if the log was truncated during the read.
     if (start > 0 && this.#state.truncations === truncations) {
-      logger.warn({ path, position: start }, 'an index named a place where no batch is; it is not used any more');
+      logger.warn(
+        { path, position: start },
+        'the offset index points to a position where no batch starts; discarding the index',
+      );
       this.#segment.discardIndexes();
       this.#mustPrecede = false;
       const again = await this.#from(0);
       if (again !== 'lost') return again;
     }
-    throw corruptionAt(path, start, `there is no whole batch where offset ${offset} should be`);
+    throw corruptionAt(path, start, `no complete batch found for offset ${offset}`);
   }
 
-  /** Reads from a position that a batch should begin at; `lost` when there is none. */
+  /** Reads from a position where a batch should start. Returns 'lost' if no valid batch is found. */
   async #from(start: number): Promise<ReadData | undefined | 'lost'> {
     const { offset, maxBytes } = this.#options;
     let position = start;
@@ -148,7 +151,7 @@ class SegmentRead {
         if (scan.at === 0) return 'lost';
         position += scan.at;
       } else if (scan.lastOffset < offset) {
-        // This batch is longer than what was read, and not wanted: go on behind it.
+        // This batch precedes the offset and extends past the buffer, so skip it.
         position += scan.at + scan.sizeInBytes;
       } else if ((scan.isComplete && !isProbe) || !this.#mustBeWhole(scan)) {
         return this.#collect(scan, position);
@@ -185,7 +188,7 @@ class SegmentRead {
     return { bytes, pooled };
   }
 
-  /** From the current batch on, as much as is wanted; remembers where the last whole batch ends. */
+  /** Collects complete batches from the current one up to the limits, and caches the end position for the next read. */
   #collect(scan: BatchScan, position: number): ReadData {
     const { maxBytes, minOneBatch, offset, upTo } = this.#options;
     const logStartOffset = this.#state.offsets.start;
@@ -203,7 +206,7 @@ class SegmentRead {
       if (scan.baseOffset >= upTo || !scan.isComplete || scan.at + scan.sizeInBytes - start > limit) break;
       if (!isChecked && !scan.hasValidCrc) {
         if (scan.at > start) break;
-        const problem = `the checksum of the batch at offset ${scan.baseOffset} is wrong`;
+        const problem = `the batch at offset ${scan.baseOffset} has an invalid CRC`;
         throw corruptionAt(this.#segment.path, position + start, problem);
       }
       next = scan.lastOffset + 1;
@@ -223,8 +226,8 @@ class SegmentRead {
   }
 
   /**
-   * As much again, from where this read ends: once the reader has what it asked for, so that nothing competes with that
-   * for a processor, and into the buffer that has just come back.
+   * Prefetches the next chunk. It runs after the response is sent, so that it does not compete with sending for CPU and
+   * can reuse the buffer that was just released.
    */
   #readAhead(offset: number, position: number): void {
     const segment = this.#segment;

@@ -1,4 +1,4 @@
-/** What a start makes of files that an unclean stop has left. */
+/** Tests recovery after an unclean shutdown. */
 import { Chunks } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -15,20 +15,20 @@ function replicate(fixture: LogFixture, log: PartitionLog, records: Chunks): voi
   fixture.world.turn();
 }
 
-test('the epochs above the recovery point are those of the batches, not those of an older file', async () => {
+test('recovery takes the epochs above the recovery point from the batches, not from a stale file', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   replicate(fixture, log, replicated(0, 100, 3));
   replicate(fixture, log, replicated(100, 5, 5));
   await fixture.world.run(log.flush());
-  // Another leader does not have the last records: from 90 on it has some of epoch 4.
+  // The new leader has diverged: it has records of epoch 4 from offset 90 on.
   await fixture.world.run(log.truncateTo(0));
   replicate(fixture, log, replicated(0, 90, 3));
   replicate(fixture, log, replicated(90, 30, 4));
   replicate(fixture, log, replicated(120, 5, 6));
   const epochs = [3, 4, 5, 6];
   const before = epochs.map((epoch) => log.endOffsetForEpoch(epoch));
-  // The records get to the disk, and the file of epochs does not.
+  // The records reach the disk, but the leader epoch checkpoint does not.
   const stale = Buffer.from('0\n2\n3 0\n5 100\n');
   await fixture.world.run(log.flush());
   fixture.world.disk.replaceFile(`${log.path}/leader-epoch-checkpoint`, stale);
@@ -36,7 +36,7 @@ test('the epochs above the recovery point are those of the batches, not those of
   expect(epochs.map((epoch) => again.endOffsetForEpoch(epoch))).toEqual(before);
 });
 
-test('epochs that a power failure takes just after a clean stop are found again in the batches', async () => {
+test('leader epochs lost in a power failure after a clean shutdown are rebuilt from the batches', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const { world } = fixture;
   replicate(fixture, fixture.log(), replicated(0, 5, 3));
@@ -44,13 +44,13 @@ test('epochs that a power failure takes just after a clean stop are found again 
   const log = await fixture.restart();
   log.assignEpoch(5, 10);
   await world.run(fixture.store.close({ brokerEpoch: 7 }));
-  // The name of the new file gets to the disk, and its content does not.
+  // The new file's directory entry reaches the disk, but its content does not.
   await world.run(world.disk.syncDirectory(log.path));
   const again = await fixture.crash();
   expect([again.epochAt(4), again.epochAt(5), again.logEndOffset]).toEqual([3, 4, 10]);
 });
 
-test('a log that ends below its recovery point is damaged, also where it ends with a whole batch', async () => {
+test('a log that ends below its recovery point is corrupt, even if its last batch is complete', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
   const path = `${log.path}/00000000000000000000.log`;
@@ -65,10 +65,10 @@ test('a log that ends below its recovery point is damaged, also where it ends wi
   file.truncate(sizes[7] ?? 0);
   file.close();
   const again = await fixture.kill();
-  expect(again.offline?.message).toContain('it ends at offset 8, and was durable up to offset 10');
+  expect(again.offline?.message).toContain('the log ends at offset 8, but the recovery point is 10');
 });
 
-test('a batch of an older epoch behind one of a newer epoch is what a truncation has taken away', async () => {
+test('recovery truncates a batch whose leader epoch is lower than that of the previous batch', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   replicate(fixture, log, replicated(0, 2, 4));
@@ -80,7 +80,7 @@ test('a batch of an older epoch behind one of a newer epoch is what a truncation
   expect([again.logEndOffset, again.latestEpoch]).toEqual([2, 4]);
 });
 
-test('a segment that was sealed at the recovery point keeps its largest timestamp when the power fails', async () => {
+test('a segment sealed at the recovery point keeps its largest timestamp after a power failure', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 150 } });
   const { world } = fixture;
   fixture.append(fixture.log(), batch(['a'], { timestamp: 1000 }));
@@ -88,7 +88,7 @@ test('a segment that was sealed at the recovery point keeps its largest timestam
   fixture.append(log, batch(['b'], { timestamp: 2000 }));
   await world.run(log.flush());
   await world.run(fixture.store.checkpoint());
-  // The name of the next segment gets to the disk, and the last entry of the time index does not.
+  // The next segment's directory entry reaches the disk, but the last time index entry does not.
   world.disk.open(`${log.path}/00000000000000000002.log`, 'write').close();
   await world.run(world.disk.syncDirectory(log.path));
   for (let crashes = 0; crashes < 2; crashes++) {
@@ -100,7 +100,7 @@ test('a segment that was sealed at the recovery point keeps its largest timestam
   }
 });
 
-test('a producer is known after a crash although the log starts behind its batch', async () => {
+test('recovery restores a producer whose last batch is below the log start offset', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
   const log = fixture.log();
   const producer = { producerId: 5, producerEpoch: 0, baseSequence: 7 };
@@ -115,7 +115,7 @@ test('a producer is known after a crash although the log starts behind its batch
   expect(fixture.put(again, ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
 
-test('records that a crash brings back from below the log start have their epochs again', async () => {
+test('recovery restores the leader epochs when a crash lowers the log start offset', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
   for (const epoch of [0, 1, 2, 3]) replicate(fixture, log, replicated(epoch * 10, 10, epoch));

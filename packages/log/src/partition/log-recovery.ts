@@ -1,8 +1,8 @@
 /**
- * Finds out what an unclean stop has left. Every segment that reaches beyond the recovery point is read whole, and what
- * is derived from its batches is made anew: indexes, producers, and the epochs above. A bad batch above the recovery
- * point is a torn write and is cut off with all that follows; one below it, or an end below it, is damage to what was
- * durable, and the log goes offline and keeps its files as they are.
+ * Recovers a log after an unclean shutdown. It reads every segment that extends past the recovery point, and rebuilds
+ * the indexes, the producer state and the leader epochs. An invalid batch above the recovery point is a torn write, and
+ * the log is truncated there. An invalid batch or a log end below the recovery point means that durable data is
+ * corrupt: the log goes offline and its files are not modified.
  */
 import { must } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
@@ -18,9 +18,9 @@ import type { Segment, WrittenBatch } from '../segment/segment.ts';
 export class LogRecovery {
   readonly #state: LogState;
   readonly #recoveryPoint: number;
-  /** What leader-epoch-checkpoint says of the part that is read: it may be older than that, or newer. */
+  /** The entries from leader-epoch-checkpoint, which may be older or newer than the batches. */
   #checkpointedEpochs: readonly EpochStart[] = [];
-  /** Where the log ends, as far as it was read. */
+  /** The offset after the last batch recovered so far. */
   #end = 0;
 
   constructor(state: LogState, recoveryPoint: number) {
@@ -28,7 +28,7 @@ export class LogRecovery {
     this.#recoveryPoint = recoveryPoint;
   }
 
-  /** Answers where the log ends. Throws LogOfflineError when it is damaged below the recovery point. */
+  /** Returns the log end offset. Throws LogOfflineError if the log is corrupt below the recovery point. */
   async run({ epochsKnown }: { readonly epochsKnown: boolean }): Promise<number> {
     const state = this.#state;
     const first = this.#firstToRead();
@@ -60,8 +60,8 @@ export class LogRecovery {
       const segment = must(state.segments[index]);
       const { baseOffset } = segment;
       if (index > first && baseOffset > this.#end && this.#end >= this.#recoveryPoint) {
-        // Segments follow each other without a gap: the end of the one before was lost with the power.
-        const problem = `offset ${this.#end} to ${baseOffset} are missing`;
+        // Segments are contiguous, so a gap means that the power failure lost the end of the previous segment.
+        const problem = `offsets ${this.#end} to ${baseOffset} are missing`;
         return this.#truncateTornWrite(index - 1, { end: must(state.segments[index - 1]).writtenBytes, problem });
       }
       this.#end = Math.max(this.#end, baseOffset);
@@ -70,12 +70,8 @@ export class LogRecovery {
       const result = await this.#rebuild(segment, next?.baseOffset);
       const isLast = next === undefined;
       if (this.#end < this.#recoveryPoint && (isLast || result.problem !== undefined)) {
-        const problem = result.problem ?? `it ends at offset ${this.#end}`;
-        throw corruptLogError(
-          segment.path,
-          result.end,
-          `${problem}, and was durable up to offset ${this.#recoveryPoint}`,
-        );
+        const problem = result.problem ?? `the log ends at offset ${this.#end}`;
+        throw corruptLogError(segment.path, result.end, `${problem}, but the recovery point is ${this.#recoveryPoint}`);
       }
       if (result.problem !== undefined) return this.#truncateTornWrite(index, result);
       if (segment.writtenBytes < segment.sizeInBytes) truncateFile(segment, segment.writtenBytes);
@@ -85,14 +81,14 @@ export class LogRecovery {
     }
   }
 
-  /** The next segment may begin at the recovery point: then this one is not read after the next power failure. */
+  /** Syncs the transaction index. If the next segment starts at the recovery point, later recoveries skip this one. */
   async #syncAborted({ transactions }: Segment): Promise<void> {
     const { context, path } = this.#state;
     const sync = (file: string): Promise<void> => context.handles.useOnce(file, (handle) => handle.sync());
     if (await transactions.sync(sync)) await context.world.disk.syncDirectory(path);
   }
 
-  /** A crash can leave an empty leader epoch checkpoint: the epochs are in the batches too. */
+  /** Rebuilds the leader epochs from the segments before index `first`, after a crash lost the checkpoint. */
   async #findEpochs(first: number): Promise<void> {
     for (const segment of this.#state.segments.slice(0, first)) {
       await scanSegment(segment, { onBatch: ({ header }) => this.#noteEpoch(header) });
@@ -102,12 +98,12 @@ export class LogRecovery {
   #noteEpoch({ partitionLeaderEpoch: epoch, baseOffset }: BatchHeader): void {
     const { epochs } = this.#state;
     if (epoch <= epochs.latest) return;
-    // Its first batches may have been compacted away.
+    // Prefer the checkpointed start offset, because compaction may have removed the epoch's first batches.
     const noted = this.#checkpointedEpochs.find((entry) => entry.epoch === epoch)?.startOffset ?? -1;
     epochs.assign(epoch, noted >= this.#end && noted < baseOffset ? noted : baseOffset);
   }
 
-  /** Reads a segment whole and makes its indexes, epochs and producers anew from it. */
+  /** Scans a whole segment and rebuilds its indexes, the leader epochs and the producer state. */
   #rebuild(segment: Segment, endOffset?: number): Promise<ScanResult> {
     const state = this.#state;
     const onBatch = ({ header, bytes }: ScannedBatch): void => {
@@ -132,10 +128,7 @@ export class LogRecovery {
     const segment = must(state.segments[index]);
     const lost = state.segments.slice(index + 1);
     const fields = { log: state.name, path: segment.path, position, offset: this.#end, reason: problem };
-    state.context.logger.warn(
-      { ...fields, segments: lost.length },
-      'the end of the log was not written whole and is cut off',
-    );
+    state.context.logger.warn({ ...fields, segments: lost.length }, 'truncating the log at an incomplete write');
     state.segments = state.segments.slice(0, index + 1);
     removeSegments(state, lost, 0);
     truncateFile(segment, position);
@@ -143,7 +136,7 @@ export class LogRecovery {
   }
 }
 
-/** One that ends at the recovery point may have been synced while it was active, which leaves out its time index. */
+/** Seals a segment that ends at the recovery point. If it was synced while active, its time index is incomplete. */
 async function sealAgain(segment: Segment): Promise<void> {
   let { newest } = segment;
   const onBatch = ({ header }: ScannedBatch): void => {
@@ -159,7 +152,7 @@ function truncateFile(segment: Segment, position: number): void {
   segment.sizeInBytes = segment.writtenBytes;
 }
 
-/** A batch that compaction has emptied still names the time of a record that is gone. */
+/** Ignores the timestamp of a batch that compaction has emptied, because it belongs to a removed record. */
 function asWritten({ sizeInBytes, lastOffset, recordCount, maxTimestamp }: BatchHeader): WrittenBatch {
   return { sizeInBytes, lastOffset, maxTimestamp: recordCount === 0 ? -1 : maxTimestamp };
 }

@@ -1,11 +1,11 @@
-/** Retention on a disk that has no room for a while. */
+/** Tests retention on a disk that is temporarily full. */
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 const config = { segmentBytes: 100, retentionMs: -1 };
 const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
 
-test('a segment that could not be renamed goes with the next run, and does not come back before a hole', async () => {
+test('the next retention run deletes a segment whose rename failed, leaving no gap after a restart', async () => {
   const fixture = await LogFixture.open({ config });
   const { world } = fixture;
   const log = fixture.log();
@@ -21,7 +21,7 @@ test('a segment that could not be renamed goes with the next run, and does not c
   expect((await fixture.restart()).logStartOffset).toBe(2);
 });
 
-test('producers for which there was no room at a roll are saved once there is', async () => {
+test('a producer snapshot that failed on a full disk is saved once space is available', async () => {
   const fixture = await LogFixture.open({ config });
   const { world } = fixture;
   const log = fixture.log();
@@ -37,11 +37,11 @@ test('producers for which there was no room at a roll are saved once there is', 
   expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
 
-// The second case is the limit that docs/storage.md states: waiting for the snapshot would free nothing.
+// The second case is a known limitation: retention cannot wait for the snapshot, or it would never free space.
 test.each([
   { killedAfterMs: 62_000, repetition: 'duplicate' },
   { killedAfterMs: 59_000, repetition: 'accepted' },
-])('retention frees a full disk; killed $killedAfterMs ms later, a repetition is $repetition', async (expected) => {
+])('after retention on a full disk and a crash at $killedAfterMs ms, a retry is $repetition', async (expected) => {
   const fixture = await LogFixture.open({ config: { ...config, fileDeleteDelayMs: 60_000 } });
   const { world } = fixture;
   const log = fixture.log();
@@ -58,7 +58,7 @@ test.each([
   expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe(expected.repetition);
 });
 
-/** A segment for each of the values, all too old, on a full disk. */
+/** Creates one expired segment per value on a full disk. */
 async function tooOld(values: readonly string[], lastBy?: typeof producer) {
   const fixture = await LogFixture.open({ config: { ...config, retentionMs: 1000 } });
   const { world } = fixture;
@@ -72,7 +72,7 @@ async function tooOld(values: readonly string[], lastBy?: typeof producer) {
   return { fixture, world, retain };
 }
 
-test('retention frees a full disk where all segments are too old: the active one when its producers fit', async () => {
+test('on a full disk, an expired active segment is deleted once the producer snapshot fits', async () => {
   const { fixture, world, retain } = await tooOld(['a', 'b', 'once'], producer);
   expect(await retain()).toBe(2);
   await world.advance(70_000);
@@ -81,18 +81,18 @@ test('retention frees a full disk where all segments are too old: the active one
   expect(fixture.put(await fixture.kill(), ['once'], producer).kind).toBe('duplicate');
 });
 
-test('an only segment that is too old and has no producers goes from a full disk', async () => {
+test('on a full disk, the only segment is deleted if it has expired and has no producers', async () => {
   const { retain } = await tooOld(['a']);
   expect(await retain()).toBe(1);
 });
 
-test('the older segments go although the file that is to follow the active one cannot be made', async () => {
+test('retention deletes the older segments even if it cannot roll the active segment', async () => {
   const { world, retain } = await tooOld(['a', 'b', 'c']);
   world.disk.fault = (_, path) => (path.endsWith('00003.log') ? 'ENOSPC' : undefined);
   expect(await retain()).toBe(2);
 });
 
-test('a log that begins anew just when all of it is deleted keeps a segment', async () => {
+test('a full truncation during retention of all segments leaves an active segment', async () => {
   const { fixture, world, retain } = await tooOld(['a', 'b', 'c']);
   world.disk.capacityBytes = Infinity;
   const log = fixture.log();

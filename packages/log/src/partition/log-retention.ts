@@ -1,4 +1,4 @@
-/** Removes the oldest segments that the plan names, and moves the log's start behind them. */
+/** Deletes the segments that the retention plan selects, and advances the log start offset past them. */
 import { DiskError, must } from '@tidelog/core';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -11,7 +11,7 @@ export interface RetentionRun {
   readonly hold?: RetentionHold | undefined;
 }
 
-/** Answers how many segments went. Nothing may be waiting to be written. Throws DiskError. */
+/** Returns the number of deleted segments. The log must have no pending writes. Throws DiskError. */
 export async function applyRetention(state: LogState, { wallNow, hold }: RetentionRun): Promise<number> {
   const { config, context } = state;
   const segments = state.segments.map((segment) => ({
@@ -27,9 +27,9 @@ export async function applyRetention(state: LogState, { wallNow, hold }: Retenti
   if (plan.count === segments.length) {
     const { segments: before } = state;
     const isSaved = state.producers.size === 0 || (await saveProducers(state));
-    // What was appended or cut meanwhile is for the next run.
+    // If the log changed during the snapshot, leave it to the next run.
     if (state.closed || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
-    // The older ones make the room, and the active one goes with a later run.
+    // Delete only the older segments to free space. A later run deletes the active segment.
     if (!isSaved || !rollAtEnd(state)) {
       plan = planRetention({ ...facts, highWatermark: state.active.baseOffset }, rules);
     }
@@ -42,17 +42,17 @@ export async function applyRetention(state: LogState, { wallNow, hold }: Retenti
   state.segments = state.segments.slice(plan.count);
   const first = must(state.segments[0]).baseOffset;
   state.offsets.startMoved(Math.max(first, state.offsets.start));
-  // Written later: on a full disk there is room only when the segments are gone.
+  // Defer the write, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
   removeOldest(state, expired);
   removeSnapshots(state, (offset) => offset < first);
   hold?.onStats?.(plan);
   const fields = { log: state.name, segments: plan.count, reason: plan.reason, logStartOffset: first };
-  context.logger.info(fields, 'old segments are deleted');
+  context.logger.info(fields, 'deleted expired segments');
   return plan.count;
 }
 
-/** All batches go; who has sent them is still known after a restart. False when there is no room for that. */
+/** Saves the producer state before all batches are deleted. Returns false if the disk is full. */
 async function saveProducers(state: LogState): Promise<boolean> {
   try {
     await saveSnapshot(state, state.offsets.end, state.producers.entries());
@@ -62,7 +62,7 @@ async function saveProducers(state: LogState): Promise<boolean> {
   }
 }
 
-/** False when there is no room for the new file. */
+/** Rolls a new active segment at the log end offset. Returns false if the disk is full. */
 function rollAtEnd(state: LogState): boolean {
   const fresh = state.newSegment(state.offsets.end);
   try {
@@ -78,11 +78,14 @@ function rollAtEnd(state: LogState): boolean {
 function onDiskFull(state: LogState, error: unknown): false {
   if (!(error instanceof DiskError) || !error.isResourceExhausted) throw error;
   const fields = { log: state.name, path: error.path, code: error.code };
-  state.context.logger.warn(fields, 'the active segment is too old, but to delete it takes a little room: make some');
+  state.context.logger.warn(fields, 'cannot delete the expired active segment: the disk is full. Free some disk space');
   return false;
 }
 
-/** What cannot be removed now stays for the next run: forgotten, it would be back at a restart, before a hole. */
+/**
+ * Deletes the segments' files. After a failure, the remaining segments rejoin the log for the next run. Otherwise they
+ * would reappear after a restart with a gap after them.
+ */
 function removeOldest(state: LogState, expired: readonly Segment[]): void {
   try {
     removeSegments(state, expired, state.config.fileDeleteDelayMs);
@@ -93,13 +96,13 @@ function removeOldest(state: LogState, expired: readonly Segment[]): void {
   }
 }
 
-/** The log begins there from now on; what lies before is removed by the next retention run. */
+/** Advances the log start offset. The next retention run deletes the segments below it. */
 export function advanceStart(state: LogState, offset: number): void {
   state.offsets.startMoved(offset);
   if (state.epochs.truncateFromStart(offset)) state.epochFile.write();
 }
 
-/** Timestamps are looked up only where they decide something: an idle log's time index stays unread. */
+/** Returns true if time-based retention applies. Otherwise the time indexes of an idle log need not be loaded. */
 function needsTime({ config }: LogState): boolean {
   return config.retentionMs >= 0 && config.cleanupPolicy.includes('delete');
 }

@@ -1,4 +1,4 @@
-/** What a topic's settings do to a log, and what the origins of an append may do. */
+/** Tests how topic configs and append origins affect a log. */
 import { Chunks } from '@tidelog/core';
 import { batchesOf, buildBatch, ErrorCode, readBatchHeader, recordsOf, verifyCrc } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -13,7 +13,7 @@ async function stored(fixture: LogFixture, log: PartitionLog): Promise<Chunks> {
 const compressible = ['x'.repeat(400), 'x'.repeat(400)];
 
 test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
-  'compression.type %s is applied to what a producer sent otherwise',
+  'a batch is recompressed if compression.type is %s',
   async (codec) => {
     const fixture = await LogFixture.open({ config: { compressionType: codec } });
     const log = fixture.log();
@@ -34,7 +34,7 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
   },
 );
 
-test('max.message.bytes holds for what a producer sent and for what became of it', async () => {
+test('max.message.bytes applies both before and after recompression', async () => {
   const config: Partial<LogConfig> = { compressionType: 'uncompressed', maxMessageBytes: 500 };
   const fixture = await LogFixture.open({ config });
   const log = fixture.log();
@@ -46,7 +46,7 @@ test('max.message.bytes holds for what a producer sent and for what became of it
   expect(readBatchHeader(await stored(fixture, log), 0)?.codec).toBe('none');
 });
 
-test('bits of the header that flipped on the way give an answer that a client repeats the batch for', async () => {
+test('a bit flip in the batch header is rejected with the retriable CORRUPT_MESSAGE', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let position = 21; position < 61; position++) {
@@ -56,12 +56,12 @@ test('bits of the header that flipped on the way give an answer that a client re
   }
 });
 
-test('a batch that is larger than a segment is rejected', async () => {
+test('a batch larger than segment.bytes is rejected', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
   expect(fixture.put(fixture.log(), compressible)).toMatchObject({ error: ErrorCode.RECORD_LIST_TOO_LARGE });
 });
 
-test('under LogAppendTime the broker says when a record was written', async () => {
+test('with LogAppendTime, the broker assigns the record timestamps', async () => {
   const fixture = await LogFixture.open({ config: { messageTimestampType: 'LogAppendTime' } });
   const log = fixture.log();
   const now = fixture.world.clock.wall();
@@ -82,7 +82,7 @@ test('under LogAppendTime the broker says when a record was written', async () =
   expect(await fixture.world.run(log.offsetForTimestamp(now, { upTo: 2 }))).toMatchObject({ offset: 0 });
 });
 
-test('under CreateTime a client may not claim LogAppendTime, nor a time outside the window', async () => {
+test('with CreateTime, a LogAppendTime batch or an out-of-range timestamp is rejected', async () => {
   const fixture = await LogFixture.open({ config: { messageTimestampAfterMaxMs: 1000 } });
   const log = fixture.log();
   const now = fixture.world.clock.wall();
@@ -93,7 +93,7 @@ test('under CreateTime a client may not claim LogAppendTime, nor a time outside 
   expect(fixture.append(log, claimed)).toMatchObject(invalid);
 });
 
-test('a follower takes offsets and epochs as they are, up to the epoch that it asked for', async () => {
+test('a replicated append keeps offsets and epochs, and stops at the given leader epoch', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const from = (baseOffset: number, partitionLeaderEpoch: number): Buffer =>
@@ -112,7 +112,7 @@ test('a follower takes offsets and epochs as they are, up to the epoch that it a
   expect(rejected).toMatchObject({ error: ErrorCode.CORRUPT_MESSAGE });
 });
 
-test('the quorum takes no gap', async () => {
+test('a Raft append with an offset gap is rejected', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const append = (baseOffset: number): unknown =>
@@ -122,7 +122,7 @@ test('the quorum takes no gap', async () => {
   expect(append(1)).toMatchObject({ kind: 'accepted', firstOffset: 1 });
 });
 
-test('flush.messages and flush.ms force a sync, each by itself', async () => {
+test('flush.messages and flush.ms each trigger a sync', async () => {
   const byCount = await LogFixture.open({ config: { flushMessages: 2 } });
   byCount.put(byCount.log(), ['a']);
   await byCount.world.settle();
@@ -139,7 +139,7 @@ test('flush.messages and flush.ms force a sync, each by itself', async () => {
   expect((await byAge.crash()).logEndOffset).toBe(1);
 });
 
-test('segment.ms begins a new segment by the times of the records', async () => {
+test('segment.ms rolls segments based on record timestamps', async () => {
   const fixture = await LogFixture.open({ config: { segmentMs: 1000 } });
   const log = fixture.log();
   const start = fixture.world.clock.wall() - 60_000;
@@ -148,7 +148,7 @@ test('segment.ms begins a new segment by the times of the records', async () => 
   expect(log.segments().map(({ baseOffset }) => baseOffset)).toEqual([0, 2, 4]);
 });
 
-test('retention deletes the active segment too, and the log goes on where it was', async () => {
+test('retention can delete the active segment, and offsets continue from the log end offset', async () => {
   const fixture = await LogFixture.open({ config: { retentionBytes: 0 } });
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -162,7 +162,7 @@ test('retention deletes the active segment too, and the log goes on where it was
 
 const twoDirectories = { directories: ['/one', '/two'] };
 
-test('logs are spread over the directories; one that fails takes its own logs with it and no others', async () => {
+test('logs are spread across directories, and a failed directory takes only its own logs offline', async () => {
   const fixture = await LogFixture.open(twoDirectories);
   const { disk } = fixture.world;
   const logs = [0, 1, 2, 3].map((partition) => fixture.log(partition));
@@ -181,7 +181,7 @@ test('logs are spread over the directories; one that fails takes its own logs wi
   expect(disk.stat('/two/.kafka_cleanshutdown')).toBeDefined();
 });
 
-test('a directory that takes only logs that name it gets no others, however few it has', async () => {
+test('an explicit-only directory receives only the logs that request it', async () => {
   const fixture = await LogFixture.open({ directories: ['/data', '/meta'], explicitOnly: ['/meta'] });
   const directory = fixture.store.directories().find(({ path }) => path === '/meta')?.directoryId ?? '';
   const named = { topic: 'm', topicId, partition: 0, config: fixture.config, directory };
@@ -189,7 +189,7 @@ test('a directory that takes only logs that name it gets no others, however few 
   expect([0, 1, 2].map((partition) => fixture.log(partition).path)).toEqual(['/data/t-0', '/data/t-1', '/data/t-2']);
 });
 
-test('a directory that fails at the start is offline and the others are served', async () => {
+test('a directory that fails at startup is offline while the others are usable', async () => {
   const fixture = await LogFixture.open(twoDirectories);
   for (const partition of [0, 1]) fixture.put(fixture.log(partition), ['a']);
   await fixture.world.run(fixture.store.close({ brokerEpoch: 1 }));
@@ -203,7 +203,7 @@ test('a directory that fails at the start is offline and the others are served',
   expect(fixture.store.previousBrokerEpoch).toBe(-1);
 });
 
-test('what a compaction that did not finish has left behind is completed or removed', async () => {
+test('startup completes or rolls back an interrupted compaction', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 200 } });
   const log = fixture.log();
   for (let i = 0; i < 6; i++) fixture.put(log, [`v${i}`]);

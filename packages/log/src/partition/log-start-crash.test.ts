@@ -1,4 +1,4 @@
-/** The start of a log moves, and the process or the power fails before all files say so. */
+/** Tests crashes and power failures after the log start offset changes but before all files reflect the change. */
 import { Chunks } from '@tidelog/core';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -17,7 +17,9 @@ async function makeDurable({ world, store }: LogFixture, log: PartitionLog): Pro
   await world.run(store.checkpoint());
 }
 
-/** No file operation after so many has an effect. Answers whether one was rejected. */
+/**
+ * Fails every file operation after the first `operations`. The returned function stops that and reports if any failed.
+ */
 function dieAfter({ world }: LogFixture, operations: number): () => boolean {
   let count = 0;
   world.disk.fault = () => (count++ >= operations ? 'EIO' : undefined);
@@ -27,7 +29,9 @@ function dieAfter({ world }: LogFixture, operations: number): () => boolean {
   };
 }
 
-/** A follower that began anew at 2, and the append of its leader's batch from 1 to 2, which answers how that went. */
+/**
+ * Creates a follower log restarted at offset 2, and a function that appends the leader's batch with offsets 1 and 2.
+ */
 async function restartedFollower(): Promise<{ fixture: LogFixture; appendAcrossStart: () => string }> {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
@@ -39,7 +43,7 @@ async function restartedFollower(): Promise<{ fixture: LogFixture; appendAcrossS
   return { fixture, appendAcrossStart: () => fixture.append(log, records, options).kind };
 }
 
-test('a segment that outlives its deletion still knows what was aborted in it', async () => {
+test('a segment that survives an interrupted deletion keeps its transaction index', async () => {
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open({ config: { segmentBytes: 200, retentionMs: -1 } });
     const log = fixture.log();
@@ -61,13 +65,13 @@ test('a segment that outlives its deletion still knows what was aborted in it', 
   }
 });
 
-test('records that a crash brings back have their epochs although the file names none', async () => {
+test('leader epochs are rebuilt for records that reappear after a crash', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 100 } });
   const log = fixture.log();
   for (const n of [0, 1, 2]) replicate(fixture, log, batch(['a'], { baseOffset: n, partitionLeaderEpoch: n }));
   log.updateHighWatermark(3);
   await makeDurable(fixture, log);
-  // It leads, deletes all records, and follows a leader that knows nothing of that epoch.
+  // The replica becomes leader, deletes all records, and then follows a leader that does not know that epoch.
   log.assignEpoch(3, 3);
   log.incrementLogStartOffset(3, 'DeleteRecords');
   await fixture.world.run(log.truncateTo(3));
@@ -77,7 +81,7 @@ test('records that a crash brings back have their epochs although the file names
   expect(again.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 });
 });
 
-test('a log that begins anew keeps no transaction of the old one, wherever the process dies', async () => {
+test('a fully truncated log keeps no old transaction, wherever the process crashes', async () => {
   for (let n = 0, died = true; died; n++) {
     const fixture = await LogFixture.open();
     replicate(fixture, fixture.log(), batch(['never committed'], { ...transactional, partitionLeaderEpoch: 0 }));
@@ -90,7 +94,7 @@ test('a log that begins anew keeps no transaction of the old one, wherever the p
   }
 });
 
-test('a log that begins anew within a batch is not taken for damaged after a crash', async () => {
+test('a log that restarts in the middle of a batch is not considered corrupt after a crash', async () => {
   for (let n = 0, died = true; died; n++) {
     const { fixture, appendAcrossStart } = await restartedFollower();
     const end = dieAfter(fixture, n);
@@ -102,12 +106,12 @@ test('a log that begins anew within a batch is not taken for damaged after a cra
   }
 });
 
-test.each([1, 2])('producers outlive the deletion of all before a cut, high watermark %i', async (highWatermark) => {
+test.each([1, 2])('producer state survives truncation and retention (high watermark %i)', async (highWatermark) => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0 };
   fixture.put(log, ['once'], producer);
-  fixture.put(log, ['cut off'], { ...producer, baseSequence: 1 });
+  fixture.put(log, ['truncated'], { ...producer, baseSequence: 1 });
   log.updateHighWatermark(highWatermark);
   await fixture.world.run(log.truncateTo(1));
   fixture.put(log, ['other']);
@@ -117,7 +121,7 @@ test.each([1, 2])('producers outlive the deletion of all before a cut, high wate
   expect(fixture.put(await fixture.kill(), ['once'], producer)).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
 });
 
-test('a log that ends below its start after a power failure keeps no transaction open', async () => {
+test('a log that ends below its start offset after a power failure has no open transaction', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
   replicate(fixture, log, batch(['committed'], { ...transactional, partitionLeaderEpoch: 0 }));
@@ -134,22 +138,25 @@ test('a log that ends below its start after a power failure keeps no transaction
   expect(again.lastStableOffset).toBe(3);
 });
 
-test.each(['name', 'write'])('a log begins within a batch after a failed %s', async (failing) => {
-  for (let n = 0, died = true; died; n++) {
-    const { fixture, appendAcrossStart } = await restartedFollower();
-    fixture.world.disk.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
-    expect(appendAcrossStart()).toBe('rejected');
-    const end = dieAfter(fixture, n);
-    appendAcrossStart();
-    fixture.world.turn();
-    died = end();
-    const again = await fixture.kill();
-    expect(again.offline?.message, `operation ${n}`).toBeUndefined();
-    if (!died) expect(again.logEndOffset).toBe(3);
-  }
-});
+test.each(['name', 'write'])(
+  'a log can start in the middle of a batch after a failed %s operation',
+  async (failing) => {
+    for (let n = 0, died = true; died; n++) {
+      const { fixture, appendAcrossStart } = await restartedFollower();
+      fixture.world.disk.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
+      expect(appendAcrossStart()).toBe('rejected');
+      const end = dieAfter(fixture, n);
+      appendAcrossStart();
+      fixture.world.turn();
+      died = end();
+      const again = await fixture.kill();
+      expect(again.offline?.message, `operation ${n}`).toBeUndefined();
+      if (!died) expect(again.logEndOffset).toBe(3);
+    }
+  },
+);
 
-test('a log that takes back the batch within which it begins is not taken for damaged after a crash', async () => {
+test('a log is not considered corrupt after a failed write of the batch that spans its start offset', async () => {
   for (let n = 0, died = true; died; n++) {
     const { fixture, appendAcrossStart } = await restartedFollower();
     const end = dieAfter(fixture, n);
@@ -165,7 +172,7 @@ test('a log that takes back the batch within which it begins is not taken for da
   }
 });
 
-test.each(['kill', 'crash'] as const)('a log begins within a batch that it took back, then a %s', async (stop) => {
+test.each(['kill', 'crash'] as const)('retrying the batch that spans the log start survives a %s', async (stop) => {
   for (let n = 0, died = true; died; n++) {
     const { fixture, appendAcrossStart } = await restartedFollower();
     expect(appendAcrossStart()).toBe('accepted');
@@ -183,7 +190,7 @@ test.each(['kill', 'crash'] as const)('a log begins within a batch that it took 
   }
 });
 
-test('an abort that is cut off does not come back from an index that found no room', async () => {
+test('a truncated abort does not reappear from a transaction index whose write failed', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: false } });
   const log = fixture.log();
   const transaction = (baseOffset: number, producerId: number, committed: boolean): void => {

@@ -1,6 +1,5 @@
 /**
- * The state of one open log, shared by the parts that work on it: appending, writing, syncing, reading, truncating,
- * retention. The last segment is the active one; there is always one.
+ * The state of one open log, shared by the code that appends, writes, syncs, reads, truncates and applies retention.
  */
 import { must, type Uuid } from '@tidelog/core';
 import { LeaderEpochs } from '../core/leader-epochs.ts';
@@ -21,10 +20,10 @@ export interface LogIdentity {
   readonly topicId: Uuid;
 }
 
-/** A truncation that is about to happen. */
+/** A truncation that has been requested but not yet applied. */
 export interface PlannedTruncation {
   readonly offset: number;
-  /** What the checkpoints may still vouch for. */
+  /** The highest recovery point that may be checkpointed until the truncation is applied. */
   readonly recoveryPoint: number;
 }
 
@@ -37,21 +36,21 @@ export interface CheckpointOffsets {
 
 export class LogState {
   identity: LogIdentity;
-  /** Counts truncations: what was synced before one says nothing about what was written after it. */
+  /** The number of truncations so far. Asynchronous operations compare it to detect that their result is stale. */
   truncations = 0;
-  /** From when a truncation is asked for until it is made, checkpoints say no more than will hold after it. */
+  /** The pending truncation. While it is set, checkpoints contain only offsets that remain valid after it. */
   pendingTruncation: PlannedTruncation | undefined;
-  /** Recovery has changed the files, or what it found may be in the page cache only. */
+  /** True if recovery ran, so the files may have changes that are only in the page cache. */
   recovered = false;
-  /** A restart would have to derive again what is only in memory: an idle log is closed without touching its files. */
+  /** True if closing must save derived state, such as indexes. If false, the log closes without touching its files. */
   hasUnsavedState = false;
-  /** Where the last compaction ended: records below it have no later one with their key below it. */
+  /** The offset where the last compaction ended. The log has no duplicate keys below it. */
   cleanPoint: number | undefined;
-  /** The owner has said how this log is to be cleaned up; before that, nothing of it is. */
+  /** True once the owner has supplied the topic config. Retention and compaction do not run before that. */
   configured = false;
-  /** Why compaction leaves this log alone until the next start. */
+  /** The reason why the cleaner skips this log until the next restart. */
   uncleanable: string | undefined;
-  /** partition.metadata, and the name of the log's directory, may be in the page cache only. */
+  /** True if partition.metadata and the log's directory entry may not be synced yet. */
   metadataUnsynced = false;
   readonly context: LogContext;
   readonly directory: DirectoryHealth;
@@ -59,19 +58,18 @@ export class LogState {
   readonly epochs: LeaderEpochs = new LeaderEpochs();
   producers: Producers = new Producers();
   readonly tail: Tail;
-  /** Ascending, never empty once the log is open. */
   segments: Segment[] = [];
   config: LogConfig;
   path: string;
-  /** The log was deleted or closed: what is still under way must not touch its files. */
+  /** True once the log is closed or deleted. Operations in flight must not touch its files afterward. */
   closed = false;
-  /** Told when this log alone is found unreadable. */
+  /** Called when this log fails, as opposed to its whole directory. */
   onFailure: ((error: LogOfflineError) => void) | undefined;
-  /** Set when this log alone cannot be trusted. */
+  /** The error that took this log offline, as opposed to its whole directory. */
   failure: LogOfflineError | undefined;
-  /** Told of damage in a file, each time that somebody comes upon it. */
+  /** Called each time an operation encounters corrupt data. */
   onCorruption: ((error: LogOfflineError) => void) | undefined;
-  /** The newest damage: the rest of the log is served. */
+  /** The last corruption found. The rest of the log remains readable. */
   corruption: LogOfflineError | undefined;
   #epochFile: EpochFile | undefined;
 
@@ -102,7 +100,7 @@ export class LogState {
     return this.failure ?? this.directory.offline;
   }
 
-  /** What may be written to the checkpoints. */
+  /** The offsets that are safe to checkpoint, given any pending truncation. */
   get checkpointOffsets(): CheckpointOffsets {
     const { offsets, pendingTruncation, cleanPoint } = this;
     const { start, highWatermark, recoveryPoint } = offsets;

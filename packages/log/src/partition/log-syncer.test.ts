@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../testing/log-fixture.ts';
 
-test('a log that is written to during each sync is synced when a segment is full, and not all the time', async () => {
+test('a log that is written during every sync is synced at a roll, not continuously', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000 } });
   const { disk } = fixture.world;
   const log = fixture.log();
@@ -17,7 +17,7 @@ test('a log that is written to during each sync is synced when a segment is full
   expect(syncs).toBeLessThanOrEqual(4);
 });
 
-test('a sync that outlasts its log does not give its epochs to the next log of that name', async () => {
+test('a sync that outlives its deleted log does not overwrite the leader epochs of a recreated log', async () => {
   const fixture = await LogFixture.open();
   const { world } = fixture;
   const old = fixture.log();

@@ -1,7 +1,7 @@
 /**
- * Makes written data durable, off the loop, one sync of a log under way at a time: what is written meanwhile joins the
- * next one (group commit). Owns the recovery point. A sync that fails is never repeated: after it nobody knows what the
- * disk holds, so the directory goes offline.
+ * Syncs a log's written data to disk asynchronously and advances the recovery point. One sync per log is in flight at a
+ * time, and later writes join the next one (group commit). A failed fsync is never retried, because the state of the
+ * disk is then unknown. The directory goes offline instead.
  */
 import { DiskError, type DiskFile } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
@@ -12,11 +12,11 @@ import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { saveSnapshot } from './producer-files.ts';
 
-/** Between two attempts while there is no room. */
+/** The retry interval while disk space or file descriptors are exhausted. */
 const retryMs = 1000;
 
 export interface SyncEvents {
-  /** Everything below is on stable storage. */
+  /** All records below the offset are synced to disk. */
   synced(offset: number): void;
   failed(error: LogOfflineError): void;
 }
@@ -25,12 +25,12 @@ export class LogSyncer {
   readonly #state: LogState;
   readonly #events: SyncEvents;
   #dirty = new Set<Segment>();
-  /** Files were made whose names are not durable yet. */
+  /** True if files were created since the directory was last synced. */
   #newFiles = true;
   #running = false;
-  /** Somebody has asked since the last sync began. */
+  /** True if a sync was requested since the last one started. */
   #isRequested = false;
-  /** Set while a sync itself has failed: its error is final, whatever it is. */
+  /** True after an fsync has failed, which is fatal regardless of the error code. */
   #syncFailed = false;
   #diskFullError: DiskError | undefined;
   #isRetryScheduled = false;
@@ -40,7 +40,7 @@ export class LogSyncer {
   constructor(state: LogState, events: SyncEvents) {
     this.#state = state;
     this.#events = events;
-    // After an unclean stop the page cache may hold what the disk does not.
+    // After an unclean shutdown, the page cache may hold data that is not on disk.
     const { segments, offsets, recovered } = state;
     segments.forEach((segment, index) => {
       const end = segments[index + 1]?.baseOffset ?? offsets.end;
@@ -56,7 +56,7 @@ export class LogSyncer {
     this.#newFiles = true;
   }
 
-  /** Starts a sync of all that is written, or has it follow the one that is under way. */
+  /** Starts a sync of all written data, or schedules one after the sync in flight. */
   request(): Promise<void> {
     this.#isRequested = true;
     if (!this.#running) {
@@ -66,20 +66,20 @@ export class LogSyncer {
     return this.#inFlight;
   }
 
-  /** Resolves once everything written before the call is durable; throws LogOfflineError. */
+  /** Resolves when all data written before the call is durable. Rejects with LogOfflineError. */
   async flush(): Promise<void> {
     const target = this.#state.offsets.end;
     do await this.request();
     while (this.#mayReach(target));
     const { offline } = this.#state;
     if (offline !== undefined) throw offline;
-    if (this.#diskFullError !== undefined) throw toOfflineError(this.#diskFullError, 'making room to sync');
+    if (this.#diskFullError !== undefined) throw toOfflineError(this.#diskFullError, 'flushing to');
   }
 
   async #run(): Promise<void> {
     const state = this.#state;
     try {
-      // What is written during a sync that nobody asks for waits: a busy log would be synced all the time.
+      // Sync again only on request. Otherwise a busy log would sync continuously.
       while (this.#isRequested && (state.offsets.recoveryPoint < state.offsets.end || this.#dirty.size > 0)) {
         this.#isRequested = false;
         const { truncations } = state;
@@ -97,9 +97,12 @@ export class LogSyncer {
       if (state.closed) return;
       if (!(error instanceof DiskError)) throw error;
       if (!this.#syncFailed && error.isResourceExhausted) {
-        // An index could not be written: nothing is lost, and the next sync tries again.
+        // An index could not be written. No data is lost, and the next sync retries.
         this.#diskFullError = error;
-        state.context.logger.warn({ log: state.name, path: error.path, code: error.code }, 'no room to sync');
+        state.context.logger.warn(
+          { log: state.name, path: error.path, code: error.code },
+          'cannot sync the log: out of disk space or file descriptors; retrying',
+        );
         this.#scheduleRetry();
         return;
       }
@@ -139,7 +142,7 @@ export class LogSyncer {
     }
   }
 
-  /** Whoever waits for an acknowledgement is answered once there is room again. */
+  /** Retries the sync later, so that pending appends are acknowledged once disk space is available. */
   #scheduleRetry(): void {
     if (this.#isRetryScheduled) return;
     this.#isRetryScheduled = true;
@@ -153,7 +156,7 @@ export class LogSyncer {
     const { segments, context } = this.#state;
     context.stats.syncs++;
     await segment.use('write', (file) => this.#sync(file));
-    // Its names may be those of another segment by now, or of another log's.
+    // The segment's paths may now belong to another segment or another log.
     if (!isPartOf(this.#state, segment)) return;
     if (await segment.transactions.sync((path) => this.#syncFile(path))) this.#newFiles = true;
     if (segment !== segments.at(-1)) await this.#syncIndexes(segment);
@@ -176,13 +179,13 @@ export class LogSyncer {
     try {
       await this.#state.context.world.disk.syncDirectory(path);
     } catch (error) {
-      // Without a descriptor nothing was tried yet.
+      // EMFILE means that the directory could not be opened, so no fsync was attempted.
       if (!(error instanceof DiskError) || error.code !== 'EMFILE') this.#syncFailed = true;
       throw error;
     }
   }
 
-  /** Whether it is any use to try and sync up to an offset. */
+  /** Returns true if the offset is not durable yet and another sync could reach it. */
   #mayReach(offset: number): boolean {
     const { offsets, offline, closed } = this.#state;
     return (
@@ -196,7 +199,7 @@ export class LogSyncer {
     this.#state.metadataUnsynced = false;
   }
 
-  /** For the next start, which would else have more to read. */
+  /** Saves a producer snapshot in the background, which shortens the next recovery. */
   saveProducers(offset: number, producers: readonly ProducerEntry[]): void {
     this.#saving = this.#saveAfter(this.#saving, offset, producers);
   }
@@ -214,7 +217,10 @@ export class LogSyncer {
     }
   }
 
-  /** Retention does not wait, since it makes the room; after it nothing else says who wrote to what it deleted. */
+  /**
+   * Retries a failed snapshot. Retention does not wait for it, because retention is what frees disk space. The snapshot
+   * may then be the only record of the deleted segments' producers.
+   */
   #saveLater(offset: number, producers: readonly ProducerEntry[]): void {
     const state = this.#state;
     const segment = state.segments.find(({ baseOffset }) => baseOffset === offset);
@@ -228,11 +234,14 @@ export class LogSyncer {
     const { closed, context, directory, name } = this.#state;
     if (closed) return;
     if (!(error instanceof DiskError)) throw error;
-    context.logger.warn({ log: name, path: error.path, code: error.code }, 'the producers could not be saved');
-    if (!error.isResourceExhausted) directory.takeOffline(toOfflineError(error, 'saving producers to'));
+    context.logger.warn(
+      { log: name, path: error.path, code: error.code },
+      'failed to write the producer state snapshot',
+    );
+    if (!error.isResourceExhausted) directory.takeOffline(toOfflineError(error, 'writing the producer state snapshot'));
   }
 
-  /** After the last flush: everything that a restart reads instead of scanning. */
+  /** Saves the snapshot, indexes and leader epochs after the last flush, so that startup need not scan the log. */
   async finish(): Promise<void> {
     const state = this.#state;
     const { active, offsets } = state;
@@ -251,7 +260,7 @@ export class LogSyncer {
     }
   }
 
-  /** Of a segment that is complete. */
+  /** Writes and syncs the indexes of a sealed segment. */
   async #syncIndexes(segment: Segment): Promise<void> {
     const { world } = this.#state.context;
     segment.spillIndexes({ sync: false });

@@ -1,6 +1,6 @@
 /**
- * A follower cuts its log and takes the records of its new leader. Whatever becomes of the process or the disk at any
- * file operation of that: after a restart the log is one history, and its epochs are those of its records.
+ * A follower truncates its log and replicates from a new leader, with a failure injected at every file operation. After
+ * the restart, the log must be a prefix of the old or the new log, and its leader epochs must match its records.
  */
 import { Chunks, DiskError } from '@tidelog/core';
 import { batchesOf, buildBatch, recordsOf } from '@tidelog/protocol';
@@ -9,7 +9,7 @@ import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { batch, LogFixture, readAll } from '../testing/log-fixture.ts';
 
-/** Takes one batch of two records, as a follower does. */
+/** Appends one replicated batch of two records. */
 function replicate(fixture: LogFixture, log: PartitionLog, baseOffset: number, epoch: number): void {
   const records = [0, 1].map((i) => ({ key: null, value: Buffer.from(`${epoch}:${baseOffset + i}`), timestamp: 1 }));
   const bytes = Chunks.of(buildBatch({ baseOffset, partitionLeaderEpoch: epoch, records }));
@@ -19,11 +19,11 @@ function replicate(fixture: LogFixture, log: PartitionLog, baseOffset: number, e
 
 interface Shape {
   readonly segmentBytes: number;
-  /** What lies below is on stable storage, and the checkpoints say so. */
+  /** The offset up to which the log is synced and checkpointed. */
   readonly syncedTo: number;
 }
 
-/** Records 0 to 10 of epoch 1 and 10 to 20 of epoch 2. */
+/** Creates a follower log with offsets 0 to 9 in epoch 1 and offsets 10 to 19 in epoch 2. */
 async function followed({ segmentBytes, syncedTo }: Shape): Promise<{ fixture: LogFixture; log: PartitionLog }> {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: syncedTo === 20, segmentBytes } });
   const log = fixture.log();
@@ -36,7 +36,7 @@ async function followed({ segmentBytes, syncedTo }: Shape): Promise<{ fixture: L
   return { fixture, log };
 }
 
-/** To the next leader, in epoch 3, whose history parts at the offset. True when all of it is on stable storage. */
+/** Follows a new leader in epoch 3 that diverges at the offset. Returns true if all steps became durable. */
 async function changeLeader({ fixture, log }: Awaited<ReturnType<typeof followed>>, offset: number): Promise<boolean> {
   const { world, store } = fixture;
   try {
@@ -51,7 +51,7 @@ async function changeLeader({ fixture, log }: Awaited<ReturnType<typeof followed
   }
 }
 
-/** `epoch:offset` of all records, after a look at what the log says of its epochs. */
+/** Returns `epoch:offset` for every record, and checks the leader epoch cache against the batches. */
 async function historyOf({ world }: LogFixture, log: PartitionLog): Promise<string> {
   const { bytes } = await readAll(world, log);
   const values: string[] = [];
@@ -70,14 +70,14 @@ function range(from: number, to: number, epoch: number): string[] {
 }
 
 const ends = {
-  'the process dies': { syncsOnly: false, keep: undefined },
-  'power fails': { syncsOnly: false, keep: 0 },
-  'power fails, and some of what was written is there': { syncsOnly: false, keep: 0.5 },
-  'the disk rejects syncs until power fails': { syncsOnly: true, keep: 0 },
-  'the disk rejects syncs until power fails, and some of what was written is there': { syncsOnly: true, keep: 0.5 },
+  'a process crash': { syncsOnly: false, keep: undefined },
+  'a power failure': { syncsOnly: false, keep: 0 },
+  'a power failure with torn writes': { syncsOnly: false, keep: 0.5 },
+  'failing syncs and a power failure': { syncsOnly: true, keep: 0 },
+  'failing syncs and a power failure with torn writes': { syncsOnly: true, keep: 0.5 },
 } as const;
 
-/** Every operation is tried with STEP=1; an ordinary run takes each of them in one of the ways to fail. */
+/** STEP=1 tests every operation in every scenario. By default each operation is tested in only some of them. */
 const step = Number(process.env['STEP'] ?? 4);
 
 for (const [index, [name, { syncsOnly, keep }]] of Object.entries(ends).entries()) {
@@ -86,7 +86,7 @@ for (const [index, [name, { syncsOnly, keep }]] of Object.entries(ends).entries(
     { offset: 4, segmentBytes: 260, syncedTo: 20 },
     { offset: 10, segmentBytes: 10_000, syncedTo: 20 },
     { offset: 10, segmentBytes: 10_000, syncedTo: 10 },
-  ])(`${name} during a truncation to $offset, segments of $segmentBytes bytes, synced to $syncedTo`, async (shape) => {
+  ])(`truncation to $offset survives ${name} (segment.bytes $segmentBytes, synced to $syncedTo)`, async (shape) => {
     const { offset } = shape;
     const after = [...range(0, Math.min(offset, 10), 1), ...range(offset, 16, 3)].join(' ');
     for (let n = index % step; ; n += step) {
@@ -111,12 +111,12 @@ for (const [index, [name, { syncsOnly, keep }]] of Object.entries(ends).entries(
 
 const producer = (baseSequence: number) => ({ producerId: 1, producerEpoch: 0, baseSequence });
 
-test('who has sent what is known in the turn of a truncation: the repeated batch is there once', async () => {
+test('truncation reverts the producer state synchronously, so retries are still deduplicated', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`], producer(i));
   log.updateHighWatermark(8);
-  // Nobody waits for a follower that is elected in the meantime.
+  // Do not await: the follower may be elected leader immediately.
   void log.truncateTo(9);
   const repeated = fixture.append(log, batch(['v8'], producer(8)), { leaderEpoch: 1 });
   expect(repeated).toMatchObject({ kind: 'duplicate', firstOffset: 8 });
@@ -124,7 +124,7 @@ test('who has sent what is known in the turn of a truncation: the repeated batch
   expect(next).toMatchObject({ kind: 'accepted', firstOffset: 9 });
 });
 
-test('after a truncation below the high watermark nothing is appended before producers are read again', async () => {
+test('after truncating below the high watermark, appends fail until the producer state is rebuilt', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`], producer(i));
@@ -137,7 +137,7 @@ test('after a truncation below the high watermark nothing is appended before pro
   expect([repeated.kind, log.lastStableOffset]).toEqual(['duplicate', 5]);
 });
 
-test('a truncation that has to wait is given up when it is not wanted any more', async () => {
+test('a delayed truncation is canceled if its unless callback returns true', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
   for (let i = 0; i < 10; i++) fixture.put(log, [`v${i}`]);
@@ -151,7 +151,7 @@ test('a truncation that has to wait is given up when it is not wanted any more',
 });
 
 test.each(Object.entries(ends))(
-  'a follower that begins where records were deleted takes the batch around that whole; then %s',
+  'a follower stores the whole batch that spans its log start offset, and survives %s',
   async (_name, { keep }) => {
     const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
     const { world, store } = fixture;
@@ -172,7 +172,7 @@ test.each(Object.entries(ends))(
   },
 );
 
-test('a snapshot that waits for its turn during a truncation makes no duplicate of what was cut off', async () => {
+test('a producer snapshot queued before a truncation does not mark truncated batches as duplicates', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 200 } });
   const log = fixture.log();
   const large = ['x'.repeat(100)];
@@ -182,16 +182,16 @@ test('a snapshot that waits for its turn during a truncation makes no duplicate 
   await fixture.world.settle();
   fixture.put(log, ['a']);
   fixture.put(log, ['b'], { producerId: 8, producerEpoch: 0, baseSequence: 0 });
-  // A cut below the high watermark has the producers read from the newest snapshot.
+  // Truncating below the high watermark rebuilds the producer state from the latest snapshot.
   log.updateHighWatermark(3);
   await fixture.world.run(log.truncateTo(2));
   expect(fixture.put(log, large, { ...producer, baseSequence: 1 }).kind).toBe('accepted');
 });
 
 test.each([
-  { when: 'before there is room', hasRoomAgain: false, end: 20 },
-  { when: 'after there is room again', hasRoomAgain: true, end: 16 },
-])('a truncation waits for room for its checkpoints; a kill $when leaves no damage', async ({ hasRoomAgain, end }) => {
+  { when: 'while waiting', hasRoomAgain: false, end: 20 },
+  { when: 'afterward', hasRoomAgain: true, end: 16 },
+])('truncation waits for checkpoint disk space and survives a crash $when', async ({ hasRoomAgain, end }) => {
   const { fixture, log } = await followed({ segmentBytes: 10_000, syncedTo: 20 });
   const { world } = fixture;
   world.disk.fault = (operation, path) => (operation === 'write' && path.includes('checkpoint') ? 'ENOSPC' : undefined);
@@ -207,7 +207,7 @@ test.each([
   expect([found.offline, found.logEndOffset]).toEqual([undefined, end]);
 });
 
-test('a truncation does as little to the index files of a long segment as to those of a short one', async () => {
+test('the number of index file operations in a truncation is independent of the segment size', async () => {
   const truncationOperations = async (batches: number): Promise<string[]> => {
     const fixture = await LogFixture.open({ config: { indexIntervalBytes: 1 } });
     const log = fixture.log();
@@ -231,7 +231,7 @@ test('a truncation does as little to the index files of a long segment as to tho
   expect(await truncationOperations(4000)).toEqual(ofShort);
 });
 
-test('a cut in the batch in which the log starts leaves it empty at its start', async () => {
+test('truncating inside the batch that spans the log start offset leaves an empty log at that offset', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['a', 'b', 'c', 'd']);

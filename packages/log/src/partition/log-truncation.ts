@@ -1,10 +1,11 @@
 /**
- * Takes the end of a log away: a follower that diverged from its leader (KIP-101, KIP-595), or one that starts over at
- * the leader's log start. Nobody meets a log that is half cut: all of it happens in one turn.
+ * Truncates a follower's log, either where it diverged from the leader (KIP-101, KIP-595) or fully, to restart at the
+ * leader's log start offset. The truncation itself is synchronous, so no other operation sees a partial state.
  *
- *   nothing waits to be written ─▶ the checkpoints vouch for nothing that goes ─▶ cut      or the directory is offline
+ *   drain pending writes ─▶ lower the checkpoints ─▶ truncate      (a disk error takes the directory offline)
  *
- * A restart would else take what came back after a power failure for durable, and what is gone for damage.
+ * The checkpoints must be lowered first. Otherwise, after a power failure, recovery would treat truncated data that
+ * reappears as durable, and missing data as corruption.
  */
 import { DiskError, must } from '@tidelog/core';
 import { BatchScan } from '../segment/batch-scan.ts';
@@ -18,11 +19,11 @@ import { removeSegments, removeSnapshots } from './segment-files.ts';
 import { verifiedPositionBeforeSync } from '../segment/segment-place.ts';
 import type { Segment } from '../segment/segment.ts';
 
-/** Between two attempts while there is no room for the checkpoints. */
+/** The retry interval while the disk is too full to write the checkpoints. */
 const retryMs = 1000;
 
 export interface TruncateOptions {
-  /** Asked when the cut is about to be made, which may be a while after the call: true gives it up. */
+  /** Called just before the truncation is applied, which may be delayed. Returning true cancels it. */
   readonly unless?: () => boolean;
 }
 
@@ -32,7 +33,7 @@ class Truncation implements PlannedTruncation {
   readonly offset: number;
   readonly recoveryPoint: number;
   readonly unless: () => boolean;
-  /** The checkpoints on the disk vouch for nothing above the offset. */
+  /** True once the checkpoints on disk have been lowered for this truncation. */
   isSafe = false;
 
   constructor({ offset, recoveryPoint }: PlannedTruncation, unless: () => boolean) {
@@ -53,7 +54,7 @@ export class LogTruncation {
     this.#syncer = syncer;
   }
 
-  /** Removes every record at and above the offset. */
+  /** Removes every record at or above the offset. */
   async truncateTo(offset: number, { unless = never }: TruncateOptions): Promise<void> {
     const state = this.#state;
     const truncation = this.#plan({ offset, recoveryPoint: this.#newLastSegmentBase(offset) }, unless);
@@ -66,7 +67,7 @@ export class LogTruncation {
     else this.#saveProducers();
   }
 
-  /** Forgets all records; the log goes on at the offset. */
+  /** Deletes all records and restarts the log at the offset. */
   async restartAt(offset: number, { unless = never }: TruncateOptions): Promise<void> {
     const truncation = this.#plan({ offset, recoveryPoint: offset }, unless);
     while (this.#mustWait(truncation)) await this.#prepare(truncation);
@@ -74,8 +75,8 @@ export class LogTruncation {
   }
 
   /**
-   * Where the segment begins that will end at the offset. A restart has to read it whole: with the power its end may
-   * have come back, and only what is read is held against the segment that follows.
+   * Returns the base offset of the segment that will be truncated, which becomes the recovery point. Its truncated data
+   * may reappear after a power failure, and recovery detects that only in the segments that it scans.
    */
   #newLastSegmentBase(offset: number): number {
     const { segments, offsets } = this.#state;
@@ -96,7 +97,7 @@ export class LogTruncation {
     return !this.#writer.isIdle || (!truncation.isSafe && this.#isCoveredByCheckpoints(truncation));
   }
 
-  /** Whether the checkpoints on the disk may speak of what is about to go. */
+  /** Returns true if the checkpoints on disk may refer to data that the truncation removes. */
   #isCoveredByCheckpoints({ offset, recoveryPoint }: Truncation): boolean {
     const { offsets, cleanPoint = 0 } = this.#state;
     const hidesTheEnd = offset < offsets.end && offsets.recoveryPoint > recoveryPoint;
@@ -111,19 +112,22 @@ export class LogTruncation {
       truncation.isSafe = true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!error.isResourceExhausted) return directory.takeOffline(toOfflineError(error, 'lowering recovery points:'));
+      if (!error.isResourceExhausted) return directory.takeOffline(toOfflineError(error, 'writing the checkpoint'));
       await new Promise<void>((resolve) => void context.world.timers.after(retryMs, resolve));
     }
   }
 
-  /** False when the cut is not to be made any more. */
+  /** Clears the pending truncation. Returns false if it was canceled or superseded. */
   #begin(truncation: Truncation): boolean {
     const isWanted = this.#isWanted(truncation);
     if (this.#state.pendingTruncation === truncation) this.#state.pendingTruncation = undefined;
     return isWanted;
   }
 
-  /** What was cut off was committed, or there before the last start: until this is done nothing is appended. */
+  /**
+   * Rebuilds the producer state after truncating data that was committed or predates this process. Appends are rejected
+   * until it finishes.
+   */
   async #readProducers(): Promise<void> {
     const state = this.#state;
     const { truncations } = state;
@@ -138,7 +142,7 @@ export class LogTruncation {
     }
   }
 
-  /** As at a roll: once the segments before the new one are deleted, nothing else says who wrote to them. */
+  /** Saves a producer snapshot as a roll does, so that the state survives the deletion of the earlier segments. */
   #saveProducers(): void {
     const { producers, offsets, offline } = this.#state;
     if (producers.size > 0 && offline === undefined) this.#syncer.saveProducers(offsets.end, [...producers.entries()]);
@@ -156,7 +160,7 @@ export class LogTruncation {
     state.hasUnsavedState = true;
     try {
       operation();
-      // The one that was cut, and the one behind it.
+      // The truncated segment and the new active segment.
       this.#syncer.onWritten(state.segments.slice(-2));
       this.#syncer.onNewFiles();
     } catch (error) {
@@ -164,7 +168,7 @@ export class LogTruncation {
     }
   }
 
-  /** Of a log that is half cut nobody knows what it holds. */
+  /** Takes the log or its directory offline, because a partly truncated log is in an unknown state. */
   #onFailed(error: unknown): void {
     if (error instanceof LogOfflineError) this.#state.fail(error);
     else if (error instanceof DiskError) this.#state.directory.takeOffline(toOfflineError(error, 'truncating'));
@@ -173,14 +177,14 @@ export class LogTruncation {
 }
 
 /**
- * The offset lies inside the log. What follows goes into a segment of its own: written over the records that were cut
- * off, it could be found mixed with them after a power failure.
+ * Truncates at an offset inside the log and rolls a new segment. If new records overwrote the truncated ones, a power
+ * failure could leave a mix of both.
  */
 function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   const index = state.segmentIndexOf(truncation.offset);
   const segment = must(state.segments[index]);
   const { position, end } = endBefore(segment, truncation.offset);
-  // The log starts within the batch that goes.
+  // The log start offset is inside the removed batch, so the log becomes empty.
   if (end < state.offsets.start) return restartLog(state, { ...truncation, offset: state.offsets.start });
   forgetDurable(state, truncation);
   const kept = state.segments.slice(0, position > 0 ? index + 1 : index);
@@ -199,19 +203,19 @@ function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
   state.producers.revertTo(end);
 }
 
-/** A leadership without an append is no history: a leader that knows nothing of it would object for ever. */
+/** Removes leader epochs without records. A leader that does not know them would report divergence forever. */
 function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
   if (epochs.truncateFromEnd(offsets.end)) epochFile.onChange();
 }
 
-/** A power failure keeps names in the order in which they changed, so a restart finds the old log or the new one. */
+/** Empties the log. Directory changes persist in order, so a power failure leaves the old log or the new one. */
 function restartLog(state: LogState, truncation: PlannedTruncation): void {
   const { offset } = truncation;
   forgetDurable(state, truncation);
   const { segments } = state;
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
-  // One at the offset would pass for the new log's.
+  // A snapshot at this offset would be mistaken for the new log's producer state.
   removeSnapshots(state, (snapshot) => snapshot >= offset);
   if (isBeyond) fresh.create();
   removeSegments(state, segments, 0);
@@ -225,14 +229,14 @@ function restartLog(state: LogState, truncation: PlannedTruncation): void {
   state.offsets.restartedAt(offset);
 }
 
-/** What was durable above the offset is not there any more, and what will be there is neither durable nor clean. */
+/** Lowers the recovery point and the cleaner checkpoint, because data above the offset will be rewritten. */
 function forgetDurable(state: LogState, { offset, recoveryPoint }: PlannedTruncation): void {
   state.truncations++;
   state.offsets.unsynced(recoveryPoint);
   if (state.cleanPoint !== undefined && state.cleanPoint > offset) state.cleanPoint = offset;
 }
 
-/** Where the last batch ends that lies below the offset as a whole. Throws LogOfflineError for damage. */
+/** Returns the end of the last batch that is entirely below the offset. Throws LogOfflineError on corruption. */
 function endBefore(segment: Segment, offset: number): { readonly position: number; readonly end: number } {
   let position = verifiedPositionBeforeSync(segment, offset - 1);
   let end = position === 0 ? segment.baseOffset : offset - 1;
@@ -247,5 +251,5 @@ function endBefore(segment: Segment, offset: number): { readonly position: numbe
     position += scan.at;
   }
   if (position === segment.writtenBytes) return { position, end };
-  throw corruptLogError(segment.path, position, `no batch leads to offset ${offset}, where the log was to be cut`);
+  throw corruptLogError(segment.path, position, `cannot find the batch for truncation offset ${offset}`);
 }

@@ -1,10 +1,10 @@
 /**
- * Brings accepted appends to the file: everything accepted in a turn leaves at its end in one gathering write per
- * segment, on the loop while the disk keeps up, through the thread pool while it does not (one write of a log under way
- * at a time). A write that fails takes back everything that was accepted and not written; the next append tries again.
+ * Writes accepted appends to the segment files. All appends of one event loop iteration are written at its end, in one
+ * vectored write per segment. Writes are synchronous while the disk is fast. While it is slow they use the thread pool,
+ * with one write in flight per log. A failed write rolls back all unwritten appends.
  *
- *   accept ─▶ runs ─▶ end of turn ─▶ write ─▶ visible: logEndOffset, indexes, tail, observer
- *                                      └─▶ failed: file cut back, state reverted, observer.onFailed
+ *   accept ─▶ runs ─▶ end of iteration ─▶ write ─▶ visible: logEndOffset, indexes, tail cache, observer
+ *                                           └─▶ failed: file truncated, state reverted, observer.onFailed
  */
 import { DiskError, must } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
@@ -20,29 +20,29 @@ export interface Accepted extends Appended {
   readonly ended: readonly EndedTransaction[];
 }
 
-/** What goes to one segment in one write. */
+/** The appends that go to one segment in one write. */
 interface Run {
   readonly segment: Segment;
   readonly position: number;
   readonly pieces: Buffer[];
   readonly appends: Accepted[];
   bytes: number;
-  /** The producers as of the segment's base offset, when this is what begins it. */
+  /** The producer state at the segment's base offset, if this run is the first in a newly rolled segment. */
   readonly producers: readonly ProducerEntry[] | undefined;
 }
 
-/** Where a segment begins, and the producers as of there. */
+/** The base offset of a new segment and the producer state at that offset. */
 export interface SegmentStart {
   readonly baseOffset: number;
   readonly producers: readonly ProducerEntry[];
 }
 
 export interface WriterEvents {
-  /** The log ends there now. */
+  /** Appends were written to these segments, and the log end offset has advanced. */
   written(segments: readonly Segment[]): void;
-  /** A segment will not grow any more; its files are complete but for the sync. */
+  /** The segment was rolled. All its batches are written, but they may not be synced. */
   sealed(segment: Segment, next: SegmentStart): void;
-  /** A file was made. */
+  /** A segment file was created. */
   created(): void;
   failed(error: DiskError): void;
 }
@@ -66,17 +66,17 @@ export class LogWriter implements DeferredTask {
     return this.#pendingBytes;
   }
 
-  /** What waits will not be written any more: the log is closed or deleted. */
+  /** Discards the pending writes, because the log is closed or deleted. */
   abandon(): void {
     this.#release(this.#pendingBytes);
   }
 
-  /** The next append begins a new segment; these are the producers at its base offset. */
+  /** Records the producer state at the base offset of the segment that the next append starts. */
   onRoll(producers: readonly ProducerEntry[]): void {
     this.#nextProducers = producers;
   }
 
-  /** The segment that the next append was to begin is gone, and with it what the producers were there. */
+  /** Discards the producer state of a pending roll, because a truncation removed that segment. */
   onTruncated(): void {
     this.#nextProducers = undefined;
   }
@@ -93,7 +93,7 @@ export class LogWriter implements DeferredTask {
       const position = segment.sizeInBytes - bytes;
       const producers = this.#nextProducers;
       this.#nextProducers = undefined;
-      // Mostly it stays the only one: lists that begin empty and grow take room for seventeen.
+      // Most runs have one append. Array literals avoid the 17 slots that V8 allocates when an empty array grows.
       this.#runs.push({ segment, position, pieces: [...pieces], appends: [append], bytes, producers });
     }
     this.#pendingBytes += bytes;
@@ -114,7 +114,7 @@ export class LogWriter implements DeferredTask {
     }
   }
 
-  /** Resolves once nothing is being written. What waits is written first, on the loop where that is allowed. */
+  /** Writes the pending appends, synchronously if the disk is fast, and resolves when no write is in flight. */
   async drain(): Promise<void> {
     while (this.#writing || this.#runs.length > 0) {
       if (this.#writing) await this.#inFlight;
@@ -145,7 +145,7 @@ export class LogWriter implements DeferredTask {
       this.#finish(run);
       written.push(run.segment);
       if (directory.recordWriteLatency(clock.monotonic() - start, run.bytes)) {
-        context.logger.info({ directory: directory.path }, 'a write stalled: going over to asynchronous writes');
+        context.logger.info({ directory: directory.path }, 'a disk write stalled; switching to asynchronous writes');
         break;
       }
     }
@@ -157,7 +157,7 @@ export class LogWriter implements DeferredTask {
     const { context, directory } = this.#state;
     const { clock } = context.world;
     while (this.#runs.length > 0) {
-      // What is accepted from now on goes into a run of its own.
+      // Dequeue the run first, so that appends accepted during the write start a new one.
       const run = must(this.#runs.shift());
       const start = clock.monotonic();
       try {
@@ -171,7 +171,10 @@ export class LogWriter implements DeferredTask {
       this.#finish(run);
       this.#events.written([run.segment]);
       if (directory.recordWriteLatency(clock.monotonic() - start, run.bytes)) {
-        context.logger.info({ directory: directory.path }, 'writes are quick again: back to synchronous writes');
+        context.logger.info(
+          { directory: directory.path },
+          'disk latency has recovered; switching back to synchronous writes',
+        );
       }
     }
     this.#writing = false;
@@ -205,14 +208,14 @@ export class LogWriter implements DeferredTask {
     context.stats.bytesWritten += run.bytes;
   }
 
-  /** These bytes wait no longer; those of a log that was abandoned meanwhile do not count any more. */
+  /** Subtracts bytes from the pending totals. Bytes of an abandoned log were already subtracted. */
   #release(bytes: number): void {
     const waiting = Math.min(bytes, this.#pendingBytes);
     this.#pendingBytes -= waiting;
     this.#state.context.pendingBytes -= waiting;
   }
 
-  /** Takes back all that waits, at once. Resolves when the log may write again. */
+  /** Rolls back all pending appends synchronously. Resolves when the log may write again. */
   #fail(run: Run, error: unknown, written: readonly Segment[]): Promise<void> {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
@@ -220,20 +223,20 @@ export class LogWriter implements DeferredTask {
     this.#release(this.#pendingBytes);
     this.#nextProducers = undefined;
     if (!error.isResourceExhausted) state.directory.takeOffline(toOfflineError(error, 'writing to'));
-    // The names of its files may be another log's by now.
+    // The log's paths may now belong to another log.
     if (state.closed) return Promise.resolve();
     const truncatedBytes = revertToWritten(state);
-    // Less than a batch is harmless, and is what each attempt leaves on a disk that stays full.
+    // Less than one batch needs no sync. It is harmless, and every attempt on a full disk leaves that much.
     const heldABatch = truncatedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
     const synced = heldABatch && state.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
-    // A segment that has just begun stays: its first batch is still to seal the one before.
+    // A newly rolled segment is kept, so its first batch must still seal the previous segment.
     if (state.active === run.segment) this.#nextProducers = run.producers;
     if (written.length > 0) this.#events.written(written);
     this.#events.failed(error);
     return synced;
   }
 
-  /** Nothing is written meanwhile: with the power, what was taken back could return in the place of what follows it. */
+  /** Syncs the rollback before further writes. Otherwise a power failure could restore the rolled-back batches. */
   async #syncTrim(run: Run): Promise<void> {
     this.#writing = true;
     try {
@@ -242,7 +245,7 @@ export class LogWriter implements DeferredTask {
       if (!(error instanceof DiskError)) throw error;
       this.#writing = false;
       if (this.#state.closed) return;
-      // Also for lack of room: after a sync that failed nobody knows what the disk holds.
+      // Even ENOSPC is fatal here, because the state of the disk is unknown after a failed fsync.
       this.#state.directory.takeOffline(toOfflineError(error, 'syncing'));
       return this.#fail(run, error, []);
     }
@@ -251,7 +254,7 @@ export class LogWriter implements DeferredTask {
   }
 }
 
-/** Takes the log back to what was written whole. Answers how many bytes its files had beyond that. */
+/** Reverts the log to its last complete write. Returns the number of bytes truncated from its files. */
 function revertToWritten(state: LogState): number {
   let truncatedBytes = 0;
   const { end } = state.offsets;
@@ -280,8 +283,8 @@ function revertToWritten(state: LogState): number {
 }
 
 /**
- * Of an empty log that was to begin within a batch. The checkpoints may vouch for its start, so a restart would take
- * an emptied file that begins below for damaged; a log without a file begins where they say.
+ * Resets an empty log whose first batch spans the log start offset and failed to write. Recovery would consider an
+ * empty segment below the recovery point corrupt, whereas a log without segments starts at the checkpointed offset.
  */
 function beginAtEnd(state: LogState): void {
   const { active, offsets, context } = state;
@@ -292,7 +295,7 @@ function beginAtEnd(state: LogState): void {
     state.segments = [state.newSegment(offsets.end)];
     state.active.create();
   } catch (error) {
-    // The next write makes the file.
+    // Ignore the error, because the next write creates the file.
     if (!(error instanceof DiskError)) throw error;
   }
 }

@@ -13,7 +13,7 @@ async function values(fixture: LogFixture, log: PartitionLog, from?: number): Pr
   return out;
 }
 
-test('what is appended in a turn gets consecutive offsets and is readable when the turn has ended', async () => {
+test('appends get consecutive offsets and become readable at the end of the event loop iteration', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   expect(fixture.append(log, batch(['a', 'b']))).toMatchObject({ kind: 'accepted', firstOffset: 0, lastOffset: 1 });
@@ -28,7 +28,7 @@ test('what is appended in a turn gets consecutive offsets and is readable when t
   expect(fixture.store.stats.fileReads).toBe(0);
 });
 
-test('a clean restart finds everything without scanning', async () => {
+test('a restart after a clean shutdown restores the log without scanning it', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300 } });
   for (let i = 0; i < 20; i++) fixture.put(fixture.log(), [`v${i}`], { partitionLeaderEpoch: 0 });
   const before = await values(fixture, fixture.log());
@@ -46,7 +46,7 @@ test('a clean restart finds everything without scanning', async () => {
   expect(fixture.put(log, ['more'])).toMatchObject({ firstOffset: 20 });
 });
 
-test('after a killed process everything that was written is there', async () => {
+test('all written records survive a process crash', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, indexIntervalBytes: 0 } });
   for (let i = 0; i < 20; i++) fixture.put(fixture.log(), [`v${i}`]);
   const log = await fixture.kill();
@@ -55,7 +55,7 @@ test('after a killed process everything that was written is there', async () => 
   expect(fixture.put(log, ['more'])).toMatchObject({ firstOffset: 20 });
 });
 
-test('with flush.before.ack nothing is acknowledged before it is on stable storage', async () => {
+test('with flush.before.ack, an append is acknowledged only after it is synced', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -67,7 +67,7 @@ test('with flush.before.ack nothing is acknowledged before it is on stable stora
   expect(after.logEndOffset).toBe(1);
 });
 
-test('what waits for a sync when flush.before.ack is switched off is acknowledged then', async () => {
+test('disabling flush.before.ack acknowledges the appends that are waiting for a sync', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -77,7 +77,7 @@ test('what waits for a sync when flush.before.ack is switched off is acknowledge
   expect(fixture.events).toEqual(['written 1', 'appended 1']);
 });
 
-test('a full disk fails what was accepted, and the log goes on when there is room again', async () => {
+test('a full disk fails pending appends, and the log resumes when space is available', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['kept'], { producerId: 5, producerEpoch: 0, baseSequence: 0 });
@@ -92,7 +92,7 @@ test('a full disk fails what was accepted, and the log goes on when there is roo
   expect(await values(fixture, reopened)).toEqual(['0=kept', '1=fits']);
 });
 
-/** One write of two batches, of which the first finds room. */
+/** Writes two batches at once to a disk that has space for only the first. */
 function overflow(fixture: LogFixture, log: PartitionLog): void {
   const { disk } = fixture.world;
   const first = batch(['fitted']);
@@ -102,7 +102,7 @@ function overflow(fixture: LogFixture, log: PartitionLog): void {
   disk.capacityBytes = Infinity;
 }
 
-test('nothing is written behind a batch that was taken back when that cannot be synced', async () => {
+test('the log goes offline if the rollback of a failed write cannot be synced', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['kept']);
@@ -115,7 +115,7 @@ test('nothing is written behind a batch that was taken back when that cannot be 
   expect(log.logEndOffset).toBe(1);
 });
 
-test('a batch that was taken back from a full disk does not return in the place of a later one', async () => {
+test('a batch rolled back on a full disk does not replace a later batch after a power failure', async () => {
   for (let seed = 1; seed <= 50; seed++) {
     const fixture = await LogFixture.open({ seed, config: { flushBeforeAck: false } });
     const { world } = fixture;
@@ -130,7 +130,7 @@ test('a batch that was taken back from a full disk does not return in the place 
   }
 });
 
-test('a sync that fails takes the directory offline and is not repeated', async () => {
+test('a failed fsync takes the directory offline and is not retried', async () => {
   const fixture = await LogFixture.open({ config: { flushBeforeAck: true } });
   const log = fixture.log();
   let syncs = 0;
@@ -150,7 +150,7 @@ test('a sync that fails takes the directory offline and is not repeated', async 
   expect(log.read({ offset: 0, maxBytes: 10, minOneBatch: true, upTo: 1 })).toMatchObject({ kind: 'error' });
 });
 
-test('damage below the recovery point takes the log offline and cuts nothing off', async () => {
+test('corruption below the recovery point takes the log offline without truncating it', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 5; i++) fixture.put(log, [`v${i}`]);
@@ -167,7 +167,7 @@ test('damage below the recovery point takes the log offline and cuts nothing off
   expect(fixture.world.disk.stat(path)?.size).toBe(size);
 });
 
-test('a torn write above the recovery point is cut off', async () => {
+test('recovery truncates a torn write above the recovery point', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   for (let i = 0; i < 5; i++) fixture.put(log, [`v${i}`]);
@@ -180,7 +180,7 @@ test('a torn write above the recovery point is cut off', async () => {
   expect(recovered.offline).toBeUndefined();
 });
 
-test('a truncation inside one replicated append leaves no gap for readers of the tail', async () => {
+test('truncating inside a replicated append leaves no gap in the tail cache', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const sent = [batch(['a', 'b']), batch(['c'], { baseOffset: 2 }), batch(['d'], { baseOffset: 3 })];
@@ -192,7 +192,7 @@ test('a truncation inside one replicated append leaves no gap for readers of the
   expect(await values(fixture, log, 2)).toEqual(['2=c', '3=e']);
 });
 
-test('a leadership without a record is forgotten when its log is held against another one', async () => {
+test('truncating to the log end offset removes a leader epoch that has no records', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['a', 'b'], { partitionLeaderEpoch: 0 });
@@ -203,7 +203,7 @@ test('a leadership without a record is forgotten when its log is held against an
   expect(log.logEndOffset).toBe(2);
 });
 
-test('a repetition is answered with the first offset, a gap in the sequence is rejected', async () => {
+test('a duplicate batch returns its original offsets, and a sequence gap is rejected', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const produce = (baseSequence: number) =>
@@ -221,7 +221,7 @@ test('a repetition is answered with the first offset, a gap in the sequence is r
   expect(old).toMatchObject({ error: ErrorCode.INVALID_PRODUCER_EPOCH });
 });
 
-test('an open transaction holds the last stable offset until its marker is replicated', async () => {
+test('a transaction limits the last stable offset until its marker is replicated', async () => {
   const fixture = await LogFixture.open({ store: { transactionVerification: false } });
   const log = fixture.log();
   fixture.put(log, ['plain']);
@@ -249,7 +249,7 @@ test('an open transaction holds the last stable offset until its marker is repli
   expect(recovered.abortedTransactions({ from: 0, to: 4 })).toEqual(aborted);
 });
 
-test('truncation takes back records, epochs and producers', async () => {
+test('truncation reverts records, leader epochs and producer state', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 200 } });
   const log = fixture.log();
   for (let i = 0; i < 10; i++) {
@@ -269,7 +269,7 @@ test('truncation takes back records, epochs and producers', async () => {
   expect([restarted.logStartOffset, restarted.logEndOffset]).toEqual([100, 100]);
 });
 
-test('old segments go by time, by size and by log start, never above the high watermark', async () => {
+test('retention deletes segments by time, size and log start offset, only below the high watermark', async () => {
   const fixture = await LogFixture.open({
     config: { segmentBytes: 100, retentionBytes: 250, fileDeleteDelayMs: 1000 },
   });
@@ -295,7 +295,7 @@ test('old segments go by time, by size and by log start, never above the high wa
   expect(fixture.put(log, ['next'])).toMatchObject({ firstOffset: 10 });
 });
 
-test('records are found by time', async () => {
+test('records can be looked up by timestamp', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 400, indexIntervalBytes: 50 } });
   const log = fixture.log();
   const start = fixture.world.clock.wall();
@@ -312,7 +312,7 @@ test('records are found by time', async () => {
   });
 });
 
-test('a deleted log is gone at once and its files after the delay', async () => {
+test('a deleted log leaves the store immediately, and its files are removed after the delay', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   fixture.put(log, ['a']);
@@ -323,7 +323,7 @@ test('a deleted log is gone at once and its files after the delay', async () => 
   expect(fixture.world.disk.list('/data').filter((name) => name.startsWith('t-'))).toEqual([]);
 });
 
-test('few files are open however many logs are written to', async () => {
+test('the number of open files stays within maxOpenFiles regardless of the number of logs', async () => {
   const fixture = await LogFixture.open({ store: { maxOpenFiles: 8 } });
   fixture.world.disk.maxOpenFiles = 12;
   for (let partition = 0; partition < 50; partition++) fixture.put(fixture.log(partition), ['a']);
@@ -331,7 +331,7 @@ test('few files are open however many logs are written to', async () => {
   expect([...fixture.store.logs()].every((log) => log.logEndOffset === 1)).toBe(true);
 });
 
-test('a disk that stalls is written to asynchronously until it is quick again', async () => {
+test('a slow disk is written asynchronously until its latency recovers', async () => {
   const fixture = await LogFixture.open();
   const log = fixture.log();
   const { world } = fixture;

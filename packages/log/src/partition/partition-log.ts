@@ -1,10 +1,10 @@
 /**
- * One partition's log: a sequence of record batches over segment files, with everything that Kafka keeps beside them.
- * Deciding is left to core/, writing to LogWriter, durability to LogSyncer; this file joins them and tells the owner.
+ * The log of one partition, like Kafka's UnifiedLog: record batches in segment files, with their indexes, leader epochs
+ * and producer state. It connects the pure logic in core/ with LogWriter and LogSyncer, and notifies the observer.
  *
- *   append ─ decided at once ─▶ end of turn: written ─▶ observer.onWritten ─▶ (synced) ─▶ observer.onAppended
+ *   append: validated ─▶ end of event loop iteration: written ─▶ onWritten ─▶ (synced) ─▶ onAppended
  *
- * One owner at a time: there is one observer. Truncation is the owner's to order against its own appends.
+ * A log has one owner at a time. The owner sets the observer, and must order truncations with its own appends.
  */
 import { DiskError, type Chunks } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -35,7 +35,7 @@ import { LogWriter, type SegmentStart } from './log-writer.ts';
 import type { Segment } from '../segment/segment.ts';
 
 export class PartitionLog extends LogFacts {
-  /** The one that is told about written and failed appends. */
+  /** Receives notifications of written and failed appends. */
   observer: LogObserver | undefined;
   readonly #state: LogState;
   readonly #writer: LogWriter;
@@ -44,7 +44,7 @@ export class PartitionLog extends LogFacts {
   readonly #truncation: LogTruncation;
   #flushTimer = false;
 
-  /** Made by LogStore only. */
+  /** Only LogStore calls this constructor. */
   constructor(state: LogState) {
     super(state);
     this.#state = state;
@@ -58,7 +58,8 @@ export class PartitionLog extends LogFacts {
       written: (segments) => this.#onWritten(segments),
       sealed: (segment, next) => this.#onSealed(segment, next),
       created: () => this.#syncer.onNewFiles(),
-      failed: (error) => this.#onFailed(`${error.code} at ${error.path}: what was accepted and not written is lost`),
+      failed: (error) =>
+        this.#onFailed(`write to ${error.path} failed with ${error.code}; the pending appends were discarded`),
     });
     this.#appender = new LogAppender(state, this.#writer);
     this.#truncation = new LogTruncation(state, { writer: this.#writer, syncer: this.#syncer });
@@ -71,25 +72,25 @@ export class PartitionLog extends LogFacts {
     const waited = state.config.flushBeforeAck && !config.flushBeforeAck;
     state.config = config;
     state.configured = true;
-    // Whoever waits for a sync would hear of nothing any more.
+    // Acknowledge the appends that were waiting for a sync, because no sync event will do so now.
     if (waited) this.observer?.onAppended(state.offsets.end);
   }
 
   /**
-   * Decides at once; what is accepted is written at the end of this turn. The bytes belong to the log from now on
-   * (offset and epoch are written into them) and must not change. A duplicate may still be unwritten: it is
-   * written once logEndOffset has passed its last offset.
+   * Validates the records and assigns offsets synchronously. Accepted records are written at the end of this event loop
+   * iteration. The log takes ownership of the buffer and writes the offset and epoch into it, so the caller must not
+   * modify it. The original of a duplicate batch may be unwritten until `logEndOffset` passes its last offset.
    */
   append(records: Chunks, options: AppendOptions): AppendOutcome {
     return this.#appender.append(records, options);
   }
 
-  /** From memory at once, or from the files later. Never rejects: what goes wrong is an outcome. */
+  /** Reads synchronously from the tail cache, or asynchronously from disk. Errors are returned, not thrown. */
   read(options: ReadOptions): ReadOutcome | Promise<ReadOutcome> {
     return readFromMemory(this.#state, options) ?? readFromFiles(this.#state, options);
   }
 
-  /** Moves the high watermark to the offset, or to the log's end where that is less; never back. */
+  /** Advances the high watermark to the offset, at most to the log end offset, and returns it. It never decreases. */
   updateHighWatermark(offset: number): number {
     const { offsets, producers } = this.#state;
     const next = Math.min(offset, offsets.end);
@@ -100,7 +101,12 @@ export class PartitionLog extends LogFacts {
     return offsets.highWatermark;
   }
 
-  /** What a reader of committed data at [from, to) has to skip. Throws DiskError, and LogOfflineError for damage. */
+  /**
+   * Returns the aborted transactions that overlap [from, to), which a read_committed consumer must skip.
+   *
+   * @throws {DiskError} if a transaction index cannot be read.
+   * @throws {LogOfflineError} if a transaction index is corrupt.
+   */
   abortedTransactions({ from, to }: { readonly from: number; readonly to: number }): AbortedTransaction[] {
     const { segments } = this.#state;
     const found: AbortedEntry[] = [];
@@ -111,17 +117,19 @@ export class PartitionLog extends LogFacts {
     return found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
   }
 
-  /** The first record below `upTo` whose timestamp is at least the one asked for. Throws DiskError or ProtocolError. */
+  /**
+   * Finds the first record below `upTo` with a timestamp at or after `timestamp`. Throws DiskError or ProtocolError.
+   */
   offsetForTimestamp(timestamp: number, { upTo }: { readonly upTo: number }): Promise<TimestampedOffset | undefined> {
     return lookUp(this.#state, () => findByTimestamp(this.#state, timestamp, upTo));
   }
 
-  /** The record with the largest timestamp. Throws DiskError or ProtocolError. */
+  /** Finds the record with the largest timestamp. Throws DiskError or ProtocolError. */
   maxTimestamp(): Promise<TimestampedOffset | undefined> {
     return lookUp(this.#state, () => findMaxTimestamp(this.#state));
   }
 
-  /** A leader's first act in its epoch: everything from the offset on is of that epoch. */
+  /** Records that a leader epoch starts at `startOffset`. A new leader calls this before it appends. */
   assignEpoch(epoch: number, startOffset: number): void {
     const { epochs, epochFile } = this.#state;
     if (!epochs.assign(epoch, startOffset)) return;
@@ -130,39 +138,42 @@ export class PartitionLog extends LogFacts {
   }
 
   /**
-   * Removes every record at and above the offset, in one turn: the one of the call where nothing has to be written
-   * before. Whoever may have lost interest by then says so.
+   * Atomically removes every record at or above the offset. This happens synchronously unless pending writes or
+   * checkpoints must complete first. The caller can cancel a delayed truncation with `options.unless`.
    */
   truncateTo(offset: number, options: TruncateOptions = {}): Promise<void> {
     return this.#truncation.truncateTo(offset, options);
   }
 
-  /** Forgets all records and goes on at the offset. */
+  /** Deletes all records and restarts the log at the offset. */
   truncateFullyAndStartAt(offset: number, options: TruncateOptions = {}): Promise<void> {
     return this.#truncation.restartAt(offset, options);
   }
 
-  /** DeleteRecords, or a follower that takes over its leader's start; false when there is nothing to do. */
+  /** Advances the log start offset, for DeleteRecords or to follow the leader. Returns false if it did not change. */
   incrementLogStartOffset(offset: number, reason: string): boolean {
     const state = this.#state;
     if (offset <= state.offsets.start || offset > state.offsets.highWatermark) return false;
     this.#attempt(() => advanceStart(state, offset));
-    state.context.logger.debug({ log: state.name, logStartOffset: offset, reason }, 'the log start has moved');
+    state.context.logger.debug({ log: state.name, logStartOffset: offset, reason }, 'incremented the log start offset');
     return true;
   }
 
-  /** Everything appended before the call is on stable storage when this resolves. Throws LogOfflineError. */
+  /** Resolves when all records appended before the call are synced to disk. Rejects with LogOfflineError. */
   async flush(): Promise<void> {
     await this.#writer.drain();
     await this.#syncer.flush();
   }
 
-  /** Begins to sync what is written. How that ends reaches the owner through events; it never rejects. */
+  /** Starts syncing the written records in the background. The observer receives the result. */
   sync(): void {
     void this.#syncer.request();
   }
 
-  /** Checks some of what was in the files when the log was opened; false when all of it is. Never rejects. */
+  /**
+   * Verifies the CRCs of the next chunk of data that predates this process. Resolves to false if nothing is left or the
+   * disk fails.
+   */
   async scrubNext(): Promise<boolean> {
     try {
       return await scrubNext(this.#state);
@@ -172,17 +183,17 @@ export class PartitionLog extends LogFacts {
     }
   }
 
-  /** KIP-890: asked for before the first batch of a transaction; undefined when it is open already. */
+  /** Starts verification (KIP-890) before the first batch of a transaction. Returns undefined if it is already open. */
   startVerification(batch: Omit<VerificationStart, 'wallNow'>): VerificationGuard | undefined {
     return this.#state.producers.startVerification({ ...batch, wallNow: this.#state.context.world.clock.wall() });
   }
 
-  /** Forgets producers that were silent for producer.id.expiration.ms. */
+  /** Removes producers that have been idle for producer.id.expiration.ms. */
   expireProducers(wallNow: number): void {
     this.#state.producers.expire(wallNow, this.#state.context.producerRules.producerIdExpirationMs);
   }
 
-  /** Deletes segments that have outlived their retention; none before the owner has said what it is. How many went. */
+  /** Deletes expired segments and returns their number. It deletes nothing until the topic's config has been set. */
   async runRetention(run: RetentionRun): Promise<number> {
     const { configured, offline, closed, producers } = this.#state;
     if (!configured || offline !== undefined || closed || producers.isLost || !this.#writer.isIdle) return 0;
@@ -194,7 +205,7 @@ export class PartitionLog extends LogFacts {
     }
   }
 
-  /** Writes and syncs everything, snapshot and indexes included, and lets go of the files. */
+  /** Writes and syncs all records, the producer snapshot and the indexes, then closes the files. */
   async close(): Promise<void> {
     const state = this.#state;
     if (state.offline === undefined) {
@@ -205,7 +216,7 @@ export class PartitionLog extends LogFacts {
     this.abandon();
   }
 
-  /** Lets go of the files as they are; nothing under way will be reported any more. */
+  /** Closes the files without flushing. The observer is not notified of operations in flight. */
   abandon(): void {
     const state = this.#state;
     state.closed = true;
@@ -271,7 +282,10 @@ export class PartitionLog extends LogFacts {
   #takeOffline(error: unknown, doing: string): void {
     if (!(error instanceof DiskError)) throw error;
     const state = this.#state;
-    state.context.logger.error({ log: state.name, path: error.path, code: error.code }, `${doing} the log failed`);
+    state.context.logger.error(
+      { log: state.name, path: error.path, code: error.code },
+      `disk error while ${doing} the log`,
+    );
     if (error.isResourceExhausted) return;
     state.directory.takeOffline(toOfflineError(error, doing));
   }

@@ -1,4 +1,4 @@
-/** The snapshots of producers on disk, and the state rebuilt from the newest good one plus the batches behind it. */
+/** Saves producer state snapshots, and rebuilds the state from the latest valid snapshot and the batches after it. */
 import { must, type Chunks } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { decodeSnapshot, SnapshotEncoder } from '../core/producer-snapshot.ts';
@@ -17,12 +17,12 @@ function snapshotPath(state: LogState, offset: number): string {
   return `${state.path}/${offsetName(offset)}${suffixes.snapshot}`;
 }
 
-/** A few milliseconds of work. */
+/** The number of producers to encode before yielding to the event loop, which takes a few milliseconds. */
 const producersPerSlice = 4000;
 
 /**
- * Writes a snapshot in parts and off the loop; it is on stable storage when this resolves, but for its name. Nothing is
- * written when the log is cut meanwhile. Throws DiskError.
+ * Writes and syncs a snapshot without blocking the event loop. The caller must still sync the directory. Nothing is
+ * written if the log is truncated during encoding. Throws DiskError.
  */
 export async function saveSnapshot(state: LogState, offset: number, producers: Iterable<ProducerEntry>): Promise<void> {
   const { truncations } = state;
@@ -39,8 +39,8 @@ export async function saveSnapshot(state: LogState, offset: number, producers: I
 }
 
 /**
- * The newest good snapshot at or below the offset; answers where the batches to replay begin. What lies in the files
- * below the log start counts: who wrote those records may not have heard of it yet, and would write them again.
+ * Loads the latest valid snapshot at or below the offset, and returns the offset to replay from. Batches below the log
+ * start offset are replayed too if they are still on disk, because their producers may still retry them.
  */
 function loadSnapshot(state: LogState, offset: number, into: Producers): number {
   const { baseOffset: first } = must(state.segments[0]);
@@ -48,7 +48,7 @@ function loadSnapshot(state: LogState, offset: number, into: Producers): number 
     if (snapshot.offset > offset || snapshot.offset < first) continue;
     const entries = decodeSnapshot(state.context.world.disk.readFile(snapshot.path));
     if (entries === undefined) {
-      state.context.logger.warn({ path: snapshot.path }, 'a damaged snapshot of producers is left out');
+      state.context.logger.warn({ path: snapshot.path }, 'deleting a corrupt producer state snapshot');
       removeIfExists(state, snapshot.path);
       continue;
     }
@@ -58,7 +58,7 @@ function loadSnapshot(state: LogState, offset: number, into: Producers): number 
   return first;
 }
 
-/** Takes note of a batch that is in the log already. */
+/** Updates the producer state for a batch that is already in the log. */
 export function replayProducer(producers: Producers, header: BatchHeader, batch: Chunks): EndedTransaction | undefined {
   if (!header.hasProducerId) return undefined;
   const marker = readMarker(batch, 0, header);
@@ -68,7 +68,7 @@ export function replayProducer(producers: Producers, header: BatchHeader, batch:
   return undefined;
 }
 
-/** As of `end`, from the newest snapshot below it and the batches behind. Throws DiskError or LogOfflineError. */
+/** Rebuilds the producer state at offset `end` from a snapshot and the log. Throws DiskError or LogOfflineError. */
 export async function readProducers(state: LogState, end: number): Promise<Producers> {
   const producers = new Producers();
   const from = loadSnapshot(state, end, producers);

@@ -1,6 +1,6 @@
 /**
- * Removes segments in Kafka's way: the files are renamed `.deleted` at once, so that a restart does not see them, and
- * removed after file.delete.delay.ms, so that a reader that is under way finishes.
+ * Deletes segments as Kafka does. The files are renamed to `.deleted` immediately, so that a restart ignores them. They
+ * are removed after `delayMs` (file.delete.delay.ms), so that reads in flight can finish.
  */
 import { DiskError } from '@tidelog/core';
 import { parseFileName, suffixes } from '../core/segment-names.ts';
@@ -11,7 +11,7 @@ export function removeSegments(state: LogState, segments: readonly Segment[], de
   const toRemove: string[] = [];
   for (const segment of segments) {
     segment.close();
-    // The log file goes first: a restart removes indexes without one, but would serve one without its aborts.
+    // Rename the .log file first. Startup removes orphaned indexes, but would serve a log that lost its .txnindex.
     for (const path of segment.paths()) {
       if (renameIfExists(state, path, `${path}${suffixes.deleted}`)) toRemove.push(`${path}${suffixes.deleted}`);
     }
@@ -19,7 +19,7 @@ export function removeSegments(state: LogState, segments: readonly Segment[], de
   removeLater(state, toRemove, delayMs);
 }
 
-/** Removes files that were renamed `.deleted`, off the loop. */
+/** Removes `.deleted` files asynchronously after a delay. */
 export function removeLater(state: LogState, paths: readonly string[], delayMs: number): void {
   const { removals, world } = state.context;
   const remove = (): void => {
@@ -29,7 +29,7 @@ export function removeLater(state: LogState, paths: readonly string[], delayMs: 
   else world.timers.after(delayMs, remove);
 }
 
-/** Gives the files of a segment another suffix; answers the new names of those that exist. */
+/** Changes the suffix of a segment's files. Returns the new paths of the files that exist. */
 export function renameSegment(
   state: LogState,
   segment: Segment,
@@ -42,14 +42,14 @@ export function renameSegment(
   return renamed.map(({ to }) => to);
 }
 
-/** Removes the snapshots of producers whose offset the predicate holds for. */
+/** Removes the producer snapshots whose offset matches the predicate. */
 export function removeSnapshots(state: LogState, shouldRemove: (offset: number) => boolean): void {
   for (const offset of snapshotOffsets(state)) {
     if (shouldRemove(offset.offset)) removeIfExists(state, offset.path);
   }
 }
 
-/** Snapshots of producers that are there, newest first. */
+/** Lists the producer snapshots on disk, newest first. */
 export function snapshotOffsets(state: LogState): { readonly offset: number; readonly path: string }[] {
   const found: { offset: number; path: string }[] = [];
   for (const name of state.context.world.disk.list(state.path)) {
@@ -78,7 +78,7 @@ async function removeAsync(state: LogState, path: string): Promise<void> {
 function onNotRemoved(state: LogState, path: string, error: unknown): void {
   if (isMissing(error)) return;
   if (!(error instanceof DiskError)) throw error;
-  state.context.logger.warn({ path, code: error.code }, 'a file could not be removed');
+  state.context.logger.warn({ path, code: error.code }, 'failed to remove a file');
 }
 
 function renameIfExists(state: LogState, from: string, to: string): boolean {

@@ -1,18 +1,18 @@
 /**
- * Steps through the batches in a buffer that was read from a segment, looking only at the few bytes that say where the
- * next one begins. Everything is a number; nothing is allocated per batch.
+ * Iterates over the batches in a buffer that was read from a segment. It parses only the header fields needed to locate
+ * batches, and allocates nothing per batch.
  */
 import { crc32c } from '@tidelog/core';
 
 const headerBytes = 61;
 const lengthOverhead = 12;
 const currentMagic = 2;
-/** What follows is under the checksum. */
+/** The position in a batch where the CRC field ends. The CRC covers all bytes from here on. */
 const crcEnd = 21;
 
 export class BatchScan {
   readonly bytes: Buffer;
-  /** Of the current batch in the buffer. */
+  /** The position of the current batch in the buffer. */
   at = 0;
   baseOffset = -1;
   lastOffset = -1;
@@ -24,7 +24,7 @@ export class BatchScan {
     this.at = start;
   }
 
-  /** Reads the header at the current place; false when it is not all there or no batch's. */
+  /** Parses the header at the current position. Returns false if it is incomplete or invalid. */
   readHeader(): boolean {
     const { bytes, at } = this;
     if (at + headerBytes > bytes.length) return false;
@@ -38,18 +38,18 @@ export class BatchScan {
     return true;
   }
 
-  /** Whether the current batch ends inside the buffer. */
+  /** True if the current batch ends inside the buffer. */
   get isComplete(): boolean {
     return this.at + this.sizeInBytes <= this.bytes.length;
   }
 
-  /** Whether the current batch, which is whole, has the checksum of its bytes. */
+  /** True if the CRC of the current batch is valid. The batch must be complete. */
   get hasValidCrc(): boolean {
     const { bytes, at, sizeInBytes } = this;
     return crc32c(bytes.subarray(at + crcEnd, at + sizeInBytes)) === bytes.readUInt32BE(at + crcEnd - 4);
   }
 
-  /** Whether a batch begins here that a reader of the offset may begin with. */
+  /** Returns true if a batch of this segment starts here and its base offset is not after `offset`. */
   mayPrecede(offset: number, segmentBaseOffset: number): boolean {
     return this.readHeader() && this.baseOffset >= segmentBaseOffset && this.baseOffset <= offset;
   }

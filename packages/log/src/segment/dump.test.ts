@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { dumpEpochs, dumpOffsetIndex, dumpProducerSnapshot, dumpSegment, dumpTimeIndex } from './dump.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 
-test('every file of a closed log can be dumped, and the indexes agree with the log', async () => {
+test('every file of a closed log can be dumped, and the indexes match the log', async () => {
   const fixture = await LogFixture.open({ config: { segmentBytes: 2000, indexIntervalBytes: 200 } });
   for (let i = 0; i < 60; i++) {
     fixture.put(fixture.log(), [`a${i}`, `b${i}`], { producerId: 3, producerEpoch: 0, baseSequence: i * 2 });
@@ -38,7 +38,7 @@ test('every file of a closed log can be dumped, and the indexes agree with the l
   expect(dumpProducerSnapshot(disk, `${path}/00000000000000000120.snapshot`)).toMatchObject([{ producerId: 3 }]);
 });
 
-test('a damaged batch is shown as invalid and a wrong index entry is named', async () => {
+test('the dump marks a corrupt batch as invalid and reports a wrong index entry', async () => {
   const fixture = await LogFixture.open({ config: { indexIntervalBytes: 0 } });
   for (let i = 0; i < 5; i++) fixture.put(fixture.log(), [`a${i}`]);
   const { path } = await fixture.restart();
@@ -48,6 +48,6 @@ test('a damaged batch is shown as invalid and a wrong index entry is named', asy
   disk.flipBit(`${file}.index`, { position: 7, bit: 2 });
   const valid = [...dumpSegment(disk, `${file}.log`, { deepIteration: true }).batches].map(({ isValid }) => isValid);
   expect(valid).toEqual([false, true, true, true, true]);
-  expect(dumpOffsetIndex(disk, `${file}.index`).problems[0]).toContain('no batch there');
+  expect(dumpOffsetIndex(disk, `${file}.index`).problems[0]).toContain('no batch starts there');
   expect(dumpOffsetIndex(disk, `${file}.index`, { indexSanityCheck: true }).problems).toEqual([]);
 });

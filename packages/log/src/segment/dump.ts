@@ -1,6 +1,6 @@
 /**
- * Reads the files of a log as they are, for `tidelog dump-log`: nothing is repaired, locked or written. Works on a
- * directory of Apache Kafka as well. Results are data; how they are printed is the caller's business.
+ * Parses log files for `tidelog dump-log` without repairing, locking or writing them. It also reads Apache Kafka's
+ * files. The functions return data, which the caller formats.
  */
 import { Chunks, type Disk } from '@tidelog/core';
 import { readBatchHeader, recordsOf, verifyCrc, type BatchHeader, type Record } from '@tidelog/protocol';
@@ -15,14 +15,14 @@ export interface DumpedBatch {
   readonly header: BatchHeader;
   readonly position: number;
   readonly isValid: boolean;
-  /** With deepIteration only, and only of a valid batch. */
+  /** The decoded records. Empty unless `deepIteration` is set and the batch is valid. */
   readonly records: readonly Record[];
 }
 
 export interface DumpOptions {
-  /** Decode the records too. */
+  /** If true, the records of each batch are decoded too. */
   readonly deepIteration?: boolean;
-  /** Stop after so many bytes. */
+  /** The maximum number of bytes to read. */
   readonly maxBytes?: number;
 }
 
@@ -30,13 +30,13 @@ export interface SegmentDump {
   readonly batches: Generator<DumpedBatch, void, undefined>;
   /** The offset in the file's name. */
   readonly startingOffset: number;
-  /** Known once the batches were gone through: bytes at the end that are no whole batch. */
+  /** Returns the number of bytes after the last complete batch. Valid once `batches` is exhausted. */
   readonly trailingBytes: () => number;
 }
 
 const sliceBytes = 1024 * 1024;
 
-/** The batches of a `.log` file (or a `.checkpoint`, which holds batches too), one after the other. */
+/** Lazily reads the batches of a `.log` file or a Raft `.checkpoint` snapshot. */
 export function dumpSegment(disk: Disk, path: string, options: DumpOptions = {}): SegmentDump {
   const state = { trailing: 0 };
   return {
@@ -102,12 +102,12 @@ export interface TimeIndexEntry {
 
 export interface IndexDump<Entry> {
   readonly entries: readonly Entry[];
-  /** What the sanity check, or the comparison with the log file beside it, has found. Empty: passed. */
+  /** The problems found by the sanity check and the comparison with the .log file. Empty if the index is valid. */
   readonly problems: readonly string[];
 }
 
 export interface IndexOptions {
-  /** Only the index itself is checked, not against its log file. */
+  /** If true, the index is checked only for internal consistency and not against its .log file. */
   readonly indexSanityCheck?: boolean;
 }
 
@@ -120,7 +120,8 @@ export function dumpOffsetIndex(disk: Disk, path: string, options: IndexOptions 
     const entry = { offset: base + bytes.readInt32BE(at), position: bytes.readInt32BE(at + 4) };
     if (isPadding(entry.offset === base && entry.position === 0, at)) break;
     const last = entries.at(-1);
-    if (last !== undefined && entry.offset <= last.offset) problems.push(`offset ${entry.offset} after ${last.offset}`);
+    if (last !== undefined && entry.offset <= last.offset)
+      problems.push(`offset ${entry.offset} is out of order after ${last.offset}`);
     entries.push(entry);
   }
   if (options.indexSanityCheck !== true) compareOffsets(disk, path, entries, problems);
@@ -137,7 +138,7 @@ export function dumpTimeIndex(disk: Disk, path: string, options: IndexOptions = 
     if (isPadding(entry.timestamp === 0 && entry.offset === base, at)) break;
     const last = entries.at(-1);
     if (last !== undefined && entry.timestamp < last.timestamp) {
-      problems.push(`timestamp ${entry.timestamp} after ${last.timestamp}`);
+      problems.push(`timestamp ${entry.timestamp} is out of order after ${last.timestamp}`);
     }
     entries.push(entry);
   }
@@ -157,18 +158,18 @@ export function dumpEpochs(disk: Disk, path: string): readonly EpochStart[] | un
   return decodeEpochs(disk.readFile(path).toString());
 }
 
-/** The topic id in a `partition.metadata` file. */
+/** Returns the topic ID in a `partition.metadata` file, or undefined if the file is invalid. */
 export function dumpPartitionMetadata(disk: Disk, path: string): string | undefined {
   return decodePartitionMetadata(disk.readFile(path).toString());
 }
 
-/** A presized index is padded with zeros; the first entry alone may be all zeros. */
+/** Detects the zero padding of a preallocated index. Only the first entry may legitimately be all zeros. */
 function isPadding(isZero: boolean, at: number): boolean {
   return isZero && at > 0;
 }
 
 function lengthProblems(bytes: Buffer, entryBytes: number): string[] {
-  return bytes.length % entryBytes === 0 ? [] : [`${bytes.length} bytes are no multiple of ${entryBytes}`];
+  return bytes.length % entryBytes === 0 ? [] : [`the file size ${bytes.length} is not a multiple of ${entryBytes}`];
 }
 
 function compareOffsets(disk: Disk, path: string, entries: readonly OffsetIndexEntry[], problems: string[]): void {
@@ -178,10 +179,14 @@ function compareOffsets(disk: Disk, path: string, entries: readonly OffsetIndexE
     if (offset === undefined) continue;
     wanted.delete(position);
     if (offset < header.baseOffset || offset > header.lastOffset) {
-      problems.push(`offset ${offset} names byte ${position}, where ${header.baseOffset} to ${header.lastOffset} are`);
+      problems.push(
+        `offset ${offset} points to byte ${position}, but that batch has offsets ${header.baseOffset} to ` +
+          `${header.lastOffset}`,
+      );
     }
   }
-  for (const [position, offset] of wanted) problems.push(`offset ${offset} names byte ${position}: no batch there`);
+  for (const [position, offset] of wanted)
+    problems.push(`offset ${offset} points to byte ${position}, but no batch starts there`);
 }
 
 function compareTimes(disk: Disk, path: string, entries: readonly TimeIndexEntry[], problems: string[]): void {
@@ -191,7 +196,9 @@ function compareTimes(disk: Disk, path: string, entries: readonly TimeIndexEntry
     maxTimestamp = Math.max(maxTimestamp, header.maxTimestamp);
     for (let entry = entries[index]; entry !== undefined && entry.offset <= header.lastOffset; entry = entries[index]) {
       if (entry.timestamp > maxTimestamp)
-        problems.push(`timestamp ${entry.timestamp} is above the log's ${maxTimestamp}`);
+        problems.push(
+          `timestamp ${entry.timestamp} exceeds the largest timestamp ${maxTimestamp} in the log up to its offset`,
+        );
       index++;
     }
   }

@@ -1,7 +1,6 @@
 /**
- * The files that are held open, over all logs: at most so many, the least recently used closed first. A file that an
- * asynchronous operation is using is never closed under it. When the process runs out of descriptors anyway (EMFILE),
- * half of them are given back and the open is tried once more.
+ * An LRU cache of open files for all logs. A file is never closed while an asynchronous operation uses it. If an open
+ * fails with EMFILE, half of the cached files are closed and the open is retried once.
  */
 import { DiskError, type Disk, type DiskFile, type OpenMode } from '@tidelog/core';
 import { LruList, type LruNode } from '../core/lru-list.ts';
@@ -11,7 +10,7 @@ interface Handle extends LruNode<Handle> {
   readonly file: DiskFile;
   readonly mode: OpenMode;
   users: number;
-  /** Closed as soon as the last user is done. */
+  /** If true, the file is closed when its last user finishes. */
   closeWhenIdle: boolean;
 }
 
@@ -26,12 +25,12 @@ export class FileHandles {
     this.#max = Math.max(1, max);
   }
 
-  /** The file, open until others push it out: for use within this turn only. */
+  /** Returns the open file. It may be evicted, so use it only during the current event loop iteration. */
   get(path: string, mode: OpenMode): DiskFile {
     return this.#handle(path, mode).file;
   }
 
-  /** Runs an asynchronous operation on the file and keeps it open meanwhile. */
+  /** Runs an asynchronous operation on the file and keeps the file open until it finishes. */
   async use<T>(path: string, mode: OpenMode, operation: (file: DiskFile) => Promise<T>): Promise<T> {
     const handle = this.#handle(path, mode);
     handle.users++;
@@ -43,7 +42,7 @@ export class FileHandles {
     }
   }
 
-  /** Opens a file for a moment only, outside the cache. */
+  /** Opens a file outside the cache, runs a synchronous operation on it and closes it. */
   once<T>(path: string, mode: OpenMode, operation: (file: DiskFile) => T): T {
     const file = this.#openFile(path, mode);
     try {
@@ -54,8 +53,8 @@ export class FileHandles {
   }
 
   /**
-   * The same for an asynchronous operation. Only a segment's `.log` is cached, which its segment forgets: a handle that
-   * stayed would sync a removed file in the place of the next one of that name.
+   * Like `once`, for an asynchronous operation. Only .log files are cached, because their segments evict them. A stale
+   * cached handle would sync a removed file instead of a new file with the same name.
    */
   async useOnce(path: string, operation: (file: DiskFile) => Promise<void>): Promise<void> {
     const file = this.#openFile(path, 'write');
@@ -66,7 +65,7 @@ export class FileHandles {
     }
   }
 
-  /** Closes a file, now or when its users are done: it is about to be renamed, removed or given up. */
+  /** Evicts a file before it is renamed or removed. It is closed now, or when its last user finishes. */
   forget(path: string): void {
     const handle = this.#open.get(path);
     if (handle === undefined) return;

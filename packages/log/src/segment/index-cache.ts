@@ -1,4 +1,4 @@
-/** The contents of index files that somebody has looked something up in, up to a budget over all logs. */
+/** An LRU cache of index file contents, with one memory budget for all logs. */
 const budgetBytes = 32 * 1024 * 1024;
 
 export class IndexCache {

@@ -1,7 +1,6 @@
 /**
- * One offset or time index: entries of fixed size, ascending, as bytes. New entries gather in memory and go to the file
- * in batches; what is in the file is read when somebody looks. It is never trusted after an unclean stop, so it needs
- * no checksum: it is rebuilt from the log.
+ * An offset index or time index: sorted entries of fixed size. New entries are buffered in memory and written in
+ * batches, and the file is loaded on demand. It needs no checksum, because it is rebuilt after an unclean shutdown.
  *
  *   .index      relativeOffset i32 | position i32              (key: relativeOffset)
  *   .timeindex  timestamp i64 | relativeOffset i32             (key: timestamp)
@@ -12,7 +11,7 @@ import { DiskError } from '@tidelog/core';
 import type { FileHandles } from './file-handles.ts';
 import type { IndexCache } from './index-cache.ts';
 
-/** Entries kept back before they are appended to the file. */
+/** The number of entries to buffer before appending them to the file. */
 const spillEntries = 512;
 
 export interface IndexEntry {
@@ -28,9 +27,9 @@ export class IndexFile {
   #path: string;
   readonly #handles: FileHandles;
   readonly #cache: IndexCache;
-  /** Entries in the file; -1 before anybody has looked. */
+  /** The number of entries in the file, or -1 if it has not been loaded yet. */
   #inFile = -1;
-  /** The file may hold entries of somebody before us; the next spill cuts them off. */
+  /** True if the file may contain stale entries, which the next spill truncates. */
   #hasStaleEntries = false;
   #tail: Buffer | undefined;
   #tailCount = 0;
@@ -54,7 +53,7 @@ export class IndexFile {
     return this.#last;
   }
 
-  /** A file that was just made or is about to be rebuilt: nothing in it counts. */
+  /** Treats the index as empty, for a new segment or before a rebuild. */
   startEmpty(): void {
     this.#cache.forget(this);
     this.#inFile = 0;
@@ -77,12 +76,12 @@ export class IndexFile {
     this.#last = { key, value };
   }
 
-  /** Whether enough entries wait that they should go to the file. */
+  /** True if enough entries are buffered that they should be written. */
   get wantsSpill(): boolean {
     return this.#tailCount >= spillEntries;
   }
 
-  /** Appends to the file what is in memory only; with `sync` it is durable when this returns. */
+  /** Appends the buffered entries to the file. With `sync`, they are durable when this method returns. */
   spill(options: { readonly sync: boolean }): void {
     if (this.#inFile < 0 || (this.#tailCount === 0 && !options.sync && !this.#hasStaleEntries)) return;
     this.#handles.once(this.#path, 'write', (file) => {
@@ -101,7 +100,7 @@ export class IndexFile {
     this.#cache.forget(this);
   }
 
-  /** The last entry whose key is at most the given one. */
+  /** Returns the last entry whose key is less than or equal to `key`. */
   floor(key: number): IndexEntry | undefined {
     this.#load();
     if (this.#tail !== undefined && this.#tailCount > 0 && this.#keyAt(this.#tail, 0) <= key) {
@@ -110,7 +109,7 @@ export class IndexFile {
     return this.#inFile > 0 ? this.#floorIn(this.#content(), this.#inFile, key) : undefined;
   }
 
-  /** Drops the entries that the predicate holds for, which are the last ones. */
+  /** Removes the entries that match the predicate. They must form a suffix of the index. */
   truncateWhere(isBeyond: (entry: IndexEntry) => boolean): void {
     let kept = 0;
     for (let end = this.count; kept < end;) {
@@ -130,7 +129,7 @@ export class IndexFile {
     this.#path = path;
   }
 
-  /** Gives memory back: nothing but the count stays. */
+  /** Evicts the file's content from the cache. */
   release(): void {
     this.#cache.forget(this);
   }
@@ -139,7 +138,7 @@ export class IndexFile {
     if (this.#inFile >= 0) return;
     const content = this.#content();
     const whole = Math.floor(content.length / this.entryBytes);
-    // Kafka presizes the index of an active segment with zeros, which are no entries behind the first.
+    // Kafka preallocates the index of an active segment with zeros. Do not count them as entries.
     let count = whole;
     while (count > 0 && this.#isPadding(content, count - 1)) count--;
     this.#inFile = count;

@@ -1,7 +1,6 @@
 /**
- * Where a search for an offset begins in a segment, after a look at what is there: a place that an index names must
- * hold a batch that may precede the offset. A flipped bit must not have anybody pass over records, so an index that
- * names another place is not used any more.
+ * Returns a position from which to search a segment for an offset. A position from the index is verified against the
+ * batch there, so that a corrupt index cannot skip records. If it is wrong, the indexes are discarded.
  */
 import { batchHeaderLength } from '@tidelog/protocol';
 import { BatchScan } from './batch-scan.ts';
@@ -14,7 +13,7 @@ export async function verifiedPositionBefore(segment: Segment, offset: number): 
   return checked(segment, { offset, position, head });
 }
 
-/** The same on the loop. */
+/** The synchronous version of `verifiedPositionBefore`. */
 export function verifiedPositionBeforeSync(segment: Segment, offset: number): number {
   const { position, isIndexed } = segment.positionBefore(offset);
   if (!isIndexed) return position;
@@ -29,7 +28,7 @@ interface IndexProbe {
 
 function checked(segment: Segment, { offset, position, head }: IndexProbe): number {
   if (new BatchScan(head).mayPrecede(offset, segment.baseOffset)) return position;
-  // A truncation may have overtaken the read.
+  // Do not blame the index if the segment was truncated during the read.
   if (position < segment.writtenBytes) segment.discardIndexes();
   return 0;
 }

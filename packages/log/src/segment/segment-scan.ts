@@ -1,6 +1,6 @@
 /**
- * Reads a segment from front to back in slices of a megabyte, giving the loop a turn between two of them, and hands out
- * its batches. Stops at the first bytes that are no whole, sound batch and says where and why.
+ * Scans a segment sequentially in asynchronous 1 MiB reads and passes each batch to a callback. It stops at the first
+ * incomplete or invalid batch and returns the position and the reason.
  */
 import { Chunks } from '@tidelog/core';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
@@ -15,27 +15,27 @@ export interface ScannedBatch {
 }
 
 export interface ScanOptions {
-  /** A position that a batch begins at. */
+  /** The position to start at, which must be the start of a batch. */
   readonly from?: number;
   readonly checkCrc?: boolean;
-  /** Bytes in the file; what the segment knows of it when absent. */
+  /** The size of the file. Defaults to the segment's written size. */
   readonly size?: number;
-  /** The base offset that the first batch must not fall below. */
+  /** The lowest base offset that the first batch may have. */
   readonly firstOffset?: number;
-  /** The epoch that the first batch must not fall below, nor any batch below that of the one before it. */
+  /** The lowest leader epoch that the first batch may have. If set, epochs must also never decrease. */
   readonly lowestEpoch?: number;
-  /** Where the next segment begins: a batch that reaches into it does not belong to the log any more. */
+  /** The base offset of the next segment. The scan stops at a batch that reaches it, which is no longer in the log. */
   readonly endOffset?: number | undefined;
   readonly onStart?: () => void;
   readonly onBatch?: (batch: ScannedBatch) => void;
-  /** Called instead of onBatch where the scan may end early: true ends it. */
+  /** Called for each batch. Returning true stops the scan. */
   readonly until?: (batch: ScannedBatch) => boolean;
 }
 
 export interface ScanResult {
-  /** Where the sound batches end. */
+  /** The position where the scan stopped. */
   readonly end: number;
-  /** Undefined when that is the end of the file, or of what belongs to the log. */
+  /** The reason why the data at `end` is invalid, or undefined if the scan ended normally. */
   readonly problem: string | undefined;
 }
 
@@ -51,7 +51,7 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
     const start = position;
     const wanted = Math.min(length, size - start);
     const slice = await segment.use('read', (file) => file.readAsync(start, wanted));
-    if (slice.length < wanted) return { end: position, problem: 'the file ended early' };
+    if (slice.length < wanted) return { end: position, problem: 'unexpected end of file' };
     const whole = Chunks.of(slice);
     let at = 0;
     for (;;) {
@@ -60,10 +60,10 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
       if (header.lastOffset >= endOffset) return { end: start + at, problem: undefined };
       const malformed = problemOf(header, { expected, lowestEpoch });
       if (malformed !== undefined) return { end: start + at, problem: malformed };
-      if (start + at + header.sizeInBytes > size) return { end: start + at, problem: 'the last batch is cut off' };
+      if (start + at + header.sizeInBytes > size) return { end: start + at, problem: 'the last batch is incomplete' };
       if (at + header.sizeInBytes > slice.length) break;
       if (options.checkCrc === true && !verifyCrc(whole, at, header)) {
-        return { end: start + at, problem: `the checksum of the batch at offset ${header.baseOffset} is wrong` };
+        return { end: start + at, problem: `the batch at offset ${header.baseOffset} has an invalid CRC` };
       }
       const bytes = whole.slice(at, at + header.sizeInBytes);
       const batch: ScannedBatch = { header, position: start + at, bytes };
@@ -75,7 +75,7 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
     }
     position = start + at;
     if (at === 0) {
-      if (start + wanted >= size) return { end: start, problem: 'the last batch is cut off' };
+      if (start + wanted >= size) return { end: start, problem: 'the last batch is incomplete' };
       length = Math.max(sliceBytes, batchLengthAt(whole));
     } else {
       length = sliceBytes;
@@ -88,17 +88,17 @@ function batchLengthAt(bytes: Chunks): number {
   return readBatchHeader(bytes, 0)?.sizeInBytes ?? 0;
 }
 
-/** What is wrong with a header that stands where a batch is expected. */
+/** Returns the reason why a batch header is invalid, or undefined if it is valid. */
 function problemOf(
   header: BatchHeader,
   { expected, lowestEpoch }: { readonly expected: number; readonly lowestEpoch: number },
 ): string | undefined {
-  if (header.magic !== 2) return `record format ${header.magic}`;
-  if (header.batchLength < 49) return `a batch of ${header.sizeInBytes} bytes`;
-  if (header.lastOffsetDelta < 0) return `a last offset delta of ${header.lastOffsetDelta}`;
-  if (!(header.baseOffset >= expected)) return `base offset ${header.baseOffset} where ${expected} goes on`;
+  if (header.magic !== 2) return `unsupported record format version ${header.magic}`;
+  if (header.batchLength < 49) return `invalid batch size ${header.sizeInBytes}`;
+  if (header.lastOffsetDelta < 0) return `invalid last offset delta ${header.lastOffsetDelta}`;
+  if (!(header.baseOffset >= expected)) return `base offset ${header.baseOffset} is below the expected ${expected}`;
   const { partitionLeaderEpoch: epoch } = header;
-  // What was cut off and came back with the power behind records of the next leader.
-  if (epoch >= 0 && epoch < lowestEpoch) return `a batch of epoch ${epoch} follows one of epoch ${lowestEpoch}`;
+  // Truncated data can reappear after the new leader's records following a power failure.
+  if (epoch >= 0 && epoch < lowestEpoch) return `the leader epoch decreases from ${lowestEpoch} to ${epoch}`;
   return undefined;
 }

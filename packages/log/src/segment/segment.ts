@@ -1,8 +1,8 @@
 /**
- * One segment: a run of batches in `<base>.log` and what finds them again. It knows two sizes: what was accepted, and
- * what is written. Index entries are made when a batch is written, at the granularity of batches as Kafka 4.3 does:
- * when more than index.interval.bytes lie behind the last entry, (last offset of the batch, its position) and (largest
- * timestamp so far, its offset).
+ * One log segment: the batches in `<base>.log` and their indexes. It tracks the accepted size and the written size
+ * separately. Index entries are added when a batch is written, per batch as in Kafka 4.3. Once more than
+ * index.interval.bytes follow the last entry, the offset index gets the batch's last offset and position, and the time
+ * index gets the largest timestamp so far and its offset.
  */
 import { DiskError, type DiskFile, type OpenMode } from '@tidelog/core';
 import { readBatchHeader } from '@tidelog/protocol';
@@ -16,7 +16,7 @@ import type { IndexCache } from './index-cache.ts';
 import { IndexFile } from './index-file.ts';
 import { TransactionIndexFile } from './transaction-index-file.ts';
 
-/** Read at a time when headers are looked for. */
+/** The read size for scanning batch headers. */
 const scanBytes = 64 * 1024;
 
 export interface SegmentHost {
@@ -27,12 +27,12 @@ export interface SegmentHost {
 export interface SegmentStart {
   readonly directory: string;
   readonly baseOffset: number;
-  /** Bytes in the file. */
+  /** The size of the .log file. */
   readonly sizeInBytes: number;
   readonly createdAt: number;
   readonly jitterMs: number;
   readonly hasTxnIndex: boolean;
-  /** What its files' names end in until it is one of the log's own: `.cleaned`. */
+  /** A temporary suffix, such as `.cleaned`, for the file names until the segment joins the log. */
   readonly suffix?: string;
 }
 
@@ -40,13 +40,13 @@ export type WrittenBatch = Pick<AdmittedBatch, 'sizeInBytes' | 'lastOffset' | 'm
 
 export interface ReadPosition {
   readonly position: number;
-  /** An index names it; otherwise it is the front, or where a read has ended. */
+  /** True if the position came from the index. Otherwise it is 0 or the end of the previous read. */
   readonly isIndexed: boolean;
 }
 
 interface TimestampOffset {
   readonly timestamp: number;
-  /** Last offset of the first batch that has it. */
+  /** The last offset of the first batch with this timestamp. */
   readonly offset: number;
 }
 
@@ -60,12 +60,12 @@ export class Segment {
   readonly timeIndex: IndexFile;
   readonly transactions: TransactionIndexFile;
   checked: CheckedBytes;
-  /** Accepted; the file may be shorter. */
+  /** The size of all accepted batches, including those that are not written yet. */
   sizeInBytes: number;
-  /** In the file. */
+  /** The size of the batches that are written to the file. */
   writtenBytes: number;
   modifiedAt: number;
-  /** Bytes of a failed write may stand behind writtenBytes; they are cut off before the next one. */
+  /** True if a failed write may have left bytes after `writtenBytes`. They are truncated before the next write. */
   needsTrim = false;
   readonly #directory: string;
   #suffix: string;
@@ -74,7 +74,7 @@ export class Segment {
   #firstTimestamp: number | undefined;
   #newest: TimestampOffset | undefined;
   #bytesSinceEntry = 0;
-  /** Where the last file read ended: the next one in sequence begins there without a lookup. */
+  /** The end of the last file read. A sequential read starts there without an index lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
 
   constructor(start: SegmentStart, host: SegmentHost) {
@@ -104,7 +104,7 @@ export class Segment {
     return `${this.#directory}/${offsetName(this.baseOffset)}${suffix}${this.#suffix}`;
   }
 
-  /** The .log file, for use within this turn. */
+  /** Returns the .log file. The handle is valid only during the current event loop iteration. */
   file(mode: OpenMode): DiskFile {
     return this.#handles.get(this.#path, mode);
   }
@@ -113,7 +113,7 @@ export class Segment {
     return this.#handles.use(this.#path, mode, operation);
   }
 
-  /** The largest timestamp of the first accepted batch: the clock of segment.ms. -1 when there is none. */
+  /** The largest timestamp of the first batch, from which segment.ms is measured. -1 if there is none. */
   get firstTimestamp(): number {
     if (this.#firstTimestamp === undefined) {
       const head = this.file('read').read(0, 61);
@@ -122,7 +122,7 @@ export class Segment {
     return this.#firstTimestamp;
   }
 
-  /** The largest timestamp, and where it is. */
+  /** The largest timestamp in the segment and its offset. */
   get newest(): TimestampOffset {
     if (this.#newest === undefined) {
       const { last } = this.timeIndex;
@@ -131,18 +131,18 @@ export class Segment {
     return this.#newest;
   }
 
-  /** -1 when no batch has one. */
+  /** The largest timestamp in the segment, or -1 if no batch has one. */
   get maxTimestamp(): number {
     return this.newest.timestamp;
   }
 
-  /** Takes note that bytes were accepted for the end of this segment. */
+  /** Updates the segment for an append that was accepted but is not written yet. */
   onAccepted(bytes: number, maxTimestamp: number): void {
     if (this.sizeInBytes === 0) this.#firstTimestamp = maxTimestamp;
     this.sizeInBytes += bytes;
   }
 
-  /** Takes note that a batch was written at the end of the file. */
+  /** Updates the size and the indexes for a batch that was written at the end of the file. */
   onWritten(batch: WrittenBatch, indexIntervalBytes: number): void {
     if (batch.maxTimestamp > this.maxTimestamp) {
       this.#newest = { timestamp: batch.maxTimestamp, offset: batch.lastOffset };
@@ -157,19 +157,19 @@ export class Segment {
     this.#bytesSinceEntry += batch.sizeInBytes;
   }
 
-  /** What was accepted and not written is lost. */
+  /** Discards the appends that were accepted but not written. */
   revertToWritten(): void {
     this.sizeInBytes = this.writtenBytes;
     if (this.writtenBytes === 0) this.#startEmpty();
   }
 
-  /** The segment takes no more batches: its largest timestamp, which recovery may know better, becomes findable. */
+  /** Adds the largest timestamp to the time index when the segment becomes inactive. Recovery may supply the value. */
   seal(found?: TimestampOffset): void {
     this.#newest = found ?? this.#newest;
     if (this.sizeInBytes > 0 && this.#newest !== undefined) this.#indexTime();
   }
 
-  /** Puts what is known of the indexes into their files. */
+  /** Writes the buffered index entries to the index files. */
   spillIndexes(options: { readonly sync: boolean }): void {
     this.offsetIndex.spill(options);
     this.timeIndex.spill(options);
@@ -180,7 +180,10 @@ export class Segment {
     return this.offsetIndex.wantsSpill || this.timeIndex.wantsSpill || this.transactions.wantsSpill;
   }
 
-  /** A place at or before the batch that holds the offset. What an index says is to be checked (segment-place.ts). */
+  /**
+   * Returns a position at or before the batch that contains the offset. The caller must verify a position that came
+   * from the index; see verified-position.ts.
+   */
   positionBefore(offset: number): ReadPosition {
     const cursor = this.#cursor;
     if (cursor !== undefined && cursor.offset === offset) return { position: cursor.position, isIndexed: false };
@@ -193,12 +196,12 @@ export class Segment {
     this.#cursor = { offset, position };
   }
 
-  /** Makes the files exist, so that a restart finds where an empty log begins. */
+  /** Creates the empty .log file, so that the log's start offset survives a restart. */
   create(): void {
     this.#handles.once(this.#path, 'write', () => undefined);
   }
 
-  /** Cuts the file and the indexes at a position that a batch begins at. */
+  /** Truncates the file and the indexes. `position` must be the start of a batch. */
   truncateTo(position: number, offset: number): void {
     this.file('write').truncate(position);
     this.sizeInBytes = position;
@@ -214,7 +217,7 @@ export class Segment {
     else this.#findNewest();
   }
 
-  /** Before a scan that checks the log file, and rebuilds everything that is derived from it. */
+  /** Clears the indexes and all other state derived from the .log file, before recovery rebuilds them. */
   resetDerivedState(): void {
     this.checked = new CheckedBytes(0);
     this.#startEmpty();
@@ -222,18 +225,18 @@ export class Segment {
     this.transactions.startEmpty();
   }
 
-  /** What the indexes say was found wrong: everything is looked up from the front until the next restart. */
+  /** Clears the indexes after a wrong entry was found. Lookups scan from the start of the segment until a restart. */
   discardIndexes(): void {
-    // Known before the index that names it is emptied.
+    // Cache the largest timestamp before the time index is cleared.
     this.#newest = this.newest;
     this.#cursor = undefined;
     this.offsetIndex.startEmpty();
     this.timeIndex.startEmpty();
-    // It may be written as it is now, and a restart takes the largest timestamp from it.
+    // Add it back, because the index may be written in this state and startup reads the largest timestamp from it.
     this.#indexTime();
   }
 
-  /** The files of this segment that exist or may exist. */
+  /** Returns the paths of all files that this segment may have, with the .log file first. */
   paths(): string[] {
     const { index, timeIndex, txnIndex } = suffixes;
     return [this.#path, this.pathOf(index), this.pathOf(timeIndex), this.pathOf(txnIndex)];
@@ -245,7 +248,7 @@ export class Segment {
     this.timeIndex.release();
   }
 
-  /** Its files were given another suffix: `.swap`, `.deleted` or none. Who reads it goes on there. */
+  /** Updates the paths after the files were renamed to `.swap`, `.deleted` or no suffix. Readers use the new paths. */
   setSuffix(suffix: string): void {
     this.close();
     this.#suffix = suffix;
@@ -263,7 +266,7 @@ export class Segment {
     if (this.writtenBytes === 0 && this.sizeInBytes === 0) this.#firstTimestamp = -1;
   }
 
-  /** Looks behind the last entry of the time index for a larger timestamp. */
+  /** Scans the batches after the last time index entry for a larger timestamp. */
   #findNewest(): void {
     const { offset } = this.newest;
     let position = offset < 0 ? 0 : this.positionBefore(offset).position;
@@ -286,7 +289,7 @@ export class Segment {
   }
 }
 
-/** Removes a file that may not be there. */
+/** Returns true if the error means that a file does not exist. */
 export function isMissing(error: unknown): boolean {
   return error instanceof DiskError && error.code === 'ENOENT';
 }

@@ -1,9 +1,9 @@
 /**
- * The `.txnindex` of one segment: made at the first abort, read when somebody asks, small enough to be kept whole. An
- * entry counts from the moment it is added; it goes to the file with the next spill, so that a disk without room costs
- * nothing but another attempt. Entries ascend by their marker.
+ * The `.txnindex` file of one segment. It is created at the first abort, loaded on demand and kept in memory in full.
+ * Entries are sorted by marker offset. A new entry is visible immediately and is written by the next spill, so a full
+ * disk only causes a retry.
  *
- * A file that cannot be decoded is left as it is until a scan makes it anew: written over, it would pass for whole.
+ * A corrupt file is not modified until recovery rebuilds it, because overwriting it would make it appear valid.
  */
 import { decodeAborted, encodeAborted, txnEntryBytes, type AbortedEntry } from '../core/transaction-index.ts';
 import type { FileHandles } from './file-handles.ts';
@@ -12,7 +12,7 @@ export class TransactionIndexFile {
   readonly #path: () => string;
   readonly #handles: FileHandles;
   #exists: boolean;
-  /** What is in the file; undefined before anybody has looked. */
+  /** The entries in the file, or undefined if it has not been loaded yet. */
   #written: AbortedEntry[] | 'damaged' | undefined;
   #added: AbortedEntry[] = [];
   #unsynced = false;
@@ -37,7 +37,7 @@ export class TransactionIndexFile {
     this.#added.push(entry);
   }
 
-  /** Puts into the file what is in memory only. Throws DiskError. */
+  /** Writes the buffered entries to the file. Throws DiskError. */
   spill(): void {
     if (this.#added.length === 0) return;
     const written = this.#inFile();
@@ -47,7 +47,7 @@ export class TransactionIndexFile {
     }
     const content = this.#added.map((entry) => encodeAborted(entry));
     this.#handles.once(this.#path(), 'write', (file) => {
-      // A write that fails may leave entries, which a truncation has to cut off.
+      // Set this first: a failed write may leave entries that a later truncation must remove.
       this.#exists = true;
       file.write(content, written.length * txnEntryBytes);
     });
@@ -57,13 +57,13 @@ export class TransactionIndexFile {
   }
 
   /**
-   * Makes all of it durable, by way of `syncFile`; false when it was. No recovery point may pass an entry that is not:
-   * what lies below one is not read again after a power failure, and readers would be given what was aborted.
+   * Writes and syncs all entries using `syncFile`. Returns false if they were already synced. The recovery point must
+   * not pass an unsynced entry: recovery skips data below it, so consumers would receive aborted records.
    */
   async sync(syncFile: (path: string) => Promise<void>): Promise<boolean> {
     this.spill();
     if (!this.#unsynced) return false;
-    // It may be written again meanwhile.
+    // Clear the flag first, because the file may be written again during the sync.
     this.#unsynced = false;
     try {
       await syncFile(this.#path());
@@ -74,14 +74,14 @@ export class TransactionIndexFile {
     return true;
   }
 
-  /** Drops the aborted transactions whose marker lies at or above the offset. */
+  /** Removes the aborted transactions whose marker is at or above the offset. */
   truncate(offset: number): void {
     this.#added = this.#added.filter((entry) => entry.lastOffset < offset);
     const written = this.#inFile();
     if (this.#exists && written !== 'damaged') this.#keep(written.filter((entry) => entry.lastOffset < offset));
   }
 
-  /** Before a scan that finds them all again. */
+  /** Clears the index before recovery rebuilds it. */
   startEmpty(): void {
     this.#added = [];
     if (this.#exists) this.#keep([]);

@@ -1,11 +1,13 @@
-/** A wall clock that jumps forward by days must not delete what is young. */
+/** Tests that a forward jump of the wall clock does not make retention delete recent data. */
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
 const dayMs = 86_400_000;
 const checkpoint = '/data/aging-time-checkpoint';
 
-/** A log of 100 records in small segments, and the records that are left after a look for old ones. */
+/**
+ * Creates a log of 100 records in small segments. `expire` runs retention and counts the records and producers left.
+ */
 async function filled() {
   const fixture = await LogFixture.open({ config: { segmentBytes: 300, fileDeleteDelayMs: 0 } });
   for (let i = 0; i < 100; i++)
@@ -15,7 +17,7 @@ async function filled() {
     const log = fixture.log();
     log.updateHighWatermark(100);
     await world.run(fixture.store.runRetention());
-    // Whoever was there at the first call and has written nothing since goes with the second.
+    // An idle producer is removed by the second call.
     for (let i = 0; i < 2; i++) await world.run(fixture.store.expireProducers());
     await world.run(fixture.store.checkpoint());
     return { records: 100 - log.logStartOffset, producers: log.activeProducers().length };
@@ -26,7 +28,7 @@ async function filled() {
 const everything = { records: 100, producers: 1 };
 const nothing = { records: 0, producers: 0 };
 
-test('while the wall clock is wrong nothing grows older than it is, and then everything as before', async () => {
+test('data ages at the normal rate during a clock jump and after the clock is corrected', async () => {
   const { world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   expect(await expire()).toEqual(everything);
@@ -38,7 +40,7 @@ test('while the wall clock is wrong nothing grows older than it is, and then eve
   expect(await expire()).toEqual(nothing);
 });
 
-test('a jump while the process was down is seen by what the last one has left', async () => {
+test('a clock jump while the broker was down is detected from the checkpoint', async () => {
   const { fixture, world, expire } = await filled();
   await expire();
   world.wallStart += 8 * dayMs;
@@ -48,7 +50,7 @@ test('a jump while the process was down is seen by what the last one has left', 
   expect(await expire()).toEqual(everything);
 });
 
-test('what the time was is there for the next process before anything is deleted', async () => {
+test('the aging time is checkpointed before the first retention run deletes anything', async () => {
   const { fixture, world, expire } = await filled();
   await world.run(fixture.store.runRetention());
   await fixture.kill();
@@ -57,7 +59,7 @@ test('what the time was is there for the next process before anything is deleted
   expect(await expire()).toEqual(everything);
 });
 
-test('a jump before anything was looked at is passed on to the next process', async () => {
+test('a clock jump before the first retention run is still detected after a restart', async () => {
   const { fixture, world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   await world.run(fixture.store.checkpoint());
@@ -65,7 +67,7 @@ test('a jump before anything was looked at is passed on to the next process', as
   expect(await expire()).toEqual(everything);
 });
 
-test('a jump is confirmed by most other nodes, and not by one whose clock has jumped as well', async () => {
+test('a clock jump is confirmed only by a majority of the other nodes', async () => {
   const { fixture, world, expire } = await filled();
   const { aging } = fixture.store;
   await expire();
@@ -78,7 +80,7 @@ test('a jump is confirmed by most other nodes, and not by one whose clock has ju
   expect(await expire()).toEqual(nothing);
 });
 
-test('a node that remembers nothing goes by the clock of another one that says less', async () => {
+test('a node without a checkpoint adopts the earlier time of another node', async () => {
   const { fixture, world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   await fixture.kill();
@@ -88,7 +90,7 @@ test('a node that remembers nothing goes by the clock of another one that says l
   expect(await expire()).toEqual(nothing);
 });
 
-test('a wrong date that was set right is forgotten: the next jump does not bring it back', async () => {
+test('a second clock jump is detected after a wrong date was corrected', async () => {
   const { fixture, world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   await fixture.kill();
@@ -99,7 +101,7 @@ test('a wrong date that was set right is forgotten: the next jump does not bring
   expect(await expire()).toEqual(everything);
 });
 
-test('a node that remembers nothing goes by the earliest of clocks that do not agree', async () => {
+test('a node without a checkpoint adopts the earliest time if the other nodes disagree', async () => {
   const { fixture, world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   await fixture.kill();
@@ -107,7 +109,7 @@ test('a node that remembers nothing goes by the earliest of clocks that do not a
   expect(await expire()).toEqual(everything);
 });
 
-test('a controller that remembers nothing goes on from what was written before it; that confirms nothing', async () => {
+test('a controller without a checkpoint starts from an earlier timestamp, which never confirms a jump', async () => {
   const { fixture, world, expire } = await filled();
   const before = world.clock.wall();
   world.wallStart += 8 * dayMs;
@@ -118,7 +120,7 @@ test('a controller that remembers nothing goes on from what was written before i
   expect(await expire()).toEqual(everything);
 });
 
-test('an operator confirms a jump by removing the checkpoint', async () => {
+test('an operator confirms a clock jump by deleting the checkpoint', async () => {
   const { world, expire } = await filled();
   world.wallStart += 8 * dayMs;
   expect(await expire()).toEqual(everything);

@@ -1,12 +1,12 @@
 /**
- * Tells the time by which records and producers grow old (core/aging-time.ts), keeps it over restarts in
- * `aging-time-checkpoint` of each log directory, and says what an operator does when it is held back.
+ * The clock that retention and producer expiration use; see core/aging-time.ts. It persists its time in the
+ * `aging-time-checkpoint` file of each log directory, and logs a warning for the operator when it detects a clock jump.
  */
 import type { Logger, Millis, World } from '@tidelog/core';
 import { AgingTime, type Clocks } from '../core/aging-time.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 
-/** As precise as the checkpoint is: an idle broker does not write it more often. */
+/** The granularity of the checkpointed time. An idle broker rewrites the file at most this often. */
 const checkpointStepMs = 600_000;
 const hourMs = 3_600_000;
 
@@ -16,7 +16,7 @@ export class AgingClock {
   readonly #directories: readonly string[];
   readonly #time = new AgingTime();
   #isJumpPending = false;
-  /** Directories whose checkpoint was there while the time was held back. */
+  /** The directories whose checkpoint existed while a jump was unconfirmed. */
   readonly #seen = new Set<string>();
 
   constructor({ world, logger }: { world: World; logger: Logger }, directories: readonly string[]) {
@@ -30,26 +30,26 @@ export class AgingClock {
     return clocks.wall - this.#leadOf(clocks);
   }
 
-  /** How far the wall clock is ahead of what is believed; 0 while all is well. */
+  /** How far the wall clock is ahead of the aging time. It is 0 unless a jump is unconfirmed. */
   get leadMs(): Millis {
     return this.#leadOf(this.#clocks());
   }
 
-  /** False while there is nothing but the wall clock of this machine to go by. */
+  /** False while this machine's wall clock is the only source of the time. */
   get isTrusted(): boolean {
     return this.#time.isTrusted;
   }
 
   /**
-   * For the checkpoint; undefined as long as it would pass on what nobody has vouched for. After a jump of the wall
-   * clock it is passed on in any case: the next process would not see the jump.
+   * The time to checkpoint, or undefined while it is not trusted. After a clock jump it is always checkpointed, because
+   * the next process could not detect the jump otherwise.
    */
   get checkpointTime(): Millis | undefined {
     if (!this.#time.isTrusted && this.leadMs === 0) return undefined;
     return Math.floor(this.now() / checkpointStepMs) * checkpointStepMs;
   }
 
-  /** Records are judged by it from now on. */
+  /** Marks the current time as trusted, because retention is about to use it. */
   trust(): void {
     this.#time.trust();
   }
@@ -58,14 +58,14 @@ export class AgingClock {
     this.#time.resume(time, this.#clocks());
   }
 
-  /** What the wall clock of another node says. That is enough to begin with, and not enough to believe a jump. */
+  /** Compares with another node's wall clock. One node can establish the initial time, but cannot confirm a jump. */
   compare(otherWall: Millis): void {
     const clocks = this.#clocks();
     if (!AgingTime.agree(otherWall, clocks.wall)) this.startFrom(otherWall);
     else if (this.#leadOf(clocks) === 0) this.#time.confirm(clocks);
   }
 
-  /** What the wall clocks of all other nodes say, undefined for each that is silent. A majority confirms a jump. */
+  /** Compares with the wall clocks of all other nodes (undefined if unreachable). A majority confirms a jump. */
   compareAll(otherWalls: readonly (Millis | undefined)[]): void {
     const clocks = this.#clocks();
     const reported = otherWalls.filter((wall) => wall !== undefined);
@@ -74,18 +74,18 @@ export class AgingClock {
     else if (reported.length > 0) this.compare(Math.min(...reported));
   }
 
-  /** It was so late already: what a process that remembers nothing has to go by. */
+  /** Adopts an earlier known time as the starting point, unless the current time is already trusted. */
   startFrom(time: Millis): void {
     const clocks = this.#clocks();
     if (time < clocks.wall) this.#time.adoptIfUntrusted(time, clocks);
   }
 
-  /** An operator confirms the wall clock by removing the checkpoint. */
+  /** Confirms the wall clock if an operator has deleted the checkpoint file. */
   checkOperatorConfirmation(): void {
     if (this.leadMs === 0) return;
     const { disk } = this.#world;
     for (const directory of this.#directories) {
-      // In a directory that is out of reach the others are missing too.
+      // Skip an inaccessible directory, in which all checkpoint files appear to be missing.
       if (disk.stat(`${directory}/${directoryFiles.recoveryPoints}`) === undefined) continue;
       if (disk.stat(`${directory}/${directoryFiles.agingTime}`) !== undefined) this.#seen.add(directory);
       else if (this.#seen.has(directory)) return this.#confirm(`${directoryFiles.agingTime} was removed`);
@@ -97,7 +97,7 @@ export class AgingClock {
     if (!this.#isJumpPending) return;
     this.#isJumpPending = false;
     this.#seen.clear();
-    this.#logger.info({ reason }, 'the wall clock is right: records grow old by it again');
+    this.#logger.info({ reason }, 'the wall clock was confirmed; time-based retention follows it again');
   }
 
   #clocks(): Clocks {
@@ -110,12 +110,12 @@ export class AgingClock {
     if (leadMs > 0 && !this.#isJumpPending) {
       const hours = Math.round(leadMs / hourMs);
       const what =
-        `the wall clock is ${hours} hours ahead of where it was, or of another node's, ` +
-        'or this broker was down for so long';
-      const detail = `${what}. Until most other nodes agree with it nothing is deleted for having grown older by that`;
+        `the wall clock is ${hours} hours ahead of its last known value or of another node's clock, or this ` +
+        'broker was down that long';
+      const detail = `${what}. Time-based retention ignores the jump until a majority of the other nodes confirms it`;
       this.#logger.warn(
         { leadMs },
-        `${detail}; if it is right, remove ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,
+        `${detail}. If the clock is correct, delete ${this.#directories[0] ?? ''}/${directoryFiles.agingTime}`,
       );
     }
     this.#isJumpPending = leadMs > 0;

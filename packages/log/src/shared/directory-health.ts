@@ -1,4 +1,4 @@
-/** What the logs of one directory share: whether its disk works, and how it is written to. */
+/** The state that the logs in one directory share: whether the disk is online, and whether writes are synchronous. */
 import type { DiskError, Millis, Uuid } from '@tidelog/core';
 import type { FreeSpaceMonitor } from './disk-room.ts';
 import { LogOfflineError } from './log-offline-error.ts';
@@ -6,37 +6,37 @@ import { LogOfflineError } from './log-offline-error.ts';
 export interface LogDirectory {
   readonly path: string;
   readonly directoryId: Uuid;
-  /** Takes only logs that name it: a metadata.log.dir of its own holds no partitions. */
+  /** If true, only logs that request this directory are placed in it. Used for a separate metadata.log.dir. */
   readonly explicitOnly?: boolean;
 }
 
-/** A synchronous write that takes longer sends its directory over to asynchronous ones. */
+/** A synchronous write that takes longer than this switches the directory to asynchronous writes. */
 const slowWriteMs: Millis = 20;
-/** Asynchronous writes in a row that must have been quick before a directory is written to on the loop again. */
+/** The number of consecutive fast asynchronous writes after which the directory returns to synchronous writes. */
 const quickWritesToRecover = 16;
-/** A large write may take longer: 200 MB a second is no stall. */
+/** Extends the time limit for large writes: 200 MB/s does not count as a stall. */
 const slowBytesPerMs = 200_000;
 
 /**
- * One log directory as its logs see it: whether it still works, and whether it is slow.
+ * The health of one log directory: whether it is online, and whether it is slow.
  *
- *   quick ──a write on the loop takes longer than slowWriteMs──▶ slow ──16 quick asynchronous writes──▶ quick
- *   either ──an error that is not lack of room──▶ offline (for good: only a restart brings it back)
+ *   fast ──a synchronous write takes longer than slowWriteMs──▶ slow ──16 fast asynchronous writes──▶ fast
+ *   either ──a disk error other than resource exhaustion──▶ offline (until the broker restarts)
  */
 export class DirectoryHealth {
   readonly path: string;
   readonly directoryId: Uuid;
   readonly explicitOnly: boolean;
-  /** Of the disk that it is on. */
+  /** Tracks the free space on the directory's disk. */
   readonly freeSpace: FreeSpaceMonitor;
   onOffline: ((error: LogOfflineError) => void) | undefined;
-  /** It gets no new logs. */
+  /** True if the directory is cordoned and receives no new logs. */
   cordoned = false;
-  /** How many logs of the store are in it. */
+  /** The number of logs in this directory. */
   logCount = 0;
-  /** Logs that the checkpoints on disk may speak of and that are not there any more. */
+  /** The names of removed logs that may still have entries in the checkpoint files. */
   readonly staleCheckpointEntries = new Set<string>();
-  /** Resolves once the directory's checkpoints say what holds now. Rejects with DiskError. */
+  /** Writes the directory's current checkpoints and resolves when they are durable. Rejects with DiskError. */
   saveCheckpoints: (() => Promise<void>) | undefined;
   #offline: LogOfflineError | undefined;
   #slow = false;
@@ -63,7 +63,10 @@ export class DirectoryHealth {
     this.onOffline?.(error);
   }
 
-  /** Takes note of how long a write took; true when that changes how writes are done. */
+  /**
+   * Records the duration of a write. Returns true if the directory switched between synchronous and asynchronous
+   * writes.
+   */
   recordWriteLatency(tookMs: Millis, bytes: number): boolean {
     this.freeSpace.onWritten(bytes);
     const limitMs = slowWriteMs + bytes / slowBytesPerMs;

@@ -1,7 +1,7 @@
 /**
- * How much room there is on the disk of a log directory. Whoever asks for the directory's status has it looked at (each
- * heartbeat does), and so has who writes as much as there was room for: no burst of writes fills it between two looks.
- * It rejects nothing: that is for the owners of the logs.
+ * Monitors the free space on the disk of a log directory. The value is refreshed on every status query, which includes
+ * each heartbeat. It is also refreshed when enough bytes were written to reach the next threshold, so a burst of writes
+ * cannot fill the disk unnoticed. The owners of the logs decide whether to reject writes.
  */
 import { DiskError, type Logger, type World } from '@tidelog/core';
 import { minFreeBytes, bytesUntilNextLevel, nextFreeSpaceLevel, type FreeSpaceLevel } from '../core/free-space.ts';
@@ -15,7 +15,7 @@ export interface FreeSpaceMonitorOptions {
   readonly world: Pick<World, 'disk'>;
   readonly logger: Logger;
   readonly path: string;
-  /** log.min.free.space, which may change while the broker runs. */
+  /** Returns the current value of log.min.free.space, which is a dynamic config. */
   readonly minFreeSpace: () => readonly string[];
 }
 
@@ -32,7 +32,7 @@ export class FreeSpaceMonitor {
     return this.#level;
   }
 
-  /** Throws DiskError. */
+  /** Queries the disk's free space and updates the level. Throws DiskError. */
   refresh(): DiskSpace {
     const { world, path, minFreeSpace } = this.#options;
     const space = world.disk.freeBytes(path);
@@ -50,7 +50,7 @@ export class FreeSpaceMonitor {
     try {
       this.refresh();
     } catch (error) {
-      // A disk that does not answer fails where its files are written, which is what counts.
+      // Ignore the error: if the disk has failed, the next write reports it.
       if (!(error instanceof DiskError)) throw error;
     }
   }
@@ -60,8 +60,11 @@ export class FreeSpaceMonitor {
     if (isNormal === (before === 'normal')) return;
     const { logger, path: directory } = this.#options;
     const fields = { directory, freeBytes: free, keptBytes: Math.round(keep) };
-    if (isNormal) logger.info(fields, 'there is room on the disk again: producers are served');
+    if (isNormal) logger.info(fields, 'free disk space has recovered; accepting produce requests again');
     else
-      logger.warn(fields, 'the disk is nearly full (log.min.free.space): producers are rejected until there is room');
+      logger.warn(
+        fields,
+        'the disk is nearly full (log.min.free.space); rejecting produce requests until space is freed',
+      );
   }
 }

@@ -1,4 +1,4 @@
-/** What all logs of a store share. */
+/** The resources and settings that all logs of a store share. */
 import type { Logger, World } from '@tidelog/core';
 import type { ReadAhead } from '../memory/read-ahead.ts';
 import type { ReadBufferPool } from '../memory/read-buffers.ts';
@@ -29,19 +29,19 @@ export interface LogContext {
   readonly readBuffers: ReadBufferPool;
   readonly stats: LogStoreStats;
   readonly deferred: DeferredTaskQueue;
-  /** Whatever is deleted for its age asks this clock. */
+  /** The clock for all time-based deletion. */
   readonly aging: AgingClock;
-  /** Each lookup by time reads a mebibyte at a time: one request may ask for every partition. */
+  /** Limits concurrent timestamp lookups. Each reads 1 MiB at a time, and one request may cover every partition. */
   readonly lookups: Semaphore;
-  /** Files that are removed, over all logs: one at a time, so that requests find threads of the pool. */
+  /** Serializes file removals across all logs, so that they do not exhaust the thread pool. */
   readonly removals: Semaphore;
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;
-  /** Accepted bytes of all logs that wait to be written. */
+  /** The bytes that all logs have accepted but not yet written. */
   pendingBytes: number;
 }
 
-/** What the owner of the logs may change while they are open. */
+/** The producer settings that can change while the logs are open. */
 export interface ProducerRules {
   /** producer.id.expiration.ms */
   producerIdExpirationMs: number;
@@ -50,8 +50,8 @@ export interface ProducerRules {
 }
 
 export interface LogLimits {
-  /** Accepted bytes of one log that may wait to be written; beyond, appends are rejected. */
+  /** The maximum accepted but unwritten bytes per log. Further appends are rejected. */
   readonly pendingBytesMax: number;
-  /** The same for all logs together. */
+  /** The maximum accepted but unwritten bytes across all logs. */
   readonly pendingBytesTotalMax: number;
 }

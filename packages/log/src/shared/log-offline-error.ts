@@ -1,11 +1,11 @@
-/** A log or its directory can no longer be trusted or reached; everything asked of it answers KAFKA_STORAGE_ERROR. */
+/** A log or its directory is corrupt or inaccessible. Requests for the log fail with KAFKA_STORAGE_ERROR. */
 export class LogOfflineError extends Error {
   override readonly name = 'LogOfflineError';
   /** The file that failed. */
   readonly path: string;
-  /** The byte position in it, where one is known. */
+  /** The byte position of the problem in the file, if known. */
   readonly position: number | undefined;
-  /** It may work when it is tried again. */
+  /** True if a retry may succeed. */
   readonly isTransient: boolean;
 
   constructor(detail: string, where: LogOfflineWhere) {
@@ -16,10 +16,10 @@ export class LogOfflineError extends Error {
   }
 }
 
-/** Of a file that does not hold what was once safe in it. */
+/** Creates the error for corruption in data that was already durable. */
 export function corruptLogError(path: string, position: number, problem: string): LogOfflineError {
-  const advice = 'Nothing was cut off; restore the file or delete this replica to fetch it again';
-  return new LogOfflineError(`${path} is damaged at byte ${position}: ${problem}. ${advice}`, { path, position });
+  const advice = 'Nothing was truncated. Restore the file, or delete this replica so that it is replicated again';
+  return new LogOfflineError(`${path} is corrupt at byte ${position}: ${problem}. ${advice}`, { path, position });
 }
 
 interface LogOfflineWhere {

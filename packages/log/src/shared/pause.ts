@@ -1,6 +1,6 @@
 import type { World } from '@tidelog/core';
 
-/** Lets everything else that is due have its turn. */
+/** Yields to the event loop so that pending I/O and timers can run. */
 export function yieldToEventLoop(world: World): Promise<void> {
   return new Promise((resolve) => {
     world.timers.after(0, resolve);

@@ -1,4 +1,4 @@
-/** Lets so many asynchronous operations run at a time; the others wait, in the order in which they came. */
+/** Limits the number of concurrent asynchronous operations. Waiting operations start in FIFO order. */
 export class Semaphore {
   #free: number;
   readonly #waiting: (() => void)[] = [];

@@ -3,7 +3,7 @@ import { createNodeWorld } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { DeferredTaskQueue, type DeferredTask } from './turn-end.ts';
 
-test('a few tasks run together; many take several turns, and what is added meanwhile waits behind them', async () => {
+test('a few tasks run at once, and a large backlog runs in order over several event loop iterations', async () => {
   const world = createNodeWorld();
   const turn = new DeferredTaskQueue(world);
   const done: number[] = [];

@@ -1,7 +1,7 @@
 /**
- * Runs what has to happen at the end of a turn, for the whole store. Of many logs it takes as many as fit in a slice;
- * the rest goes on in later turns, and what is added meanwhile waits behind it. After the death of a broker a thousand
- * logs write a file for their new leader epoch, each with its first batch.
+ * Runs the tasks of all logs at the end of the current event loop iteration. Tasks that do not fit in one time slice
+ * continue in later iterations, ahead of newer tasks. This matters after a broker fails, when a thousand logs may each
+ * write a leader epoch checkpoint with their first batch.
  */
 import type { Millis, World } from '@tidelog/core';
 
@@ -10,7 +10,7 @@ export interface DeferredTask {
 }
 
 const sliceMs: Millis = 10;
-/** The clock is looked at after so many. */
+/** The number of tasks to run between checks of the time slice. */
 const tasksPerClockCheck = 32;
 
 export class DeferredTaskQueue {

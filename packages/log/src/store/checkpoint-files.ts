@@ -1,10 +1,10 @@
 /**
- * The checkpoints of one log directory: recovery points, log starts, high watermarks, and the time by which things grow
- * old. They are written now and then, off the loop; and at once where the store stops, or the name of a deleted log is
- * taken again. What is written at once is newer than what is under way, which gives up. A file whose text has not
- * changed is left alone: an idle broker syncs next to nothing.
+ * Writes the checkpoint files of one log directory: recovery points, log start offsets, high watermarks and the aging
+ * time. Periodic writes are asynchronous. A synchronous write happens at shutdown and when a deleted log's name is
+ * reused, and it supersedes an asynchronous write in flight. Unchanged files are skipped, so an idle broker rarely
+ * syncs.
  *
- *   off the loop   fill <name>.next ─▶ sync ─▶ rename, unless a newer write has come ─▶ sync the directory
+ *   asynchronous write   fill <name>.next ─▶ sync ─▶ rename, unless superseded ─▶ sync the directory
  */
 import type { Disk, Millis } from '@tidelog/core';
 import { encodeOffsets, encodeTime, type CheckpointEntry } from '../core/checkpoint-text.ts';
@@ -14,7 +14,7 @@ export interface DirectoryCheckpoints {
   readonly recoveryPoints: readonly CheckpointEntry[];
   readonly highWatermarks: readonly CheckpointEntry[];
   readonly logStarts: readonly CheckpointEntry[];
-  /** Undefined: that of before stays. */
+  /** Undefined leaves the existing file unchanged. */
   readonly agingTime: Millis | undefined;
 }
 
@@ -26,7 +26,7 @@ interface CheckpointFile {
 export class CheckpointFiles {
   readonly #disk: Disk;
   readonly #directory: string;
-  /** By path, what is on stable storage; nothing for a file that is being written or that nobody has written yet. */
+  /** The durable content of each file, by path. A file that is being written or was never written has no entry. */
   readonly #durable = new Map<string, string>();
   #writes = 0;
 
@@ -35,7 +35,7 @@ export class CheckpointFiles {
     this.#directory = directory;
   }
 
-  /** On the loop. Throws DiskError. */
+  /** Writes the checkpoints synchronously. Throws DiskError. */
   writeNow(checkpoints: DirectoryCheckpoints): void {
     this.#writes++;
     for (const { path, text } of this.#changed(checkpoints)) {
@@ -45,7 +45,7 @@ export class CheckpointFiles {
     }
   }
 
-  /** Off the loop, one at a time; false when a newer write has come before it. Throws DiskError. */
+  /** Writes the checkpoints asynchronously. Calls must not overlap. Returns false if superseded. Throws DiskError. */
   async write(checkpoints: DirectoryCheckpoints): Promise<boolean> {
     const mine = ++this.#writes;
     const changed = this.#changed(checkpoints);

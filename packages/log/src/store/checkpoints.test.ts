@@ -1,4 +1,4 @@
-/** Checkpoints go by name: a new log must not get the offsets of an old one. */
+/** Checkpoint entries are keyed by partition name. These tests check that a new log does not inherit old entries. */
 import { expect, test } from 'vitest';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { LogFixture, topicId } from '../testing/log-fixture.ts';
@@ -6,7 +6,7 @@ import { LogFixture, topicId } from '../testing/log-fixture.ts';
 function fillAndEmpty(fixture: LogFixture, log: PartitionLog): void {
   fixture.put(log, ['a', 'b', 'c']);
   log.updateHighWatermark(3);
-  log.incrementLogStartOffset(3, 'they were deleted');
+  log.incrementLogStartOffset(3, 'DeleteRecords');
 }
 
 async function offsetsAfterKill(fixture: LogFixture, log: PartitionLog): Promise<number[]> {
@@ -15,13 +15,13 @@ async function offsetsAfterKill(fixture: LogFixture, log: PartitionLog): Promise
   return [logStartOffset, highWatermark, logEndOffset];
 }
 
-test('a log that comes back to a directory does not get the offsets that it had there before a restart', async () => {
+test('a log that returns to a directory after a restart does not inherit its earlier offsets', async () => {
   const fixture = await LogFixture.open({ directories: ['/a', '/b'] });
   const { world, config } = fixture;
   const [a = '', b = ''] = fixture.store.directories().map(({ directoryId }) => directoryId);
   const create = (directory: string, partition = 0): PartitionLog =>
     fixture.store.create({ topic: 't', topicId, partition, config, directory });
-  // With more to load this directory is the last to be open.
+  // The additional logs make this directory the last one to finish loading.
   for (let partition = 1; partition < 10; partition++) create(b, partition);
   fillAndEmpty(fixture, create(b));
   await world.run(fixture.store.checkpoint());
@@ -32,7 +32,7 @@ test('a log that comes back to a directory does not get the offsets that it had 
   expect(await offsetsAfterKill(fixture, create(b))).toEqual([0, 0, 1]);
 });
 
-test('a log that is made and deleted while checkpoints are written leaves no offsets to the next', async () => {
+test('a log that is created and deleted during a checkpoint leaves no offsets for its successor', async () => {
   const fixture = await LogFixture.open();
   const { world, store } = fixture;
   fixture.log();

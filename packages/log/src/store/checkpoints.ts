@@ -1,4 +1,4 @@
-/** What the logs of a store have to checkpoint, brought to the files of each directory. */
+/** Collects the offsets of a store's logs and writes them to the checkpoint files of each directory. */
 import type { Logger, World } from '@tidelog/core';
 import type { AgingClock } from '../shared/aging-clock.ts';
 import { CheckpointFiles, type DirectoryCheckpoints } from './checkpoint-files.ts';
@@ -38,7 +38,7 @@ export class Checkpoints {
     );
   }
 
-  /** Those of all directories, off the loop. What cannot be written now is written the next time. */
+  /** Writes the checkpoints of all online directories asynchronously. The next call retries a failed write. */
   async write(): Promise<void> {
     for (const health of this.#directories.keys()) {
       if (health.offline !== undefined || this.#closed) continue;
@@ -50,12 +50,12 @@ export class Checkpoints {
     }
   }
 
-  /** Resolves once what holds now is on stable storage. Rejects with DiskError. */
+  /** Resolves when the directory's current offsets are durable. Rejects with DiskError. */
   save(health: DirectoryHealth): Promise<void> {
     return this.#directories.get(health)?.saving.request() ?? Promise.resolve();
   }
 
-  /** On the loop; false when they are not all written. */
+  /** Writes the directory's checkpoints synchronously. Returns false if any write failed. */
   writeNow(health: DirectoryHealth): boolean {
     try {
       this.#directories.get(health)?.files.writeNow(this.#checkpointsOf(health));
@@ -68,7 +68,7 @@ export class Checkpoints {
     }
   }
 
-  /** Resolves when nothing is written off the loop any more. */
+  /** Resolves when no asynchronous write is in flight. */
   async close(): Promise<void> {
     this.#closed = true;
     for (const { saving } of this.#directories.values()) await saving.idle();
@@ -76,7 +76,7 @@ export class Checkpoints {
 
   async #save(health: DirectoryHealth, files: CheckpointFiles): Promise<void> {
     let stale = [...health.staleCheckpointEntries];
-    // Where a write on the loop has come before it nobody knows here whether that one has succeeded.
+    // Retry a superseded write, because the synchronous write that superseded it may have failed.
     while (!(await files.write(this.#checkpointsOf(health)))) stale = [...health.staleCheckpointEntries];
     this.#options.points.write(health);
     for (const name of stale) health.staleCheckpointEntries.delete(name);
@@ -92,13 +92,13 @@ export class Checkpoints {
       const { recoveryPoint, highWatermark, start } = state.checkpointOffsets;
       recoveryPoints.push({ topic, partition, offset: recoveryPoint });
       highWatermarks.push({ topic, partition, offset: highWatermark });
-      // Also where the first segment begins just there: those before it may come back with the power.
+      // Write it even if it equals the first base offset: deleted segments may reappear after a power failure.
       if (start > 0) logStarts.push({ topic, partition, offset: start });
     }
     return { recoveryPoints, highWatermarks, logStarts, agingTime: this.#options.aging.checkpointTime };
   }
 
   #onFailed({ path }: DirectoryHealth, error: unknown): void {
-    this.#options.logger.error({ directory: path, error: String(error) }, 'checkpoints could not be written');
+    this.#options.logger.error({ directory: path, error: String(error) }, 'failed to write the checkpoint files');
   }
 }

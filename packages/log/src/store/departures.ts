@@ -1,7 +1,7 @@
 /**
- * Moves the directories of logs that are deleted or set aside out of the way, and removes those of deleted ones, one at
- * a time and off the loop. A move for which there is no room, or no descriptor, is tried again: until it has succeeded
- * nobody else can have the log's name, and the other logs of the directory go on.
+ * Renames the directories of deleted and stray logs, and removes those of deleted logs asynchronously, one at a time. A
+ * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, the log's name cannot be
+ * reused, but the other logs in the directory keep working.
  */
 import { DiskError } from '@tidelog/core';
 import type { CleanPoints } from '../compaction/clean-points.ts';
@@ -10,13 +10,13 @@ import { asOffline } from './directory-files.ts';
 import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from '../partition/log-state.ts';
 
-/** Between two attempts while there is no room. */
+/** The retry interval while disk space or file descriptors are exhausted. */
 const retryMs = 1000;
 
 export class LogRemover {
   readonly #context: LogContext;
   readonly #points: CleanPoints;
-  /** Names that are still taken. */
+  /** The names of removed logs whose directories have not been renamed yet. */
   readonly #unmoved = new Set<string>();
   #closed = false;
 
@@ -25,12 +25,14 @@ export class LogRemover {
     this.#points = points;
   }
 
-  /** Whether files of a log that is gone are still under this name. */
+  /** Returns true if a removed log's directory still has this name. */
   isNameInUse(name: string): boolean {
     return this.#unmoved.has(name);
   }
 
-  /** Moves the files at once where that can be done; resolves once it is durable. Rejects with LogOfflineError. */
+  /**
+   * Renames a log's directory, immediately if possible. Resolves when that is durable. Rejects with LogOfflineError.
+   */
   async move(state: LogState, path: string): Promise<void> {
     const { timers } = this.#context.world;
     this.#unmoved.add(state.name);
@@ -48,25 +50,25 @@ export class LogRemover {
     }
   }
 
-  /** Removes the files of a deleted log; one that fails is left to the next start. */
+  /** Removes a deleted log's directory in the background. After a failure, the next startup removes it. */
   remove(path: string): void {
     const { world, logger, removals } = this.#context;
     void removals.run(async () => {
       try {
         await world.disk.removeDirectoryAsync(path);
       } catch (error) {
-        logger.warn({ path, error: String(error) }, 'the files of a deleted log could not be removed');
+        logger.warn({ path, error: String(error) }, 'failed to remove the directory of a deleted log');
       }
     });
   }
 
-  /** Resolves once nothing is being removed any more. */
+  /** Resolves when all queued removals have finished. */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#context.removals.run(() => Promise.resolve());
   }
 
-  /** What has failed for lack of room. Throws LogOfflineError after any other failure. */
+  /** Attempts the rename. Returns the error if it is retriable, and throws LogOfflineError for any other failure. */
   async #tryMove({ name, path: from, directory }: LogState, to: string): Promise<LogOfflineError | undefined> {
     const { world, logger } = this.#context;
     try {
@@ -78,7 +80,7 @@ export class LogRemover {
     } catch (error) {
       const offline = asOffline(error, from);
       if (error instanceof DiskError && error.isResourceExhausted) {
-        logger.warn({ path: from, code: error.code }, 'a log cannot be moved out of the way now; it is tried again');
+        logger.warn({ path: from, code: error.code }, 'failed to rename the directory of a removed log; retrying');
         return offline;
       }
       directory.takeOffline(offline);

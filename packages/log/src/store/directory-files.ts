@@ -1,7 +1,6 @@
 /**
- * The files of one log directory that belong to no single log: the lock, the clean shutdown marker, and the checkpoints
- * as the last process has left them.
- * The marker is read and removed before any log is opened, so that a crash from then on is seen.
+ * Handles the directory-level files of a log directory: the lock, the clean shutdown marker and the checkpoints of the
+ * previous process. The marker is removed before any log is opened, so that any later crash is detected.
  */
 import { DiskError, type Disk, type Millis } from '@tidelog/core';
 import { decodeCleanShutdown, decodeOffsets, decodeTime, encodeCleanShutdown } from '../core/checkpoint-text.ts';
@@ -11,24 +10,24 @@ import { isMissing } from '../segment/segment.ts';
 
 type Offsets = ReadonlyMap<string, number>;
 
-/** What the last process left in a directory; offsets by `<topic>-<partition>`. */
+/** The state that the previous process left in a directory. Offsets are keyed by `<topic>-<partition>`. */
 export interface DirectoryState {
-  /** Undefined after an unclean stop. */
+  /** The broker epoch in the clean shutdown marker, or undefined after an unclean shutdown. */
   readonly cleanBrokerEpoch: number | undefined;
   readonly recoveryPoints: Offsets;
   readonly highWatermarks: Offsets;
   readonly logStarts: Offsets;
   readonly cleanPoints: Offsets;
-  /** What the time was by which things grow old. */
+  /** The checkpointed time of the aging clock. */
   readonly agingTime: Millis | undefined;
 }
 
-/** Takes the directory for this process and reads what the last one left. Throws LogOfflineError or DiskError. */
+/** Locks the directory and reads the state of the previous process. Throws LogOfflineError or DiskError. */
 export async function openDirectory(disk: Disk, path: string): Promise<DirectoryState> {
   disk.makeDirectory(path);
   const lockPath = `${path}/${directoryFiles.lock}`;
   if (!disk.lock(lockPath)) {
-    throw new LogOfflineError(`${path} is in use by another process`, { path: lockPath });
+    throw new LogOfflineError(`log directory ${path} is in use by another process`, { path: lockPath });
   }
   const markerPath = `${path}/${directoryFiles.cleanShutdown}`;
   const marker = readIfExists(disk, markerPath);
@@ -42,18 +41,18 @@ export async function openDirectory(disk: Disk, path: string): Promise<Directory
   };
   if (marker !== undefined) {
     disk.remove(markerPath);
-    // A marker that came back after a power failure would have the next start trust what was never synced.
+    // If the marker reappeared after a power failure, the next startup would trust unsynced data.
     await disk.syncDirectory(path);
   }
   return facts;
 }
 
-/** Lets another LogStore, of this process or the next one, have the directory. */
+/** Unlocks the directory so that another LogStore or process can open it. */
 export function closeDirectory(disk: Disk, path: string): void {
   disk.unlock(`${path}/${directoryFiles.lock}`);
 }
 
-/** Says that every log of the directory was closed and all checkpoints are written. */
+/** Writes the clean shutdown marker. All logs must be closed and all checkpoints written first. */
 export function writeCleanMarker(disk: Disk, path: string, brokerEpoch: number): void {
   disk.replaceFile(`${path}/${directoryFiles.cleanShutdown}`, Buffer.from(encodeCleanShutdown(brokerEpoch)));
 }
@@ -67,12 +66,12 @@ export function readIfExists(disk: Disk, path: string): string | undefined {
   }
 }
 
-/** A checkpoint that is missing or damaged costs a longer scan, nothing else. */
+/** Reads a checkpoint file. A missing or corrupt file counts as empty, which only makes recovery take longer. */
 function readOffsets(disk: Disk, path: string, name: string): Offsets {
   return decodeOffsets(readIfExists(disk, `${path}/${name}`) ?? '') ?? new Map();
 }
 
-/** Every log that a checkpoint speaks of. */
+/** Returns the names of all logs that have a checkpoint entry. */
 export function namesIn({ recoveryPoints, highWatermarks, logStarts }: DirectoryState): Set<string> {
   return new Set([...recoveryPoints.keys(), ...highWatermarks.keys(), ...logStarts.keys()]);
 }

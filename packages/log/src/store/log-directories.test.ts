@@ -1,4 +1,4 @@
-/** Where a new log goes. */
+/** Tests the placement of new logs in log directories. */
 import { expect, test } from 'vitest';
 import { LogFixture } from '../testing/log-fixture.ts';
 
@@ -8,7 +8,7 @@ function placeOf(fixture: LogFixture, partition: number): string | undefined {
   return fixture.log(partition).path.split('/')[1];
 }
 
-test('a new log goes to the directory with the fewest, those of the last start and of deletions included', async () => {
+test('a new log is placed in the directory with the fewest logs, also after deletions and restarts', async () => {
   const fixture = await LogFixture.open({ directories });
   expect([0, 1, 2, 3].map((partition) => placeOf(fixture, partition))).toEqual(['a', 'b', 'c', 'a']);
   await fixture.world.run(fixture.store.delete('t', 1));
@@ -17,7 +17,7 @@ test('a new log goes to the directory with the fewest, those of the last start a
   expect([5, 6, 7].map((partition) => placeOf(fixture, partition))).toEqual(['b', 'c', 'a']);
 });
 
-test('a cordoned directory gets no new log while there is another', async () => {
+test('a cordoned directory receives new logs only if all directories are cordoned', async () => {
   const fixture = await LogFixture.open({ directories });
   expect(fixture.store.logDirs.cordon(['/a', ' /b'])).toBe(true);
   expect(fixture.store.logDirs.cordon(['/a', '/b'])).toBe(false);

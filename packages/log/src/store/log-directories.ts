@@ -1,6 +1,6 @@
 /**
- * The directories of a store (`log.dirs`): which are there, which have failed, and where a new log goes, which is the
- * one with the fewest. Owns no file of theirs.
+ * The log directories of a store (`log.dirs`). Tracks their status and places each new log in the directory with the
+ * fewest logs. It does not manage their files.
  */
 import { zeroUuid, type Logger, type Uuid } from '@tidelog/core';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
@@ -11,7 +11,7 @@ import type { LogStoreOptions } from './store-options.ts';
 
 export interface DirectoryStatus extends LogDirectory {
   readonly offline: boolean;
-  /** It gets no new logs. */
+  /** True if the directory is cordoned and receives no new logs. */
   readonly cordoned?: boolean;
   readonly error?: string;
   readonly freeSpace: FreeSpaceLevel;
@@ -51,14 +51,14 @@ export class LogDirectories {
     this.#offlineCallbacks.push(callback);
   }
 
-  /** `log.min.free.space` has changed. */
+  /** Applies a new value of `log.min.free.space`. */
   setMinFreeSpace(amounts: readonly string[]): void {
     this.#minFreeSpace = amounts;
   }
 
   /**
-   * `cordoned.log.dirs` (KIP-1066): only these paths, or with `*` all, get no new logs from now on. Answers whether
-   * that is a change.
+   * Applies `cordoned.log.dirs` (KIP-1066): exactly these paths, or all for `*`, receive no new logs. Returns true if
+   * the set of cordoned directories changed.
    */
   cordon(paths: readonly string[]): boolean {
     const named = new Set(paths.map((path) => path.trim()));
@@ -72,8 +72,9 @@ export class LogDirectories {
   }
 
   /**
-   * The directory of that id, or the online one with the fewest logs; a cordoned or nearly full one where there is no
-   * other, for the replica is assigned to this broker already. Throws LogOfflineError.
+   * Returns the directory with the given ID, or else the online directory with the fewest logs. A cordoned or nearly
+   * full directory is used as a last resort, because the replica is already assigned to this broker. Throws
+   * LogOfflineError.
    */
   pick(directoryId: Uuid | undefined): DirectoryHealth {
     const online = this.all.filter(
@@ -87,7 +88,7 @@ export class LogDirectories {
       if (best === undefined || health.logCount < best.logCount) best = health;
     }
     if (best !== undefined) return best;
-    const wanted = directoryId === undefined ? 'any log directory' : `log directory ${directoryId}`;
+    const wanted = directoryId === undefined ? 'every log directory' : `log directory ${directoryId}`;
     throw new LogOfflineError(`${wanted} is offline or unknown`, { path: this.all[0]?.path ?? '' });
   }
 

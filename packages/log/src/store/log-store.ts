@@ -1,6 +1,6 @@
 /**
- * All logs of a process, over one or more log directories (`log.dirs`). Opens them, makes and deletes them, keeps the
- * checkpoints, and says which directory has failed. A new log goes to the directory that holds the fewest.
+ * Manages all logs of a process across its log directories (`log.dirs`), like Kafka's LogManager. It loads, creates and
+ * deletes logs, writes the checkpoints and reports failed directories.
  */
 import { isLegalTopicName, randomUuid, zeroUuid, type Logger, type Uuid, type World } from '@tidelog/core';
 import { LogCleaner } from '../compaction/log-cleaner.ts';
@@ -35,9 +35,9 @@ import type { CreateLog, LogStoreConfig, LogStoreOptions } from './store-options
 
 interface DetachedLog {
   readonly state: LogState;
-  /** Where its files are now. */
+  /** The path that the log's directory is renamed to. */
   readonly path: string;
-  /** Rejects with LogOfflineError. */
+  /** Resolves when the rename is durable. Rejects with LogOfflineError. */
   readonly durable: Promise<void>;
 }
 
@@ -48,12 +48,12 @@ interface OpenLog {
 
 const mebibyte = 1024 * 1024;
 const maxConcurrentLookups = 8;
-/** How long retention may hold the loop before it pauses, in milliseconds. */
+/** How long retention may run before it yields to the event loop. */
 const sliceMs = 5;
 
 export class LogStore {
   readonly stats: LogStoreStats;
-  /** Compacts; its owner starts it once the logs have their settings. */
+  /** The log cleaner. The owner of the store starts it once the logs have their topic configs. */
   readonly cleaner: LogCleaner;
   readonly aging: AgingClock;
   readonly logDirs: LogDirectories;
@@ -64,10 +64,10 @@ export class LogStore {
   readonly #remover: LogRemover;
   readonly #checkpoints: Checkpoints;
   readonly #logs = new Map<string, OpenLog>();
-  /** Of logs that are in several directories: what is in the others. */
+  /** The additional copies of logs that were found in more than one directory. */
   #duplicates: readonly OpenLog[] = [];
   #previousBrokerEpoch = -1;
-  /** A later process will find what the time was, and see a jump. */
+  /** True once the aging time is checkpointed, so that the next process can detect a clock jump. */
   #isAgingTimeSaved = false;
   #closed = false;
 
@@ -96,11 +96,11 @@ export class LogStore {
     for (const health of this.logDirs.all) health.saveCheckpoints = () => this.#checkpoints.save(health);
   }
 
-  /** Opens every directory and log. A directory that fails is offline, and the others are served. */
+  /** Opens every directory and log. A directory that fails is marked offline, and the others remain usable. */
   static async open(options: LogStoreOptions): Promise<LogStore> {
     const store = new LogStore(options);
     const epochs = await Promise.all(store.logDirs.all.map((health) => store.#openDirectory(health)));
-    // From here on a jump is seen.
+    // Read the clock once to set the baseline for detecting jumps.
     store.aging.now();
     const known = epochs.filter((epoch) => epoch !== undefined);
     if (known.length === epochs.length && known.length > 0) store.#previousBrokerEpoch = Math.min(...known);
@@ -111,7 +111,7 @@ export class LogStore {
     return this.#context.producerRules;
   }
 
-  /** The broker epoch that the last clean stop of all directories left; -1 when it was not clean. */
+  /** The broker epoch of the previous process, or -1 unless all directories were shut down cleanly. */
   get previousBrokerEpoch(): number {
     return this.#previousBrokerEpoch;
   }
@@ -124,10 +124,10 @@ export class LogStore {
     return this.#logs.get(partitionDirectoryName({ topic, partition }))?.log;
   }
 
-  /** Makes a log, or answers the one that is there. Throws LogOfflineError when no directory can hold it. */
+  /** Creates a log, or returns the existing one. Throws LogOfflineError if no directory can hold it. */
   create(options: CreateLog): PartitionLog {
     const { topic, topicId, partition, config } = options;
-    if (!isLegalTopicName(topic)) throw new Error(`${JSON.stringify(topic)} cannot be the name of a topic`);
+    if (!isLegalTopicName(topic)) throw new Error(`invalid topic name ${JSON.stringify(topic)}`);
     const known = this.#logs.get(partitionDirectoryName({ topic, partition }));
     if (known !== undefined) return this.#adopt(known, options);
     this.#checkName(partitionDirectoryName({ topic, partition }));
@@ -143,7 +143,7 @@ export class LogStore {
     return this.#add(state);
   }
 
-  /** Takes the log out at once; its files go after file.delete.delay.ms. */
+  /** Removes the log from the store immediately, and deletes its files after file.delete.delay.ms. */
   async delete(topic: string, partition: number): Promise<void> {
     const out = this.#detach(this.#logs.get(partitionDirectoryName({ topic, partition })), deletedDirectoryName);
     if (out === undefined) return;
@@ -151,7 +151,9 @@ export class LogStore {
     this.#world.timers.after(out.state.config.fileDeleteDelayMs, () => this.#remover.remove(out.path));
   }
 
-  /** Takes the log out and keeps its files, under a name that no start looks at; answers where they are. */
+  /**
+   * Removes the log from the store and renames its directory to a `-stray` name that startup ignores. Returns the path.
+   */
   async markStray(topic: string, partition: number): Promise<string | undefined> {
     const out = this.#detach(this.#logs.get(partitionDirectoryName({ topic, partition })), strayDirectoryName);
     await out?.durable;
@@ -159,15 +161,15 @@ export class LogStore {
   }
 
   /**
-   * One log in two directories: one of them was out of reach while the log was made anew in the other, and which of
-   * them is the replica only the controller knows. The one in this directory is kept (where none is there, the one that
-   * is open), the others are set aside. Answers where their files are.
+   * Resolves a log that exists in several directories. This happens when a log is recreated while its directory is
+   * offline, and only the controller knows which copy is the replica. Keeps the copy in `directoryId`, or else the open
+   * one. Marks the others as stray and returns their new paths.
    */
   async resolveDuplicates(topic: string, partition: number, directoryId: Uuid): Promise<readonly string[]> {
     const name = partitionDirectoryName({ topic, partition });
     const duplicates = this.#duplicates.filter(({ state }) => state.name === name);
     const open = this.#logs.get(name);
-    // The one that was open may have been set aside as a stray.
+    // The open copy may already have been marked as stray.
     const all = open === undefined ? duplicates : [open, ...duplicates];
     const chosen = all.find(({ log }) => log.directoryId === directoryId) ?? all[0];
     if (duplicates.length === 0 || chosen === undefined) return [];
@@ -186,7 +188,10 @@ export class LogStore {
     this.logDirs.onOffline(callback);
   }
 
-  /** Every log.retention.check.interval.ms. Pauses, so that it does not hold the loop. Some logs wait for readers. */
+  /**
+   * Runs retention on all logs, yielding to the event loop in between. Call it every log.retention.check.interval.ms.
+   * `waitOf` returns a log's retention hold, if it has one.
+   */
   async runRetention(waitOf: (log: PartitionLog) => RetentionHold | undefined = () => undefined): Promise<void> {
     this.aging.trust();
     if (!this.#isAgingTimeSaved) await this.#checkpoints.write();
@@ -194,18 +199,18 @@ export class LogStore {
     await this.#forEachLog(({ log }) => log.runRetention({ wallNow: this.aging.now(), hold: waitOf(log) }));
   }
 
-  /** Every producer.id.expiration.check.interval.ms. */
+  /** Expires idle producers in all logs. Call it every producer.id.expiration.check.interval.ms. */
   async expireProducers(): Promise<void> {
     await this.#forEachLog(({ log }) => log.expireProducers(this.aging.now()));
   }
 
-  /** Writes recovery points, high watermarks and log starts; every log.flush.offset.checkpoint.interval.ms. */
+  /** Writes the checkpoint files of all directories. Call it every log.flush.offset.checkpoint.interval.ms. */
   checkpoint(): Promise<void> {
     this.aging.checkOperatorConfirmation();
     return this.#checkpoints.write();
   }
 
-  /** Flushes and closes every log, and leaves the clean shutdown marker where nothing failed. */
+  /** Flushes and closes every log, and writes the clean shutdown marker in each directory that had no failure. */
   async close({ brokerEpoch }: { readonly brokerEpoch: number }): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -237,7 +242,10 @@ export class LogStore {
         else {
           this.#duplicates = [...this.#duplicates, { log: new PartitionLog(state), state }];
           state.directory.logCount++;
-          this.#logger.warn({ one: other.state.path, other: state.path }, 'one log is in two directories');
+          this.#logger.warn(
+            { one: other.state.path, other: state.path },
+            'found the same partition in two log directories',
+          );
         }
       }
       this.cleaner.points.onLoaded(health, facts.cleanPoints);
@@ -259,30 +267,31 @@ export class LogStore {
     return log;
   }
 
-  /** A log that is there already; one that has lost its topic id in a crash takes the one that it is asked for by. */
+  /** Reconfigures an existing log. If the log lost its topic ID in a crash, it adopts the requested one. */
   #adopt({ log, state }: OpenLog, { topicId, config }: CreateLog): PartitionLog {
     if (state.identity.topicId === zeroUuid && topicId !== zeroUuid) {
       state.identity = { ...state.identity, topicId };
       this.#writeMetadata(state);
     }
-    if (log.topicId !== topicId) throw new Error(`the log of ${state.name} belongs to topic id ${log.topicId}`);
+    if (log.topicId !== topicId)
+      throw new Error(`cannot create log ${state.name}: it already exists with topic ID ${log.topicId}`);
     log.reconfigure(config);
     return log;
   }
 
   #checkName(name: string): void {
     if (!this.#remover.isNameInUse(name)) return;
-    throw new LogOfflineError(`the files of a deleted log ${name} are not out of the way yet`, {
+    throw new LogOfflineError(`cannot create log ${name}: the directory of the deleted log has not been renamed yet`, {
       path: name,
       isTransient: true,
     });
   }
 
-  /** A new log must not be taken for an old one of its name: what the checkpoints say of that is taken out first. */
+  /** Removes the checkpoint entries of a deleted log, so that a new log with the same name does not inherit them. */
   #removeStaleCheckpointEntries(health: DirectoryHealth, name: string): void {
     if (health.staleCheckpointEntries.has(name)) this.#checkpoints.writeNow(health);
     if (!health.staleCheckpointEntries.has(name)) return;
-    throw new LogOfflineError(`the checkpoints of ${health.path} cannot be written`, {
+    throw new LogOfflineError(`cannot create the log: failed to write the checkpoint files in ${health.path}`, {
       path: health.path,
       isTransient: true,
     });
@@ -333,8 +342,8 @@ export class LogStore {
     if (health.offline !== undefined) return;
     const duplicates = this.#duplicates;
     const logs = [...this.#logs.values(), ...duplicates].filter(({ state }) => state.directory === health);
-    // A log that failed must be scanned again at the next start, so the stop does not count as clean; nor does it with
-    // a second log that nobody chose or set aside, of which the checkpoints say nothing.
+    // The shutdown is unclean if a log has failed, because the next startup must recover it. The same applies to an
+    // unresolved duplicate, which has no checkpoint entries.
     const isUnclean = logs.some((one) => one.state.failure !== undefined || duplicates.includes(one));
     try {
       const next = logs.values();
@@ -345,10 +354,7 @@ export class LogStore {
       if (this.#checkpoints.writeNow(health) && !isUnclean)
         writeCleanMarker(this.#world.disk, health.path, brokerEpoch);
     } catch (error) {
-      this.#logger.error(
-        { directory: health.path, error: String(error) },
-        'a log directory could not be closed cleanly',
-      );
+      this.#logger.error({ directory: health.path, error: String(error) }, 'failed to close a log directory cleanly');
     }
   }
 }

@@ -1,4 +1,4 @@
-/** An operation that runs one at a time. Those who ask while it runs, or in the same turn, share the run after it. */
+/** Runs an operation serially. Requests made during a run, or in the same tick, are coalesced into the next run. */
 export class CoalescingRunner {
   readonly #operation: () => Promise<void>;
   #last: Promise<void> = Promise.resolve();
@@ -8,7 +8,7 @@ export class CoalescingRunner {
     this.#operation = operation;
   }
 
-  /** Settles as a run does that began after the call. */
+  /** Returns the result of a run that starts after this call. */
   request(): Promise<void> {
     if (this.#next !== undefined) return this.#next;
     const run = this.#last.then(() => {
@@ -20,7 +20,7 @@ export class CoalescingRunner {
     return run;
   }
 
-  /** Resolves when what was asked for has run. */
+  /** Resolves when all requested runs have finished. */
   idle(): Promise<void> {
     return this.#last;
   }

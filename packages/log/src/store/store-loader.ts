@@ -1,6 +1,6 @@
 /**
- * Finds the logs of a directory and opens them: one after the other after a clean stop (they cost a few file names
- * each), several at a time where they have to be scanned, always giving the loop a turn in between.
+ * Finds and opens the logs in a directory, yielding to the event loop regularly. After a clean shutdown each log is
+ * cheap to open, so they are opened sequentially. Logs that need recovery are opened concurrently.
  */
 import { zeroUuid, type TopicPartition } from '@tidelog/core';
 import { decodePartitionMetadata } from '../core/checkpoint-text.ts';
@@ -18,19 +18,19 @@ import type { LogContext } from '../shared/log-context.ts';
 import { yieldToEventLoop } from '../shared/pause.ts';
 import { readIfExists, type DirectoryState } from './directory-files.ts';
 
-/** How long the loop is held at most between two pauses, in milliseconds. */
+/** How long loading may run before it yields to the event loop. */
 const sliceMs = 10;
 
 export interface LoadDirectory {
   readonly context: LogContext;
   readonly health: DirectoryHealth;
   readonly facts: DirectoryState;
-  /** Until the owner of a log knows its topic's. */
+  /** The config that each log uses until its topic config is known. */
   readonly config: LogConfig;
   readonly concurrency: number;
 }
 
-/** Opens every log of the directory. Throws DiskError when the directory fails. */
+/** Opens every log in the directory. Throws DiskError if the directory fails. */
 export async function loadLogs(load: LoadDirectory): Promise<LogState[]> {
   const { context, health, facts } = load;
   const { disk } = context.world;
@@ -69,7 +69,7 @@ async function loadOne(load: LoadDirectory, log: TopicPartition): Promise<LogSta
     logStartOffset: facts.logStarts.get(name),
     highWatermark: facts.highWatermarks.get(name),
   });
-  // Nobody knows whether the process before synced it, and without its topic id a log is a stray.
+  // The previous process may not have synced partition.metadata, and a log without a topic ID is treated as stray.
   state.metadataUnsynced = metadata !== undefined;
   const cleanPoint = facts.cleanPoints.get(name);
   if (cleanPoint !== undefined) state.cleanPoint = Math.min(cleanPoint, state.offsets.end);

@@ -1,31 +1,31 @@
-/** What a store is opened with, and what it makes a log with. */
+/** The options for opening a store and for creating a log. */
 import type { Logger, Metrics, Uuid, World } from '@tidelog/core';
 import type { CleanerConfig } from '../compaction/cleaner-config.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogDirectory } from '../shared/directory-health.ts';
 
 export interface LogStoreConfig {
-  /** What a log is opened with at start, until its owner calls reconfigure. */
+  /** The config of each log loaded at startup, until its owner calls `reconfigure`. */
   readonly logDefaults: LogConfig;
-  /** Bytes of recently appended batches kept in memory, over all logs. Default 64 MiB. */
+  /** The size of the tail cache, which keeps recently appended batches of all logs in memory. Default 64 MiB. */
   readonly tailBytes?: number;
-  /** The same for one log. Default a quarter of it all. */
+  /** The tail cache limit for one log. Defaults to a quarter of `tailBytes`. */
   readonly tailBytesPerLog?: number;
-  /** Bytes that are read ahead of readers and wait for them, over all logs. Default 32 MiB. */
+  /** The memory limit for prefetched data across all logs. Default 32 MiB. */
   readonly readAheadBytes?: number;
-  /** Files held open at a time. Default 4096. */
+  /** The maximum number of cached file handles. Default 4096. */
   readonly maxOpenFiles?: number;
-  /** producer.id.expiration.ms. Default a day. */
+  /** producer.id.expiration.ms. Default one day. */
   readonly producerIdExpirationMs?: number;
-  /** num.recovery.threads.per.data.dir: logs recovered at a time in one directory. Default 2. */
+  /** num.recovery.threads.per.data.dir: the number of logs recovered concurrently per directory. Default 2. */
   readonly recoveryConcurrency?: number;
-  /** Accepted bytes of all logs that may wait for the disk; beyond, appends are rejected. Default 512 MiB. */
+  /** The maximum accepted but unwritten bytes across all logs. Further appends are rejected. Default 512 MiB. */
   readonly pendingBytesTotalMax?: number;
   /** transaction.partition.verification.enable. Default true. */
   readonly transactionVerification?: boolean;
-  /** log.min.free.space: what is to stay free of each disk; nothing where it is left out. */
+  /** log.min.free.space: the space to keep free on each disk. By default no space is reserved. */
   readonly minFreeSpace?: readonly string[];
-  /** How compacted logs are cleaned; `defaultCleanerConfig` where nothing is said. */
+  /** Overrides for `defaultCleanerConfig`. */
   readonly cleaner?: Partial<CleanerConfig>;
 }
 
@@ -33,7 +33,7 @@ export interface LogStoreOptions {
   readonly world: World;
   readonly logger: Logger;
   readonly logDirs: readonly LogDirectory[];
-  /** Configured directories that could not even be identified; they are listed as offline, with a zero id. */
+  /** Configured directories whose ID could not be read. They are reported as offline with the zero UUID. */
   readonly unreadableDirs?: readonly { readonly path: string; readonly error: string }[];
   readonly config: LogStoreConfig;
   readonly metrics?: Metrics;
@@ -44,6 +44,6 @@ export interface CreateLog {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly config: LogConfig;
-  /** A directory id; the online directory with the fewest logs when absent. */
+  /** The ID of the log directory. Defaults to the online directory with the fewest logs. */
   readonly directory?: Uuid;
 }

@@ -1,6 +1,6 @@
 /**
- * Builds compacted topics by the seed: keyed records with tombstones, single producers and transactions that commit or
- * abort, in every codec; and says what a reader of committed data must find whatever compaction does.
+ * Generates a compacted topic from a seed, with tombstones, idempotent producers, committed and aborted transactions
+ * and every codec. It also computes the records that a read_committed consumer must see after any compaction.
  */
 import { Chunks, type SeededRandom } from '@tidelog/core';
 import {
@@ -25,7 +25,7 @@ export interface Entry {
 
 export interface ReadBack {
   readonly entries: readonly Entry[];
-  /** Offsets of batches, first and last. */
+  /** The first and last offset of each batch. */
   readonly bounds: readonly (readonly [number, number])[];
   /** The base offsets of control batches. */
   readonly markers: readonly number[];
@@ -37,7 +37,7 @@ export interface ReadBack {
 const allCodecs: readonly Codec[] = ['none', 'none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
 export class CompactionModel {
-  /** Everything that was written, by offset. */
+  /** All written records in offset order. */
   readonly written: Entry[] = [];
   readonly #fixture: LogFixture;
   readonly #random: SeededRandom;
@@ -63,7 +63,7 @@ export class CompactionModel {
     else this.endOne(log);
   }
 
-  /** Ends a transaction that is open; false when none is. */
+  /** Commits or aborts one open transaction. Returns false if none is open. */
   endOne(log: PartitionLog): boolean {
     const [producerId] = this.#open.keys();
     if (producerId === undefined) return false;
@@ -80,7 +80,7 @@ export class CompactionModel {
     return true;
   }
 
-  /** The last committed value of every key whose last record is no tombstone. */
+  /** Returns the last committed record of every key, omitting keys that end with a tombstone. */
   latest(upTo = Infinity): Map<string, Entry> {
     return latestOf(this.written.filter(({ offset }) => offset < upTo));
   }
@@ -138,7 +138,7 @@ export function latestOf(entries: readonly Entry[]): Map<string, Entry> {
   return latest;
 }
 
-/** Everything in the log as a reader of committed data meets it; checks every batch on the way. */
+/** Reads the whole log, verifies every batch and marks aborted records as a read_committed consumer would. */
 export async function readBack(fixture: LogFixture, log: PartitionLog): Promise<ReadBack> {
   const { bytes } = await readAll(fixture.world, log);
   const entries: Entry[] = [];
@@ -150,8 +150,10 @@ export async function readBack(fixture: LogFixture, log: PartitionLog): Promise<
   const ongoing = new Set<number>();
   let next = -1;
   for (const { header, position, bytes: batch } of batchesOf(Chunks.of(bytes))) {
-    if (!verifyCrc(Chunks.of(bytes), position, header)) throw new Error(`crc of ${header.baseOffset}`);
-    if (header.baseOffset <= next) throw new Error(`batch ${header.baseOffset} after ${next}`);
+    if (!verifyCrc(Chunks.of(bytes), position, header))
+      throw new Error(`invalid CRC in the batch at offset ${header.baseOffset}`);
+    if (header.baseOffset <= next)
+      throw new Error(`the batch at offset ${header.baseOffset} is out of order after offset ${next}`);
     next = header.lastOffset;
     bounds.push([header.baseOffset, header.lastOffset]);
     for (let first = aborted[0]; first !== undefined && first.firstOffset <= header.lastOffset; first = aborted[0]) {

@@ -1,4 +1,4 @@
-/** Opens stores on a TestWorld and makes batches, so that a test says only what it is about. */
+/** Test helpers that open a LogStore on a TestWorld and build batches. */
 import { Chunks, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
 import { buildBatch, type BatchInput, type RecordInput } from '@tidelog/protocol';
 import { defaultLogConfig, type LogConfig } from '../core/log-config.ts';
@@ -15,7 +15,7 @@ export interface FixtureOptions {
   readonly config?: Partial<LogConfig>;
   readonly store?: Partial<LogStoreConfig>;
   readonly directories?: readonly string[];
-  /** Of these, the ones that take only logs that name them. */
+  /** The directories that receive only the logs that request them. */
   readonly explicitOnly?: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export class LogFixture {
     return this.store;
   }
 
-  /** The log of topic t, made where it is not there, with an observer that notes what it hears. */
+  /** Returns a log of topic `t`, creating it if necessary. Its observer records notifications in `events`. */
   log(partition = 0): PartitionLog {
     const log = this.store.create({ topic: 't', topicId, partition, config: this.config });
     log.observer ??= this.observer();
@@ -64,14 +64,14 @@ export class LogFixture {
     };
   }
 
-  /** In one process: the store that was closed has let go of its directories. */
+  /** Shuts the store down cleanly and reopens it. */
   async restart(): Promise<PartitionLog> {
     await this.world.run(this.store.close({ brokerEpoch: 7 }));
     await this.openStore();
     return this.log();
   }
 
-  /** The process dies and the page cache lives. */
+  /** Simulates a process crash, which the page cache survives, and reopens the store. */
   async kill(): Promise<PartitionLog> {
     this.world.disk.killProcess();
     this.world.forgetSchedule();
@@ -79,7 +79,7 @@ export class LogFixture {
     return this.log();
   }
 
-  /** Power fails: of what was not synced each sector survives with the given probability. */
+  /** Simulates a power failure and reopens the store. Each unsynced sector survives with the given probability. */
   async crash(keepProbability = 0): Promise<PartitionLog> {
     this.world.disk.crash(this.world.random, keepProbability);
     this.world.forgetSchedule();
@@ -91,7 +91,7 @@ export class LogFixture {
     return log.append(records, { origin: 'client', leaderEpoch: 0, wallNow: this.world.clock.wall(), ...options });
   }
 
-  /** Appends records with these values and ends the turn. */
+  /** Appends one batch with these values and ends the event loop iteration, which writes it. */
   put(log: PartitionLog, values: readonly string[], input: Partial<BatchInput> = {}): AppendOutcome {
     const outcome = this.append(log, batch(values, { timestamp: this.world.clock.wall(), ...input }));
     this.world.turn();
@@ -105,7 +105,7 @@ export function batch(values: readonly string[], input: Partial<BatchInput> & { 
   return Chunks.of(buildBatch({ records, ...rest }));
 }
 
-/** Reads from an offset to the end of the log, batch after batch as a consumer does. */
+/** Reads from an offset to the end of the log with successive reads, as a consumer does. */
 export async function readAll(
   world: TestWorld,
   log: PartitionLog,
@@ -132,7 +132,7 @@ export async function readAll(
       }
       at += size;
     }
-    if (offset === before) throw new Error(`reading at ${offset} does not get on`);
+    if (offset === before) throw new Error(`the read at offset ${offset} made no progress`);
   }
   return { bytes: Buffer.concat(parts), next: offset };
 }

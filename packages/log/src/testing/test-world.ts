@@ -1,15 +1,15 @@
 /**
- * A world for tests of the log: a disk in memory, a clock that stands still unless told otherwise, turns that end when
- * the test says so. Nothing here is random but what the seed says.
+ * A deterministic World for log tests. The disk is in memory, and the test controls the clock and the end of each event
+ * loop iteration. All randomness comes from the seed.
  */
 import { DeadlineQueue, MemoryDisk, SeededRandom, type Network, type Timer, type World } from '@tidelog/core';
 
 const noNetwork: Network = {
   listen: () => {
-    throw new Error('no network in this world');
+    throw new Error('TestWorld has no network');
   },
   connect: () => {
-    throw new Error('no network in this world');
+    throw new Error('TestWorld has no network');
   },
 };
 
@@ -38,7 +38,7 @@ export class TestWorld implements World {
     this.disk = new MemoryDisk({ wall: () => this.clock.wall(), defer: (complete) => this.#defer(complete) });
   }
 
-  /** What `begin` asks of the disk takes so long; all else takes no time. */
+  /** Runs `begin` and delays the disk operations that it starts by `delayMs`. All others complete instantly. */
   withDiskLatency<T>(delayMs: number, begin: () => T): T {
     const quick = this.#defer;
     this.#defer = (complete) => void this.timers.after(delayMs, complete);
@@ -47,7 +47,7 @@ export class TestWorld implements World {
     return begun;
   }
 
-  /** Ends the current turn: runs what was scheduled for its end, and timers that are due. */
+  /** Ends the current event loop iteration: runs its deferred callbacks and the timers that are due. */
   turn(): void {
     const callbacks = this.#turn;
     this.#turn = [];
@@ -55,25 +55,25 @@ export class TestWorld implements World {
     for (let due = this.#due.popDue(this.now); due !== undefined; due = this.#due.popDue(this.now)) due();
   }
 
-  /** Turns until the promise is settled; fails when nothing moves any more. */
+  /** Runs event loop iterations until the promise settles. Throws if it does not settle. */
   async run<T>(promise: Promise<T>): Promise<T> {
     const state = { settled: false };
     const done = promise.finally(() => (state.settled = true));
     done.catch(() => undefined);
     for (let round = 0; !state.settled; round++) {
-      if (round > 10_000) throw new Error('the promise does not settle');
+      if (round > 10_000) throw new Error('the promise did not settle within 10,000 iterations');
       this.turn();
       await this.flushMicrotasks();
     }
     return done;
   }
 
-  /** Lets every completion that is on its way arrive, without ending a turn. */
+  /** Runs pending microtasks without ending the event loop iteration. */
   async flushMicrotasks(): Promise<void> {
     for (let i = 0; i < 10; i++) await Promise.resolve();
   }
 
-  /** Turns until nothing more is expected to happen now. */
+  /** Runs enough event loop iterations for pending work to finish, without advancing the clock. */
   async settle(): Promise<void> {
     for (let i = 0; i < 20; i++) {
       this.turn();
@@ -86,7 +86,7 @@ export class TestWorld implements World {
     await this.settle();
   }
 
-  /** What a process that died leaves scheduled is nobody's any more. */
+  /** Discards all callbacks and timers, as a process crash does. */
   forgetSchedule(): void {
     this.#turn = [];
     while (this.#due.popDue(Infinity) !== undefined);

@@ -1,33 +1,32 @@
 /**
- * What cleaning does with a batch as a whole (KIP-98, KIP-534). Records are judged one by one by RecordFilter; here is
- * what else keeps a batch or lets it go: transactions, delete horizons, the producers' last sequences, the range's
- * end.
+ * Decides whether the cleaner retains a batch (KIP-98, KIP-534), based on transactions, delete horizons, producer state
+ * and the end of the segment group. RecordFilter decides about individual records.
  */
 import type { BatchHeader } from '@tidelog/protocol';
 import type { ProducerEntry } from '../producer-entry.ts';
 import { lastOffsetOf } from '../producer-entry.ts';
 
-/** The last thing in the log that a producer's state hangs on. */
+/** The last record of a producer, which the cleaner must retain so that the producer state can be rebuilt. */
 export interface LastRecord {
-  /** Of its data; -1 when only a marker is left. */
+  /** The offset of the producer's last data record, or -1 if only a marker remains. */
   readonly lastDataOffset: number;
   readonly producerEpoch: number;
 }
 
 export interface BatchContext {
-  /** Data of an aborted transaction, or a marker of which no data is left. */
+  /** True for data of an aborted transaction, and for a marker whose transaction has no data left. */
   readonly isRemovable: boolean;
-  /** Its last offset is the last one before the next segment: it stays, so that no gap lies between two segments. */
+  /** True if the batch ends where the next segment starts. It is retained so that segments have no gap between them. */
   readonly isLastOfGroup: boolean;
   readonly lastOfProducer: LastRecord | undefined;
 }
 
 export interface BatchRetention {
-  /** Whether the records are looked at one by one, kept all, or dropped all. */
+  /** Whether to filter the records individually, keep them all or drop them all. */
   readonly records: 'filter' | 'keep' | 'drop';
-  /** A batch without records is written all the same. */
+  /** If true, the batch is retained even if it has no records left. */
   readonly keepEmpty: boolean;
-  /** Gets a delete horizon if it has none, as a tombstone does. */
+  /** If true, the batch gets a delete horizon unless it already has one. */
   readonly needsHorizon: boolean;
 }
 
@@ -39,7 +38,7 @@ export function decideBatchRetention(header: BatchHeader, facts: BatchContext, w
   return { records, keepEmpty, needsHorizon: facts.isRemovable };
 }
 
-/** Whether the tombstones of a batch may go. */
+/** Returns true if the batch's delete horizon has passed, so that its tombstones may be removed. */
 export function hasPassedHorizon(header: BatchHeader, wallNow: number): boolean {
   return header.hasDeleteHorizon && header.baseTimestamp <= wallNow;
 }
@@ -52,7 +51,7 @@ export function lastRecordsOfProducers(entries: Iterable<ProducerEntry>): Map<nu
   return lasts;
 }
 
-/** The last sequence of a producer that is still known, or the epoch that its last marker tells. */
+/** Returns true if the batch holds the producer's last sequence or, if it has no data, a marker with its epoch. */
 function isLastOfProducer(header: BatchHeader, last: LastRecord | undefined): boolean {
   if (last === undefined || !header.hasProducerId) return false;
   if (last.lastDataOffset >= 0) return header.lastOffset === last.lastDataOffset;

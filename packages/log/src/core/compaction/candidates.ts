@@ -1,8 +1,8 @@
 /**
- * Which log is cleaned next, and which part of it (KIP-58, KIP-354). A compacted log has a clean part,
- * which every earlier cleaning has seen, and a dirty part behind it:
+ * Selects the next log to clean and its cleanable range (KIP-58, KIP-354). A compacted log has a clean section, which
+ * was compacted before, followed by a dirty section:
  *
- *   segments     [ clean ........ )[ dirty: cleanable .......... )[ too young, not stable yet, or active ... )
+ *   segments     [ clean ........ )[ dirty: cleanable .......... )[ too recent, unstable or active ... )
  *   offset       logStartOffset     firstDirtyOffset               firstUncleanableOffset       logEndOffset
  */
 import type { LogConfig } from '../log-config.ts';
@@ -10,32 +10,32 @@ import type { LogConfig } from '../log-config.ts';
 export interface CleanableSegment {
   readonly baseOffset: number;
   readonly sizeInBytes: number;
-  /** Of its records; asked for only where min.compaction.lag.ms is set. */
+  /** Returns the largest record timestamp. Called only if min.compaction.lag.ms is set. */
   largestTimestamp(): number;
-  /** Of its first batch; -1 for none. Asked for only where max.compaction.lag.ms is set. */
+  /** Returns the first batch's timestamp, or -1 if there is none. Called only if max.compaction.lag.ms is set. */
   firstTimestamp(): number;
 }
 
 export interface CleanableLog {
-  /** The active one is last. */
+  /** The segments in offset order, ending with the active segment. */
   readonly segments: readonly CleanableSegment[];
   readonly logStartOffset: number;
-  /** Behind it, transactions may be open or their markers not replicated. */
+  /** Transactions at or after this offset may be open, or their markers may not be replicated yet. */
   readonly lastStableOffset: number;
-  /** Where the last cleaning ended; undefined before the first one. */
+  /** The offset where the last cleaning ended, or undefined if the log was never cleaned. */
   readonly cleanPoint: number | undefined;
   readonly config: LogConfig;
 }
 
 export interface CleaningPlan {
   readonly firstDirtyOffset: number;
-  /** A segment's base offset: cleaning never goes further. */
+  /** The exclusive end of the cleanable range. It is always a segment's base offset. */
   readonly firstUncleanableOffset: number;
   readonly cleanBytes: number;
   readonly cleanableBytes: number;
-  /** Of what may be cleaned, how much never was: 0 to 1. */
+  /** cleanableBytes / (cleanBytes + cleanableBytes), from 0 to 1. */
   readonly dirtyRatio: number;
-  /** By how much the oldest dirty record has outlived max.compaction.lag.ms; 0 when it has not. */
+  /** The time by which the oldest dirty record exceeds max.compaction.lag.ms, or 0 if it does not. */
   readonly overdueMs: number;
 }
 
@@ -72,16 +72,16 @@ export function planCleaning(log: CleanableLog, wallNow: number): CleaningPlan {
   };
 }
 
-/** More than this many offsets are never looked at in one cleaning; see KeyMap. */
+/** The largest offset range of one cleaning, because KeyMap stores 32-bit relative offsets. */
 const offsetsMax = 0xffff_0000;
 
-/** Whether a log is worth a cleaning now. */
+/** Returns true if the log exceeds min.cleanable.dirty.ratio or max.compaction.lag.ms. */
 export function isDue(plan: CleaningPlan, { minCleanableDirtyRatio }: LogConfig): boolean {
   if (plan.cleanableBytes === 0) return false;
   return plan.overdueMs > 0 || plan.dirtyRatio > minCleanableDirtyRatio;
 }
 
-/** The better one to clean of two that are due: what is overdue first, then what is filthiest. */
+/** Returns true if `plan` should be cleaned first. Overdue logs have priority, then the higher dirty ratio. */
 export function isFilthier(plan: CleaningPlan, than: CleaningPlan): boolean {
   if (plan.overdueMs > 0 !== than.overdueMs > 0) return plan.overdueMs > 0;
   return plan.dirtyRatio > than.dirtyRatio;

@@ -1,9 +1,9 @@
 /**
- * Follows the transactions of a log from front to back while it is cleaned: which data is aborted, and which markers
- * end a transaction of which nothing is left. Batches must be shown in the order of the log.
+ * Tracks transactions during a cleaning, to identify aborted data and markers whose transaction has no data left. The
+ * caller must pass batches in log order.
  *
- *   data of a transaction ─▶ seen ─▶ its marker stays (and with an abort, its entry in the transaction index)
- *   no data before the marker ─▶ the marker may go once its delete horizon has passed
+ *   data seen before the marker ─▶ the marker is retained (for an abort, also its transaction index entry)
+ *   no data before the marker ─▶ the marker is removed once its delete horizon has passed
  */
 import type { BatchHeader } from '@tidelog/protocol';
 import type { AbortedEntry } from '../transaction-index.ts';
@@ -14,14 +14,14 @@ interface Aborted {
 }
 
 export interface MarkerRetention {
-  /** Nothing of its transaction is left. */
+  /** True if no data of the marker's transaction remains. */
   readonly isRemovable: boolean;
-  /** An entry of the transaction index that readers still need. */
+  /** The transaction index entry to retain, if consumers still need it. */
   readonly aborted: AbortedEntry | undefined;
 }
 
 export class CleanedTransactions {
-  /** By first offset. */
+  /** The aborted transactions, sorted by first offset. */
   readonly #aborted: readonly AbortedEntry[];
   #next = 0;
   readonly #ongoingAborted = new Map<number, Aborted>();
@@ -31,7 +31,7 @@ export class CleanedTransactions {
     this.#aborted = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset);
   }
 
-  /** Whether a data batch belongs to an aborted transaction. */
+  /** Processes a data batch and returns true if it belongs to an aborted transaction. */
   onData(header: BatchHeader): boolean {
     this.#advance(header.lastOffset);
     if (!header.isTransactional) return false;
@@ -41,7 +41,7 @@ export class CleanedTransactions {
     return aborted !== undefined;
   }
 
-  /** `type` is undefined for a marker that an earlier cleaning has emptied. */
+  /** Processes a transaction marker. `type` is undefined if an earlier cleaning emptied the marker's batch. */
   onMarker(header: BatchHeader, type: 'commit' | 'abort' | undefined): MarkerRetention {
     this.#advance(header.lastOffset);
     const { producerId } = header;

@@ -1,4 +1,4 @@
-/** What compaction decides: which part of a log, which batches, which records, and what the rebuilt bytes look like. */
+/** Tests the pure compaction logic: the cleanable range, batch and record retention, and rebuilt batches. */
 import { Chunks } from '@tidelog/core';
 import { buildBatch, readBatchHeader, recordsOf, recordsPayload, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
@@ -15,7 +15,7 @@ const hashKey = Buffer.from('0123456789abcdef');
 
 function headerOf(batch: Buffer): BatchHeader {
   const header = readBatchHeader(Chunks.of(batch));
-  if (header === undefined) throw new Error('no batch');
+  if (header === undefined) throw new Error('expected a batch');
   return header;
 }
 
@@ -27,7 +27,7 @@ function mapOf(offsets: Readonly<Record<string, number>>): KeyMap {
   return map;
 }
 
-describe('the part of a log that is cleaned', () => {
+describe('the cleanable range', () => {
   const segment = (baseOffset: number, time: number): CleanableLog['segments'][number] => ({
     baseOffset,
     sizeInBytes: 100,
@@ -43,23 +43,23 @@ describe('the part of a log that is cleaned', () => {
     expect(plan({})).toMatchObject({ firstDirtyOffset: 0, firstUncleanableOffset: 30, dirtyRatio: 1 });
   });
 
-  test('begins at the clean point', () => {
+  test('starts at the cleaner checkpoint', () => {
     expect(plan({ cleanPoint: 20 })).toMatchObject({ firstDirtyOffset: 20, cleanBytes: 200, cleanableBytes: 100 });
   });
 
-  test('begins at the log start when that lies behind the clean point', () => {
+  test('starts at the log start offset if that is after the cleaner checkpoint', () => {
     expect(plan({ cleanPoint: 5, logStartOffset: 12 })).toMatchObject({ firstDirtyOffset: 12, cleanableBytes: 200 });
   });
 
-  test('does not reach a segment that is not stable as a whole', () => {
+  test('excludes a segment that extends past the last stable offset', () => {
     expect(plan({ lastStableOffset: 29 })).toMatchObject({ firstUncleanableOffset: 20 });
   });
 
-  test('does not reach what is younger than min.compaction.lag.ms', () => {
+  test('excludes segments newer than min.compaction.lag.ms', () => {
     expect(plan({}, { minCompactionLagMs: 3500 })).toMatchObject({ firstUncleanableOffset: 10 });
   });
 
-  test('is due by its ratio, or by max.compaction.lag.ms whatever the ratio', () => {
+  test('is due when it exceeds the dirty ratio or max.compaction.lag.ms', () => {
     expect(isDue(plan({ cleanPoint: 20 }), defaultLogConfig)).toBe(false);
     expect(isDue(plan({ cleanPoint: 10 }), defaultLogConfig)).toBe(true);
     const late = plan({ cleanPoint: 20 }, { maxCompactionLagMs: 1500 });
@@ -69,8 +69,8 @@ describe('the part of a log that is cleaned', () => {
   });
 });
 
-describe('the map of keys', () => {
-  test('knows the last offset of every key, the empty one too', () => {
+describe('KeyMap', () => {
+  test('returns the last offset of every key, including the empty key', () => {
     const base = 5_000_000_000;
     const map = new KeyMap({ baseOffset: base, expectedKeys: 5000, bufferBytes: 1e6, loadFactor: 0.9, hashKey });
     const keys = Array.from({ length: 5000 }, (_, index) => Buffer.from(`${'k'.repeat(index % 9)}${index}`));
@@ -85,7 +85,7 @@ describe('the map of keys', () => {
     expect(map.offsetOf(Buffer.from('other'), 0, 5)).toBe(-1);
   });
 
-  test('takes no more keys than it has room for, and still takes the ones it knows', () => {
+  test('rejects new keys when it is full, but still updates existing keys', () => {
     const map = new KeyMap({ baseOffset: 0, expectedKeys: 1000, bufferBytes: 200, loadFactor: 0.5, hashKey });
     const put = (key: number): boolean => map.put(Buffer.from([key]), { start: 0, end: 1, offset: key });
     expect([0, 1, 2, 3, 4, 5, 6, 7].filter(put)).toEqual([0, 1, 2, 3, 4]);
@@ -94,19 +94,19 @@ describe('the map of keys', () => {
   });
 });
 
-describe('the fate of a batch', () => {
+describe('batch retention', () => {
   const facts = { isRemovable: false, isLastOfGroup: false, lastOfProducer: undefined };
   const records = [{ key: Buffer.alloc(4), value: Buffer.alloc(6), timestamp: 50 }];
   const data = headerOf(buildBatch({ records, producerId: 7, producerEpoch: 0, baseSequence: 0 }));
 
-  test('data of an aborted transaction goes', () => {
+  test('the records of an aborted transaction are dropped', () => {
     expect(decideBatchRetention(data, { ...facts, isRemovable: true }, 0)).toMatchObject({
       records: 'drop',
       keepEmpty: false,
     });
   });
 
-  test('the batch with the last sequence of a producer stays without its records', () => {
+  test('the batch with the last sequence of a producer is retained even if it is empty', () => {
     const last = { lastDataOffset: 0, producerEpoch: 0 };
     expect(decideBatchRetention(data, { ...facts, lastOfProducer: last }, 0).keepEmpty).toBe(true);
     expect(decideBatchRetention(data, { ...facts, lastOfProducer: { ...last, lastDataOffset: 9 } }, 0).keepEmpty).toBe(
@@ -114,7 +114,7 @@ describe('the fate of a batch', () => {
     );
   });
 
-  test('a marker of which no data is left goes once its horizon has passed', () => {
+  test('a marker without remaining data is dropped after its delete horizon', () => {
     const input = { records, producerId: 7, producerEpoch: 0, isTransactional: true, isControl: true };
     const fresh = headerOf(buildBatch(input));
     const marked = headerOf(buildBatch({ ...input, deleteHorizon: 100 }));
@@ -127,7 +127,7 @@ describe('the fate of a batch', () => {
   });
 });
 
-test('a marker stays as long as data of its transaction does, with its entry in the index', () => {
+test('a marker and its index entry are retained while its transaction has data', () => {
   const records = [{ key: null, value: null, timestamp: 1 }];
   const header = (baseOffset: number, producerId: number): BatchHeader =>
     headerOf(buildBatch({ baseOffset, records, producerId, producerEpoch: 0, isTransactional: true }));
@@ -142,7 +142,7 @@ test('a marker stays as long as data of its transaction does, with its entry in 
   expect(transactions.onData(header(9, 7))).toBe(false);
 });
 
-describe('the records of a batch', () => {
+describe('record filtering', () => {
   const rows: readonly (readonly [string | null, string | null, number])[] = [
     ['a', '1', 100],
     ['b', null, 90],
@@ -173,7 +173,7 @@ describe('the records of a batch', () => {
   };
   const offsetsOf = (bytes: Buffer): number[] => [...recordsOf(Chunks.of(bytes))].map(({ offset }) => offset);
 
-  test('the ones that a later one has replaced go, and those without a key', () => {
+  test('superseded records and records without a key are removed', () => {
     const map = mapOf({ a: 20, b: 11, c: 13, d: 14 });
     map.latestOffset = 20;
     const filter = filtered(map);
@@ -182,11 +182,11 @@ describe('the records of a batch', () => {
     expect(offsetsOf(rebuilt(filtered(map, true), undefined))).toEqual([13, 14]);
   });
 
-  test('behind the end of the map all stay', () => {
+  test('records after the last offset of the key map are retained', () => {
     expect(offsetsOf(rebuilt(filtered(mapOf({ a: 9 })), undefined))).toEqual([10, 11, 12, 13, 14]);
   });
 
-  test('a delete horizon changes no timestamp, and nothing of the header but what it must', () => {
+  test('setting a delete horizon preserves record timestamps, offsets and sequences', () => {
     const map = mapOf({ a: 20 });
     map.latestOffset = 12;
     const bytes = rebuilt(filtered(map), 1_700_000_000_000);
@@ -203,7 +203,7 @@ describe('the records of a batch', () => {
     expect(found[1]?.headers[0]?.key.toString()).toBe('h');
   });
 
-  test('a batch without records keeps its offsets and its sequence', () => {
+  test('an emptied batch keeps its offsets and its last sequence', () => {
     const kept = { records: Buffer.alloc(0), recordCount: 0, maxTimestamp: 300, horizon: undefined };
     const after = headerOf(rebuildBatch({ head: batch, header, ...kept }));
     expect(after).toMatchObject({ sizeInBytes: 61, baseOffset: 10, lastOffset: 14, lastSequence: 44, recordCount: 0 });
@@ -211,7 +211,7 @@ describe('the records of a batch', () => {
   });
 });
 
-test('segments are merged up to the size of one and the reach of its indexes', () => {
+test('segments are grouped within the segment size, index size and relative offset limits', () => {
   const sizes = [40, 60, 1, 1, 200];
   const segments = [0, 10, 20, 3e9, 3e9 + 5].map((baseOffset, index): GroupedSegment => {
     return { baseOffset, sizeInBytes: sizes[index] ?? 0, indexEntries: 1, timeIndexEntries: 1 };

@@ -1,4 +1,4 @@
-/** Puts the keys of one batch into the map, a number at a time so that the loop is never held. */
+/** Adds the keys of one batch to the key map incrementally, so that a large batch does not block the event loop. */
 import { RecordCursor, type BatchHeader } from '@tidelog/protocol';
 import type { KeyMap } from './key-map.ts';
 
@@ -9,14 +9,14 @@ export class KeyCollector {
   readonly #map: KeyMap;
   readonly #from: number;
 
-  /** Records below `from` are clean already and not noted. */
+  /** Records below `from` are already clean and are skipped. */
   constructor(cursor: { payload: Buffer; header: BatchHeader }, { map, from }: { map: KeyMap; from: number }) {
     this.#cursor = new RecordCursor(cursor.payload, cursor.header);
     this.#map = map;
     this.#from = from;
   }
 
-  /** Looks at up to so many records. Throws ProtocolError for bytes that are no records. */
+  /** Processes up to `limit` records. Throws ProtocolError if the records are malformed. */
   run(limit: number): Collected {
     const cursor = this.#cursor;
     const map = this.#map;

@@ -1,22 +1,22 @@
 /**
- * A keyed hash of 128 bits over the bytes of a record's key: the state of HalfSipHash-1-3, which works on 32-bit words
- * as JavaScript does, started from a key of 128 bits and given out whole.
+ * A keyed 128-bit hash of a record key. It is the full state of HalfSipHash-1-3, which suits JavaScript's 32-bit
+ * integer operations, initialized with a 128-bit key.
  *
- * The map of the cleaner holds this instead of the key and takes equal hashes for equal keys, as Kafka does with MD5.
- * Two of n different keys meet by chance with n^2 / 2^129: 10^-26 for the six million keys that the default memory
- * holds. Nobody can aim at it either: the hash key is drawn anew for every cleaning and never leaves the process.
+ * The cleaner's key map stores this hash instead of the key and treats equal hashes as equal keys, as Kafka does with
+ * MD5. The collision probability for n keys is n^2 / 2^129, or 10^-26 for the six million keys that fit by default.
+ * Clients cannot force a collision, because each cleaning uses a new random hash key that never leaves the process.
  */
 export class KeyHash {
-  /** The four words of the last hash. */
+  /** The four 32-bit words of the most recent hash. */
   readonly words: Int32Array = new Int32Array(4);
   readonly #key: Int32Array;
 
-  /** Sixteen random bytes. */
+  /** `key` must be 16 random bytes. */
   constructor(key: Buffer) {
     this.#key = Int32Array.of(key.readInt32LE(0), key.readInt32LE(4), key.readInt32LE(8), key.readInt32LE(12));
   }
 
-  /** Leaves the hash of bytes[start, end) in `words`. */
+  /** Computes the hash of bytes[start, end) into `words`. */
   hash(bytes: Buffer, start: number, end: number): void {
     const key = this.#key;
     let a = key[0] as number;
@@ -24,7 +24,7 @@ export class KeyHash {
     let c = (key[2] as number) ^ 0x6c79_6765;
     let d = (key[3] as number) ^ 0x7465_6462;
     const whole = (end - start) >> 2;
-    // One round for every word, the last of which holds what is left and the length; then three without a word.
+    // One round per input word, one for the remaining bytes and the length, then three finalization rounds.
     for (let step = 0, at = start; step < whole + 4; step++) {
       let word = 0;
       if (step < whole) {

@@ -1,31 +1,31 @@
 /**
- * The last offset of every key in the dirty part of a log, in bounded memory: open addressing over one typed array,
- * four words of hash and one of offset a slot. Offsets are relative to where the dirty part begins; a map ends where
- * they no longer fit, or where it is as full as it may be, and the cleaning then goes only as far as the map came.
+ * Maps each key in the dirty section to its last offset, like Kafka's OffsetMap. It uses open addressing in one typed
+ * array of bounded size. Offsets are stored relative to the first dirty offset. When the map is full or an offset does
+ * not fit, the cleaning covers only the range mapped so far.
  *
- *   slot   hash i32 x 4 | offset - baseOffset + 1, u32 (0: empty)         first try: (hash[1] ^ hash[3]) / 2^32 * slots
+ *   slot   hash i32 x 4 | offset - baseOffset + 1, u32 (0: empty)       first probe: (hash[1] ^ hash[3]) / 2^32 * slots
  */
 import { KeyHash } from './key-hash.ts';
 
 const wordsPerSlot = 5;
 export const bytesPerSlot: number = wordsPerSlot * 4;
 const relativeMax = 0xffff_fffe;
-/** Indexes into the array stay small integers. */
+/** Keeps array indexes within V8's small integer range. */
 const slotsMax = 200_000_000;
 
 export interface KeyMapOptions {
   readonly baseOffset: number;
-  /** There are never more keys than offsets: a small dirty part takes little memory. */
+  /** An upper bound for the number of keys, so that a small dirty section allocates a small map. */
   readonly expectedKeys: number;
   readonly bufferBytes: number;
-  /** How full the map may become, in (0, 1). */
+  /** The maximum load factor, between 0 and 1 (exclusive). */
   readonly loadFactor: number;
-  /** Sixteen random bytes. */
+  /** 16 random bytes that seed the hash. */
   readonly hashKey: Buffer;
 }
 
 export class KeyMap {
-  /** The last offset that this map speaks of; records above it are unknown to it. */
+  /** The last offset that the map covers. */
   latestOffset: number;
   size = 0;
   readonly capacity: number;
@@ -44,12 +44,12 @@ export class KeyMap {
     this.#hash = new KeyHash(hashKey);
   }
 
-  /** How full it is, of what it may hold. */
+  /** The fraction of the capacity in use. */
   get utilization(): number {
     return this.size / this.capacity;
   }
 
-  /** Notes that a record with the key bytes[start, end) is at the offset; false when there is no room for it. */
+  /** Maps the key bytes[start, end) to the offset. Returns false if the map is full or the offset is out of range. */
   put(bytes: Buffer, { start, end, offset }: KeyAt & { readonly offset: number }): boolean {
     const relative = offset - this.#baseOffset;
     if (relative > relativeMax) return false;
@@ -65,13 +65,13 @@ export class KeyMap {
     return true;
   }
 
-  /** The offset that was noted last for a key; -1 for none. */
+  /** Returns the last offset of a key, or -1 if the key is not in the map. */
   offsetOf(bytes: Buffer, start: number, end: number): number {
     const relative = this.#table[this.#find(bytes, start, end) + 4] as number;
     return relative === 0 ? -1 : this.#baseOffset + (relative >>> 0) - 1;
   }
 
-  /** The slot of the key, or the empty one where it would go. */
+  /** Returns the slot that holds the key, or the empty slot where it belongs. */
   #find(bytes: Buffer, start: number, end: number): number {
     this.#hash.hash(bytes, start, end);
     const { words } = this.#hash;

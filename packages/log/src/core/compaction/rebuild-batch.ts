@@ -1,8 +1,7 @@
 /**
- * The bytes of a batch of which not everything stays. The header is the old one, with the count, the length, the
- * largest timestamp and the crc that follow; offsets, sequence, producer, epoch and codec never change. Records are
- * copied as bytes unless the batch gets a delete horizon: that takes the place of the base timestamp, which their
- * timestamps count from.
+ * Rebuilds a batch after records were removed. The record count, length, largest timestamp and CRC are updated. The
+ * offsets, sequence, producer, epoch and codec are preserved. Records are copied unchanged unless the batch gets a
+ * delete horizon, which replaces the base timestamp that their timestamps are relative to.
  */
 import { crc32c } from '@tidelog/core';
 import {
@@ -14,19 +13,19 @@ import {
   type BatchHeader,
 } from '@tidelog/protocol';
 
-/** What the length of a batch does not count. */
+/** The size of the base offset and length fields, which the batch length excludes. */
 const lengthOverhead = 12;
 const codecBits = 0x07;
 const horizonBit = 0x40;
 
 export interface KeptRecords {
-  /** The decompressed records of the old batch. */
+  /** The decompressed records of the original batch. */
   readonly payload: Buffer;
-  /** from, to, from, to, ... */
+  /** The retained byte ranges of `payload`, as a flat list of start and end positions. */
   readonly ranges: readonly number[];
 }
 
-/** The kept records one after the other, with their timestamps relative to a new base where one is given. */
+/** Concatenates the retained records. With `rebase`, their timestamp deltas are adjusted to a new base timestamp. */
 export function keptPayload({ payload, ranges }: KeptRecords, rebase?: { from: number; to: number }): Buffer {
   if (rebase !== undefined) return rebased({ payload, ranges }, rebase.to - rebase.from);
   if (ranges.length === 2) return payload.subarray(ranges[0], ranges[1]);
@@ -41,15 +40,15 @@ export function keptPayload({ payload, ranges }: KeptRecords, rebase?: { from: n
 }
 
 export interface Rebuilt {
-  /** The 61 bytes of the old batch. */
+  /** The original batch, of which the 61-byte header is copied. */
   readonly head: Buffer;
   readonly header: BatchHeader;
-  /** The records as they go into the batch, compressed where the old batch was. */
+  /** The retained records, compressed with the original codec. */
   readonly records: Buffer;
   readonly recordCount: number;
-  /** Of the records; the old batch's where none is left. */
+  /** The largest timestamp of the retained records, or the original value if none remain. */
   readonly maxTimestamp: number;
-  /** The delete horizon that the batch gets. */
+  /** The delete horizon to set on the batch, if any. */
   readonly horizon: number | undefined;
 }
 
@@ -71,13 +70,13 @@ export function rebuildBatch({ head, header, records, recordCount, maxTimestamp,
 }
 
 /**
- * The records with `shift` taken off their timestamp deltas.
+ * Copies the retained records and subtracts `shift` from their timestamp deltas.
  *
- *   record   length varint | attributes i8 | timestampDelta varlong | the rest, which stays as it is
+ *   record   length varint | attributes i8 | timestampDelta varlong | remaining fields, unchanged
  */
 function rebased({ payload, ranges }: KeptRecords, shift: number): Buffer {
   const end = (ranges.at(-1) ?? 0) - (ranges[0] ?? 0);
-  // A delta may grow to ten bytes and the length by one; a record has seven bytes at least.
+  // A record has at least 7 bytes. Its delta may grow to 10 bytes and its length by 1, so 3x is enough.
   const out = Buffer.allocUnsafe(end * 3);
   const cursor = { at: 0 };
   let to = 0;

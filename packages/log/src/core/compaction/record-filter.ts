@@ -1,19 +1,19 @@
 /**
- * Goes through the records of one batch, a number at a time so that the loop is never held, and remembers which bytes
- * stay. A record stays when no later one has its key, and either it has a value or its tombstone's time is not over;
- * what lies behind the end of the map stays as it is; a record without a key goes.
+ * Selects the records of one batch to retain. It works incrementally, so that a large batch does not block the event
+ * loop. A record is retained if it is the latest for its key and is not an expired tombstone. Records without a key are
+ * removed. Records after the end of the key map are always retained.
  */
 import { RecordCursor, type BatchHeader } from '@tidelog/protocol';
 import type { KeyMap } from './key-map.ts';
 
 export interface FilterOptions {
   readonly map: KeyMap;
-  /** The delete horizon of the batch has passed. */
+  /** True if the batch's delete horizon has passed. */
   readonly dropTombstones: boolean;
 }
 
 export class RecordFilter {
-  /** Of what stays: from, to, from, to, ... in the decompressed records. */
+  /** The retained byte ranges of the decompressed records, as a flat list of start and end positions. */
   readonly ranges: number[] = [];
   kept = 0;
   keptTombstones = false;
@@ -30,7 +30,7 @@ export class RecordFilter {
     this.#dropTombstones = dropTombstones;
   }
 
-  /** Judges up to so many records; true when all are. Throws ProtocolError for bytes that are no records. */
+  /** Processes up to `limit` records and returns true when done. Throws ProtocolError if the records are malformed. */
   run(limit: number): boolean {
     const cursor = this.#cursor;
     const { ranges } = this;

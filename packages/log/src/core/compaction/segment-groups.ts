@@ -1,6 +1,6 @@
 /**
- * Adjacent segments that shrank are merged: which of them go into one new segment. A group never exceeds the sizes of
- * a segment, nor the reach of the 32-bit offsets in its indexes.
+ * Groups adjacent segments so that the cleaner can merge each group into one segment. A group stays within the segment
+ * and index size limits, and within the range of the 32-bit relative offsets in the indexes.
  */
 export interface GroupedSegment {
   readonly baseOffset: number;
@@ -15,10 +15,10 @@ export interface GroupLimits {
 }
 
 const int32Max = 0x7fff_ffff;
-/** A swap renames every file of a group in one go, which must not hold the loop for long. */
+/** Limits the group size, because a swap renames all files of a group synchronously. */
 const segmentsPerGroup = 64;
 
-/** Groups of consecutive segments, in order. `endOffset` is the base offset of the segment behind the last one. */
+/** Returns groups of consecutive segments. `endOffset` is the base offset of the segment after the last one. */
 export function groupSegments<S extends GroupedSegment>(
   segments: readonly S[],
   endOffset: number,
