@@ -46,7 +46,6 @@ export {
 } from './segment/dump.ts';
 export type { LogStoreStats } from './shared/log-context.ts';
 export type { DirectoryStatus } from './store/log-directories.ts';
-export type { LogFacts } from './partition/log-facts.ts';
 export { LogOfflineError } from './shared/log-offline-error.ts';
 export { LogRecovery } from './partition/log-recovery.ts';
 export { LogState } from './partition/log-state.ts';

@@ -117,7 +117,7 @@ const shortLogOpened: Mutation = {
     wrapRecovery((state, recover) =>
       recover().catch((error: unknown) => {
         if (!(error instanceof LogOfflineError && error.message.includes('it ends at offset'))) throw error;
-        return recover(new LogRecovery(state, state.active.baseOffset));
+        return recover(new LogRecovery(state, state.segments.active.baseOffset));
       }),
     ),
 };

@@ -5,7 +5,7 @@
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { CleanerConfig } from './cleaner-config.ts';
-import type { Throttler } from './pacer.ts';
+import type { Throttler } from './throttler.ts';
 
 /** The cleaning was aborted because the log was closed, deleted or truncated, or its leader changed. */
 export class CleaningInterrupted extends Error {
@@ -78,8 +78,6 @@ export class CleaningRun {
     if (state.closed || state.offline !== undefined) return 'the log is closed or offline';
     if (state.truncations !== this.#truncations) return 'the log was truncated';
     if (state.epochs.latest !== this.#leaderEpoch) return 'the leader has changed';
-    const at = state.segments.indexOf(segments[0] as Segment);
-    const same = at >= 0 && segments.every((segment, index) => state.segments[at + index] === segment);
-    return same ? undefined : 'segments were deleted';
+    return state.segments.containsRun(segments) ? undefined : 'segments were deleted';
   }
 }

@@ -45,7 +45,8 @@ async function run(seed: number): Promise<void> {
     const from = Math.min(stable, active);
     const young = (entries: readonly Entry[]): Entry[] => entries.filter(({ offset }) => offset >= from);
     expect(young(after.entries), 'uncleanable section').toEqual(young(before.entries));
-    for (const entry of after.entries) expect(model.written[indexOf(model, entry)]).toMatchObject(withoutFate(entry));
+    for (const entry of after.entries)
+      expect(model.written[indexOf(model, entry)]).toMatchObject(withoutAbortFlag(entry));
     const producers = log.activeProducers();
     await fixture.world.advance(random.below(2500));
     const dice = random.below(4);
@@ -72,7 +73,7 @@ function indexOf(model: CompactionModel, { offset }: Entry): number {
   return model.written.findIndex((entry) => entry.offset === offset);
 }
 
-function withoutFate({ offset, key, value, timestamp }: Entry): Partial<Entry> {
+function withoutAbortFlag({ offset, key, value, timestamp }: Entry): Partial<Entry> {
   return { offset, key, value, timestamp };
 }
 

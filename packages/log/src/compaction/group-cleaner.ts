@@ -11,7 +11,7 @@ import {
   hasPassedHorizon,
   type BatchRetention,
   type LastRecord,
-} from '../core/compaction/batch-fate.ts';
+} from '../core/compaction/batch-retention.ts';
 import type { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import type { KeyMap } from '../core/compaction/key-map.ts';
 import { keptPayload, rebuildBatch } from '../core/compaction/rebuild-batch.ts';

@@ -8,8 +8,7 @@
 import { DiskError, noMetrics, type Logger, type Metrics, type World } from '@tidelog/core';
 import { ProtocolError } from '@tidelog/protocol';
 import { isDue, isFilthier, planCleaning, type CleaningPlan } from '../core/compaction/candidates.ts';
-import { CorruptLogError, reportCorruption } from '../partition/log-damage.ts';
-import { lastStableOffsetOf } from '../partition/log-facts.ts';
+import { CorruptLogError, reportCorruption } from '../partition/log-corruption.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { toOfflineError, type DirectoryHealth } from '../shared/directory-health.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
@@ -18,7 +17,7 @@ import { defaultCleanerConfig, type CleanerConfig } from './cleaner-config.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';
 import { CleaningInterrupted, CleaningRun } from './cleaning-run.ts';
 import { cleanLog } from './log-cleaning.ts';
-import { Throttler } from './pacer.ts';
+import { Throttler } from './throttler.ts';
 
 export interface LogCleanerOptions {
   readonly world: World;
@@ -175,14 +174,13 @@ function isCleanable(state: LogState): boolean {
 
 /** Plans a cleaning. Returns undefined if a file cannot be read; normal reads will report that error. */
 function planOf(state: LogState): CleaningPlan | undefined {
-  const { offsets, cleanPoint, config } = state;
-  const segments = state.segments.map((segment) => ({
+  const { offsets, cleanPoint, config, lastStableOffset } = state;
+  const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
     largestTimestamp: () => (segment.maxTimestamp < 0 ? segment.modifiedAt : segment.maxTimestamp),
     firstTimestamp: () => segment.firstTimestamp,
   }));
-  const lastStableOffset = lastStableOffsetOf(state);
   try {
     return planCleaning(
       { segments, logStartOffset: offsets.start, lastStableOffset, cleanPoint, config },

@@ -2,12 +2,12 @@
  * Cleans one log. It builds the key map over the dirty section, then rewrites all segments up to the end of the map in
  * groups, and returns the offset where the next cleaning starts.
  */
-import { lastRecordsOfProducers } from '../core/compaction/batch-fate.ts';
+import { lastRecordsOfProducers } from '../core/compaction/batch-retention.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import { groupSegments } from '../core/compaction/segment-groups.ts';
 import { collectAborted, type AbortedEntry } from '../core/transaction-index.ts';
-import { abortedOf } from '../partition/log-damage.ts';
+import { abortedOf } from '../partition/log-corruption.ts';
 import type { LogState } from '../partition/log-state.ts';
 import type { Segment } from '../segment/segment.ts';
 import { CleanedSegment } from './cleaned-segment.ts';
@@ -36,7 +36,7 @@ interface Part {
 /** Throws CleaningInterrupted, DiskError, ProtocolError or LogOfflineError (corruption). The log stays consistent. */
 export async function cleanLog(run: CleaningRun, plan: CleaningPlan): Promise<CleaningResult> {
   const { state, config } = run;
-  const all = state.segments.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
+  const all = state.segments.all.filter(({ baseOffset }) => baseOffset < plan.firstUncleanableOffset);
   const aborted = abortedIn(state, plan.firstUncleanableOffset);
   run.throttler.startSlice();
   const map = await new MapBuilder(run, { plan, segments: all, aborted }).build();
@@ -90,7 +90,9 @@ async function cleanPart(run: CleaningRun, source: PartSource, buffer: Buffer): 
 /** Returns every aborted transaction that has records below the offset. */
 function abortedIn(state: LogState, to: number): AbortedEntry[] {
   const found: AbortedEntry[] = [];
-  for (const segment of state.segments) if (collectAborted(abortedOf(state, segment), { from: 0, to }, found)) break;
+  for (const segment of state.segments.all) {
+    if (collectAborted(abortedOf(state, segment), { from: 0, to }, found)) break;
+  }
   return found;
 }
 

@@ -9,8 +9,8 @@ import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts'
 import { KeyCollector } from '../core/compaction/key-collector.ts';
 import { KeyMap } from '../core/compaction/key-map.ts';
 import type { AbortedEntry } from '../core/transaction-index.ts';
-import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import type { Segment } from '../segment/segment.ts';
+import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import { payloadOf } from './batch-payload.ts';
 import type { CleaningRun } from './cleaning-run.ts';
 import { readBatches, type SourceBatch } from './source-reader.ts';

@@ -7,7 +7,7 @@
  */
 import { Chunks } from '@tidelog/core';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
-import { corruptionAt, type CorruptLogError } from '../partition/log-damage.ts';
+import { corruptionAt, type CorruptLogError } from '../partition/log-corruption.ts';
 import type { Segment } from '../segment/segment.ts';
 
 export interface SourceBatch {

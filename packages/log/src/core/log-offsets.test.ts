@@ -30,5 +30,5 @@ test.each<[string, (offsets: LogOffsets) => void]>([
   ['a truncation below the log start offset', (offsets) => offsets.truncatedTo(9)],
   ['an append at an offset that is already assigned', (offsets) => offsets.accepted(49)],
 ])('LogOffsets rejects %s', (_, change) => {
-  expect(() => change(offsetsOf(10, 40, 50))).toThrow(/behind|out of order/);
+  expect(() => change(offsetsOf(10, 40, 50))).toThrow(/cannot decrease|out of order/);
 });

@@ -118,7 +118,7 @@ export class LogAppender {
     }
     const gap = options.origin === 'raft' && first.firstOffset !== next;
     if (gap) return this.#rejectGap(first.firstOffset);
-    if (first.firstOffset < this.#state.active.baseOffset) this.#beginAt(first, records);
+    if (first.firstOffset < this.#state.segments.active.baseOffset) this.#beginAt(first, records);
     let maxTimestamp = -1;
     for (const batch of run.batches) if (batch.maxTimestamp > maxTimestamp) maxTimestamp = batch.maxTimestamp;
     const { wallNow } = options;
@@ -143,9 +143,9 @@ export class LogAppender {
    * leader keeps the whole batch after DeleteRecords removes its first records.
    */
   #expectedFirst(records: Chunks): number {
-    const { offsets, segments, active } = this.#state;
+    const { offsets, segments } = this.#state;
     const { start, next } = offsets;
-    const isEmpty = start === next && segments.length === 1 && active.sizeInBytes === 0;
+    const isEmpty = start === next && segments.all.length === 1 && segments.active.sizeInBytes === 0;
     const header = isEmpty ? readBatchHeader(records, 0) : undefined;
     const isWithin = header !== undefined && header.baseOffset < next && next < header.nextOffset;
     return isWithin ? header.baseOffset : next;
@@ -155,13 +155,13 @@ export class LogAppender {
   #beginAt({ firstOffset, sizeInBytes }: AdmittedBatch, records: Chunks): void {
     const state = this.#state;
     const fresh = state.newSegment(firstOffset);
-    removeSegments(state, state.segments, 0);
+    removeSegments(state, state.segments.all, 0);
     // The recovery point may be inside the batch. Write it atomically, or recovery would report corruption.
     if (state.offsets.recoveryPoint > firstOffset) {
       state.context.world.disk.replaceFile(fresh.path, records.slice(0, sizeInBytes).toBuffer());
     }
     // Do this last, so that the next append repeats all steps after a failure.
-    state.segments = [fresh];
+    state.segments.resetTo(fresh);
   }
 
   #rejectGap(firstOffset: number): Rejected {
@@ -174,7 +174,7 @@ export class LogAppender {
 
   #rollFor(firstOffset: number, incoming: Incoming & { readonly wallNow: number }): void {
     const state = this.#state;
-    const { active } = state;
+    const { active } = state.segments;
     const facts = {
       baseOffset: active.baseOffset,
       sizeInBytes: active.sizeInBytes,
@@ -189,17 +189,18 @@ export class LogAppender {
     const fresh = state.newSegment(follows && active.sizeInBytes > 0 ? state.offsets.next : firstOffset);
     if (active.sizeInBytes === 0) {
       // The active segment is empty and its base offset is too low for the batch, so replace it.
-      state.segments = [...state.segments.slice(0, -1), fresh];
+      state.segments.replaceEmptyActive(fresh);
       removeSegments(state, [active], 0);
     } else {
-      state.segments = [...state.segments, fresh];
+      state.segments.roll(fresh, state.offsets.next);
       this.#writer.onRoll([...state.producers.entries()]);
     }
   }
 
   #accept(batches: readonly AdmittedBatch[], records: Chunks): void {
     const state = this.#state;
-    const { producers, epochs, active, offsets } = state;
+    const { producers, epochs, offsets } = state;
+    const { active } = state.segments;
     let ended = noneEnded;
     let maxTimestamp = -1;
     let epochsChanged = false;

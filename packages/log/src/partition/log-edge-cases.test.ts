@@ -254,8 +254,8 @@ test('retries of the last five batches are detected as duplicates after a crash'
   const log = fixture.log();
   for (let i = 0; i < 6; i++) fixture.put(log, ['a'], { ...idempotent, baseSequence: i });
   const killed = await fixture.kill();
-  const answers = [1, 2, 3, 4, 5].map((i) => fixture.put(killed, ['a'], { ...idempotent, baseSequence: i }));
-  expect(answers.map((answer) => answer.kind === 'duplicate' && answer.firstOffset)).toEqual([1, 2, 3, 4, 5]);
+  const outcomes = [1, 2, 3, 4, 5].map((i) => fixture.put(killed, ['a'], { ...idempotent, baseSequence: i }));
+  expect(outcomes.map((outcome) => outcome.kind === 'duplicate' && outcome.firstOffset)).toEqual([1, 2, 3, 4, 5]);
 });
 
 test('the producer snapshot at a roll is written incrementally and excludes later appends', async () => {

@@ -38,10 +38,11 @@ async function load(state: LogState, facts: LogCheckpoints): Promise<void> {
   const { epochsKnown, newestSnapshot } = loadSegments(state, facts);
   const { start } = state.offsets;
   // Shutdown does not sync a log without appends, so a power failure can tear its epoch file despite a clean marker.
-  const lacksEpochs = !epochsKnown && state.segments.some(({ sizeInBytes }) => sizeInBytes > 0);
-  const cleanEnd = facts.clean && !lacksEpochs ? cleanEndOf(state, facts.recoveryPoint, newestSnapshot) : undefined;
+  const lacksEpochs = !epochsKnown && state.segments.all.some(({ sizeInBytes }) => sizeInBytes > 0);
+  const cleanEnd =
+    facts.clean && !lacksEpochs ? cleanEndOf(state.segments.active, facts.recoveryPoint, newestSnapshot) : undefined;
   // A recovery point at or below the log start offset guarantees nothing. The first batch may start before it.
-  const durableEnd = recoveryPoint > start ? recoveryPoint : must(state.segments[0]).baseOffset;
+  const durableEnd = recoveryPoint > start ? recoveryPoint : state.segments.first.baseOffset;
   const found = cleanEnd ?? (await new LogRecovery(state, durableEnd).run({ epochsKnown }));
   if (start > found) restartAt(state, start);
   const end = Math.max(start, found);
@@ -78,22 +79,24 @@ function loadSegments(state: LogState, facts: LogCheckpoints): FoundFiles {
     else if (parsed !== undefined) others.add(name);
     if (parsed?.suffix === suffixes.snapshot) newestSnapshot = Math.max(newestSnapshot, parsed.offset);
   }
+  const segments: Segment[] = [];
   for (const baseOffset of bases.sort((a, b) => a - b)) {
     const name = offsetName(baseOffset);
     const stat = must(disk.stat(`${state.path}/${name}${suffixes.log}`), 'a segment file disappeared during loading');
     const segment = state.newSegment(baseOffset, stat.size, others.has(`${name}${suffixes.txnIndex}`));
     segment.modifiedAt = stat.modifiedMs;
-    state.segments.push(segment);
+    segments.push(segment);
   }
   removeOrphans(state, others, bases);
-  if (state.segments.length === 0) {
+  if (segments.length === 0) {
     // Even if all segments are lost, never assign the same offset twice.
     const first = state.newSegment(Math.max(logStartOffset, recoveryPoint));
     first.create();
-    state.segments.push(first);
+    segments.push(first);
   }
+  state.segments.load(segments);
   // Start with the checkpointed offsets, so that they are preserved if the log turns out to be corrupt.
-  const start = Math.max(logStartOffset, must(state.segments[0]).baseOffset);
+  const start = Math.max(logStartOffset, state.segments.first.baseOffset);
   const highWatermark = Math.max(start, facts.highWatermark ?? 0);
   state.offsets.loaded({ start, highWatermark, end: Math.max(highWatermark, recoveryPoint), recoveryPoint });
   return { epochsKnown: hasEpochs && loadEpochs(state), newestSnapshot };
@@ -180,7 +183,7 @@ function loadEpochs(state: LogState): boolean {
  * already reflects. Without the epochs of the restored records, a leader could not detect a diverged follower.
  */
 function hasRecordsBelow({ offsets, segments }: LogState, offset: number): boolean {
-  const first = offset > offsets.start ? segments.find(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
+  const first = offset > offsets.start ? segments.all.find(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
   if (first === undefined) return false;
   const scan = new BatchScan(first.file('read').read(0, 4096));
   return scan.readHeader() && scan.baseOffset < offset;
@@ -194,11 +197,7 @@ function finishEpochs(state: LogState): void {
 }
 
 /** Returns the log end offset, or undefined if the files are inconsistent with a clean shutdown. */
-function cleanEndOf(
-  { active }: LogState,
-  recoveryPoint: number | undefined,
-  newestSnapshot: number,
-): number | undefined {
+function cleanEndOf(active: Segment, recoveryPoint: number | undefined, newestSnapshot: number): number | undefined {
   if (active.sizeInBytes === 0) return (recoveryPoint ?? 0) > active.baseOffset ? undefined : active.baseOffset;
   // A clean shutdown writes a snapshot at the log end offset, so any other recovery point is stale.
   const isEnd = recoveryPoint === newestSnapshot && recoveryPoint > active.baseOffset;
@@ -224,9 +223,9 @@ function endOf(segment: Segment): number | undefined {
 }
 
 function restartAt(state: LogState, offset: number): void {
-  const { segments } = state;
+  const segments = state.segments.all;
   const fresh = state.newSegment(offset);
-  state.segments = [fresh];
+  state.segments.resetTo(fresh);
   removeSegments(state, segments, 0);
   fresh.create();
   state.epochs.clear();

@@ -5,18 +5,18 @@
 import { DiskError } from '@tidelog/core';
 import { recordsOf, type Record } from '@tidelog/protocol';
 import type { TimestampedOffset } from '../core/outcomes.ts';
-import type { LogState } from './log-state.ts';
-import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment, type ScannedBatch, type ScanOptions } from '../segment/segment-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
+import { verifiedPositionBefore } from '../segment/verified-position.ts';
+import type { LogState } from './log-state.ts';
 
 /** Runs a search under the concurrency limit, and retries it if a segment was deleted meanwhile. */
 export async function lookUp<T>(state: LogState, search: () => Promise<T>): Promise<T> {
-  const { segments } = state;
+  const segments = state.segments.all;
   try {
     return await state.context.lookups.run(search);
   } catch (error) {
-    if (isMissing(error) && segments !== state.segments) return lookUp(state, search);
+    if (isMissing(error) && segments !== state.segments.all) return lookUp(state, search);
     throw error;
   }
 }
@@ -27,7 +27,7 @@ export async function findByTimestamp(
   timestamp: number,
   upTo: number,
 ): Promise<TimestampedOffset | undefined> {
-  for (const segment of state.segments.slice()) {
+  for (const segment of state.segments.all) {
     if (segment.writtenBytes === 0 || segment.maxTimestamp < timestamp) continue;
     if (segment.baseOffset >= upTo) return undefined;
     const found = await findInSegment(state, segment, timestamp);
@@ -60,7 +60,7 @@ async function findInSegment(
 /** Finds the first record with the largest timestamp, ignoring records below the log start offset. */
 export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffset | undefined> {
   const { start } = state.offsets;
-  const segments = state.segments.slice(state.segmentIndexOf(start));
+  const segments = state.segments.all.slice(state.segments.floorIndex(start));
   let best: TimestampedOffset | undefined;
   // The first segment in this order has the result, unless its latest record was deleted.
   for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {

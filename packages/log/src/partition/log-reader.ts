@@ -5,13 +5,13 @@
  */
 import { Chunks, DiskError, must } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { BatchScan } from '../segment/batch-scan.ts';
 import type { ReadData, ReadOptions, ReadOutcome } from '../core/outcomes.ts';
-import { toOfflineError } from '../shared/directory-health.ts';
-import { corruptionAt, CorruptLogError, reportCorruption } from './log-damage.ts';
-import type { LogState } from './log-state.ts';
 import type { AheadRead, FileBytes } from '../memory/read-ahead.ts';
+import { BatchScan } from '../segment/batch-scan.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
+import { toOfflineError } from '../shared/directory-health.ts';
+import { corruptionAt, CorruptLogError, reportCorruption } from './log-corruption.ts';
+import type { LogState } from './log-state.ts';
 
 /** Extra bytes to read, because the index points somewhat before the requested offset. */
 const slackBytes = 8 * 1024;
@@ -40,7 +40,8 @@ export function readFromMemory(state: LogState, options: ReadOptions): ReadOutco
 }
 
 export async function readFromFiles(state: LogState, options: ReadOptions): Promise<ReadOutcome> {
-  const { segments, truncations } = state;
+  const { truncations } = state;
+  const segments = state.segments.all;
   try {
     const outcome = await readSegments(state, options);
     return state.truncations === truncations ? outcome : readAgain(state, options);
@@ -53,7 +54,7 @@ export async function readFromFiles(state: LogState, options: ReadOptions): Prom
       return { kind: 'error', error: ErrorCode.KAFKA_STORAGE_ERROR, detail: error.message };
     }
     // Compaction or retention has already deleted the segment's files.
-    if (isMissing(error) && segments !== state.segments) return readAgain(state, options);
+    if (isMissing(error) && segments !== state.segments.all) return readAgain(state, options);
     if (state.closed || options.offset < state.offsets.start || isMissing(error)) return { kind: 'outOfRange' };
     const failure = toOfflineError(error, 'reading');
     if (error.code === 'EIO') state.fail(failure);
@@ -73,13 +74,13 @@ async function readSegments(state: LogState, options: ReadOptions): Promise<Read
   const { offset } = options;
   const upTo = Math.min(options.upTo, state.offsets.end);
   // Use a snapshot of the list, because segments may be replaced during the read.
-  const { segments } = state;
-  for (let index = state.segmentIndexOf(offset); index < segments.length; index++) {
+  const segments = state.segments.all;
+  for (let index = state.segments.floorIndex(offset); index < segments.length; index++) {
     const segment = must(segments[index]);
     if (segment.baseOffset >= upTo) break;
     const reader = new SegmentRead(state, segment, { ...options, upTo });
     const found = await reader.run();
-    if (state.segments[state.segmentIndexOf(segment.baseOffset)] !== segment) return readAgain(state, options);
+    if (!state.segments.contains(segment)) return readAgain(state, options);
     if (found !== undefined) return found;
   }
   return nothing(state, offset);

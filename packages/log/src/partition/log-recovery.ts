@@ -7,13 +7,13 @@
 import { must } from '@tidelog/core';
 import type { BatchHeader } from '@tidelog/protocol';
 import type { EpochStart } from '../core/leader-epochs.ts';
+import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
+import type { Segment, WrittenBatch } from '../segment/segment.ts';
+import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import { corruptLogError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
 import { readProducers, replayProducer, saveSnapshot } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
-import { verifiedPositionBefore } from '../segment/segment-place.ts';
-import { scanSegment, type ScannedBatch, type ScanResult } from '../segment/segment-scan.ts';
-import type { Segment, WrittenBatch } from '../segment/segment.ts';
 
 export class LogRecovery {
   readonly #state: LogState;
@@ -31,9 +31,9 @@ export class LogRecovery {
   /** Returns the log end offset. Throws LogOfflineError if the log is corrupt below the recovery point. */
   async run({ epochsKnown }: { readonly epochsKnown: boolean }): Promise<number> {
     const state = this.#state;
-    const first = this.#firstToRead();
-    const start = must(state.segments[first]).baseOffset;
-    if (first > 0 && start === this.#recoveryPoint) await sealAgain(must(state.segments[first - 1]));
+    const first = state.segments.floorIndex(this.#recoveryPoint);
+    const start = must(state.segments.all[first]).baseOffset;
+    if (first > 0 && start === this.#recoveryPoint) await sealAgain(must(state.segments.all[first - 1]));
     if (!epochsKnown) await this.#findEpochs(first);
     this.#checkpointedEpochs = state.epochs.entries;
     state.epochs.truncateFromEnd(start);
@@ -41,32 +41,26 @@ export class LogRecovery {
     removeSnapshots(state, (offset) => offset > start);
     this.#end = start;
     await this.#readFrom(first);
-    await this.#syncAborted(must(state.segments.at(-1)));
+    await this.#syncAborted(state.segments.active);
     state.recovered = true;
     state.hasUnsavedState = this.#end > state.offsets.start;
     state.epochFile.write();
     return this.#end;
   }
 
-  #firstToRead(): number {
-    const { segments } = this.#state;
-    const first = segments.findIndex((_, index) => (segments[index + 1]?.baseOffset ?? Infinity) > this.#recoveryPoint);
-    return Math.max(0, first);
-  }
-
   async #readFrom(first: number): Promise<void> {
     const state = this.#state;
-    for (let index = first; index < state.segments.length; index++) {
-      const segment = must(state.segments[index]);
+    for (let index = first; index < state.segments.all.length; index++) {
+      const segment = must(state.segments.all[index]);
       const { baseOffset } = segment;
       if (index > first && baseOffset > this.#end && this.#end >= this.#recoveryPoint) {
         // Segments are contiguous, so a gap means that the power failure lost the end of the previous segment.
         const problem = `offsets ${this.#end} to ${baseOffset} are missing`;
-        return this.#truncateTornWrite(index - 1, { end: must(state.segments[index - 1]).writtenBytes, problem });
+        return this.#truncateTornWrite(index - 1, { end: must(state.segments.all[index - 1]).writtenBytes, problem });
       }
       this.#end = Math.max(this.#end, baseOffset);
       if (index > first) await saveSnapshot(state, baseOffset, state.producers.entries());
-      const next = state.segments[index + 1];
+      const next = state.segments.all[index + 1];
       const result = await this.#rebuild(segment, next?.baseOffset);
       const isLast = next === undefined;
       if (this.#end < this.#recoveryPoint && (isLast || result.problem !== undefined)) {
@@ -90,7 +84,7 @@ export class LogRecovery {
 
   /** Rebuilds the leader epochs from the segments before index `first`, after a crash lost the checkpoint. */
   async #findEpochs(first: number): Promise<void> {
-    for (const segment of this.#state.segments.slice(0, first)) {
+    for (const segment of this.#state.segments.all.slice(0, first)) {
       await scanSegment(segment, { onBatch: ({ header }) => this.#noteEpoch(header) });
     }
   }
@@ -125,11 +119,10 @@ export class LogRecovery {
 
   #truncateTornWrite(index: number, { end: position, problem }: ScanResult): void {
     const state = this.#state;
-    const segment = must(state.segments[index]);
-    const lost = state.segments.slice(index + 1);
+    const segment = must(state.segments.all[index]);
+    const lost = state.segments.removeAfter(segment);
     const fields = { log: state.name, path: segment.path, position, offset: this.#end, reason: problem };
     state.context.logger.warn({ ...fields, segments: lost.length }, 'truncating the log at an incomplete write');
-    state.segments = state.segments.slice(0, index + 1);
     removeSegments(state, lost, 0);
     truncateFile(segment, position);
     segment.spillIndexes({ sync: false });

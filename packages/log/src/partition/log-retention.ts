@@ -1,5 +1,5 @@
 /** Deletes the segments that the retention plan selects, and advances the log start offset past them. */
-import { DiskError, must } from '@tidelog/core';
+import { DiskError } from '@tidelog/core';
 import { planRetention, type RetentionHold } from '../core/retention.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogState } from './log-state.ts';
@@ -14,7 +14,7 @@ export interface RetentionRun {
 /** Returns the number of deleted segments. The log must have no pending writes. Throws DiskError. */
 export async function applyRetention(state: LogState, { wallNow, hold }: RetentionRun): Promise<number> {
   const { config, context } = state;
-  const segments = state.segments.map((segment) => ({
+  const segments = state.segments.all.map((segment) => ({
     baseOffset: segment.baseOffset,
     sizeInBytes: segment.writtenBytes,
     largestTimestamp: needsTime(state) ? segment.maxTimestamp : -1,
@@ -25,26 +25,25 @@ export async function applyRetention(state: LogState, { wallNow, hold }: Retenti
   const rules = { config, wallNow, hold };
   let plan = planRetention(facts, rules);
   if (plan.count === segments.length) {
-    const { segments: before } = state;
+    const before = state.segments.all;
     const isSaved = state.producers.size === 0 || (await saveProducers(state));
     // If the log changed during the snapshot, leave it to the next run.
-    if (state.closed || state.segments !== before || state.offsets.next !== logEndOffset) return 0;
+    if (state.closed || state.segments.all !== before || state.offsets.next !== logEndOffset) return 0;
     // Delete only the older segments to free space. A later run deletes the active segment.
     if (!isSaved || !rollAtEnd(state)) {
-      plan = planRetention({ ...facts, highWatermark: state.active.baseOffset }, rules);
+      plan = planRetention({ ...facts, highWatermark: state.segments.active.baseOffset }, rules);
     }
   }
   if (plan.count === 0) {
     hold?.onStats?.(plan);
     return 0;
   }
-  const expired = state.segments.slice(0, plan.count);
-  state.segments = state.segments.slice(plan.count);
-  const first = must(state.segments[0]).baseOffset;
+  const expired = state.segments.removeOldest(plan.count);
+  const first = state.segments.first.baseOffset;
   state.offsets.startMoved(Math.max(first, state.offsets.start));
   // Defer the write, because a full disk has no space until the segments are deleted.
   if (state.epochs.truncateFromStart(state.offsets.start)) state.epochFile.onChange();
-  removeOldest(state, expired);
+  deleteSegmentFiles(state, expired);
   removeSnapshots(state, (offset) => offset < first);
   hold?.onStats?.(plan);
   const fields = { log: state.name, segments: plan.count, reason: plan.reason, logStartOffset: first };
@@ -70,7 +69,7 @@ function rollAtEnd(state: LogState): boolean {
   } catch (error) {
     return onDiskFull(state, error);
   }
-  state.segments = [...state.segments, fresh];
+  state.segments.roll(fresh, state.offsets.next);
   state.hasUnsavedState = true;
   return true;
 }
@@ -86,12 +85,12 @@ function onDiskFull(state: LogState, error: unknown): false {
  * Deletes the segments' files. After a failure, the remaining segments rejoin the log for the next run. Otherwise they
  * would reappear after a restart with a gap after them.
  */
-function removeOldest(state: LogState, expired: readonly Segment[]): void {
+function deleteSegmentFiles(state: LogState, expired: readonly Segment[]): void {
   try {
     removeSegments(state, expired, state.config.fileDeleteDelayMs);
   } catch (error) {
     const left = expired.filter(({ path }) => state.context.world.disk.stat(path) !== undefined);
-    state.segments = [...left, ...state.segments];
+    state.segments.restoreOldest(left);
     throw error;
   }
 }

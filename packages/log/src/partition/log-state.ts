@@ -1,10 +1,11 @@
 /**
  * The state of one open log, shared by the code that appends, writes, syncs, reads, truncates and applies retention.
  */
-import { must, type Uuid } from '@tidelog/core';
+import { type Uuid } from '@tidelog/core';
 import { LeaderEpochs } from '../core/leader-epochs.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import { LogOffsets } from '../core/log-offsets.ts';
+import { LogSegments } from '../core/log-segments.ts';
 import { Producers } from '../core/producers.ts';
 import { partitionDirectoryName } from '../core/segment-names.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
@@ -58,7 +59,7 @@ export class LogState {
   readonly epochs: LeaderEpochs = new LeaderEpochs();
   producers: Producers = new Producers();
   readonly tail: Tail;
-  segments: Segment[] = [];
+  readonly segments: LogSegments<Segment> = new LogSegments();
   config: LogConfig;
   path: string;
   /** True once the log is closed or deleted. Operations in flight must not touch its files afterward. */
@@ -86,8 +87,10 @@ export class LogState {
     return partitionDirectoryName(this.identity);
   }
 
-  get active(): Segment {
-    return must(this.segments.at(-1), 'a log without a segment');
+  get lastStableOffset(): number {
+    const unstable = this.producers.firstUnstableOffset;
+    const { start, highWatermark } = this.offsets;
+    return unstable === undefined ? highWatermark : Math.max(start, Math.min(unstable, highWatermark));
   }
 
   fail(error: LogOfflineError): void {
@@ -115,7 +118,7 @@ export class LogState {
 
   get sizeInBytes(): number {
     let size = 0;
-    for (const segment of this.segments) size += segment.writtenBytes;
+    for (const segment of this.segments.all) size += segment.writtenBytes;
     return size;
   }
 
@@ -138,17 +141,5 @@ export class LogState {
       },
       this.context,
     );
-  }
-
-  /** The index of the segment that holds, or would hold, an offset; 0 for offsets before all. */
-  segmentIndexOf(offset: number): number {
-    let low = 0;
-    let high = this.segments.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if ((this.segments[middle]?.baseOffset ?? Infinity) <= offset) low = middle;
-      else high = middle - 1;
-    }
-    return low;
   }
 }

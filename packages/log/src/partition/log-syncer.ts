@@ -42,8 +42,8 @@ export class LogSyncer {
     this.#events = events;
     // After an unclean shutdown, the page cache may hold data that is not on disk.
     const { segments, offsets, recovered } = state;
-    segments.forEach((segment, index) => {
-      const end = segments[index + 1]?.baseOffset ?? offsets.end;
+    segments.all.forEach((segment, index) => {
+      const end = segments.all[index + 1]?.baseOffset ?? offsets.end;
       if (end > offsets.recoveryPoint || (recovered && end === offsets.recoveryPoint)) this.#dirty.add(segment);
     });
   }
@@ -153,13 +153,14 @@ export class LogSyncer {
   }
 
   async #syncSegment(segment: Segment): Promise<void> {
-    const { segments, context } = this.#state;
+    const { context } = this.#state;
+    const { active } = this.#state.segments;
     context.stats.syncs++;
     await segment.use('write', (file) => this.#sync(file));
     // The segment's paths may now belong to another segment or another log.
     if (!isPartOf(this.#state, segment)) return;
     if (await segment.transactions.sync((path) => this.#syncFile(path))) this.#newFiles = true;
-    if (segment !== segments.at(-1)) await this.#syncIndexes(segment);
+    if (segment !== active) await this.#syncIndexes(segment);
   }
 
   #syncFile(path: string): Promise<void> {
@@ -223,7 +224,7 @@ export class LogSyncer {
    */
   #saveLater(offset: number, producers: readonly ProducerEntry[]): void {
     const state = this.#state;
-    const segment = state.segments.find(({ baseOffset }) => baseOffset === offset);
+    const segment = state.segments.all.find(({ baseOffset }) => baseOffset === offset);
     if (segment === undefined || state.closed || state.offline !== undefined) return;
     state.context.world.timers.after(retryMs, () => {
       if (isPartOf(state, segment) && state.offline === undefined) this.saveProducers(offset, producers);
@@ -244,7 +245,8 @@ export class LogSyncer {
   /** Saves the snapshot, indexes and leader epochs after the last flush, so that startup need not scan the log. */
   async finish(): Promise<void> {
     const state = this.#state;
-    const { active, offsets } = state;
+    const { offsets } = state;
+    const { active } = state.segments;
     await this.#saving;
     try {
       if (!state.producers.isLost) await saveSnapshot(state, offsets.end, state.producers.entries());
@@ -273,5 +275,5 @@ export class LogSyncer {
 }
 
 function isPartOf({ closed, segments }: LogState, segment: Segment): boolean {
-  return !closed && segments.includes(segment);
+  return !closed && segments.contains(segment);
 }

@@ -189,9 +189,9 @@ test('a producer snapshot queued before a truncation does not mark truncated bat
 });
 
 test.each([
-  { when: 'while waiting', hasRoomAgain: false, end: 20 },
-  { when: 'afterward', hasRoomAgain: true, end: 16 },
-])('truncation waits for checkpoint disk space and survives a crash $when', async ({ hasRoomAgain, end }) => {
+  { when: 'while waiting', freesSpace: false, end: 20 },
+  { when: 'afterward', freesSpace: true, end: 16 },
+])('truncation waits for checkpoint disk space and survives a crash $when', async ({ freesSpace, end }) => {
   const { fixture, log } = await followed({ segmentBytes: 10_000, syncedTo: 20 });
   const { world } = fixture;
   world.disk.fault = (operation, path) => (operation === 'write' && path.includes('checkpoint') ? 'ENOSPC' : undefined);
@@ -199,7 +199,7 @@ test.each([
   await world.advance(5000);
   expect([log.offline, log.logEndOffset]).toEqual([undefined, 20]);
   world.disk.fault = undefined;
-  if (hasRoomAgain) {
+  if (freesSpace) {
     await world.advance(1000);
     await world.run(truncation);
   }

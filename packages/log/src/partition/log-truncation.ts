@@ -7,8 +7,10 @@
  * The checkpoints must be lowered first. Otherwise, after a power failure, recovery would treat truncated data that
  * reappears as durable, and missing data as corruption.
  */
-import { DiskError, must } from '@tidelog/core';
+import { DiskError } from '@tidelog/core';
 import { BatchScan } from '../segment/batch-scan.ts';
+import type { Segment } from '../segment/segment.ts';
+import { verifiedPositionBeforeSync } from '../segment/verified-position.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import { corruptLogError, LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState, PlannedTruncation } from './log-state.ts';
@@ -16,8 +18,6 @@ import type { LogSyncer } from './log-syncer.ts';
 import type { LogWriter } from './log-writer.ts';
 import { readProducers } from './producer-files.ts';
 import { removeSegments, removeSnapshots } from './segment-files.ts';
-import { verifiedPositionBeforeSync } from '../segment/segment-place.ts';
-import type { Segment } from '../segment/segment.ts';
 
 /** The retry interval while the disk is too full to write the checkpoints. */
 const retryMs = 1000;
@@ -80,7 +80,7 @@ export class LogTruncation {
    */
   #newLastSegmentBase(offset: number): number {
     const { segments, offsets } = this.#state;
-    return offset > offsets.start ? must(segments[this.#state.segmentIndexOf(offset)]).baseOffset : offset;
+    return offset > offsets.start ? segments.floor(offset).baseOffset : offset;
   }
 
   #plan(truncation: PlannedTruncation, unless: () => boolean): Truncation {
@@ -161,7 +161,7 @@ export class LogTruncation {
     try {
       operation();
       // The truncated segment and the new active segment.
-      this.#syncer.onWritten(state.segments.slice(-2));
+      this.#syncer.onWritten(state.segments.all.slice(-2));
       this.#syncer.onNewFiles();
     } catch (error) {
       this.#onFailed(error);
@@ -181,21 +181,24 @@ export class LogTruncation {
  * failure could leave a mix of both.
  */
 function truncateEnd(state: LogState, truncation: PlannedTruncation): void {
-  const index = state.segmentIndexOf(truncation.offset);
-  const segment = must(state.segments[index]);
+  const segment = state.segments.floor(truncation.offset);
   const { position, end } = endBefore(segment, truncation.offset);
   // The log start offset is inside the removed batch, so the log becomes empty.
   if (end < state.offsets.start) return restartLog(state, { ...truncation, offset: state.offsets.start });
+  // The CRC does not cover a batch's base offset, so corruption can produce an end offset outside the segment.
+  if (position > 0 ? end <= segment.baseOffset : end < segment.baseOffset) {
+    throw corruptLogError(segment.path, position, `a batch has an offset below the base offset ${segment.baseOffset}`);
+  }
   forgetDurable(state, truncation);
-  const kept = state.segments.slice(0, position > 0 ? index + 1 : index);
-  removeSegments(state, state.segments.slice(kept.length), 0);
+  const removed = state.segments.all.filter(({ baseOffset }) => baseOffset >= end);
+  removeSegments(state, removed, 0);
   if (position > 0) {
     segment.truncateTo(position, end);
     segment.seal();
   }
   const fresh = state.newSegment(end);
   fresh.create();
-  state.segments = [...kept, fresh];
+  state.segments.truncateAndRoll(fresh);
   state.tail.truncateTo(end);
   state.offsets.truncatedTo(end);
   if (state.epochs.truncateFromEnd(end)) state.epochFile.onChange();
@@ -212,7 +215,7 @@ function dropEmptyEpochs({ epochs, epochFile, offsets }: LogState): void {
 function restartLog(state: LogState, truncation: PlannedTruncation): void {
   const { offset } = truncation;
   forgetDurable(state, truncation);
-  const { segments } = state;
+  const segments = state.segments.all;
   const fresh = state.newSegment(offset);
   const isBeyond = offset > state.offsets.end;
   // A snapshot at this offset would be mistaken for the new log's producer state.
@@ -220,7 +223,7 @@ function restartLog(state: LogState, truncation: PlannedTruncation): void {
   if (isBeyond) fresh.create();
   removeSegments(state, segments, 0);
   if (!isBeyond) fresh.create();
-  state.segments = [fresh];
+  state.segments.resetTo(fresh);
   state.tail.clear();
   state.producers.clear();
   removeSnapshots(state, () => true);

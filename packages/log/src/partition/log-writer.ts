@@ -9,12 +9,12 @@
 import { DiskError, must } from '@tidelog/core';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import type { EndedTransaction } from '../core/producers.ts';
+import type { Appended } from '../memory/tail.ts';
+import type { Segment } from '../segment/segment.ts';
+import type { DeferredTask } from '../shared/deferred-task-queue.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import type { LogState } from './log-state.ts';
 import { removeIfExists } from './segment-files.ts';
-import type { Segment } from '../segment/segment.ts';
-import type { Appended } from '../memory/tail.ts';
-import type { DeferredTask } from '../shared/turn-end.ts';
 
 export interface Accepted extends Appended {
   readonly ended: readonly EndedTransaction[];
@@ -188,7 +188,8 @@ export class LogWriter implements DeferredTask {
       segment.needsTrim = false;
     }
     if (run.producers === undefined) return;
-    const previous = this.#state.segments[this.#state.segments.indexOf(segment) - 1];
+    const segments = this.#state.segments.all;
+    const previous = segments[segments.indexOf(segment) - 1];
     if (previous !== undefined)
       this.#events.sealed(previous, { baseOffset: segment.baseOffset, producers: run.producers });
   }
@@ -230,7 +231,7 @@ export class LogWriter implements DeferredTask {
     const heldABatch = truncatedBytes >= must(run.appends[0]?.batches[0]).sizeInBytes;
     const synced = heldABatch && state.offline === undefined ? this.#syncTrim(run) : Promise.resolve();
     // A newly rolled segment is kept, so its first batch must still seal the previous segment.
-    if (state.active === run.segment) this.#nextProducers = run.producers;
+    if (state.segments.active === run.segment) this.#nextProducers = run.producers;
     if (written.length > 0) this.#events.written(written);
     this.#events.failed(error);
     return synced;
@@ -258,11 +259,10 @@ export class LogWriter implements DeferredTask {
 function revertToWritten(state: LogState): number {
   let truncatedBytes = 0;
   const { end } = state.offsets;
-  const kept = state.segments.filter((segment, index) => index === 0 || segment.baseOffset <= end);
-  for (const segment of state.segments.slice(kept.length)) segment.close();
-  state.segments = kept;
-  if (state.active.writtenBytes === 0 && state.active.baseOffset < end) beginAtEnd(state);
-  for (const segment of state.segments) {
+  const last = state.segments.floor(end);
+  for (const segment of state.segments.removeAfter(last)) segment.close();
+  if (last.writtenBytes === 0 && last.baseOffset < end) beginAtEnd(state);
+  for (const segment of state.segments.all) {
     if (segment.sizeInBytes === segment.writtenBytes) continue;
     segment.revertToWritten();
     segment.needsTrim = true;
@@ -287,13 +287,14 @@ function revertToWritten(state: LogState): number {
  * empty segment below the recovery point corrupt, whereas a log without segments starts at the checkpointed offset.
  */
 function beginAtEnd(state: LogState): void {
-  const { active, offsets, context } = state;
+  const { offsets, context } = state;
+  const { active } = state.segments;
   try {
     active.close();
     removeIfExists(state, active.path);
     if (context.world.disk.stat(active.path) !== undefined) return;
-    state.segments = [state.newSegment(offsets.end)];
-    state.active.create();
+    state.segments.resetTo(state.newSegment(offsets.end));
+    state.segments.active.create();
   } catch (error) {
     // Ignore the error, because the next write creates the file.
     if (!(error instanceof DiskError)) throw error;

@@ -6,25 +6,30 @@
  *
  * A log has one owner at a time. The owner sets the observer, and must order truncations with its own appends.
  */
-import { DiskError, type Chunks } from '@tidelog/core';
+import { DiskError, type Chunks, type Uuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
+import type { FreeSpaceLevel } from '../core/free-space.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import type {
   AbortedTransaction,
   AppendOptions,
   AppendOutcome,
+  EpochEndOffset,
   LogObserver,
+  ProducerState,
   ReadOptions,
   ReadOutcome,
+  SegmentInfo,
   TimestampedOffset,
   VerificationGuard,
 } from '../core/outcomes.ts';
 import type { VerificationStart } from '../core/producers.ts';
 import { collectAborted, type AbortedEntry } from '../core/transaction-index.ts';
+import type { Segment } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
+import type { LogOfflineError } from '../shared/log-offline-error.ts';
 import { LogAppender } from './log-appender.ts';
-import { abortedOf, scrubNext } from './log-damage.ts';
-import { LogFacts } from './log-facts.ts';
+import { abortedOf, scrubNext } from './log-corruption.ts';
 import { findByTimestamp, findMaxTimestamp, lookUp } from './log-lookup.ts';
 import { readFromFiles, readFromMemory } from './log-reader.ts';
 import { advanceStart, applyRetention, type RetentionRun } from './log-retention.ts';
@@ -32,9 +37,11 @@ import type { LogState } from './log-state.ts';
 import { LogSyncer } from './log-syncer.ts';
 import { LogTruncation, type TruncateOptions } from './log-truncation.ts';
 import { LogWriter, type SegmentStart } from './log-writer.ts';
-import type { Segment } from '../segment/segment.ts';
 
-export class PartitionLog extends LogFacts {
+export class PartitionLog {
+  readonly topic: string;
+  readonly partition: number;
+  readonly directoryId: Uuid;
   /** Receives notifications of written and failed appends. */
   observer: LogObserver | undefined;
   readonly #state: LogState;
@@ -46,7 +53,9 @@ export class PartitionLog extends LogFacts {
 
   /** Only LogStore calls this constructor. */
   constructor(state: LogState) {
-    super(state);
+    this.topic = state.identity.topic;
+    this.partition = state.identity.partition;
+    this.directoryId = state.directory.directoryId;
     this.#state = state;
     this.#syncer = new LogSyncer(state, {
       synced: (offset) => {
@@ -65,6 +74,112 @@ export class PartitionLog extends LogFacts {
     this.#truncation = new LogTruncation(state, { writer: this.#writer, syncer: this.#syncer });
     state.onFailure = (error) => this.#onFailed(error.message);
     state.onCorruption = (error) => this.observer?.onCorruption?.(error.message);
+  }
+
+  get topicId(): Uuid {
+    return this.#state.identity.topicId;
+  }
+
+  /** The free space level of the log's disk. */
+  get freeSpace(): FreeSpaceLevel {
+    return this.#state.directory.freeSpace.level;
+  }
+
+  get config(): LogConfig {
+    return this.#state.config;
+  }
+
+  get logStartOffset(): number {
+    return this.#state.offsets.start;
+  }
+
+  /** The offset after the last written record. Records below it are readable. */
+  get logEndOffset(): number {
+    return this.#state.offsets.end;
+  }
+
+  /** The offset of the next append. It includes accepted appends that are not written yet. */
+  get nextOffset(): number {
+    return this.#state.offsets.next;
+  }
+
+  get highWatermark(): number {
+    return this.#state.offsets.highWatermark;
+  }
+
+  /** The upper bound for read_committed consumers. It never exceeds the high watermark. */
+  get lastStableOffset(): number {
+    return this.#state.lastStableOffset;
+  }
+
+  /** All records below this offset are synced to disk. */
+  get recoveryPoint(): number {
+    return this.#state.offsets.recoveryPoint;
+  }
+
+  get sizeInBytes(): number {
+    return this.#state.sizeInBytes;
+  }
+
+  get segmentCount(): number {
+    return this.#state.segments.all.length;
+  }
+
+  /** The latest leader epoch, or -1 if the log has none. */
+  get latestEpoch(): number {
+    return this.#state.epochs.latest;
+  }
+
+  get earliestEpoch(): number {
+    return this.#state.epochs.earliest;
+  }
+
+  get offline(): LogOfflineError | undefined {
+    return this.#state.offline;
+  }
+
+  /** The last corruption found in the log's files, if any. The rest of the log remains readable. */
+  get corruption(): LogOfflineError | undefined {
+    return this.#state.corruption;
+  }
+
+  /** The log's directory. */
+  get path(): string {
+    return this.#state.path;
+  }
+
+  endOffsetForEpoch(epoch: number): EpochEndOffset {
+    return this.#state.epochs.endOffsetFor(epoch, this.#state.offsets.end);
+  }
+
+  /** Returns the leader epoch of an offset, or -1 if it is unknown. */
+  epochAt(offset: number): number {
+    return this.#state.epochs.epochAt(offset);
+  }
+
+  activeProducers(): ProducerState[] {
+    return this.#state.producers.describe();
+  }
+
+  /** The number of producers in the producer state. */
+  get producerCount(): number {
+    return this.#state.producers.size;
+  }
+
+  /** The producer whose open transaction limits the last stable offset, and the time of its last write. */
+  get oldestOpenTransaction(): Pick<ProducerState, 'producerId' | 'lastTimestamp'> | undefined {
+    return this.#state.producers.oldestOpen;
+  }
+
+  segments(): SegmentInfo[] {
+    const { all, active } = this.#state.segments;
+    return all.map((segment) => ({
+      baseOffset: segment.baseOffset,
+      sizeInBytes: segment.writtenBytes,
+      path: segment.path,
+      largestTimestamp: segment.maxTimestamp,
+      active: segment === active,
+    }));
   }
 
   reconfigure(config: LogConfig): void {
@@ -108,9 +223,9 @@ export class PartitionLog extends LogFacts {
    * @throws {LogOfflineError} if a transaction index is corrupt.
    */
   abortedTransactions({ from, to }: { readonly from: number; readonly to: number }): AbortedTransaction[] {
-    const { segments } = this.#state;
+    const segments = this.#state.segments.all;
     const found: AbortedEntry[] = [];
-    for (let index = this.#state.segmentIndexOf(from); index < segments.length; index++) {
+    for (let index = this.#state.segments.floorIndex(from); index < segments.length; index++) {
       const segment = segments[index];
       if (segment !== undefined && collectAborted(abortedOf(this.#state, segment), { from, to }, found)) break;
     }
@@ -223,7 +338,7 @@ export class PartitionLog extends LogFacts {
     state.pendingTruncation = undefined;
     this.#writer.abandon();
     state.tail.clear();
-    for (const segment of state.segments) segment.close();
+    for (const segment of state.segments.all) segment.close();
     this.observer = undefined;
   }
 

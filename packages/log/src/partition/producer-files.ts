@@ -1,17 +1,17 @@
 /** Saves producer state snapshots, and rebuilds the state from the latest valid snapshot and the batches after it. */
-import { must, type Chunks } from '@tidelog/core';
+import type { Chunks } from '@tidelog/core';
+import type { BatchHeader } from '@tidelog/protocol';
+import { readMarker } from '../core/admission.ts';
 import type { ProducerEntry } from '../core/producer-entry.ts';
 import { decodeSnapshot, SnapshotEncoder } from '../core/producer-snapshot.ts';
-import { readMarker } from '../core/admission.ts';
 import { Producers, type EndedTransaction } from '../core/producers.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';
-import type { BatchHeader } from '@tidelog/protocol';
-import { corruptLogError } from '../shared/log-offline-error.ts';
-import type { LogState } from './log-state.ts';
-import { yieldToEventLoop } from '../shared/pause.ts';
-import { removeIfExists, snapshotOffsets } from './segment-files.ts';
-import { verifiedPositionBefore } from '../segment/segment-place.ts';
 import { scanSegment } from '../segment/segment-scan.ts';
+import { verifiedPositionBefore } from '../segment/verified-position.ts';
+import { corruptLogError } from '../shared/log-offline-error.ts';
+import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
+import type { LogState } from './log-state.ts';
+import { removeIfExists, snapshotOffsets } from './segment-files.ts';
 
 function snapshotPath(state: LogState, offset: number): string {
   return `${state.path}/${offsetName(offset)}${suffixes.snapshot}`;
@@ -43,7 +43,7 @@ export async function saveSnapshot(state: LogState, offset: number, producers: I
  * start offset are replayed too if they are still on disk, because their producers may still retry them.
  */
 function loadSnapshot(state: LogState, offset: number, into: Producers): number {
-  const { baseOffset: first } = must(state.segments[0]);
+  const { baseOffset: first } = state.segments.first;
   for (const snapshot of snapshotOffsets(state)) {
     if (snapshot.offset > offset || snapshot.offset < first) continue;
     const entries = decodeSnapshot(state.context.world.disk.readFile(snapshot.path));
@@ -73,9 +73,9 @@ export async function readProducers(state: LogState, end: number): Promise<Produ
   const producers = new Producers();
   const from = loadSnapshot(state, end, producers);
   if (from === end) return producers;
-  for (const segment of state.segments.slice()) {
+  for (const segment of state.segments.all) {
     if (segment.writtenBytes === 0 || segment.baseOffset >= end) continue;
-    const next = state.segments[state.segments.indexOf(segment) + 1];
+    const next = state.segments.all[state.segments.all.indexOf(segment) + 1];
     if (next !== undefined && next.baseOffset <= from) continue;
     const { end: position, problem } = await scanSegment(segment, {
       from: from > segment.baseOffset ? await verifiedPositionBefore(segment, from) : 0,

@@ -13,7 +13,7 @@ export class TransactionIndexFile {
   readonly #handles: FileHandles;
   #exists: boolean;
   /** The entries in the file, or undefined if it has not been loaded yet. */
-  #written: AbortedEntry[] | 'damaged' | undefined;
+  #written: AbortedEntry[] | 'corrupt' | undefined;
   #added: AbortedEntry[] = [];
   #unsynced = false;
 
@@ -27,9 +27,9 @@ export class TransactionIndexFile {
     return this.#added.length > 0;
   }
 
-  entries(): readonly AbortedEntry[] | 'damaged' {
+  entries(): readonly AbortedEntry[] | 'corrupt' {
     const written = this.#inFile();
-    if (written === 'damaged') return written;
+    if (written === 'corrupt') return written;
     return this.#added.length === 0 ? written : [...written, ...this.#added];
   }
 
@@ -41,7 +41,7 @@ export class TransactionIndexFile {
   spill(): void {
     if (this.#added.length === 0) return;
     const written = this.#inFile();
-    if (written === 'damaged') {
+    if (written === 'corrupt') {
       this.#added = [];
       return;
     }
@@ -78,7 +78,7 @@ export class TransactionIndexFile {
   truncate(offset: number): void {
     this.#added = this.#added.filter((entry) => entry.lastOffset < offset);
     const written = this.#inFile();
-    if (this.#exists && written !== 'damaged') this.#keep(written.filter((entry) => entry.lastOffset < offset));
+    if (this.#exists && written !== 'corrupt') this.#keep(written.filter((entry) => entry.lastOffset < offset));
   }
 
   /** Clears the index before recovery rebuilds it. */
@@ -87,13 +87,13 @@ export class TransactionIndexFile {
     if (this.#exists) this.#keep([]);
   }
 
-  #inFile(): AbortedEntry[] | 'damaged' {
+  #inFile(): AbortedEntry[] | 'corrupt' {
     if (this.#written === undefined) {
       const content = this.#exists
         ? this.#handles.once(this.#path(), 'read', (file) => file.read(0, file.size()))
         : Buffer.alloc(0);
       const whole = content.subarray(0, content.length - (content.length % txnEntryBytes));
-      this.#written = decodeAborted(whole) ?? 'damaged';
+      this.#written = decodeAborted(whole) ?? 'corrupt';
     }
     return this.#written;
   }

@@ -1,6 +1,6 @@
 /** The state that the logs in one directory share: whether the disk is online, and whether writes are synchronous. */
 import type { DiskError, Millis, Uuid } from '@tidelog/core';
-import type { FreeSpaceMonitor } from './disk-room.ts';
+import type { FreeSpaceMonitor } from './free-space-monitor.ts';
 import { LogOfflineError } from './log-offline-error.ts';
 
 export interface LogDirectory {

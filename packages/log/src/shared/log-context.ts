@@ -1,13 +1,13 @@
 /** The resources and settings that all logs of a store share. */
 import type { Logger, World } from '@tidelog/core';
 import type { ReadAhead } from '../memory/read-ahead.ts';
-import type { ReadBufferPool } from '../memory/read-buffers.ts';
+import type { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import type { TailBudget } from '../memory/tail.ts';
 import type { FileHandles } from '../segment/file-handles.ts';
 import type { IndexCache } from '../segment/index-cache.ts';
 import type { AgingClock } from './aging-clock.ts';
+import type { DeferredTaskQueue } from './deferred-task-queue.ts';
 import type { Semaphore } from './semaphore.ts';
-import type { DeferredTaskQueue } from './turn-end.ts';
 
 export interface LogStoreStats {
   fileReads: number;

@@ -1,12 +1,12 @@
 /** Collects the offsets of a store's logs and writes them to the checkpoint files of each directory. */
 import type { Logger, World } from '@tidelog/core';
-import type { AgingClock } from '../shared/aging-clock.ts';
-import { CheckpointFiles, type DirectoryCheckpoints } from './checkpoint-files.ts';
 import type { CleanPoints } from '../compaction/clean-points.ts';
 import type { CheckpointEntry } from '../core/checkpoint-text.ts';
-import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogState } from '../partition/log-state.ts';
-import { CoalescingRunner } from './shared-run.ts';
+import type { AgingClock } from '../shared/aging-clock.ts';
+import type { DirectoryHealth } from '../shared/directory-health.ts';
+import { CheckpointFiles, type DirectoryCheckpoints } from './checkpoint-files.ts';
+import { CoalescingRunner } from './coalescing-runner.ts';
 
 export interface CheckpointsOptions {
   readonly world: World;

@@ -5,7 +5,7 @@
 import { zeroUuid, type Logger, type Uuid } from '@tidelog/core';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
 import { DirectoryHealth, type LogDirectory } from '../shared/directory-health.ts';
-import { FreeSpaceMonitor } from '../shared/disk-room.ts';
+import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogStoreOptions } from './store-options.ts';
 

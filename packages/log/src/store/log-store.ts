@@ -13,23 +13,23 @@ import {
   strayDirectoryName,
 } from '../core/segment-names.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
-import { ReadBufferPool } from '../memory/read-buffers.ts';
+import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import { TailBudget } from '../memory/tail.ts';
 import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
 import { FileHandles } from '../segment/file-handles.ts';
 import { IndexCache } from '../segment/index-cache.ts';
 import { AgingClock } from '../shared/aging-clock.ts';
+import { DeferredTaskQueue } from '../shared/deferred-task-queue.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext, LogStoreStats, ProducerRules } from '../shared/log-context.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
-import { yieldToEventLoop } from '../shared/pause.ts';
 import { Semaphore } from '../shared/semaphore.ts';
-import { DeferredTaskQueue } from '../shared/turn-end.ts';
+import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import { Checkpoints } from './checkpoints.ts';
-import { LogRemover } from './departures.ts';
 import { asOffline, closeDirectory, namesIn, openDirectory, writeCleanMarker } from './directory-files.ts';
 import { LogDirectories, type DirectoryStatus } from './log-directories.ts';
+import { LogRemover } from './log-remover.ts';
 import { loadLogs } from './store-loader.ts';
 import type { CreateLog, LogStoreConfig, LogStoreOptions } from './store-options.ts';
 
@@ -190,13 +190,13 @@ export class LogStore {
 
   /**
    * Runs retention on all logs, yielding to the event loop in between. Call it every log.retention.check.interval.ms.
-   * `waitOf` returns a log's retention hold, if it has one.
+   * `holdOf` returns a log's retention hold, if it has one.
    */
-  async runRetention(waitOf: (log: PartitionLog) => RetentionHold | undefined = () => undefined): Promise<void> {
+  async runRetention(holdOf: (log: PartitionLog) => RetentionHold | undefined = () => undefined): Promise<void> {
     this.aging.trust();
     if (!this.#isAgingTimeSaved) await this.#checkpoints.write();
     this.#isAgingTimeSaved = true;
-    await this.#forEachLog(({ log }) => log.runRetention({ wallNow: this.aging.now(), hold: waitOf(log) }));
+    await this.#forEachLog(({ log }) => log.runRetention({ wallNow: this.aging.now(), hold: holdOf(log) }));
   }
 
   /** Expires idle producers in all logs. Call it every producer.id.expiration.check.interval.ms. */
@@ -302,7 +302,7 @@ export class LogStore {
     this.#writeMetadata(state);
     const first = state.newSegment(0);
     first.create();
-    state.segments = [first];
+    state.segments.load([first]);
   }
 
   #writeMetadata(state: LogState): void {

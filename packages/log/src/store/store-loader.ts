@@ -15,7 +15,7 @@ import { loadLog } from '../partition/log-loader.ts';
 import { LogState } from '../partition/log-state.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
-import { yieldToEventLoop } from '../shared/pause.ts';
+import { yieldToEventLoop } from '../shared/yield-to-event-loop.ts';
 import { readIfExists, type DirectoryState } from './directory-files.ts';
 
 /** How long loading may run before it yields to the event loop. */

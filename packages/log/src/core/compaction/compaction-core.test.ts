@@ -3,7 +3,7 @@ import { Chunks } from '@tidelog/core';
 import { buildBatch, readBatchHeader, recordsOf, recordsPayload, verifyCrc, type BatchHeader } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { defaultLogConfig } from '../log-config.ts';
-import { decideBatchRetention, hasPassedHorizon } from './batch-fate.ts';
+import { decideBatchRetention, hasPassedHorizon } from './batch-retention.ts';
 import { isDue, isFilthier, planCleaning, type CleanableLog, type CleaningPlan } from './candidates.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import { KeyMap } from './key-map.ts';

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { createNodeWorld } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { DeferredTaskQueue, type DeferredTask } from './turn-end.ts';
+import { DeferredTaskQueue, type DeferredTask } from './deferred-task-queue.ts';
 
 test('a few tasks run at once, and a large backlog runs in order over several event loop iterations', async () => {
   const world = createNodeWorld();
-  const turn = new DeferredTaskQueue(world);
+  const queue = new DeferredTaskQueue(world);
   const done: number[] = [];
   const task = (n: number): DeferredTask => ({
     runDeferred: () => {
@@ -14,13 +14,13 @@ test('a few tasks run at once, and a large backlog runs in order over several ev
       done.push(n);
     },
   });
-  for (let n = 0; n < 20; n++) turn.add(task(n));
+  for (let n = 0; n < 20; n++) queue.add(task(n));
   await setImmediate();
   expect(done).toHaveLength(20);
-  for (let n = 20; n < 200; n++) turn.add(task(n));
+  for (let n = 20; n < 200; n++) queue.add(task(n));
   await setImmediate();
   expect(done.length).toBeLessThan(100);
-  turn.add(task(200));
+  queue.add(task(200));
   await expect.poll(() => done.length).toBe(201);
   expect(done).toEqual(Array.from({ length: 201 }, (_, n) => n));
 });

@@ -79,7 +79,7 @@ test('if corruption hides the truncation point, the log goes offline and is not 
   disk.flipBit(index, { position: 8 * 7 + 7, bit: 3 });
   const log = fixture.log();
   await fixture.world.run(log.truncateTo(8));
-  expect(log.offline?.message).toContain('damaged');
+  expect(log.offline?.message).toContain('corrupt');
   expect(disk.stat(path)?.size).toBe(size);
 });
 

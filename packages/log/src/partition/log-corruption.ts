@@ -26,7 +26,7 @@ export function reportCorruption(state: LogState, error: CorruptLogError): void 
 /** Returns the entries of a segment's transaction index. Throws DiskError or CorruptLogError. */
 export function abortedOf(state: LogState, segment: Segment): readonly AbortedEntry[] {
   const entries = segment.transactions.entries();
-  if (entries !== 'damaged') return entries;
+  if (entries !== 'corrupt') return entries;
   const path = segment.pathOf(suffixes.txnIndex);
   const error = new CorruptLogError(`${path} is corrupt: cannot determine the aborted transactions`, { path });
   reportCorruption(state, error);
@@ -40,12 +40,12 @@ const stepBytes = 1024 * 1024;
 export async function scrubNext(state: LogState): Promise<boolean> {
   if (state.closed || state.offline !== undefined || state.corruption !== undefined) return false;
   const { truncations, segments } = state;
-  const segment = segments.find(({ checked }) => checked.next !== undefined);
+  const segment = segments.all.find(({ checked }) => checked.next !== undefined);
   const from = segment?.checked.next;
   if (segment === undefined || from === undefined) return false;
   const until = ({ position }: { readonly position: number }): boolean => position >= from + stepBytes;
   const { end, problem } = await scanSegment(segment, { from, checkCrc: true, until });
-  if (state.closed || state.truncations !== truncations || !state.segments.includes(segment)) return true;
+  if (state.closed || state.truncations !== truncations || !segments.contains(segment)) return true;
   segment.checked.add(from, end);
   if (problem !== undefined) reportCorruption(state, corruptionAt(segment.path, end, problem));
   return true;
