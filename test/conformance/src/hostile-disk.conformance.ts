@@ -218,7 +218,7 @@ test('a bit that flips below the recovery point takes its partition offline, and
   expect(await damaged.read()).toMatch(/KAFKA_STORAGE_ERROR|NOT_LEADER_OR_FOLLOWER|LEADER_NOT_AVAILABLE/);
   expect(await damaged.produce('no')).not.toBe(ErrorCode.NONE);
   expect(await (await Topic.of(again, 'sound')).read()).toEqual(sound.acknowledged);
-  expect(node.output()).toMatch(/spoilt-0\/00000000000000000000\.log is damaged at byte \d+: /);
+  expect(node.output()).toMatch(/spoilt-0\/00000000000000000000\.log is corrupt at byte \d+: /);
   flipBit(file, 1000);
   await node.signal('SIGKILL');
   await restart(node);

@@ -116,7 +116,7 @@ const shortLogOpened: Mutation = {
   apply: () =>
     wrapRecovery((state, recover) =>
       recover().catch((error: unknown) => {
-        if (!(error instanceof LogOfflineError && error.message.includes('it ends at offset'))) throw error;
+        if (!(error instanceof LogOfflineError && error.message.includes('the log ends at offset'))) throw error;
         return recover(new LogRecovery(state, state.segments.active.baseOffset));
       }),
     ),

@@ -50,8 +50,8 @@ test('a nearly full disk rejects producers with the reason, serves the rest, and
   setFree(broker, 150);
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.NONE);
   expect(disk()).toEqual([
-    'the disk is nearly full (log.min.free.space): producers are rejected until there is room',
-    'there is room on the disk again: producers are served',
+    'the disk is nearly full (log.min.free.space); rejecting produce requests until space is freed',
+    'free disk space has recovered; accepting produce requests again',
   ]);
 });
 

@@ -259,7 +259,7 @@ test('damage that nobody reads is found; a sole replica serves the rest', async 
   damage(stopped, 'second');
   const broker = await cluster.startBroker(1, stopped);
   await until(() => errors.length > 0, 'the damage');
-  expect(errors[0]).toMatch(/events-0.*log is damaged at byte \d+: the checksum of the batch at offset 1 is wrong/);
+  expect(errors[0]).toMatch(/events-0.*log is corrupt at byte \d+: the batch at offset 1 has an invalid CRC/);
   expect(valuesIn((await fetch(broker, { topicId, offset: 2 })).records)).toEqual(['2:third']);
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.NONE);
 });

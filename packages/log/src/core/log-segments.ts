@@ -88,7 +88,7 @@ export class LogSegments<S extends ListedSegment> {
   replaceEmptyActive(segment: S): void {
     const { baseOffset, sizeInBytes } = this.active;
     assert(sizeInBytes === 0, () => `cannot replace the active segment ${baseOffset}: it has ${sizeInBytes} bytes`);
-    this.#set(this.#all.with(-1, segment));
+    this.#set([...this.#all.slice(0, -1), segment]);
   }
 
   /** Replaces all segments with one, when the log restarts at another offset. */

@@ -14,7 +14,7 @@ import { readProducers } from './producer-files.ts';
 import { removeIfExists, removeSegments } from './segment-files.ts';
 import type { Segment } from '../segment/segment.ts';
 
-/** The entries for one log in its directory's checkpoint files. */
+/** The entries for one log, from its directory's checkpoint files. */
 export interface LogCheckpoints {
   readonly clean: boolean;
   readonly recoveryPoint: number | undefined;

@@ -1,5 +1,5 @@
 /**
- * The log directories of a store (`log.dirs`). Tracks their status and places each new log in the directory with the
+ * The log directories of a store (`log.dirs`). Tracks their status and assigns each new log to the directory with the
  * fewest logs. It does not manage their files.
  */
 import { zeroUuid, type Logger, type Uuid } from '@tidelog/core';

@@ -30,7 +30,7 @@ export interface LoadDirectory {
   readonly concurrency: number;
 }
 
-/** Opens every log in the directory. Throws DiskError if the directory fails. */
+/** Opens all logs of the directory. Throws DiskError if the directory fails. */
 export async function loadLogs(load: LoadDirectory): Promise<LogState[]> {
   const { context, health, facts } = load;
   const { disk } = context.world;
