@@ -12,7 +12,7 @@ test('two of three nodes whose clocks jump do not confirm each other; with the t
   const overrides = { ...picked.overrides, 'log.retention.check.interval.ms': '1000' };
   const confirmed = new Set<number>();
   const onLine = ({ node, message }: LogLine): void => {
-    if (message.startsWith('the wall clock is right')) confirmed.add(node);
+    if (message.startsWith('the wall clock was confirmed')) confirmed.add(node);
   };
   const cluster = new SimCluster({ random, settings: { ...picked, brokers: 3, overrides }, onLine });
   const jump = async (ids: readonly number[], byMs: number): Promise<void> => {
