@@ -1,6 +1,7 @@
 /**
- * `npm run bench`: every figure with what it must reach, as a ratio against a limit program or a peer measured in the
- * same run, in turns, where there is one; with the median and the spread of the rounds. `--help` lists the parts.
+ * Entry point of `npm run bench`. Runs the selected benchmarks and prints each result's median, spread and goal. Where
+ * possible, a result is also given as a ratio to a baseline (a minimal program or another product) that is measured
+ * alternately in the same run. `--help` lists the benchmarks.
  */
 import { readFlags } from '@tidelog/harness';
 import { authorization } from './parts/acls.ts';
@@ -98,7 +99,7 @@ async function main(): Promise<void> {
     try {
       figures.push(...(await part.run(context)));
     } catch (error) {
-      // The others have their figures all the same.
+      // Continue with the remaining benchmarks.
       console.error(error);
       failed.push(`${part.name}: ${String(error)}`);
     }
@@ -112,26 +113,28 @@ function chosenParts(only: string | undefined): readonly Part[] {
   const wanted = only?.split(',');
   const unknown = wanted?.filter((name) => !parts.some((part) => part.name === name)) ?? [];
   if (unknown.length === 0) return parts.filter(({ name }) => wanted === undefined || wanted.includes(name));
-  throw new Error(`no part ${unknown.join(', ')}; there are ${parts.map(({ name }) => name).join(', ')}`);
+  throw new Error(
+    `unknown benchmark ${unknown.join(', ')}; expected one of ${parts.map(({ name }) => name).join(', ')}`,
+  );
 }
 
 function help(): string {
   const width = Math.max(...parts.map(({ name }) => name.length));
   return [
-    'npm run bench                               every part; about an hour with Apache Kafka to compare with',
-    'npm run bench -- --only produce,fetch       these parts',
-    'npm run bench -- --rounds 1                 a quick look; 5 when not given',
-    'npm run bench -- --no-build                 dist/ as it is, instead of built from the source first',
-    'npm run bench -- --json                     one JSON document instead of a table',
-    'npm run bench -- --list                     the names of the parts',
+    'npm run bench                               run all benchmarks (about an hour, including Apache Kafka)',
+    'npm run bench -- --only produce,fetch       run only the listed benchmarks',
+    'npm run bench -- --rounds 1                 set the number of rounds per measurement (default: 5)',
+    'npm run bench -- --no-build                 use the existing dist/ instead of rebuilding it',
+    'npm run bench -- --json                     print JSON instead of a table',
+    'npm run bench -- --list                     list the benchmark names',
     '',
-    'Figures go to the standard output, progress to the standard error. The exit code is 1 when a figure misses what',
-    'it must reach. Apache Kafka is measured where there is a JDK and its jars are (npm test fetches them). In the',
-    "table, '±' is half the distance between the best and the worst round.",
+    'Results go to standard output and progress to standard error. The exit code is 1 if a result misses its goal.',
+    'Apache Kafka is measured for comparison if Java and its jars are available (they are installed on demand).',
+    "In the table, '±' is half the range between the best and the worst round, relative to the median.",
     '',
     ...parts.map(({ name, about }) => `  ${name.padEnd(width)}  ${about}`),
     '',
-    'What has no goal stands alone, as node --conditions=source bench/src/programs/<name>.ts:',
+    'Microbenchmarks without goals run separately, with node --conditions=source bench/src/programs/<name>.ts:',
     '  group-core, metadata-image, net-echo, records',
   ].join('\n');
 }

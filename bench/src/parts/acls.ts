@@ -1,4 +1,7 @@
-/** What authorization costs: produce with 10,000 access control lists, against a broker without an authorizer. */
+/**
+ * Measures the cost of authorization: produce throughput with 10,000 ACLs, compared with a broker without an
+ * authorizer.
+ */
 import { must } from '@tidelog/core';
 import { connectTo, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType, CreateAcls } from '@tidelog/protocol';
@@ -8,7 +11,7 @@ import { Forked } from '../support/forked.ts';
 import type { Part } from '../support/part.ts';
 import { deletingAtOnce, roundOfTurns, type Contender } from '../support/short-turns.ts';
 
-/** The node itself comes as User:ANONYMOUS too: to the cluster, for which there is no list. */
+/** The node's own requests also arrive as User:ANONYMOUS. They are allowed because the cluster resource has no ACLs. */
 const settings = {
   ...deletingAtOnce,
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -17,7 +20,7 @@ const settings = {
 const count = 10_000;
 const atOnce = 1000;
 
-/** One allows the load; of the others half are for all topics that begin like the measured ones. */
+/** The first ACL allows the load generator. Half of all ACLs use a prefix pattern that matches the measured topics. */
 const acls = Array.from({ length: count }, (_, i) => ({
   resourceType: AclResourceType.TOPIC,
   resourceName: i % 2 === 0 ? 'bench-' : `topic-${i}`,
@@ -32,11 +35,11 @@ const shape = { recordBytes: 1024, requestBytes: 16 << 10, requests: 60_000, inF
 
 export const authorization: Part = {
   name: 'acls',
-  about: 'produce with 10,000 access control lists against none',
+  about: 'produce throughput with 10,000 ACLs, compared with no authorizer',
   async run({ rounds }) {
     using load = new Forked('load.ts');
     const paces = { none: [] as number[], lists: [] as number[] };
-    // Two processes of one program differ by some percent: each round has its own, and warms them up.
+    // Identical processes differ in speed by a few percent, so each round starts and warms up new brokers.
     for (let round = 0; round < rounds; round++) {
       await using none = await prepareBroker(tidelog, deletingAtOnce);
       await using lists = await prepareBroker(tidelog, settings);
@@ -50,7 +53,7 @@ export const authorization: Part = {
     }
     const against = { name: 'no authorizer', values: paces.none };
     const goals = [{ kind: 'atLeast', value: 0.98, of: 'ratio' }] as const;
-    const name = 'produce 1 KiB in 16 KiB';
+    const name = 'produce, 1 KiB records, 16 KiB batches';
     return [figureOf({ part: 'acls', name, unit: 'MiB/s', values: paces.lists, against, goals })];
   },
 };
@@ -61,7 +64,7 @@ async function start(broker: NodeProcess, entries: typeof acls): Promise<Contend
   await firstAcknowledgedRecord(connection, 'warm');
   for (let at = 0; at < entries.length; at += atOnce) {
     const { results } = await connection.send(CreateAcls, { creations: entries.slice(at, at + atOnce) });
-    if (results.some(({ errorCode }) => errorCode !== 0)) throw new Error('lists were rejected');
+    if (results.some(({ errorCode }) => errorCode !== 0)) throw new Error('CreateAcls returned an error');
   }
   return { broker, connection, usesTls: false };
 }

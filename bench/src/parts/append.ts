@@ -1,6 +1,7 @@
 /**
- * Appending to one log, without network and broker, against what nobody can leave out: checking the CRC and writing the
- * same bytes. Ten batches a turn of the event loop, as a busy connection brings them; the two take turns.
+ * Measures appends to a single log, without a network or broker. The baseline does only the unavoidable work: it
+ * verifies the CRC and writes the same bytes. Both append ten batches per event loop iteration, as a busy connection
+ * would, and run alternately.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,10 +13,10 @@ import { figureOf, type Figure } from '../support/figure.ts';
 import type { Part } from '../support/part.ts';
 
 const shapes = [
-  { name: '100 B in 16 KiB', recordBytes: 100, batchBytes: 16 << 10 },
-  { name: '1 KiB in 16 KiB', recordBytes: 1024, batchBytes: 16 << 10 },
-  { name: '100 B in 1 MiB', recordBytes: 100, batchBytes: (1 << 20) - 1024 },
-  { name: '1 KiB in 1 MiB', recordBytes: 1024, batchBytes: (1 << 20) - 1024 },
+  { name: '100 B records, 16 KiB batches', recordBytes: 100, batchBytes: 16 << 10 },
+  { name: '1 KiB records, 16 KiB batches', recordBytes: 1024, batchBytes: 16 << 10 },
+  { name: '100 B records, 1 MiB batches', recordBytes: 100, batchBytes: (1 << 20) - 1024 },
+  { name: '1 KiB records, 1 MiB batches', recordBytes: 1024, batchBytes: (1 << 20) - 1024 },
 ] as const;
 const bytesPerRound = 256 << 20;
 const batchesPerTurn = 10;
@@ -23,7 +24,7 @@ const world = createNodeWorld();
 
 export const append: Part = {
   name: 'append',
-  about: 'appending to a log against checking and writing the same bytes',
+  about: 'log append throughput, compared with a bare CRC check and file write',
   async run({ rounds }) {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-bench-append-'));
     const config = { ...defaultLogConfig, maxMessageBytes: 2 << 20 };
@@ -53,7 +54,7 @@ async function measure({ log, file }: Subject, shape: (typeof shapes)[number], r
   const turns = Math.max(1, Math.floor(bytesPerRound / batch.length / batchesPerTurn));
   const values: number[] = [];
   const limits: number[] = [];
-  // The first round warms both up.
+  // Round -1 is a warm-up and is not recorded.
   for (let round = -1; round < rounds; round++) {
     const limit = await throughLimit(file, batch, turns);
     const own = await throughLog(log, batch, turns);
@@ -74,7 +75,7 @@ function batchOf({ recordBytes, batchBytes }: (typeof shapes)[number]): Buffer {
   return buildBatch({ records: Array.from({ length: count }, () => ({ key: null, value, timestamp })) });
 }
 
-/** MiB a second through a log. */
+/** Returns the append throughput of the log in MiB/s. */
 async function throughLog(log: PartitionLog, batch: Buffer, turns: number): Promise<number> {
   const copies = copiesOf(batch, turns);
   const from = performance.now();
@@ -90,14 +91,14 @@ async function throughLog(log: PartitionLog, batch: Buffer, turns: number): Prom
   return rateSince(from, turns * batchesPerTurn * batch.length);
 }
 
-/** MiB a second when nothing is done but what must be. */
+/** Returns the throughput in MiB/s of only verifying the CRC and writing to a file. */
 async function throughLimit(file: DiskFile, batch: Buffer, turns: number): Promise<number> {
   const copies = copiesOf(batch, turns);
   const from = performance.now();
   let position = 0;
   for (const turn of copies) {
     for (const copy of turn) {
-      if (crc32c(copy.subarray(21)) !== copy.readUInt32BE(17)) throw new Error('the checksum is wrong');
+      if (crc32c(copy.subarray(21)) !== copy.readUInt32BE(17)) throw new Error('CRC mismatch');
     }
     file.write(turn, position);
     position += batchesPerTurn * batch.length;
@@ -106,7 +107,7 @@ async function throughLimit(file: DiskFile, batch: Buffer, turns: number): Promi
   return rateSince(from, position);
 }
 
-/** Each is written to in place, so each is one of its own, as requests are. */
+/** The log modifies a batch in place, so each append needs its own copy, as it would get from a request. */
 function copiesOf(batch: Buffer, turns: number): Buffer[][] {
   return Array.from({ length: turns }, () => Array.from({ length: batchesPerTurn }, () => Buffer.from(batch)));
 }

@@ -1,6 +1,6 @@
 /**
- * What an honest producer keeps of its pace while somebody else sends a small request that asks for much once a second,
- * against the same with a harmless request of the same size, in turns.
+ * Measures a producer's throughput while an attacker sends one small but expensive request per second. The baseline,
+ * measured alternately, sends a harmless request of the same size instead.
  */
 import { connect, type Socket } from 'node:net';
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -13,10 +13,10 @@ import type { Part } from '../support/part.ts';
 import { deletingAtOnce } from '../support/short-turns.ts';
 
 const shape = { recordBytes: 1024, requestBytes: 16 << 10, acks: -1 };
-/** Some seconds of work, so that several of the other requests fall into them. */
+/** Takes several seconds, so that each measurement overlaps several of the attacker's requests. */
 const order = { shape, kind: 'produce', requests: 48_000, inFlight: 16 } as const satisfies Partial<LoadOrder>;
 const everyMs = 1000;
-/** What was written is gone before the disk has to take it. */
+/** Aggressive retention deletes the data before the kernel writes it to disk. */
 const settings = {
   ...deletingAtOnce,
   'log.segment.bytes': 1 << 28,
@@ -27,7 +27,7 @@ const attackedTopic = 'attacked';
 
 export const attacked: Part = {
   name: 'attacked',
-  about: 'an honest producer beside small requests that ask for much',
+  about: 'producer throughput while an attacker sends small but expensive requests',
   async run({ rounds, note }) {
     await using broker = await prepareBroker(tidelog, settings);
     using producer = new Forked('load.ts');
@@ -70,7 +70,7 @@ async function beside({ name, frame }: Attack, rounds: number, pace: (frame: Buf
   }
   return figureOf({
     part: 'attacked',
-    name: `beside ${name}`,
+    name: `attack: ${name}`,
     unit: 'records/s',
     values,
     against: { name: 'harmless', values: undisturbed },
@@ -78,7 +78,7 @@ async function beside({ name, frame }: Attack, rounds: number, pace: (frame: Buf
   });
 }
 
-/** Sends a frame now and every second until it is disposed of; what comes back is dropped. */
+/** Sends a request frame immediately and then every second until disposed. Discards the responses. */
 class Repeated implements Disposable {
   readonly #socket: Socket;
   readonly #timer: NodeJS.Timeout;

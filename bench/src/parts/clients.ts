@@ -1,7 +1,7 @@
 /**
- * Our client beside others written in JavaScript, against the same broker and in turns: records a second, and processor
- * time per record, which says the same on a busy machine as on a quiet one. How low that can be shows a bare socket
- * that makes strings of the same answers: it checks nothing and finds no record.
+ * Compares @tidelog/client with other JavaScript clients, run alternately against the same broker. Reports records per
+ * second and CPU time per record, which does not depend on the machine's load. A bare socket that converts the same
+ * responses to strings, without validating or parsing them, gives the lower bound for consuming.
  */
 import { Kafka } from '@tidelog/client';
 import type { ConsumeOrder } from '../programs/client-consume.ts';
@@ -15,7 +15,7 @@ import type { Part, PartContext } from '../support/part.ts';
 const clients: readonly ClientName[] = ['tidelog', 'platformatic', 'kafkajs'];
 const partitions = 6;
 const inFlight = 100;
-/** So many are read that the fastest client takes half a second: less says little. */
+/** `consumed` is large enough to take the fastest client half a second. Shorter runs are too noisy. */
 const sizes = [
   { size: '100 B', valueBytes: 100, produced: 10_000, consumed: 300_000 },
   { size: '1 KiB', valueBytes: 1024, produced: 10_000, consumed: 200_000 },
@@ -23,8 +23,7 @@ const sizes = [
 
 export const clientFigures: Part = {
   name: 'clients',
-  about:
-    'our client beside kafkajs and @platformatic/kafka: keyed sends with acks=all, many and few at a time; reading',
+  about: '@tidelog/client, kafkajs and @platformatic/kafka: produce throughput, send latency, consume throughput',
   async run(context) {
     await using broker = await prepareBroker(tidelog);
     broker.spawn();
@@ -42,7 +41,7 @@ export const clientFigures: Part = {
         ...(await reading(kafka, { port, records: consumed, valueBytes, name: `consume, ${size}` }, context)),
       );
     }
-    const name = 'send, 100 a second';
+    const name = 'send latency at 100 records/s';
     const order = { port, topic, records: 1000, perSecond: 100, valueBytes: 100 };
     const results = await inTurns<LatencyResult>({ name, program: 'client-latency.ts', clients, order }, context);
     figures.push(...compare(name, results, delays));
@@ -77,13 +76,13 @@ interface Work {
   readonly name: string;
   readonly program: string;
   readonly clients: readonly string[];
-  /** The same for each, but for its name. */
+  /** The job parameters, which are the same for every client. */
   readonly order: object;
 }
 
 type Results<Result> = ReadonlyMap<string, readonly Result[]>;
 
-/** Each client does the same work once a round. */
+/** Runs the workload once per client in each round, each time in a new process. */
 async function inTurns<Result>(work: Work, { rounds, note }: PartContext): Promise<Results<Result>> {
   const results = new Map<string, Result[]>();
   for (let round = 0; round < rounds; round++) {
@@ -113,11 +112,11 @@ const speeds: readonly Compared<ClientSpeed>[] = [
 ];
 
 const delays: readonly Compared<LatencyResult>[] = [
-  { unit: 'ms, median', of: ({ p50 }) => p50 },
+  { unit: 'ms, p50', of: ({ p50 }) => p50 },
   { unit: 'ms, 99 %', goal: { kind: 'atMost', value: 1, of: 'ratio' }, of: ({ p99 }) => p99 },
 ];
 
-/** Ours against each of the others. */
+/** Compares @tidelog/client with each of the other clients. */
 function compare<Result>(name: string, results: Results<Result>, compared: readonly Compared<Result>[]): Figure[] {
   return clients.slice(1).flatMap((other) => compared.map((one) => figureAgainst(other, name, results, one)));
 }

@@ -1,7 +1,7 @@
 /**
- * Ten thousand partitions with three replicas, as one topic and as a thousand: how long creating them takes, what the
- * loops were held for meanwhile, whether a controller was lost over it, what they cost at rest, and how long the
- * cluster is without leaders when the active controller, a broker that leads a third of them, is killed.
+ * Measures a cluster with 10,000 partitions and replication factor 3, as one topic and as 1,000 topics: creation time,
+ * event loop delay and controller elections during creation, idle resource usage, and failover time when the active
+ * controller, which also leads a third of the partitions, is killed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateTopics, ErrorCode, errorName, ListOffsets, Metadata } from '@tidelog/protocol';
@@ -17,12 +17,12 @@ const shapes = [
   { name: '1,000 x 10', topics: 1000 },
 ] as const;
 const idleSeconds = 20;
-/** What a node may hold open besides its partitions, and how much the defaults allow those. */
+/** The default limit on open log files, plus an allowance for a node's other file descriptors. */
 const openFilesAtMost = 4096 + 200;
 
 export const clusterScale: Part = {
   name: 'cluster-scale',
-  about: '10,000 partitions with three replicas: created, idle, controller killed',
+  about: '10,000 partitions with three replicas: creation time, idle cost and controller failover',
   async run({ rounds }) {
     const figures: Figure[] = [];
     for (const shape of shapes) {
@@ -79,20 +79,20 @@ function figuresOf(name: string, samples: readonly Sample[]): Figure[] {
   const figure = (what: string, unit: string, of: (sample: Sample) => number, goals: readonly Goal[] = []): Figure =>
     figureOf({ part: 'cluster-scale', name: `${name}: ${what}`, unit, values: samples.map(of), goals });
   return [
-    figure('created and led', 's', (one) => one.createSeconds, atMost(30)),
-    figure('controllers lost meanwhile', '', (one) => one.elections, atMost(0)),
-    figure('longest gap of a loop meanwhile', 'ms', (one) => one.createHoldMs, atMost(40)),
-    figure('a broker without a processor meanwhile', '%', (one) => one.createWaitPercent),
-    figure('controller killed: leaders moved', 'ms', (one) => one.failoverMs, atMost(3000)),
-    figure('controller killed: all served', 'ms', (one) => one.servedMs, atMost(3000)),
-    figure('longest gap of a loop meanwhile', 'ms', (one) => one.failoverHoldMs),
-    figure('idle CPU of a broker', '%', (one) => one.idleCpuPercent, atMost(5)),
-    figure('open files of a broker', '', (one) => one.openFiles, atMost(openFilesAtMost)),
-    figure('memory of a broker', 'MiB', (one) => one.residentMebibytes),
+    figure('creation until all leaders serve', 's', (one) => one.createSeconds, atMost(30)),
+    figure('controller elections during creation', '', (one) => one.elections, atMost(0)),
+    figure('max event loop delay during creation', 'ms', (one) => one.createHoldMs, atMost(40)),
+    figure('time waiting for a CPU during creation', '%', (one) => one.createWaitPercent),
+    figure('controller killed: until it is fenced', 'ms', (one) => one.failoverMs, atMost(3000)),
+    figure('controller killed: until all leaders serve', 'ms', (one) => one.servedMs, atMost(3000)),
+    figure('max event loop delay during failover', 'ms', (one) => one.failoverHoldMs),
+    figure('idle CPU per broker', '%', (one) => one.idleCpuPercent, atMost(5)),
+    figure('open files per broker', '', (one) => one.openFiles, atMost(openFilesAtMost)),
+    figure('resident memory per broker', 'MiB', (one) => one.residentMebibytes),
   ];
 }
 
-/** Until every broker leads, and follows, what it was given: each partition has its leader and its whole ISR. */
+/** Creates the topics and returns the seconds until every partition is served by its leader. */
 async function create(cluster: LiveCluster, names: readonly string[]): Promise<number> {
   const started = performance.now();
   const each = partitions / names.length;
@@ -106,13 +106,13 @@ async function create(cluster: LiveCluster, names: readonly string[]): Promise<n
   const request = { topics, timeoutMs: 60_000, validateOnly: false };
   const response = await cluster.first.connection.send(CreateTopics, request, { version: 5, timeoutMs: 60_000 });
   for (const { name, errorCode } of response.topics) {
-    if (errorCode !== ErrorCode.NONE) throw new Error(`topic ${name}: ${errorName(errorCode)}`);
+    if (errorCode !== ErrorCode.NONE) throw new Error(`cannot create topic ${name}: ${errorName(errorCode)}`);
   }
   await untilServed(cluster, names, started + 120_000);
   return (performance.now() - started) / 1000;
 }
 
-/** Which partitions each broker leads, as one of them sees it; undefined while one has no leader. */
+/** Returns the partitions led by each broker according to one node's metadata, or undefined if any has no leader. */
 async function leaderships(at: LiveNode, names: readonly string[]): Promise<Led | undefined> {
   const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
   const { topics } = await at.connection.send(Metadata, request, { version: 9 });
@@ -134,11 +134,11 @@ async function leaderships(at: LiveNode, names: readonly string[]): Promise<Led 
 
 type Led = Map<number, Map<string, number[]>>;
 
-/** Every leader answers for every partition that the brokers say it leads. */
+/** Waits until every broker serves ListOffsets for all the partitions that it leads according to its metadata. */
 async function untilServed(cluster: LiveCluster, names: readonly string[], deadline: number): Promise<void> {
   const remaining = new Set(cluster.running);
   while (remaining.size > 0) {
-    if (performance.now() > deadline) throw new Error('the partitions were not served in time');
+    if (performance.now() > deadline) throw new Error('timed out waiting for all partitions to be served');
     for (const node of remaining) {
       const led = await leaderships(node, names);
       if (led === undefined || [...led.keys()].some((id) => !cluster.running.some((one) => one.id === id))) continue;
@@ -158,7 +158,10 @@ async function servesAll(node: LiveNode, led: ReadonlyMap<string, readonly numbe
   return response.topics.every(({ partitions: all }) => all.every(({ errorCode }) => errorCode === ErrorCode.NONE));
 }
 
-/** SIGKILL of the active controller: until the survivors see no broker where it was, and until all is served again. */
+/**
+ * Kills the active controller. Returns the time until the surviving brokers no longer list it in their metadata, and
+ * the time until all partitions are served again.
+ */
 async function killController(
   cluster: LiveCluster,
   names: readonly string[],
@@ -168,7 +171,7 @@ async function killController(
   await cluster.kill(leaderId);
   for (const { connection } of cluster.running) {
     while ((await brokersSeen(connection)).includes(leaderId)) {
-      if (performance.now() - started > 60_000) throw new Error(`node ${leaderId} was never fenced`);
+      if (performance.now() - started > 60_000) throw new Error(`node ${leaderId} was not fenced within 60 seconds`);
       await sleep(5);
     }
   }
@@ -191,8 +194,8 @@ async function idleFacts(cluster: LiveCluster) {
 }
 
 /**
- * The longest time between two ticks of a 10 ms timer since the last look, over all brokers: the tick itself and what
- * held the loop.
+ * Returns the maximum event loop delay of any broker since the previous call, in milliseconds. The value includes the
+ * 10 ms period of the sampling timer.
  */
 async function longestHold(cluster: LiveCluster): Promise<number> {
   const texts = await Promise.all(

@@ -1,6 +1,6 @@
 /**
- * Three brokers up from nothing: as processes on formatted storage, from the spawn to a record that all three hold, and
- * in the process of a test, from the call of `createCluster` to three brokers that serve.
+ * Measures the startup time of three brokers in two forms: as processes with formatted storage, from spawn until a
+ * record is replicated to all three, and in process, from the call of `createCluster` until it resolves.
  */
 import type { CreateClusterResult } from '../programs/create-cluster.ts';
 import { prepareCluster, type Product } from '../support/broker-process.ts';
@@ -14,10 +14,10 @@ const part = 'cluster-start';
 
 export const clusterStart: Part = {
   name: part,
-  about: 'three brokers from nothing to an acks=all record; createCluster in a process of its own',
+  about: 'startup time of three brokers, as processes and with createCluster',
   async run(context) {
     const turns = new Turns<number>();
-    const compared = products(context, 'the start of three brokers');
+    const compared = products(context, 'cluster startup');
     for (let round = 0; round < context.rounds; round++) {
       for (const product of compared) {
         const tookMs = await processesFromNothing(product);
@@ -34,7 +34,7 @@ export const clusterStart: Part = {
     return [
       figureOf({
         part,
-        name: 'three processes: spawn to an acks=all record',
+        name: 'three processes: spawn to first acks=all record',
         unit: 'ms',
         ...turns.figures((tookMs) => tookMs),
         goals: atMost(1500),

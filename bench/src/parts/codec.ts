@@ -1,7 +1,7 @@
 /**
- * Encoding and decoding of messages by the codecs that are compiled from the schema: MetadataResponse v12 with 50
- * topics of 3 partitions and 3 replicas, held against a decoder written by hand; a Produce request of 8 partitions and
- * a Fetch request of 100.
+ * Measures the codecs that are compiled from the message schemas: a MetadataResponse v12 with 50 topics of 3 partitions
+ * and 3 replicas (compared with a handwritten decoder), a Produce request with 8 partitions, and a Fetch request with
+ * 100 partitions.
  */
 import { Chunks } from '@tidelog/core';
 import { Fetch, Metadata, Produce, type Message } from '@tidelog/protocol';
@@ -16,14 +16,14 @@ const metadataVersion = 12;
 
 export const codec: Part = {
   name: part,
-  about: 'encoding and decoding of messages, against a decoder written by hand',
+  about: 'message encoding and decoding, compared with a handwritten decoder',
   run({ rounds }) {
     const bytes = Chunks.of(metadataResponse().toBuffer());
     const compiled = (): unknown => Metadata.response.decode(bytes, metadataVersion);
     const byHand = (): unknown => decodeMetadataByHand(bytes.toBuffer());
     const values: number[] = [];
     const handWritten: number[] = [];
-    // The first round warms both up.
+    // Round -1 is a warm-up and is not recorded.
     for (let round = -1; round < rounds; round++) {
       const own = microseconds(compiled);
       const other = microseconds(byHand);
@@ -31,7 +31,7 @@ export const codec: Part = {
       values.push(own);
       handWritten.push(other);
     }
-    const against = { name: 'by hand', values: handWritten };
+    const against = { name: 'handwritten', values: handWritten };
     return Promise.resolve([
       figureOf({ part, name: 'MetadataResponse, 150 partitions: decode', unit, values, against }),
       ...bothWays(Metadata.response, { name: 'MetadataResponse, 150 partitions', bytes, version: 12, rounds }).slice(
@@ -51,7 +51,7 @@ interface Sample {
   readonly rounds: number;
 }
 
-/** Encoding first. */
+/** Returns the result for encoding a message, followed by the result for decoding it. */
 function bothWays<V extends I, I>(message: Message<V, I>, { name, bytes, version, rounds }: Sample): Figure[] {
   const value = message.decode(bytes, version);
   const measure = (run: () => unknown): number[] =>

@@ -1,4 +1,7 @@
-/** From the spawn of a process on formatted storage to the first acknowledged record, topic creation included. */
+/**
+ * Measures the time from spawning a broker with formatted storage to its first acknowledged record, including topic
+ * creation.
+ */
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connectTo, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
@@ -9,13 +12,13 @@ import type { Part } from '../support/part.ts';
 
 export const coldStart: Part = {
   name: 'cold-start',
-  about: 'spawn of one broker to its first acknowledged record',
+  about: 'startup time of one broker, until its first acknowledged record',
   async run({ rounds, skip }) {
     const kafka = findKafka();
-    if ('missing' in kafka) skip(`Apache Kafka's cold start: ${kafka.missing}`);
+    if ('missing' in kafka) skip(`cold start of Apache Kafka: ${kafka.missing}`);
     await using ours = await prepareBroker(tidelog);
     const own: number[] = [];
-    // The first start fills V8's compile cache, as the first start after an installation does.
+    // The first start is not measured, because it fills V8's compile cache, which happens once per installation.
     await startOnce(ours);
     if ('missing' in kafka) {
       for (let i = 0; i < rounds * 3; i++) own.push(await startOnce(ours));

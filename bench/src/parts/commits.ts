@@ -1,4 +1,4 @@
-/** How long a producer waits for the commit of a small transaction, beside Apache Kafka in the same run. */
+/** Measures the commit latency of small transactions, compared with Apache Kafka. */
 import type { NodeProcess } from '@tidelog/harness';
 import type { TransactResult } from '../programs/transact.ts';
 import { prepareBroker } from '../support/broker-process.ts';
@@ -11,13 +11,13 @@ import { quantileOf } from '../support/statistics.ts';
 import { untilQuiet } from '../support/until-quiet.ts';
 import { orderOf, started, warmUp } from './transactions.ts';
 
-/** Both take turns so often that what else the machine does meets both. */
+/** The brokers alternate several times per round, so that background load affects both equally. */
 const turnsPerRound = 5;
 const commitsOfTurn = { isTransactional: true, groups: 400, recordsPerGroup: 10, recordBytes: 100 };
 
 export const commits: Part = {
   name: 'commits',
-  about: 'how long a commit takes, beside Apache Kafka',
+  about: 'transaction commit latency, compared with Apache Kafka',
   async run(context) {
     await using brokers = new AsyncDisposableStack();
     using program = new Forked('transact.ts');

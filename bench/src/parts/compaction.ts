@@ -1,7 +1,7 @@
 /**
- * A broker compacts one log of several hundred megabytes: bytes read and written per second, and per second of the
- * processor time of the whole process, and how late its event loop is meanwhile by its own metric, whose timer ticks
- * every 10 ms, against the same when it has nothing to do. The topic becomes a compacted one when it is full.
+ * Measures compaction of a log of several hundred megabytes: bytes read and written per second of wall time and per
+ * second of process CPU time, and the broker's event loop delay (sampled every 10 ms) compared with an idle broker. The
+ * topic is filled first and then switched to `cleanup.policy=compact`.
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -29,7 +29,7 @@ interface Shape {
   readonly name: string;
   readonly valueBytes: number;
   readonly perBatch: number;
-  /** Each with keys of its own, sent so many times over. */
+  /** Number of distinct batches, each with its own keys. Every batch is sent `times` times. */
   readonly batches: number;
   readonly times: number;
   readonly codec: Codec;
@@ -58,7 +58,7 @@ interface Sample {
 
 export const compaction: Part = {
   name: 'compaction',
-  about: 'a broker compacts a log: bytes a second, and how late its event loop is meanwhile',
+  about: 'log compaction throughput and event loop delay',
   async run(context) {
     await using broker = await prepareBroker(tidelog, { 'log.cleaner.backoff.ms': 200 });
     broker.spawn();
@@ -91,14 +91,14 @@ async function measureShape(subject: Subject, shape: Shape, { rounds, note }: Pa
   return [
     figureOf({
       ...figure,
-      name: `${shape.name}: read and written`,
+      name: `${shape.name}: read + write throughput`,
       unit: 'MB/s',
       values: samples.map((one) => one.perSecond),
       goals: atLeast(100),
     }),
     figureOf({
       ...figure,
-      name: `${shape.name}: read and written of CPU time`,
+      name: `${shape.name}: read + write per CPU second`,
       unit: 'MB/s',
       values: samples.map((one) => one.perCpuSecond),
       goals: atLeast(100),
@@ -118,7 +118,7 @@ async function measure({ broker, connection }: Subject, topic: string, shape: Sh
   await createUncompacted(connection, topic);
   await fill(connection, topic, shape);
   const read = (name: string): Promise<number> => scrape(broker.httpPort, name);
-  // Each look at the delay begins a new series.
+  // Each scrape resets the event loop delay histogram.
   await read(loopDelay);
   await sleep(3000);
   const idleDelayMs = (await read(loopDelay)) * 1000;
@@ -130,7 +130,8 @@ async function measure({ broker, connection }: Subject, topic: string, shape: Sh
   const cpu = cpuSeconds(broker.pid) - cpuBefore;
   const delayMs = (await read(loopDelay)) * 1000;
   const megabytes = ((await read(bytesRead)) + (await read(bytesWritten)) - before.bytes) / 1e6;
-  if ((await read(cleanings)) - before.cleanings !== 1) throw new Error('it was not one cleaning that was measured');
+  if ((await read(cleanings)) - before.cleanings !== 1)
+    throw new Error('expected exactly one cleaner run during the measurement');
   await connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });
   return { perSecond: megabytes / seconds, perCpuSecond: megabytes / cpu, delayMs, idleDelayMs };
 }
@@ -159,7 +160,7 @@ async function fill(connection: Connection, topic: string, shape: Shape): Promis
 
 const noise = randomBytes(1 << 20);
 
-/** A half of each value can be compressed away. */
+/** Builds a batch whose values are half random bytes and half compressible padding. */
 function batchOf({ valueBytes, perBatch, codec }: Shape, batch: number): Buffer {
   const timestamp = Date.now();
   const records = Array.from({ length: perBatch }, (_, i) => {
@@ -180,7 +181,10 @@ async function compact(connection: Connection, resourceName: string): Promise<vo
   mustSucceed(`compacting ${resourceName}`, response.responses[0]?.errorCode);
 }
 
-/** Seconds that it took by the broker's account. Its log is looked at, because looking at metrics costs its loop. */
+/**
+ * Waits for compaction and returns its duration in seconds, as logged by the broker. Polls the broker's log output,
+ * because scraping metrics would add to the event loop delay.
+ */
 async function untilCompacted(broker: NodeProcess, topic: string): Promise<number> {
   const deadline = performance.now() + 300_000;
   while (performance.now() < deadline) {
@@ -192,7 +196,7 @@ async function untilCompacted(broker: NodeProcess, topic: string): Promise<numbe
     const tookMs = /"tookMs":(\d+)/.exec(line ?? '')?.[1];
     if (tookMs !== undefined) return Number(tookMs) / 1000;
   }
-  throw new Error(`${topic} was not compacted in five minutes`);
+  throw new Error(`${topic} was not compacted within five minutes`);
 }
 
 function mustSucceed(what: string, errorCode: number | undefined): void {

@@ -1,4 +1,4 @@
-/** The console in a real Chromium, for a cluster with 10,000 topics and 1,000 groups. */
+/** Measures the web console in Chromium, on a cluster with 10,000 topics and 1,000 groups. */
 import { resolve } from 'node:path';
 import { findChromium } from '@tidelog/harness';
 import { chromium, type Browser, type Page } from 'playwright-core';
@@ -13,7 +13,7 @@ const builtPage = resolve(import.meta.dirname, '../../../packages/console/dist/p
 
 export const consolePage: Part = {
   name,
-  about: 'the console with 10,000 topics and 1,000 groups: how long pages take, and whether their list scrolls',
+  about: 'web console with 10,000 topics and 1,000 groups: page load, search and scrolling',
   async run({ rounds, skip }) {
     const program = findChromium();
     if (typeof program !== 'string') {
@@ -34,9 +34,9 @@ export const consolePage: Part = {
 
 async function measure(browser: Browser, address: string, rounds: number): Promise<Figure[]> {
   const values = { load: [] as number[], topics: [] as number[], search: [] as number[], frames: [] as number[] };
-  // The first visit compiles what the broker needs for its answers.
+  // Round -1 warms up the broker's admin API and is not recorded.
   for (let round = -1; round < rounds; round++) {
-    // Each has a cache of its own, so that everything is loaded.
+    // A new browser context has an empty cache, so every asset is loaded again.
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
     const page = await context.newPage();
     const load = await timed(async () => {
@@ -62,10 +62,10 @@ async function measure(browser: Browser, address: string, rounds: number): Promi
   const figure = (what: string, of: readonly number[], most: number): Figure =>
     figureOf({ part: name, name: what, unit: 'ms', values: of, goals: atMost(most) });
   return [
-    figure('first load, until it says how the cluster is', values.load, 1000),
-    figure('from there to the list of topics', values.topics, 1000),
-    figure('to find one of them', values.search, 200),
-    figure("a frame while the list scrolls: the page's processor time", values.frames, 16),
+    figure('first load until cluster health is shown', values.load, 1000),
+    figure('navigation to the topic list', values.topics, 1000),
+    figure('topic search', values.search, 200),
+    figure('CPU time per frame while scrolling', values.frames, 16),
   ];
 }
 
@@ -77,7 +77,7 @@ async function timed(act: () => Promise<void>): Promise<number> {
 
 const scrollForMs = 6000;
 
-/** Scrolls on at every frame, and for so long that the list is asked for again meanwhile. */
+/** Returns the page's CPU milliseconds per frame while scrolling. Scrolls for long enough to include a list refresh. */
 async function cpuOfFrame(page: Page): Promise<number> {
   const session = await page.context().newCDPSession(page);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });

@@ -1,7 +1,7 @@
 /**
- * How long a producer with acks=all stands still when a node of three goes away: a clean stop and a SIGKILL of the
- * partition's leader, a SIGKILL of the active controller. Beside Apache Kafka, with fewer repetitions, because each
- * takes it ten seconds or more. The figure is the 99th percentile, which of up to a hundred is the longest.
+ * Measures how long an acks=all producer stalls when one of three nodes fails: a controlled shutdown of the partition
+ * leader, SIGKILL of the leader, and SIGKILL of the active controller. Apache Kafka is measured with fewer repetitions,
+ * because each takes ten seconds or more. The result is the p99, which is the maximum for fewer than 100 samples.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, KafkaError } from '@tidelog/client';
@@ -13,15 +13,15 @@ import { waitedMs } from '../support/process-facts.ts';
 import { products, Turns } from '../support/products.ts';
 import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
 
-/** How often each node is lost per round. */
+/** Number of failures of each kind per round. */
 const timesPerRound: Readonly<Record<Product['name'], number>> = { tidelog: 4, kafka: 1 };
 
 const gaps = [
-  { name: 'leader stopped: longest gap of a producer', mostMs: 200 },
-  { name: 'leader killed: longest gap of a producer', mostMs: 3000 },
-  { name: 'controller killed: another elected', mostMs: 1500 },
-  { name: 'controller killed: gap where it has no replica', mostMs: 200 },
-  { name: 'controller killed: gap where it has one', mostMs: 3000 },
+  { name: 'leader stopped: producer stall', mostMs: 200 },
+  { name: 'leader killed: producer stall', mostMs: 3000 },
+  { name: 'controller killed: election time', mostMs: 1500 },
+  { name: 'controller killed: producer stall, no replica on it', mostMs: 200 },
+  { name: 'controller killed: producer stall, replica on it', mostMs: 3000 },
 ] as const;
 
 type Gap = (typeof gaps)[number]['name'];
@@ -33,7 +33,7 @@ interface Sample {
 
 export const failover: Part = {
   name: 'failover',
-  about: 'how long a producer with acks=all stands still when one of three nodes is stopped or killed',
+  about: 'how long an acks=all producer stalls when one of three nodes is stopped or killed',
   async run(context) {
     const turns = new Turns<Sample>();
     for (const product of products(context, 'failover')) {
@@ -80,7 +80,7 @@ class Losses implements AsyncDisposable {
     await this.#kafka.close();
   }
 
-  /** The producer's gap when the leader goes. */
+  /** Measures the producer's stall when the partition leader receives the signal. */
   async ofLeader(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     const topic = `leader-${signal.toLowerCase()}`;
     const gap = signal === 'SIGTERM' ? gaps[0].name : gaps[1].name;
@@ -95,8 +95,8 @@ class Losses implements AsyncDisposable {
       await this.#cluster.node(leader).signal(signal);
       await producer.more(100);
       const waited = others.map((pid, i) => waitedMs(pid) - (waitedBefore[i] ?? 0));
-      // Of a JVM the main thread says nothing.
-      const detail = `; the others waited ${Math.round(Math.max(...waited))} ms for a processor meanwhile`;
+      // Reported only for Tidelog, because a JVM's main thread does none of the broker's work.
+      const detail = `; the other nodes waited ${Math.round(Math.max(...waited))} ms for a CPU`;
       this.#report(gap, producer.longestGapSince(from), this.#cluster.node(1).runtime.name === 'tidelog' ? detail : '');
       this.#cluster.node(leader).spawn();
     }
@@ -105,8 +105,8 @@ class Losses implements AsyncDisposable {
   }
 
   /**
-   * The gap of a producer whose partition has no replica on the controller's node, the gap of one whose partition has,
-   * and the time until another controller is active.
+   * Kills the active controller and measures the election time and the stalls of two producers: one whose partition has
+   * a replica on the controller's node, and one whose partition does not.
    */
   async ofController(): Promise<void> {
     for (let i = 0; i < this.#times; i++) {
@@ -123,7 +123,7 @@ class Losses implements AsyncDisposable {
   }
 
   async #loseController(controller: number, topics: readonly string[]): Promise<void> {
-    // A connection each: answers come in order, so one partition that waits would hold up the other.
+    // Each producer has its own connections. Responses are ordered, so a stalled partition would block the other.
     const clients = topics.map(() => clientOf(this.#cluster));
     const producers = topics.map((topic, at) => new SteadyProducer(clients[at] ?? this.#kafka, topic));
     for (const producer of producers) await producer.more(50);
@@ -140,7 +140,7 @@ class Losses implements AsyncDisposable {
     for (const client of clients) await client.close();
   }
 
-  /** Waits until every replica is in sync and the cluster is at rest. */
+  /** Waits until all replicas are in sync and the cluster has settled. Returns the first partition's leader. */
   async #whole(topics: readonly string[]): Promise<{ leader: number }> {
     for (;;) {
       const found = Object.values(await this.#kafka.admin.describeTopics(topics));
@@ -155,15 +155,15 @@ class Losses implements AsyncDisposable {
     }
   }
 
-  /** Of one partition on these nodes, the first of them its preferred leader. */
+  /** Creates a single-partition topic with replicas on `brokers`, the first of which is the preferred leader. */
   async #createTopic(name: string, brokers: readonly number[]): Promise<void> {
     await this.#kafka.admin.createTopics({ [name]: { assignment: [brokers] } }).catch((error: KafkaError) => {
-      // A broker that had just started kept the request, and another one was asked meanwhile.
+      // A broker that had just started may have delayed the request, so that the client retried it on another.
       if (error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
     });
   }
 
-  /** The active controller, as soon as it is another one than `except`. */
+  /** Waits until a node other than `except` is the active controller, and returns its ID. */
   async #controller(except = -1): Promise<number> {
     for (;;) {
       const quorum = await this.#kafka.admin.describeMetadataQuorum({ timeoutMs: 300 }).catch(() => undefined);

@@ -1,7 +1,7 @@
 /**
- * Consumer groups on real brokers, Tidelog and, where it is there, Apache Kafka in turns, spoken to by members that are
- * nothing but the wire: how soon many members come to rest, what a leaving one disturbs, what commits and heartbeats
- * cost, and how a broker that coordinates ten thousand groups is replaced.
+ * Measures consumer groups on Tidelog and, if available, Apache Kafka: rebalance time with many members, partitions
+ * revoked when a member leaves, the cost of offset commits and heartbeats, and failover of a coordinator with 10,000
+ * groups. The members send raw protocol requests and do not fetch.
  */
 import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import { prepareBroker } from '../support/broker-process.ts';
@@ -17,7 +17,7 @@ import { topic } from './groups/subject.ts';
 
 export const groups: Part = {
   name: 'groups',
-  about: '100 members join, one leaves; offset commits and heartbeats; failover of a coordinator of 10,000 groups',
+  about: 'rebalances with 100 members, offset commits, heartbeats, and coordinator failover with 10,000 groups',
   async run(context) {
     await using brokers = new AsyncDisposableStack();
     const running: NodeProcess[] = [];

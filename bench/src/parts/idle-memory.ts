@@ -1,4 +1,4 @@
-/** Resident memory of a broker with 100 partitions that has nothing to do, a while after it started. */
+/** Measures the resident memory of an idle broker with 100 partitions, five seconds after their creation. */
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import { prepareBroker, tidelog, type Product } from '../support/broker-process.ts';
 import { figureOf } from '../support/figure.ts';
@@ -13,13 +13,13 @@ export const idleMemory: Part = {
   about: 'resident memory of an idle broker with 100 partitions',
   async run({ skip }) {
     const kafka = findKafka();
-    if ('missing' in kafka) skip(`Apache Kafka's idle memory: ${kafka.missing}`);
+    if ('missing' in kafka) skip(`idle memory of Apache Kafka: ${kafka.missing}`);
     const values = [await idleMebibytes(tidelog), await idleMebibytes(tidelog)];
     const peer = 'missing' in kafka ? undefined : [await idleMebibytes({ name: 'kafka', jars: kafka })];
     return [
       figureOf({
         part: 'idle-memory',
-        name: 'resident with 100 partitions',
+        name: 'resident memory with 100 partitions',
         unit: 'MiB',
         values,
         ...(peer === undefined ? {} : { against: { name: 'Apache Kafka', values: peer } }),

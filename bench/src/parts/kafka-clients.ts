@@ -1,7 +1,6 @@
 /**
- * Apache Kafka's own perf tools against Tidelog and against Apache Kafka, with the same options, in turns: records a
- * second as the tool counts them, and processor time per record of the broker. Skipped, with the reason, where there is
- * no JDK or no jars.
+ * Runs Apache Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately. Reports records
+ * per second, as counted by the tool, and broker CPU time per record. Skipped if Java or Kafka's jars are unavailable.
  */
 import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import { prepareBroker, tidelog } from '../support/broker-process.ts';
@@ -27,7 +26,7 @@ interface Sample {
 
 export const kafkaClients: Part = {
   name: 'kafka-clients',
-  about: "Apache Kafka's perf tools against Tidelog and Apache Kafka",
+  about: "Kafka's producer and consumer perf tools on a single broker, compared with Apache Kafka",
   async run(context) {
     const jars = findKafka();
     if ('missing' in jars) {
@@ -71,7 +70,7 @@ async function measure(brokers: readonly NodeProcess[], setting: Setting): Promi
       const read = await consume(broker, topic, setting);
       if (read === undefined) {
         canConsume = false;
-        context.skip(`ConsumerPerformance: ${broker.runtime.name} does not serve its consumer group`);
+        context.skip(`ConsumerPerformance did not receive all records from ${broker.runtime.name}`);
       } else if (round >= 0) consumed[i]?.push(read);
     }
   }

@@ -1,4 +1,4 @@
-/** The same program on kafkajs and on our package with its interface, against the same broker and in turns. */
+/** Runs the same program on kafkajs and on @tidelog/kafkajs, alternately and against the same broker. */
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { KafkaJsOrder, KafkaJsResult, PackageName } from '../programs/kafkajs-program.ts';
 import { prepareBroker, tidelog } from '../support/broker-process.ts';
@@ -9,8 +9,8 @@ import type { Part } from '../support/part.ts';
 type Work = Pick<KafkaJsOrder, 'work' | 'records'> & { readonly name: string };
 
 const works: readonly Work[] = [
-  { name: 'send, a message each, 100 at a time', work: 'single', records: 10_000 },
-  { name: 'send, 100 messages each, 10 at a time', work: 'batches', records: 200_000 },
+  { name: 'send, 1 message per call, 100 in flight', work: 'single', records: 10_000 },
+  { name: 'send, 100 messages per call, 10 in flight', work: 'batches', records: 200_000 },
   { name: 'eachMessage', work: 'eachMessage', records: 400_000 },
   { name: 'eachBatch', work: 'eachBatch', records: 400_000 },
 ];
@@ -19,7 +19,7 @@ const goal: Goal = { kind: 'atLeast', value: 1.5, of: 'ratio' };
 
 export const kafkaJs: Part = {
   name: 'kafkajs',
-  about: 'programs for kafkajs on our package, beside kafkajs itself: records of 100 B',
+  about: '@tidelog/kafkajs compared with kafkajs, with 100 B records',
   async run({ rounds, note }) {
     await using broker = await prepareBroker(tidelog);
     broker.spawn();

@@ -1,4 +1,6 @@
-/** How long others wait for their answers while a thousand clients a second log in by SCRAM. */
+/**
+ * Measures the request latency of an established client while 1,000 other clients per second authenticate with SCRAM.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createNodeWorld } from '@tidelog/core';
 import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -24,7 +26,7 @@ const everyMs = 2;
 
 export const logins: Part = {
   name: 'logins',
-  about: 'the answers to others while 1,000 clients a second log in',
+  about: 'request latency while 1,000 clients per second authenticate with SCRAM',
   async run({ rounds }) {
     await using broker = await prepareBroker(tidelog, settings);
     using clients = new Forked('logins.ts');
@@ -45,15 +47,15 @@ export const logins: Part = {
         await sleep(everyMs);
       }
       const { count, failed } = await told;
-      if (failed > 0) throw new Error(`${failed} logins were rejected`);
+      if (failed > 0) throw new Error(`${failed} authentications failed`);
       if (round < 0) continue;
       waits.push(...own);
       paces.push(count / seconds);
     }
     connection.close();
-    const answers = { part: 'logins', name: 'answers to others, p99', unit: 'ms', quantile: 0.99 };
+    const answers = { part: 'logins', name: 'latency of other requests, p99', unit: 'ms', quantile: 0.99 };
     return [
-      figureOf({ part: 'logins', name: 'logins by SCRAM-SHA-256', unit: 'logins/s', values: paces }),
+      figureOf({ part: 'logins', name: 'SCRAM-SHA-256 authentication rate', unit: 'logins/s', values: paces }),
       figureOf({ ...answers, values: waits, goals: atMost(20) }),
     ];
   },

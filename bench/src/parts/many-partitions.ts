@@ -1,4 +1,4 @@
-/** 10,000 partitions on one broker, each with a record in it: how it starts, what it holds in memory and open. */
+/** Measures startup time, memory and open files of one broker with 10,000 partitions that hold one record each. */
 import { Chunks } from '@tidelog/core';
 import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
@@ -12,7 +12,7 @@ const topics = Array.from({ length: 10 }, (_, i) => ({ name: `many-${i}`, partit
 
 export const manyPartitions: Part = {
   name: 'many-partitions',
-  about: '10,000 partitions on one broker: start, memory, open files',
+  about: '10,000 partitions on one broker: startup time, memory and open files',
   async run() {
     await using broker = await prepareBroker(tidelog);
     await started(broker, async (connection) => {
@@ -36,8 +36,8 @@ export const manyPartitions: Part = {
     const part = 'many-partitions';
     const inTime = [{ kind: 'atMost', value: 20_000, of: 'figure' }] as const;
     return [
-      figureOf({ part, name: '10,000: start after a clean stop', unit: 'ms', values: [afterCleanStop], goals: inTime }),
-      figureOf({ part, name: '10,000: start after kill -9', unit: 'ms', values: [afterKill], goals: inTime }),
+      figureOf({ part, name: 'startup after a clean shutdown', unit: 'ms', values: [afterCleanStop], goals: inTime }),
+      figureOf({ part, name: 'startup after SIGKILL', unit: 'ms', values: [afterKill], goals: inTime }),
       figureOf({
         part,
         name: '10,000: resident',
@@ -47,7 +47,7 @@ export const manyPartitions: Part = {
       }),
       figureOf({
         part,
-        name: '10,000: open files',
+        name: 'open files',
         unit: 'files',
         values: files,
         goals: [{ kind: 'atMost', value: 5000, of: 'figure' }],
@@ -56,7 +56,7 @@ export const manyPartitions: Part = {
   },
 };
 
-/** Milliseconds from spawn to a record acknowledged; then does something with the running broker. */
+/** Starts the broker and calls `use`. Returns the milliseconds from spawn to the first acknowledged record. */
 async function started(broker: NodeProcess, use: (connection: Connection) => Promise<void>): Promise<number> {
   const connection = connectTo(broker.port);
   const startedAt = performance.now();
@@ -81,7 +81,7 @@ async function writeToAll(connection: Connection, topic: { name: string; partiti
     const rejected = (responses[0]?.partitionResponses ?? []).filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
     open = rejected.map(({ index }) => index);
     if (performance.now() > deadline) {
-      throw new Error(`${open.length} partitions reject: ${errorName(rejected[0]?.errorCode ?? 0)}`);
+      throw new Error(`produce still fails for ${open.length} partitions: ${errorName(rejected[0]?.errorCode ?? 0)}`);
     }
     if (open.length > 0) await new Promise((done) => void setTimeout(done, 100));
   }

@@ -1,7 +1,7 @@
 /**
- * A partition of `__consumer_offsets` with a million keys, ten thousand groups with a hundred partitions each, is
- * loaded by its coordinator: from the spawn of a broker that was stopped in good order until it answers for the first
- * group and the last. Starting the process is part of it.
+ * Measures how long a coordinator takes to load a `__consumer_offsets` partition with one million keys (10,000 groups
+ * with 100 partitions each). The time runs from spawning the broker after a clean shutdown until it serves the first
+ * and the last group, so it includes process startup.
  */
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
@@ -20,10 +20,10 @@ const topic = 'reloaded';
 
 export const offsetsReload: Part = {
   name: 'offsets-reload',
-  about: 'a coordinator loads a million committed offsets',
+  about: 'time for a group coordinator to load one million committed offsets',
   async run(context) {
     const turns = new Turns<number>();
-    for (const product of products(context, 'a million committed offsets')) {
+    for (const product of products(context, 'loading one million offsets')) {
       for (const tookMs of await measure(product, context.rounds)) {
         context.note(`${product.name}: served after ${Math.round(tookMs)} ms`);
         turns.add(product.name, tookMs);
@@ -32,7 +32,7 @@ export const offsetsReload: Part = {
     return [
       figureOf({
         part: 'offsets-reload',
-        name: 'a million keys: spawn to served',
+        name: '1,000,000 offsets: spawn to loaded',
         unit: 'ms',
         ...turns.figures((tookMs) => tookMs),
         goals: atMost(3000),

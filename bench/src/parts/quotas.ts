@@ -1,7 +1,7 @@
 /**
- * Clients with a quota of 1 MB/s: how much they have in ten seconds, and what another producer keeps of its pace while
- * they want as much as they can get, against its pace alone. That goes in short turns, in both orders and each after
- * the same rest: writing costs more after much was written, whoever else is there.
+ * Measures the throughput of clients with a quota of 1 MB/s over ten seconds, and how much they slow down an
+ * unthrottled producer. That producer runs with and without them in short time slices, in alternating order and after
+ * equal idle time, because writes become slower after heavy writing regardless of other clients.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -15,14 +15,14 @@ import { deletingAtOnce } from '../support/short-turns.ts';
 
 const bytesPerSecond = 1_000_000;
 const shape = { recordBytes: 1024, requestBytes: 16 << 10, acks: -1 };
-/** What was written is gone before the disk has to take it. */
+/** Aggressive retention deletes the data before the kernel writes it to disk. */
 const settings = {
   ...deletingAtOnce,
   'log.segment.bytes': 1 << 27,
   'log.retention.bytes': 1 << 27,
   'log.retention.check.interval.ms': 300,
 };
-/** The other producer is done in about a third of it. */
+/** Length of a time slice. The unthrottled producer needs about a third of it. */
 const turnSeconds = 0.4;
 const pairsPerRound = 24;
 const otherOrder = { topic: 'other', shape, kind: 'produce', requests: 3000, inFlight: 16 } as const;
@@ -33,7 +33,7 @@ const withinFivePercent: readonly Goal[] = [
 
 export const quotas: Part = {
   name: 'quotas',
-  about: 'clients with a quota of 1 MB/s, and another one beside them',
+  about: 'accuracy of a 1 MB/s quota, and its effect on an unthrottled producer',
   async run({ rounds, note }) {
     await using broker = await prepareBroker(tidelog, settings);
     using throttled = new Forked('load.ts');
@@ -57,11 +57,11 @@ export const quotas: Part = {
     const rateOf = (kind: 'produce' | 'fetch', name: string): Figure =>
       figureOf({ part: 'quotas', name, unit: 'of 1 MB/s', values: rates[kind], goals: withinFivePercent });
     return [
-      rateOf('produce', 'a producer with 1 MB/s has'),
-      rateOf('fetch', 'a consumer with 1 MB/s has'),
+      rateOf('produce', 'throughput of a throttled producer'),
+      rateOf('fetch', 'throughput of a throttled consumer'),
       figureOf({
         part: 'quotas',
-        name: 'another producer beside them',
+        name: 'unthrottled producer alongside them',
         unit: 'requests/s',
         values: beside,
         against: { name: 'alone', values: alone },
@@ -81,23 +81,23 @@ class Clients {
     this.#loads = loads;
   }
 
-  /** As a share of the quota, of a client that wants at once what the quota gives in that time. */
+  /** Sends `forSeconds` worth of quota as fast as possible. Returns the throughput as a fraction of the quota. */
   async throttledRate(kind: LoadOrder['kind'], forSeconds: number): Promise<number> {
     const requests = Math.ceil((forSeconds * bytesPerSecond) / 16_100);
-    // One that was there before may have something left of its quota.
+    // Use a new client ID, because a previous one may have unused quota.
     const named = { ...shape, clientId: `throttled-${this.#clientIds++}` };
     const order: LoadOrder = { topic: 'throttled', inFlight: 16, requests, kind, port: this.#port, shape: named };
     const { bytes, seconds } = await this.#loads.throttled.ask<LoadResult>(order);
     return bytes / seconds / bytesPerSecond;
   }
 
-  /** For the work of so many turns. */
+  /** Runs the unthrottled producer for the given number of time slices. Returns the elapsed seconds. */
   async otherSeconds(turns: number): Promise<number> {
     const order = { ...otherOrder, requests: turns * otherOrder.requests, port: this.#port, keepsConnection: true };
     return (await this.#loads.other.ask<LoadResult>(order)).seconds;
   }
 
-  /** Requests a second. */
+  /** Returns the unthrottled producer's requests per second, alone and alongside a throttled client. */
   async otherPaces(): Promise<Record<'alone' | 'beside', number>> {
     const seconds = { alone: 0, beside: 0 };
     const turns: (keyof typeof seconds)[] = ['alone', 'beside'];
@@ -115,7 +115,7 @@ class Clients {
   }
 }
 
-/** Every client id has the quota but that of the other producer. */
+/** Creates the topics and sets a default quota for every client ID except that of the unthrottled producer. */
 async function prepare(port: number): Promise<void> {
   const connection = connectTo(port);
   await firstAcknowledgedRecord(connection, 'warm');
@@ -130,6 +130,6 @@ async function prepare(port: number): Promise<void> {
   const entries = [quotaOf(null, bytesPerSecond), quotaOf('bench', 1e12)];
   const answer = await connection.send(AlterClientQuotas, { entries, validateOnly: false });
   const failed = answer.entries.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-  if (failed !== undefined) throw new Error(`quotas: ${errorName(failed.errorCode)}`);
+  if (failed !== undefined) throw new Error(`AlterClientQuotas failed: ${errorName(failed.errorCode)}`);
   connection.close();
 }

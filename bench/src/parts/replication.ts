@@ -1,11 +1,12 @@
 /**
- * Three nodes, three replicas and acks=all on one machine: Apache Kafka's own perf tools against Tidelog and against
- * Apache Kafka, with the same options, in turns; and how long a record takes from end to end when there is no load.
- * min.insync.replicas is 2 and there is one topic per turn.
+ * Measures three nodes on one machine with replication factor 3, `min.insync.replicas=2` and acks=all. Runs Apache
+ * Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately, with a new topic for each run,
+ * and measures end-to-end latency on the idle cluster.
  *
- * On two cores consuming measures mostly the tool. Of the 1.3 s that it fetches 400 MB, its one reading thread computes
- * for 1.0 s, waits 0.3 s for a processor (its compilers have the other) and 0.06 s for the brokers. Theirs are another
- * 0.45 s of processor time, half of it the kernel's two copies, which Apache Kafka's sendfile saves.
+ * On two cores, the consume result mostly measures the tool. Fetching 400 MB takes 1.3 s, of which its single consumer
+ * thread computes for 1.0 s, waits 0.3 s for a CPU (the JIT compilers use the other core) and waits 0.06 s for the
+ * brokers. The brokers use another 0.45 s of CPU time. Half of that is spent on two copies in the kernel, which Apache
+ * Kafka avoids with sendfile.
  */
 import { DeleteTopics } from '@tidelog/protocol';
 import { tidelog } from '../support/broker-process.ts';
@@ -24,7 +25,7 @@ interface Sample {
   readonly consumedPerSecond: number;
 }
 
-/** Ten seconds each: the tools themselves take the first of them to warm up. */
+/** Each workload takes about ten seconds, because the tools need the first seconds to warm up. */
 const loads: readonly (PerfLoad & { readonly name: string })[] = [
   { name: '100 B', recordBytes: 100, records: 2_000_000 },
   { name: '1 KiB', recordBytes: 1024, records: 400_000 },
@@ -36,11 +37,11 @@ const settings = ['acks=all', 'enable.idempotence=true'];
 
 export const replication: Part = {
   name: 'replication',
-  about: 'acks=all with three replicas: produce, consume and end-to-end latency, beside Apache Kafka',
+  about: 'three replicas with acks=all: throughput and end-to-end latency, compared with Apache Kafka',
   async run(context) {
     const jars = findKafka();
     if ('missing' in jars) {
-      context.skip(`acks=all with three replicas beside Apache Kafka: ${jars.missing}`);
+      context.skip(`replication compared with Apache Kafka: ${jars.missing}`);
       return [];
     }
     await using ours = await LiveCluster.start(tidelog);
@@ -52,13 +53,15 @@ export const replication: Part = {
       const pair = await inTurns([ours, theirs], context, (cluster) => measure(cluster, load, { jars, quiet }));
       figures.push(...figuresOf(load.name, pair));
     }
-    context.note('end to end');
+    context.note('end-to-end latency');
     const p99 = async (cluster: LiveCluster): Promise<number> => {
       await quiet();
       return quantileOf(await withTopic(cluster, (topic) => endToEndLatencies(cluster, topic, latencies)), 0.99);
     };
     const pair = await inTurns([ours, theirs], context, p99);
-    figures.push(figure('end to end, p99', 'ms', pair, (ms) => ms, { kind: 'atMost', value: 0.5, of: 'ratio' }));
+    figures.push(
+      figure('end-to-end latency, p99', 'ms', pair, (ms) => ms, { kind: 'atMost', value: 0.5, of: 'ratio' }),
+    );
     return figures;
   },
 };
@@ -68,7 +71,7 @@ interface Pair<T> {
   readonly theirs: readonly T[];
 }
 
-/** The first turn of each warms it up. */
+/** Measures the two clusters alternately, after one warm-up run each. */
 async function inTurns<T>(
   [ours, theirs]: readonly [LiveCluster, LiveCluster],
   { rounds }: PartContext,
@@ -87,7 +90,7 @@ async function inTurns<T>(
 
 let topics = 0;
 
-/** A name that is new; what was written is deleted afterwards. */
+/** Calls `use` with a new topic name and deletes the topic afterwards. */
 async function withTopic<T>(cluster: LiveCluster, use: (topic: string) => Promise<T>): Promise<T> {
   const topic = `replicated-${topics++}`;
   const result = await use(topic);
@@ -97,7 +100,7 @@ async function withTopic<T>(cluster: LiveCluster, use: (topic: string) => Promis
 
 interface Machine {
   readonly jars: KafkaJars;
-  /** Resolves when neither cluster has work left of a turn before. */
+  /** Resolves when both clusters have finished the background work of the previous run. */
   readonly quiet: () => Promise<void>;
 }
 
@@ -111,7 +114,8 @@ async function measure(cluster: LiveCluster, load: PerfLoad, { jars, quiet }: Ma
     const cpuMicrosPerRecord = ((cluster.cpuSeconds - before) * 1e6) / load.records;
     await quiet();
     const consumedPerSecond = await consumePerf(target, load.records);
-    if (consumedPerSecond === undefined) throw new Error(`${cluster.name} did not give back all records`);
+    if (consumedPerSecond === undefined)
+      throw new Error(`ConsumerPerformance did not receive all records from ${cluster.name}`);
     return { producedPerSecond, cpuMicrosPerRecord, consumedPerSecond };
   });
 }
@@ -121,7 +125,7 @@ function figuresOf(name: string, pair: Pair<Sample>): Figure[] {
   const cpuGoal: Goal = { kind: 'atMost', value: 0.4, of: 'ratio' };
   return [
     figure(`produce, ${name}`, 'records/s', pair, (one) => one.producedPerSecond, atLeast(2)),
-    figure(`produce, ${name}: CPU of all three`, 'us/record', pair, (one) => one.cpuMicrosPerRecord, cpuGoal),
+    figure(`produce, ${name}: total broker CPU`, 'us/record', pair, (one) => one.cpuMicrosPerRecord, cpuGoal),
     figure(`consume, ${name}`, 'records/s', pair, (one) => one.consumedPerSecond, atLeast(1.2)),
   ];
 }

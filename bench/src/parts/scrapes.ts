@@ -1,4 +1,4 @@
-/** What it costs a broker with 10,000 partitions and 1,000 groups to be looked at. */
+/** Measures the cost of a metrics scrape on a broker with 10,000 partitions and 1,000 groups. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ScrapedNode, ScrapedNodeUsage } from '../programs/scraped-node.ts';
 import { atMost, figureOf, type Figure } from '../support/figure.ts';
@@ -10,7 +10,7 @@ const everybodysNames = 'kafka,kafka-exporter,kminion,kafka-lag-exporter';
 
 export const scrapes: Part = {
   name: 'scrapes',
-  about: 'a scrape of 10,000 partitions and 1,000 groups: processor time, and the longest turn of the loop',
+  about: 'metrics scrape with 10,000 partitions and 1,000 groups: CPU time and event loop stall',
   async run({ rounds }) {
     const figures: Figure[] = [];
     for (const names of ['kafka', everybodysNames]) figures.push(...(await measure(names, rounds)));
@@ -38,21 +38,21 @@ async function measure(names: string, rounds: number): Promise<Figure[]> {
     await sleep(2000);
   }
   const part = 'scrapes';
-  const which = names === everybodysNames ? "everybody's names" : "Kafka's names";
+  const which = names === everybodysNames ? 'Kafka and exporter names' : 'Kafka names';
   return [
     figureOf({
       part,
-      name: `${which}: processor time`,
+      name: `${which}: CPU time`,
       unit: 'ms',
       values: cpu,
       goals: atMost(names === 'kafka' ? 500 : 1500),
     }),
-    figureOf({ part, name: `${which}: longest turn`, unit: 'ms', values: turns, goals: atMost(20) }),
+    figureOf({ part, name: `${which}: longest event loop iteration`, unit: 'ms', values: turns, goals: atMost(20) }),
     figureOf({ part, name: `${which}: size`, unit: 'MiB', values: [bytes / (1 << 20)] }),
   ];
 }
 
-/** HTTP opens after the node is ready, and the first scrapes compile what the later ones use. */
+/** Waits for the HTTP listener, which opens after the node is ready, and warms it up with five scrapes. */
 async function waitFor(scrape: () => Promise<number>): Promise<void> {
   for (let done = 0; done < 5;) {
     const isThere = await scrape().then(

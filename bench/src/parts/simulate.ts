@@ -1,6 +1,6 @@
 /**
- * How much faster than the clock on the wall the simulator runs: virtual seconds per second of a three-broker cluster
- * under load with faults, one seed a round, as `npm run simulate` prints it.
+ * Measures the simulator's speed in virtual seconds per real second, as printed by `npm run simulate`. Each round runs
+ * one seed of a three-broker cluster with load and faults.
  */
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
@@ -11,17 +11,17 @@ const root = resolve(import.meta.dirname, '../../..');
 
 export const simulate: Part = {
   name: 'simulate',
-  about: 'virtual seconds that the simulator runs in a second',
+  about: 'simulator speed in virtual seconds per real second',
   async run({ rounds, note }) {
     const values: number[] = [];
     for (let seed = 1; seed <= rounds; seed++) {
       const output = await simulateSeed(seed);
       const speed = /(\d+) virtual seconds per second/.exec(output)?.[1];
-      if (speed === undefined) throw new Error(`not understood: ${output}`);
+      if (speed === undefined) throw new Error(`cannot parse the simulator's output: ${output}`);
       note(`seed ${seed}: ${speed}`);
       values.push(Number(speed));
     }
-    const name = 'virtual seconds a second, three brokers';
+    const name = 'virtual seconds per second, three brokers';
     return [figureOf({ part: 'simulate', name, unit: 's/s', values, goals: atLeast(50) })];
   },
 };

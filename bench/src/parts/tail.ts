@@ -1,4 +1,7 @@
-/** A consumer at the end of a log is served from memory: a steady run of producing and consuming reads no file. */
+/**
+ * Verifies that a consumer at the end of a log is served from the tail cache: steady producing and consuming causes no
+ * file reads.
+ */
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { LoadOrder, LoadResult } from '../programs/load.ts';
 import { prepareBroker, tidelog } from '../support/broker-process.ts';
@@ -12,7 +15,7 @@ const shape = { recordBytes: 1024, requestBytes: 16 << 10 };
 
 export const tail: Part = {
   name: 'tail',
-  about: 'a consumer at the end of the log reads no file',
+  about: 'file reads caused by a consumer at the end of the log (expected: none)',
   async run({ rounds }) {
     await using broker = await prepareBroker(tidelog);
     using producer = new Forked('load.ts');
@@ -39,10 +42,10 @@ export const tail: Part = {
     connection.close();
     const part = 'tail';
     return [
-      figureOf({ part, name: 'consumed while produced', unit: 'MiB/s', values: rates }),
+      figureOf({ part, name: 'consume throughput while producing', unit: 'MiB/s', values: rates }),
       figureOf({
         part,
-        name: 'file reads meanwhile',
+        name: 'file reads',
         unit: 'reads',
         values: reads,
         goals: [{ kind: 'atMost', value: 0, of: 'figure' }],

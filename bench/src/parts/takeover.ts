@@ -1,7 +1,7 @@
 /**
- * How long the loops of the others are held when a broker dies that led a thousand busy partitions: they become leaders
- * and followers of all of them at once, just when every client waits for them. In processor time, since on a machine
- * with fewer cores than processes the time that passes tells of the others.
+ * Measures how long the surviving brokers' event loops stall when the leader of 1,000 busy partitions is killed. They
+ * change roles for all partitions at once, while every client is waiting for them. The result is CPU time, because wall
+ * time would include other processes on a machine with fewer cores than processes.
  */
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,13 +15,13 @@ import { clientOf } from '../support/steady-producer.ts';
 const topic = 'busy';
 const partitions = 1000;
 const value = Buffer.alloc(1024, 'x');
-/** Records for each partition before the death, and as many after it. */
+/** Number of records per partition produced before the kill, and again after it. */
 const waves = 30;
 const probe = ['--import', resolve(import.meta.dirname, '../programs/turn-probe.ts')];
 
 export const takeover: Part = {
   name: 'takeover',
-  about: 'the longest turn of the others when a broker is killed that led 1,000 busy partitions',
+  about: 'event loop stall of the surviving brokers when the leader of 1,000 busy partitions is killed',
   async run({ rounds, note }) {
     const values: number[] = [];
     for (let round = 0; round < rounds; round++) {
@@ -29,12 +29,12 @@ export const takeover: Part = {
       note(`${turns.map(Math.round).join(' and ')} ms`);
       values.push(...turns);
     }
-    const name = 'leader of 1,000 partitions killed: longest turn of all';
+    const name = 'leader of 1,000 partitions killed: longest event loop iteration';
     return [figureOf({ part: 'takeover', name, unit: 'ms CPU', values, quantile: 1, goals: atMost(50) })];
   },
 };
 
-/** Of each of the two that live on. */
+/** Returns the longest event loop iteration of each surviving broker, in milliseconds of CPU time. */
 async function longestTurns({ killsController }: { readonly killsController: boolean }): Promise<number[]> {
   await using cluster = await prepareCluster({ name: 'tidelog', nodeFlags: probe });
   const ids = cluster.nodes.map(({ nodeId }) => nodeId);
@@ -53,7 +53,7 @@ async function longestTurns({ killsController }: { readonly killsController: boo
   return await Promise.all(others.map((id) => longestTurnMs(cluster, id)));
 }
 
-/** To all partitions without a rest; what happens midway meets records that are under way. */
+/** Produces continuously to all partitions, and calls `midway` halfway through while records are in flight. */
 async function produce(kafka: Kafka, midway: () => Promise<void>): Promise<void> {
   await using producer = kafka.producer();
   const write = async (): Promise<void> => {
@@ -66,7 +66,7 @@ async function produce(kafka: Kafka, midway: () => Promise<void>): Promise<void>
   await Promise.all([write(), midway()]);
 }
 
-/** Since it was asked last. */
+/** Returns a broker's longest event loop iteration since the previous call, in milliseconds of CPU time. */
 async function longestTurnMs(cluster: ProcessCluster, id: number): Promise<number> {
   const told = (): RegExpExecArray[] => [
     ...cluster

@@ -1,6 +1,6 @@
 /**
- * Produce and fetch over loopback against the limit program, in turns: one client process that sends prebuilt requests,
- * many in flight, to a broker and to a program that only does what cannot be left out.
+ * Measures produce and fetch throughput over loopback. One client process pipelines prebuilt requests, alternately to a
+ * broker and to a baseline server that does only the unavoidable work.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,10 +25,10 @@ export const shapes: readonly (Shape & {
   readonly requests: number;
   readonly inFlight: number;
 })[] = [
-  { name: '100 B in 16 KiB', recordBytes: 100, requestBytes: 16 << 10, requests: 24_000, inFlight: 64 },
-  { name: '1 KiB in 16 KiB', recordBytes: 1024, requestBytes: 16 << 10, requests: 24_000, inFlight: 64 },
-  { name: '100 B in 1 MiB', recordBytes: 100, requestBytes: 1 << 20, requests: 600, inFlight: 8 },
-  { name: '1 KiB in 1 MiB', recordBytes: 1024, requestBytes: 1 << 20, requests: 600, inFlight: 8 },
+  { name: '100 B records, 16 KiB batches', recordBytes: 100, requestBytes: 16 << 10, requests: 24_000, inFlight: 64 },
+  { name: '1 KiB records, 16 KiB batches', recordBytes: 1024, requestBytes: 16 << 10, requests: 24_000, inFlight: 64 },
+  { name: '100 B records, 1 MiB batches', recordBytes: 100, requestBytes: 1 << 20, requests: 600, inFlight: 8 },
+  { name: '1 KiB records, 1 MiB batches', recordBytes: 1024, requestBytes: 1 << 20, requests: 600, inFlight: 8 },
 ];
 
 interface Bench {
@@ -42,13 +42,13 @@ interface Bench {
 
 export const produceThroughput: Part = {
   name: 'produce',
-  about: 'produce over loopback against a limit program',
+  about: 'produce throughput over loopback, compared with a minimal baseline server',
   run: (context) => withBench(async (bench) => await measureShapes(bench, context, 'produce')),
 };
 
 export const fetchThroughput: Part = {
   name: 'fetch',
-  about: 'fetch over loopback against a limit program',
+  about: 'fetch throughput over loopback, compared with a minimal baseline server',
   run: (context) => withBench(async (bench) => await measureShapes(bench, context, 'fetch')),
 };
 
@@ -74,7 +74,7 @@ async function measureShapes(bench: Bench, { rounds }: PartContext, kind: LoadOr
   for (const shape of shapes) {
     const ours: Sample[] = [];
     const theirs: Sample[] = [];
-    // The first round warms both up.
+    // Round -1 is a warm-up and is not recorded.
     for (let round = -1; round < rounds; round++) {
       const limit = await onLimit(bench, shape, kind);
       const broker = await onBroker(bench, shape, kind);
@@ -130,7 +130,7 @@ async function onBroker(bench: Bench, shape: BenchShape, kind: LoadOrder['kind']
   const topic = `bench-${String(bench.topics++).padStart(4, '0')}`;
   await createTopics(bench.connection, [{ name: topic, partitions: 1 }]);
   await firstAcknowledgedRecord(bench.connection, 'warm');
-  // It may take a moment until the topic has a leader.
+  // Wait until the new topic has a leader.
   while ((await logEndOffset(bench.connection, topic)) !== 0) await sleep(2);
   const order = { port: bench.broker.port, topic };
   const produced = await sample(bench, { shape, pid: bench.broker.pid, order: { ...order, kind: 'produce' } });
@@ -138,7 +138,7 @@ async function onBroker(bench: Bench, shape: BenchShape, kind: LoadOrder['kind']
   const expected = shape.requests * produceRequest(topic, shape).records;
   if (end !== expected)
     throw new Error(
-      `${bench.broker.runtime.name}: ${topic} ends at ${end}, not at ${expected}: requests were rejected`,
+      `${bench.broker.runtime.name} rejected requests: ${topic} ends at offset ${end}, expected ${expected}`,
     );
   const result =
     kind === 'produce' ? produced : await sample(bench, { shape, pid: bench.broker.pid, order: { ...order, kind } });

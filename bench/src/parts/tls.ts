@@ -1,10 +1,10 @@
 /**
- * What TLS costs: produce and fetch over it, in turns against a broker in plaintext and Apache Kafka over TLS.
+ * Measures produce and fetch throughput over TLS, alternating with a plaintext broker and with Apache Kafka over TLS.
  *
- * Of a produced GiB in requests of 16 KiB, TLS adds about 1,200 ms of CPU. A server of Node's that only receives pays
- * 800 of them: 330 for AES, 210 for copies, the rest for OpenSSL and an event for each record of 16 KiB. Without a gain
- * were: large buffers to read into (`onread`), joining a request's pieces, reading less of a connection per turn than
- * 256 KiB, a larger young generation.
+ * With 16 KiB requests, TLS adds about 1,200 ms of CPU time per GiB produced. A Node.js server that only receives
+ * already pays 800 ms of that: 330 for AES, 210 for copies, and the rest for OpenSSL and one event per 16 KiB TLS
+ * record. The following did not help: large read buffers (`onread`), concatenating a request's chunks, reading less
+ * than 256 KiB per connection and event loop iteration, and a larger young generation.
  */
 import { must, testCa, testNode } from '@tidelog/core';
 import { connectTo, firstAcknowledgedRecord } from '@tidelog/harness';
@@ -22,7 +22,7 @@ import {
 } from '../support/short-turns.ts';
 import { shapes } from './throughput.ts';
 
-/** As it stands in a file of properties. */
+/** Escapes a PEM text as a single-line value for a `.properties` file. */
 const line = (pem: string): string => pem.trim().replaceAll('\n', String.raw`\n`);
 const settings = {
   ...deletingAtOnce,
@@ -30,18 +30,18 @@ const settings = {
   'ssl.keystore.type': 'PEM',
   'ssl.keystore.key': line(testNode.key),
   'ssl.keystore.certificate.chain': line(testNode.cert),
-  // Without these Apache Kafka does not start.
+  // Apache Kafka does not start without these settings.
   'inter.broker.listener.name': 'PLAINTEXT',
   'ssl.truststore.type': 'PEM',
   'ssl.truststore.certificates': line(testCa),
 };
 
-/** Apache Kafka is still compiling in the second, and would in the turns of the others. */
+/** Apache Kafka's JIT compiler is still active in the second round and would slow down the other brokers. */
 const roundsToWarmUp = 2;
 
 export const tls: Part = {
   name: 'tls',
-  about: 'produce and fetch over TLS against plaintext, and against Apache Kafka over TLS',
+  about: 'produce and fetch throughput over TLS, compared with plaintext and with Apache Kafka over TLS',
   async run(context) {
     await using brokers = new AsyncDisposableStack();
     using load = new Forked('load.ts');

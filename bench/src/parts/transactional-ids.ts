@@ -1,6 +1,6 @@
 /**
- * A hundred thousand transactional ids in one coordinator: how much its memory grows, and how long after the spawn of a
- * broker that was stopped in good order it answers for the first and the last of them.
+ * Measures a transaction coordinator with 100,000 transactional IDs: its memory growth, and the time from spawning the
+ * broker after a clean shutdown until it has loaded them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
@@ -19,7 +19,7 @@ const idOf = (i: number): string => `application-${String(i).padStart(6, '0')}`;
 
 export const transactionalIds: Part = {
   name: 'transactional-ids',
-  about: 'a coordinator with a hundred thousand transactional ids',
+  about: 'memory and load time of a transaction coordinator with 100,000 transactional IDs',
   async run({ rounds, note }) {
     await using broker = await prepareBroker(tidelog);
     broker.spawn();
@@ -31,7 +31,7 @@ export const transactionalIds: Part = {
     connection.close();
     await sleep(5000);
     const grown = (residentBytes(broker.pid) - before) / (1 << 20);
-    note(`${Math.round(grown)} MiB more`);
+    note(`resident memory grew by ${Math.round(grown)} MiB`);
     const took: number[] = [];
     for (let round = 0; round < rounds; round++) {
       await broker.signal('SIGTERM');
@@ -40,13 +40,13 @@ export const transactionalIds: Part = {
     }
     const part = 'transactional-ids';
     return [
-      figureOf({ part, name: '100,000 ids: memory', unit: 'MiB', values: [grown], goals: atMost(300) }),
-      figureOf({ part, name: '100,000 ids: spawn to served', unit: 'ms', values: took, goals: atMost(5000) }),
+      figureOf({ part, name: '100,000 IDs: memory growth', unit: 'MiB', values: [grown], goals: atMost(300) }),
+      figureOf({ part, name: '100,000 IDs: spawn to loaded', unit: 'ms', values: took, goals: atMost(5000) }),
     ];
   },
 };
 
-/** Has the topic of the transactions made. */
+/** Runs one transaction, which creates `__transaction_state`. */
 async function firstTransaction(port: number): Promise<void> {
   await using kafka = new Kafka(`127.0.0.1:${port}`);
   await kafka
@@ -59,13 +59,15 @@ async function initialize(connection: Connection, transactionalId: string): Prom
   if (errorCode !== ErrorCode.NONE) throw new Error(`${transactionalId}: ${errorName(errorCode)}`);
 }
 
-/** So many that there are some in every partition of __transaction_state. */
+/**
+ * Returns true once the broker describes a sample of IDs large enough to cover every `__transaction_state` partition.
+ */
 async function isServed(connection: Connection): Promise<boolean> {
   const transactionalIds = Array.from({ length: 500 }, (_, i) => idOf((i * count) / 500));
   const answer = await connection.send(DescribeTransactions, { transactionalIds }).catch(() => undefined);
   if (answer === undefined) return false;
   const codes = answer.transactionStates.map(({ errorCode }) => errorCode);
   if (codes.some((code) => code === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND))
-    throw new Error('transactional ids were lost');
+    throw new Error('transactional IDs were lost');
   return codes.every((code) => code === ErrorCode.NONE);
 }

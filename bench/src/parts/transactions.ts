@@ -1,9 +1,10 @@
 /**
- * What exactly once costs: a thousand records in a transaction against the same producer without, in turns.
+ * Measures the overhead of transactions: 1,000 records per transaction, alternating with the same producer without
+ * transactions.
  *
- * A transaction adds about 0.25 ms, with nothing to overlap: 0.11 for waking the broker and then the client for the
- * commit, 0.06 for adding the partitions, the rest spread flat over both processes. Without one, a thousand records of
- * 100 B take 1.5 ms.
+ * A transaction adds about 0.25 ms that cannot be overlapped with other work: 0.11 ms to wake the broker and then the
+ * client for the commit, 0.06 ms to add the partitions, and the rest spread over both processes. Without a transaction,
+ * 1,000 records of 100 B take 1.5 ms.
  */
 import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { TransactOrder, TransactResult } from '../programs/transact.ts';
@@ -16,21 +17,21 @@ import { cpuSeconds } from '../support/process-facts.ts';
 const topic = 'transactions';
 const turnsPerRound = 20;
 /**
- * A tenth of a second each: with turns of seconds the ratio was anything from 0.4 to 1. A commit takes the same time
- * whatever was written, so its share goes by the size of the records.
+ * Each time slice takes about 100 ms. With slices of several seconds, the ratio varied between 0.4 and 1. A commit
+ * takes constant time, so its relative cost depends on the record size.
  */
 const turns = [
   { name: '100 B', groups: 50, recordsPerGroup: 1000, recordBytes: 100 },
   { name: '1 KiB', groups: 20, recordsPerGroup: 1000, recordBytes: 1024 },
 ] as const;
-/** V8 compiles what runs often, and much runs once for each transaction: that takes it some ten thousand of them. */
+/** Much of the code runs once per transaction, so V8 needs more than 10,000 transactions to optimize it. */
 export const warmUp = { groups: 15_000, recordsPerGroup: 10, recordBytes: 100 };
 
 type Turn = (typeof turns)[number];
 
 export const transactions: Part = {
   name: 'transactions',
-  about: 'a producer with and without transactions',
+  about: 'producer throughput with and without transactions',
   run: throughput,
 };
 
@@ -54,7 +55,7 @@ async function compare({ rounds, note }: PartContext, turn: Turn, measure: () =>
   }
   const figure = (unit: string, goal: Figure['goals'][number], of: (run: Run) => number): Figure => {
     const against = { name: 'without', values: runs.without.map(of) };
-    const name = `1,000 records of ${turn.name} a transaction`;
+    const name = `1,000 records of ${turn.name} per transaction`;
     return figureOf({ part: 'transactions', name, unit, values: runs.with.map(of), against, goals: [goal] });
   };
   return [
@@ -87,7 +88,7 @@ type Round = Record<'without' | 'within', Run>;
 
 interface Run {
   readonly perSecond: number;
-  /** Of broker and client. */
+  /** Combined CPU time of the broker and the client. */
   readonly cpuMicrosPerRecord: number;
 }
 
@@ -95,7 +96,7 @@ export function orderOf({ port }: NodeProcess, order: Omit<TransactOrder, 'port'
   return { port, topic, ...order };
 }
 
-/** Serves, and has the topic. */
+/** Starts the broker and creates the benchmark's topic. */
 export async function started(broker: NodeProcess): Promise<NodeProcess> {
   broker.spawn();
   const connection = connectTo(broker.port);

@@ -1,6 +1,6 @@
 /**
- * One client that reads a topic to its end as a member of a group, with values as text, in a process of its own.
- * Forked; takes a `ConsumeOrder` and answers with a `ClientSpeed`. The topic is read once before, to warm up.
+ * Child process that consumes a whole topic as a group member and decodes the values as strings. Receives a
+ * `ConsumeJob` and returns a `ClientSpeed`. It reads the topic once beforehand to warm up.
  */
 import { connect } from 'node:net';
 import { Kafka, string, topic as typed } from '@tidelog/client';
@@ -11,15 +11,15 @@ import { measureSpeed, type ClientName, type ClientSpeed, type ClientWork } from
 import { FrameCounter } from '../support/frame-counter.ts';
 import { fetchRequest } from '../support/requests.ts';
 
-/** `socket` is no client, but what none can do without. */
+/** `socket` is not a real client. It does the minimum work that any client needs, as a lower bound. */
 export type ReaderName = ClientName | 'socket';
 
-/** `records` are as many as the topic has. */
+/** `records` must be the number of records in the topic. */
 export type ConsumeOrder = ClientWork<ReaderName>;
 
 const maxBytes = 2 ** 20;
 
-/** Each calls `read` with every value, and ends when that is false. */
+/** One consume loop per client. Each calls `read` for every value until it returns false. */
 const readers: Readonly<
   Record<ReaderName, (order: ConsumeOrder, group: string, read: (value: string) => boolean) => Promise<void>>
 > = {
@@ -51,7 +51,7 @@ const readers: Readonly<
     for await (const { value } of stream) if (!read(value)) break;
     await consumer.close(true);
   },
-  /** Strings as long as the values, made of all that a broker answers, wherever its records begin. */
+  /** Slices the raw responses into value-sized strings, ignoring record boundaries. */
   socket: async ({ port, topic, valueBytes }, _group, read) => {
     const frame = fetchRequest(topic, { offset: 0, maxBytes });
     const answers = new FrameCounter();
@@ -76,7 +76,7 @@ async function run(order: ConsumeOrder): Promise<ClientSpeed> {
   return await readOnce(order);
 }
 
-/** From the first record to the last: joining a group is another matter. */
+/** Consumes the topic and measures from the first record to the last, which excludes joining the group. */
 async function readOnce(order: ConsumeOrder): Promise<ClientSpeed> {
   let left = order.records;
   let speedOf = measureSpeed();
@@ -87,6 +87,6 @@ async function readOnce(order: ConsumeOrder): Promise<ClientSpeed> {
     speed ??= speedOf(order.records);
     return false;
   });
-  if (speed === undefined) throw new Error('the topic ended early');
+  if (speed === undefined) throw new Error('the consumer stopped before it received all records');
   return speed;
 }

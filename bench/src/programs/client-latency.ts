@@ -1,7 +1,6 @@
 /**
- * One client that sends a record every so many milliseconds, whether or not the ones before are acknowledged, in a
- * process of its own. Forked; takes a `LatencyOrder` per message and answers with a `LatencyResult`. The first fifth
- * only warms up.
+ * Child process that sends records at a fixed rate, without waiting for acknowledgments. Receives a `LatencyJob` and
+ * returns a `LatencyResult`. The first fifth of the records is a warm-up.
  */
 import { answerOrders } from '../support/answer-orders.ts';
 import { openSender } from '../support/client-senders.ts';
@@ -12,7 +11,7 @@ export interface LatencyOrder extends ClientWork {
   readonly perSecond: number;
 }
 
-/** From `send` to the acknowledgement, in milliseconds. */
+/** Latency from `send` to the acknowledgment, in milliseconds. */
 export interface LatencyResult {
   readonly p50: number;
   readonly p99: number;

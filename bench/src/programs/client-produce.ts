@@ -1,6 +1,6 @@
 /**
- * One client that produces keyed records with acks=all, one `send` each and so many at a time, in a process of its own.
- * Forked; takes a `ProduceOrder` per message and answers with a `ClientSpeed`. The first tenth only warms up.
+ * Child process that produces keyed records with acks=all, one per `send` call and `inFlight` at a time. Receives a
+ * `ProduceJob` and returns a `ClientSpeed`. It first sends a tenth as many records to warm up.
  */
 import { answerOrders } from '../support/answer-orders.ts';
 import { openSender, type Sender } from '../support/client-senders.ts';

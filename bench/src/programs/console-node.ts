@@ -1,4 +1,7 @@
-/** Forked: a broker with its console, ten thousand topics, and a thousand groups that have read one of them each. */
+/**
+ * Child process that runs a broker with the web console, 10,000 topics, and 1,000 groups with offsets on one topic
+ * each.
+ */
 import { Kafka } from '@tidelog/client';
 import { createCluster, freePorts } from '@tidelog/testing';
 

@@ -1,4 +1,4 @@
-/** Forked: says how long the first `createCluster` of a process takes, once imported, and ends. */
+/** Child process that reports the duration of its first `createCluster` call, excluding imports, and exits. */
 import { createCluster } from '@tidelog/testing';
 
 export interface CreateClusterResult {

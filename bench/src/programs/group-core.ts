@@ -1,7 +1,7 @@
 /**
- * What the group coordinator costs when nothing is in its way: no network, no log. Prints one line per figure.
+ * Microbenchmark of the group coordinator's state machine, without a network or log. Prints one line per result.
  *
- *   node --conditions=source --expose-gc bench/src/programs/group-core.ts
+ *    node --conditions=source --expose-gc bench/src/programs/group-core.ts
  */
 import {
   defaultConsumerGroupTimings,
@@ -29,7 +29,7 @@ function newCore(): GroupCore {
   });
 }
 
-/** Steps and, as the shell would, encodes and commits. */
+/** Runs one step of the state machine, then encodes and commits its records as the coordinator runtime would. */
 function step(core: GroupCore, input: GroupInput): EncodedRecord[] {
   const now = performance.now();
   const ctx = new StepContext<GroupRecord>(now, Date.now());
@@ -66,7 +66,7 @@ function measure(what: string, count: number, run: () => void): void {
   run();
   const { user, system } = process.cpuUsage(cpu);
   const micros = user + system;
-  console.log(`${what}: ${(micros / count).toFixed(2)} us of CPU each, ${(micros / 1e6).toFixed(2)} s in all`);
+  console.log(`${what}: ${(micros / count).toFixed(2)} us of CPU each, ${(micros / 1e6).toFixed(2)} s total`);
 }
 
 function heapMegabytes(): number {
@@ -77,7 +77,7 @@ function heapMegabytes(): number {
 const before = heapMegabytes();
 const core = newCore();
 const records: EncodedRecord[] = [];
-measure('commit of one offset', 100_000, () => {
+measure('offset commit', 100_000, () => {
   for (let i = 0; i < 100_000; i++) step(core, commit(i % groups, 1));
 });
 for (let group = 0; group < groups; group++) step(core, commit(group, 10));
@@ -98,9 +98,10 @@ measure('heartbeat', 500_000, () => {
 });
 const writer = newCore();
 for (let group = 0; group < groups; group++) records.push(...step(writer, commit(group, 100)));
-measure('load of an offset', records.length, () => {
+measure('offset load', records.length, () => {
   const loaded = newCore();
   loaded.timeline.recording = false;
   for (const [offset, { key, value }] of records.entries()) loaded.load({ offset, key, value, producerId: -1 });
-  if (loaded.offsets.size !== records.length) throw new Error(`${loaded.offsets.size} offsets were loaded`);
+  if (loaded.offsets.size !== records.length)
+    throw new Error(`loaded ${loaded.offsets.size} offsets, expected ${records.length}`);
 });

@@ -1,6 +1,6 @@
 /**
- * One program written for kafkajs, on kafkajs or on our package with its interface, in a process of its own. Forked;
- * takes a `KafkaJsOrder` per message and answers with a `KafkaJsResult`.
+ * Child process that runs a kafkajs program on either kafkajs or @tidelog/kafkajs. Receives a `KafkaJsJob` and returns
+ * a `KafkaJsResult`.
  */
 import * as ours from '@tidelog/kafkajs';
 import theirs, { type Kafka } from 'kafkajs';
@@ -56,7 +56,7 @@ async function produce(kafka: Kafka, { topic, work, records }: KafkaJsOrder): Pr
   return result;
 }
 
-/** The first tenth warms up, as it does for what is sent; joining the group takes as long as the brokers want. */
+/** Measures consuming. The first tenth of the records is a warm-up, which also excludes the time to join the group. */
 async function consume(kafka: Kafka, { topic, work, records, package: name }: KafkaJsOrder): Promise<KafkaJsResult> {
   const consumer = kafka.consumer({ groupId: `${name}-${process.pid}`, maxWaitTimeInMs: 100 });
   await consumer.connect();

@@ -1,9 +1,11 @@
 /**
- * The limit: what Node can do when nothing is decided. For produce it receives the same bytes, checks the CRC-32C of
- * each batch, writes the batches to a file, one gathering write per chunk that came, and acknowledges. For fetch it
- * reads as many bytes from that file and sends them. It knows the shape of the requests and looks at nothing else.
+ * The baseline for the produce and fetch benchmarks: the least work that a Node.js server can do. For produce, it
+ * receives the requests, verifies the CRC-32C of each batch, writes the batches to a file with one writev per received
+ * chunk, and acknowledges them. For fetch, it reads the requested number of bytes from that file and sends them. It
+ * knows the layout of the requests in advance and does not parse them.
  *
- *   node limit-server.ts <file>   prints its port; a message {kind, batchAt, batchBytes} says what comes next
+ * It runs as a child process with the file as its argument and reports its port. A `BaselineJob` message describes the
+ * requests on the following connections.
  */
 import { closeSync, openSync, readSync, rmSync, writevSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
@@ -11,7 +13,7 @@ import { crc32c } from '@tidelog/core';
 
 export interface LimitOrder {
   readonly kind: 'produce' | 'fetch';
-  /** Where the batch begins in a frame behind its length. */
+  /** Offset of the batch within a request frame. */
   readonly batchAt: number;
   readonly batchBytes: number;
   readonly frameBytes: number;
@@ -20,7 +22,7 @@ export interface LimitOrder {
 const [, , path = ''] = process.argv;
 const produceAnswer = Buffer.concat([Buffer.from([0, 0, 0, 60]), Buffer.alloc(60)]);
 const answers = Buffer.concat(Array.from({ length: 4096 }, () => produceAnswer));
-/** A batch's checksum stands at byte 17 and covers what follows it. */
+/** A batch's CRC is stored at byte 17 and covers everything after it. */
 const crcAt = 17;
 
 let order: LimitOrder = { kind: 'produce', batchAt: 0, batchBytes: 0, frameBytes: 0 };
@@ -40,7 +42,7 @@ const server = createServer({ noDelay: true }, onConnection);
 server.listen(0, '127.0.0.1', () => process.send?.(server.address()));
 
 function receive(socket: Socket, { batchAt, batchBytes, frameBytes }: LimitOrder): void {
-  // A new file each time, as a broker has new logs: overwriting pages that are in memory already costs less.
+  // Use a new file each time, as the broker uses new logs. Overwriting cached pages would be cheaper.
   rmSync(path, { force: true });
   const fd = openSync(path, 'wx');
   let position = 0;
@@ -48,7 +50,7 @@ function receive(socket: Socket, { batchAt, batchBytes, frameBytes }: LimitOrder
   let crc = 0;
   let expected = 0;
   const header = Buffer.alloc(4);
-  /** Everything of a chunk that belongs to batches, checked as it comes. */
+  /** Adds the batch bytes of a chunk to `pieces` and verifies their CRC. Returns the number of completed batches. */
   const take = (chunk: Buffer, pieces: Buffer[]): number => {
     let acknowledged = 0;
     for (let i = 0; i < chunk.length;) {
@@ -71,9 +73,9 @@ function receive(socket: Socket, { batchAt, batchBytes, frameBytes }: LimitOrder
       at += end - i;
       i = end;
       if (at - batchAt < batchBytes) continue;
-      if (crc !== expected) throw new Error(`a batch arrived with CRC ${crc}, not ${expected}`);
+      if (crc !== expected) throw new Error(`batch has CRC ${crc}, expected ${expected}`);
       acknowledged++;
-      // What follows the batch in its frame (empty lists of tagged fields) is skipped with the next one's beginning.
+      // The rest of the frame (empty tagged fields) is skipped together with the next frame's header.
       at -= frameBytes;
     }
     return acknowledged;

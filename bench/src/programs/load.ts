@@ -1,6 +1,6 @@
 /**
- * A client that costs next to nothing: it writes requests that were built before and counts the answers, keeping so
- * many in flight. Forked; takes one `LoadOrder` per message and answers with a `LoadResult`.
+ * Child process that generates load with minimal CPU use: it writes prebuilt requests, keeps a fixed number in flight,
+ * and only counts the responses. Receives a `LoadJob` and returns a `LoadResult`.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -12,18 +12,18 @@ import { fetchRequest, produceRequest, type Shape } from '../support/requests.ts
 
 export interface LoadOrder {
   readonly port: number;
-  /** The server has the certificate of the tests. */
+  /** True to connect with TLS, trusting the test CA. */
   readonly usesTls?: boolean;
   readonly topic: string;
   readonly shape: Shape;
   readonly kind: 'produce' | 'fetch';
   readonly requests: number;
   readonly inFlight: number;
-  /** Requests a second at most; as many as are answered when absent. */
+  /** Maximum requests per second. Unlimited by default. */
   readonly perSecond?: number;
-  /** Where fetches begin; 0 when absent. */
+  /** Index of the first batch to fetch. Defaults to 0. */
   readonly firstBatch?: number;
-  /** The next order for this port goes on over the same connection. */
+  /** True to keep the connection open for the next job on the same port. */
   readonly keepsConnection?: boolean;
 }
 
@@ -34,7 +34,7 @@ export interface LoadResult {
 }
 
 const kept = new Map<number, Socket>();
-/** A new buffer for each read would have V8 collect garbage on the processor that the broker needs. */
+/** Reused for every read. Otherwise garbage collection would take CPU time from the broker. */
 const readInto = Buffer.allocUnsafeSlow(65_536);
 
 answerOrders(run);
@@ -58,7 +58,7 @@ async function run(order: LoadOrder): Promise<LoadResult> {
   if (order.keepsConnection === true) kept.set(order.port, socket);
   else socket.destroy();
   const bytes = requests * produce.batchBytes;
-  // A fetch that brought nothing, or a rejection, would be quick: what came back must hold what was asked for.
+  // Empty or failed fetches would inflate the result, so check that the requested bytes arrived.
   if (order.kind === 'fetch' && received < bytes) throw new Error(`fetched ${received} of ${bytes} bytes`);
   return { seconds, records: requests * produce.records, bytes };
 }
@@ -68,13 +68,13 @@ async function open({ port, usesTls = false }: LoadOrder): Promise<Socket> {
   const to = { port, host: '127.0.0.1', onread: { buffer: readInto, callback } };
   const socket = usesTls ? connectTls({ ...to, ca: testCa }) : connect(to);
   if (socket instanceof TLSSocket) writeLargeBuffersSeparately(socket);
-  // Whoever waits for answers hears that it has closed.
+  // Errors are reported through the 'close' event, which rejects the running job.
   socket.on('error', () => undefined).on('close', () => kept.delete(port));
   await once(socket, usesTls ? 'secureConnect' : 'connect');
   return socket.setNoDelay(true);
 }
 
-/** Resolves with the bytes received when the last answer is there. */
+/** Sends the job's requests. Resolves with the number of bytes received once the last response has arrived. */
 function exchange(socket: Socket, frame: (i: number) => Buffer, order: LoadOrder): Promise<number> {
   const { requests, inFlight, perSecond = Infinity } = order;
   const counter = new FrameCounter();

@@ -1,6 +1,6 @@
 /**
- * Logs in by SCRAM so many times a second, each time on a connection of its own, and tells how many it were. The key is
- * derived once, so that what is measured is the server. Forked; takes one `LoginOrder` per message.
+ * Child process that opens connections at a fixed rate and authenticates each with SCRAM. The key is derived only once,
+ * so that the server's cost dominates. Receives an `AuthenticationJob` and returns the success and failure counts.
  */
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
@@ -22,7 +22,7 @@ export interface LoginResult {
 
 const world = createNodeWorld();
 const tickMs = 10;
-/** A broker closes the oldest of 1,000 connections of one address that have not logged in. */
+/** A broker allows 1,000 unauthenticated connections per address and then closes the oldest. */
 const mostUnderWay = 500;
 
 process.on('message', (order: LoginOrder) => void run(order).then((result) => process.send?.(result)));

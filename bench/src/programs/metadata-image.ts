@@ -1,9 +1,9 @@
 /**
- * Creating 10,000 topics one by one, a delta and an image each: one more topic must cost no more for those that
- * are there. Prints one line of JSON: microseconds, best of five rounds, and the ratio of a topic created on top of
- * 10,000 to one on top of 100.
+ * Microbenchmark that creates 10,000 topics one at a time, each with its own delta and image. The cost of adding a
+ * topic must not depend on the number of existing topics. Prints one line of JSON with times in microseconds (best of
+ * five rounds) and the ratio of the cost with 10,000 existing topics to that with 100.
  *
- *   node --conditions=source bench/src/programs/metadata-image.ts
+ *    node --conditions=source bench/src/programs/metadata-image.ts
  */
 import { randomUuid, SeededRandom } from '@tidelog/core';
 import { deltaFromEmpty, emptyMetadataImage, MetadataDelta, newPartition, type MetadataImage } from '@tidelog/metadata';
@@ -24,7 +24,7 @@ function grown(image: MetadataImage, count: number): MetadataImage {
   return grown;
 }
 
-/** Microseconds per unit of work, of the best of five rounds. */
+/** Returns the microseconds per unit of work in the best of five rounds. */
 function microseconds(units: number, run: () => unknown): number {
   let best = Infinity;
   for (let round = 0; round < 5; round++) {

@@ -1,10 +1,10 @@
 /**
- * What the network's rooms cost per request: pipelined small requests through listener, frame, dispatch, handler and
- * pipeline against a bare node:net server that answers with as many bytes, in turns, in a process of its own. The
- * figure that counts is CPU microseconds per request in the server; requests per second depend on who else uses the
- * machine.
+ * Microbenchmark of the network layer's overhead per request. Sends small pipelined requests through the listener,
+ * framing, dispatcher and handler, and alternately to a bare node:net server that returns as many bytes. Each server
+ * runs in its own process. The relevant result is server CPU microseconds per request, because requests per second
+ * depend on the machine's load.
  *
- *   node --conditions=source bench/src/programs/net-echo.ts [rounds]
+ *    node --conditions=source bench/src/programs/net-echo.ts [rounds]
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { connect, createServer } from 'node:net';
@@ -17,7 +17,7 @@ type Kind = 'tidelog' | 'tidelog async' | 'bare';
 
 const requestsPerRound = 200_000;
 const answer = { errorCode: 0 };
-/** Length, correlation id, an empty list of tagged fields, body. */
+/** Size of a response frame: length, correlation ID, empty tagged fields and body. */
 const responseBytes = 4 + 4 + 1 + Heartbeat.response.encode(answer, 4).byteLength;
 
 function requestBytes(): Buffer {
@@ -47,7 +47,7 @@ async function serve(kind: Kind): Promise<number> {
   return listener.port;
 }
 
-/** Knows the size of a request and answers each with that many bytes: the floor that Node's sockets set. */
+/** Starts the baseline server, which only counts request bytes and writes fixed-size responses. Returns its port. */
 function serveBare(): Promise<number> {
   const size = requestBytes().length;
   const answers = Buffer.alloc(responseBytes * 100_000, 1);
@@ -74,7 +74,7 @@ interface Figures {
   readonly cpuMicrosPerRequest: number;
 }
 
-/** Keeps `window` requests in flight on each of the connections until all are answered. */
+/** Keeps `window` requests in flight per connection until all have completed. Returns the elapsed milliseconds. */
 async function drive(port: number, connections: number, window: number): Promise<number> {
   const request = requestBytes();
   const each = Math.ceil(requestsPerRound / connections);
@@ -126,7 +126,7 @@ async function measure(kind: Kind, connections: number, window: number): Promise
 const median = (values: number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
 
 async function main(rounds: number): Promise<void> {
-  const head = ['connections', 'in flight', 'server', 'requests/s', 'CPU us/request', 'over bare us'];
+  const head = ['connections', 'in flight', 'server', 'requests/s', 'CPU us/request', 'overhead us'];
   const table = new Table({ head, colAligns: ['right', 'right', 'left', 'right', 'right', 'right'] });
   const kinds: Kind[] = ['bare', 'tidelog', 'tidelog async'];
   for (const [connections, window] of [

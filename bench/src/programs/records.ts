@@ -1,8 +1,8 @@
 /**
- * What a record batch costs: reading its header, checking its crc, validating, iterating, building and compressing it.
- * One JSON line per measurement, the best of five rounds.
+ * Microbenchmark of record batch operations: reading the header, verifying the CRC, validating, iterating, building and
+ * compressing. Prints one JSON line per measurement, the best of five rounds.
  *
- *   node --conditions=source bench/src/programs/records.ts [part of a name]
+ *    node --conditions=source bench/src/programs/records.ts [name filter]
  */
 import { Chunks, must } from '@tidelog/core';
 import {
@@ -22,7 +22,7 @@ import {
 
 interface Workload {
   readonly name: string;
-  /** What one run works on: records, headers or bytes. */
+  /** The unit of `items`: records, headers or bytes. */
   readonly unit: string;
   readonly items: number;
   readonly run: () => unknown;
@@ -124,7 +124,7 @@ function repeat(times: number, run: (i: number) => unknown): void {
   for (let i = 0; i < times; i++) run(i);
 }
 
-/** Nanoseconds per item, the best of five rounds. */
+/** Returns the nanoseconds per item in the best of five rounds. */
 function measure({ items, run }: Workload): number {
   let best = Infinity;
   for (let round = 0; round < rounds; round++) {

@@ -1,6 +1,6 @@
 /**
- * Forked: one node with many partitions and groups that have read them. While it is told to watch itself, it says how
- * much processor time the longest turn of its loop took.
+ * Child process that runs one node with many partitions and groups with committed offsets. On request, it reports its
+ * CPU usage and the CPU time of its longest event loop iteration.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ export interface ScrapedNode {
   readonly httpPort: number;
 }
 
-/** Since the last time that it was asked. */
+/** CPU usage since the previous request. */
 export interface ScrapedNodeUsage {
   readonly cpuMs: number;
   readonly longestTurnMs: number;
@@ -58,7 +58,9 @@ process.on('message', ({ watches }: { readonly watches: boolean }) => {
 });
 process.send?.({ httpPort } satisfies ScrapedNode);
 
-/** Turns follow one another without a pause, so what the thread used between two of them was used in one. */
+/**
+ * Samples the thread's CPU time with setImmediate for two seconds, so that each sample covers one event loop iteration.
+ */
 function watch(): void {
   const until = performance.now() + 2000;
   let before = process.threadCpuUsage();
@@ -76,7 +78,7 @@ async function fill(): Promise<void> {
   await firstAcknowledgedRecord(connection, 'first');
   const names = Array.from({ length: topics }, (_, i) => `many-${i}`);
   for (const name of names) await createTopics(connection, [{ name, partitions: partitionsPerTopic }]);
-  // Whoever looks for a coordinator causes the topic of offsets to be created.
+  // The first FindCoordinator request creates `__consumer_offsets`.
   await connection.send(FindCoordinator, { keyType: 0, coordinatorKeys: ['group-0'] }, { version: 4 });
   for (let group = 0; group < groups; group++) {
     const partitions = Array.from({ length: partitionsPerGroup }, (_, i) => {
@@ -93,7 +95,7 @@ async function fill(): Promise<void> {
       const answer = await connection.send(OffsetCommit, request, { version: 8 });
       const error = answer.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (error === ErrorCode.NONE) break;
-      if (performance.now() > 120_000) throw new Error(`offsets cannot be committed: ${errorName(error)}`);
+      if (performance.now() > 120_000) throw new Error(`cannot commit offsets: ${errorName(error)}`);
       await sleep(100);
     }
   }

@@ -1,6 +1,6 @@
 /**
- * One producer, in a process of its own: forked, it takes a `TransactOrder` per message and answers with what it took.
- * Records go in groups of so many, each in a transaction or each followed by a flush.
+ * Child process that runs one producer. Receives a `TransactJob` and returns a `TransactResult`. It sends records in
+ * groups, and either wraps each group in a transaction or waits for its acknowledgments.
  */
 import { Kafka, type Producer } from '@tidelog/client';
 import { answerOrders } from '../support/answer-orders.ts';
@@ -17,7 +17,7 @@ export interface TransactOrder {
 export interface TransactResult {
   readonly perSecond: number;
   readonly clientCpuSeconds: number;
-  /** Of each transaction: from when all its records were written until it was committed. */
+  /** Commit latency of each transaction, from the acknowledgment of its last record until the commit completed. */
   readonly commitMs: readonly number[];
 }
 
@@ -49,7 +49,7 @@ async function run(order: TransactOrder): Promise<TransactResult> {
   return { perSecond: (groups * recordsPerGroup) / seconds, clientCpuSeconds: (user + system) / 1e6, commitMs };
 }
 
-/** The same for every order, so that connections are there and the code is compiled. */
+/** Reuses producers across jobs, so that their connections stay open and their code stays optimized. */
 function producerFor({ port, isTransactional }: TransactOrder): Producer {
   const key = `${port} ${isTransactional}`;
   let producer = producers.get(key);

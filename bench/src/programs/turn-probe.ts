@@ -1,6 +1,6 @@
 /**
- * Loaded into a broker (node --import): at SIGUSR2 it prints the most processor time that its loop took between two
- * looks since the signal before. It looks every millisecond, so that is the longest turn and at most that much more.
+ * Preloaded into a broker with `node --import`. On SIGUSR2, prints the CPU time of the longest event loop iteration
+ * since the previous signal. It samples every millisecond, so the value may be up to 1 ms too high.
  */
 const everyMs = 1;
 let last = processorMs();

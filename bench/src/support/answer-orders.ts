@@ -1,4 +1,4 @@
-/** The other side of `Forked`: a program that takes an order per message and answers each with a result. */
+/** Runs in a child process started by `ChildProgram`: handles each job message with `run` and sends back the result. */
 export function answerOrders(run: (order: never) => Promise<unknown>): void {
   process.on('message', (order) => {
     run(order as never).then(

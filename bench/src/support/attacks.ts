@@ -1,6 +1,6 @@
 /**
- * Small requests that ask for much: names repeated thousands of times, batches that grow ten thousandfold. Each is a
- * request of a listener that anybody may reach.
+ * Small requests that are expensive to serve, such as names repeated thousands of times and batches that decompress to
+ * 10,000 times their size. Any client can send them.
  */
 import { Chunks } from '@tidelog/core';
 import { buildBatch, DescribeConfigs, DescribeProducers, Metadata, Produce } from '@tidelog/protocol';
@@ -8,14 +8,14 @@ import { frameOf } from './requests.ts';
 
 export interface Attack {
   readonly name: string;
-  /** The request against a topic, with its length in front. */
+  /** Builds the length-prefixed request frame for a topic. */
   readonly frame: (topic: string) => Buffer;
 }
 
 export const attacks: readonly Attack[] = [
   { name: '100 zstd bombs', frame: (name) => produceFrame(repeated(100, { name, records: bomb() })) },
   {
-    name: "a broker's configs 2,000 times",
+    name: 'DescribeConfigs, same broker 2,000 times',
     frame: () => {
       const resources = repeated(2000, { resourceType: 4, resourceName: '1', configurationKeys: null });
       const request = { resources, includeSynonyms: true, includeDocumentation: true };
@@ -23,26 +23,26 @@ export const attacks: readonly Attack[] = [
     },
   },
   {
-    name: 'a topic 15,000 times',
+    name: 'Metadata, same topic 15,000 times',
     frame: (name) => {
       const request = { topics: repeated(15_000, { name }), allowAutoTopicCreation: false };
       return frameOf(Metadata, 8, Metadata.request.encode(request, 8));
     },
   },
   {
-    name: 'the producers of a partition 800 times',
+    name: 'DescribeProducers, same partition 800 times',
     frame: (name) => {
       const topics = [{ name, partitionIndexes: repeated(800, 0) }];
       return frameOf(DescribeProducers, 0, DescribeProducers.request.encode({ topics }, 0));
     },
   },
   {
-    name: '1,000 unknown topics',
+    name: 'Produce to 1,000 unknown topics',
     frame: () => produceFrame(Array.from({ length: 1000 }, (_, i) => ({ name: `no-such-${i}`, records: small }))),
   },
 ];
 
-/** A request of that size that means well: one batch that is not compressed. */
+/** Builds a harmless Produce request of about the given size, with one uncompressed batch. */
 export function harmless(topic: string, bytes: number): Buffer {
   const value = Buffer.alloc(Math.max(0, bytes - 150), 'x');
   return produceFrame([
@@ -50,7 +50,7 @@ export function harmless(topic: string, bytes: number): Buffer {
   ]);
 }
 
-/** Many producers, so that there is something to describe. */
+/** Builds a Produce request with batches from many producer IDs, so that DescribeProducers has a large response. */
 export function idempotentProducers(topic: string, count: number): Buffer {
   const records = [{ key: null, value: null, timestamp: Date.now() }];
   const batches = Array.from({ length: count }, (_, i) => {
@@ -65,7 +65,7 @@ function repeated<T>(count: number, one: T): T[] {
   return Array.from({ length: count }, () => one);
 }
 
-/** One record of almost 31 MiB, a kilobyte when compressed, under a right checksum. */
+/** Builds a valid batch with one 31 MiB record that compresses to about 1 KiB. */
 function bomb(): Buffer {
   const value = Buffer.alloc(31 << 20);
   return buildBatch({ records: [{ key: null, value, timestamp: Date.now() }], codec: 'zstd' });

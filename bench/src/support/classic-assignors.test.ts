@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { assign } from './classic-assignors.ts';
 
-test('range gives neighbors to neighbors and covers every partition once', () => {
+test('range assigns contiguous partitions and covers every partition once', () => {
   const candidates = ['c', 'a', 'b'].map((memberId) => ({ memberId, owned: [] }));
   const assigned = assign('range', candidates, 7);
   expect([...assigned]).toEqual([
@@ -11,7 +11,7 @@ test('range gives neighbors to neighbors and covers every partition once', () =>
   ]);
 });
 
-test('cooperative-sticky moves only what the member that left had', () => {
+test('cooperative-sticky reassigns only the partitions of the member that left', () => {
   const rest = [
     { memberId: 'a', owned: [0, 1] },
     { memberId: 'b', owned: [2, 3] },
@@ -21,7 +21,7 @@ test('cooperative-sticky moves only what the member that left had', () => {
   expect(assigned.get('b')).toEqual([2, 3, 5]);
 });
 
-test('cooperative-sticky gives to nobody what its owner has yet to give up', () => {
+test('cooperative-sticky does not assign a partition until its owner has revoked it', () => {
   const candidates = [
     { memberId: 'a', owned: [0, 1, 2, 3] },
     { memberId: 'b', owned: [] },

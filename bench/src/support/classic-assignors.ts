@@ -1,10 +1,10 @@
-/** What the leader of a classic group does with one topic: Kafka's range, and a small cooperative-sticky. */
+/** Single-topic assignors for the leader of a classic group: Kafka's range and a simplified cooperative-sticky. */
 
 export type Assignor = 'range' | 'cooperative-sticky';
 
 export interface Candidate {
   readonly memberId: string;
-  /** What it has now; nothing under an eager protocol. */
+  /** The partitions that the member currently owns. Empty with the eager protocol. */
   readonly owned: readonly number[];
 }
 
@@ -25,8 +25,8 @@ function range(candidates: readonly Candidate[], partitions: number): ReadonlyMa
 }
 
 /**
- * Everybody keeps what it has up to its fair share. What is taken from one goes to nobody in this round: its owner
- * gives it up first and joins again.
+ * Lets each member keep its partitions up to its fair share. Excess partitions stay unassigned in this round, because
+ * their owner must revoke them and rejoin first.
  */
 function cooperativeSticky(
   candidates: readonly Candidate[],

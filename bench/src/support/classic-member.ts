@@ -1,7 +1,7 @@
 /**
- * A consumer of the classic protocol as Kafka's own behaves, without fetching: joins, assigns when it leads, syncs,
- * beats every three seconds and joins again when it hears of a rebalance. Under cooperative-sticky it keeps what it has
- * meanwhile, and joins once more after it gave something up.
+ * A member of a classic consumer group that behaves like Kafka's consumer but does not fetch. It joins, computes the
+ * assignment if it is the leader, syncs, sends a heartbeat every three seconds, and rejoins on a rebalance. With
+ * cooperative-sticky it keeps its partitions during a rebalance, and rejoins once more after revoking any.
  */
 import { Chunks } from '@tidelog/core';
 import {
@@ -18,11 +18,11 @@ import {
 import { assign, type Assignor } from './classic-assignors.ts';
 import { Nap, type GroupMember, type MemberOptions } from './group-member.ts';
 
-/** Consumer defaults of Kafka: heartbeat.interval.ms, session.timeout.ms, max.poll.interval.ms. */
+/** Kafka's consumer defaults for heartbeat.interval.ms, session.timeout.ms and max.poll.interval.ms. */
 const heartbeatIntervalMs = 3000;
 const sessionTimeoutMs = 45_000;
 const rebalanceTimeoutMs = 300_000;
-/** Of what goes inside the protocol's opaque bytes. */
+/** Version of the embedded consumer protocol (subscription and assignment). */
 const protocolVersion = 1;
 const retryMs = 20;
 
@@ -54,7 +54,7 @@ export class ClassicMember implements GroupMember {
 
   async beat(): Promise<void> {
     const errorCode = await this.#heartbeat();
-    if (errorCode !== ErrorCode.NONE) throw new Error(`a heartbeat was rejected: ${errorName(errorCode)}`);
+    if (errorCode !== ErrorCode.NONE) throw new Error(`heartbeat failed: ${errorName(errorCode)}`);
   }
 
   async leave(): Promise<void> {
@@ -127,7 +127,7 @@ export class ClassicMember implements GroupMember {
     });
   }
 
-  /** False when something had to be given up, which the others wait for: time to join again. */
+  /** Applies an assignment. Returns false if partitions were revoked, in which case the member must rejoin. */
   #take(assigned: ReadonlySet<number>): boolean {
     const gaveUp = this.#giveUp(assigned);
     this.assigned = assigned;
@@ -162,7 +162,7 @@ export class ClassicMember implements GroupMember {
     return (await connection.send(Heartbeat, request, { version: 4 })).errorCode;
   }
 
-  /** What a consumer does about an error before it joins again. */
+  /** Handles an error code as a consumer does before it rejoins. Throws on a fatal error. */
   async #recover(errorCode: number): Promise<void> {
     switch (errorCode) {
       case ErrorCode.REBALANCE_IN_PROGRESS:
@@ -176,7 +176,7 @@ export class ClassicMember implements GroupMember {
         await this.#nap.sleep(retryMs);
         return;
       default:
-        throw new Error(`the group ${this.#options.groupId} rejects a member: ${errorName(errorCode)}`);
+        throw new Error(`group ${this.#options.groupId} rejected a member: ${errorName(errorCode)}`);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The same `send` of each client that is compared: one keyed record, resolved when all replicas have it. */
+/** A common `send` interface for the compared clients. It sends one keyed record with acks=all. */
 import { Kafka } from '@tidelog/client';
 import { Producer as PlatformaticProducer, stringSerializers } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
@@ -19,7 +19,7 @@ const openers: Readonly<Record<ClientName, (work: ClientWork) => Promise<Sender>
     const producer = kafka.producer();
     return Promise.resolve({ send: (key, value) => producer.send(topic, { key, value }), close: () => kafka.close() });
   },
-  // Neither of the others can have several idempotent sends under way: without it they do less.
+  // The other two clients run without idempotence, because it limits them to one send in flight.
   kafkajs: async ({ port, topic }) => {
     const { Kafka: KafkaJs, logLevel } = kafkajs;
     const producer = new KafkaJs({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.ERROR }).producer();

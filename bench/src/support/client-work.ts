@@ -1,4 +1,4 @@
-/** What every program that measures a client is told, and what those that measure its speed answer. */
+/** Job and result types shared by the child processes that measure clients. */
 
 export type ClientName = 'tidelog' | 'kafkajs' | 'platformatic';
 
@@ -15,7 +15,7 @@ export interface ClientSpeed {
   readonly cpuMicrosPerRecord: number;
 }
 
-/** Begins to measure; to be called with the number of records when they are done. */
+/** Starts a measurement. Call the returned function with the number of records processed to get the result. */
 export function measureSpeed(): (records: number) => ClientSpeed {
   const cpu = process.cpuUsage();
   const startedAt = performance.now();

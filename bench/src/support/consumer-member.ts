@@ -1,7 +1,7 @@
 /**
- * A member of the consumer protocol (KIP-848) as Kafka's own consumer behaves, without fetching: says all about itself
- * when it joins, takes and gives up what it is told, confirms that at once, and otherwise beats when the coordinator
- * asked it to.
+ * A member of a KIP-848 consumer group that behaves like Kafka's consumer but does not fetch. It sends its full
+ * subscription when it joins, applies and immediately acknowledges each assignment, and otherwise sends heartbeats at
+ * the interval set by the coordinator.
  */
 import { randomUUID } from 'node:crypto';
 import { ConsumerGroupHeartbeat, ErrorCode, errorName, type ResponseOf } from '@tidelog/protocol';
@@ -19,7 +19,7 @@ export class ConsumerMember implements GroupMember {
   readonly #nap = new Nap();
   #epoch = 0;
   #stopped = false;
-  /** What it has is not what the coordinator heard last. */
+  /** True if the assignment has changed and has not yet been acknowledged to the coordinator. */
   #unconfirmed = false;
 
   constructor(options: MemberOptions & { readonly topicId: string }) {
@@ -36,7 +36,7 @@ export class ConsumerMember implements GroupMember {
 
   async beat(): Promise<void> {
     const { errorCode } = await this.#heartbeat();
-    if (errorCode !== ErrorCode.NONE) throw new Error(`a heartbeat was rejected: ${errorName(errorCode)}`);
+    if (errorCode !== ErrorCode.NONE) throw new Error(`heartbeat failed: ${errorName(errorCode)}`);
   }
 
   async leave(): Promise<void> {
@@ -66,7 +66,7 @@ export class ConsumerMember implements GroupMember {
     return await connection.send(ConsumerGroupHeartbeat, request, { version: 1 });
   }
 
-  /** Milliseconds until the next heartbeat. */
+  /** Applies a heartbeat response and returns the milliseconds until the next heartbeat. */
   #onResponse(response: ResponseOf<typeof ConsumerGroupHeartbeat>): number {
     const { errorCode, memberEpoch, heartbeatIntervalMs, assignment } = response;
     switch (errorCode) {
@@ -82,7 +82,7 @@ export class ConsumerMember implements GroupMember {
       case ErrorCode.COORDINATOR_NOT_AVAILABLE:
         return retryMs;
       default:
-        throw new Error(`the group ${this.#options.groupId} rejects a member: ${errorName(errorCode)}`);
+        throw new Error(`group ${this.#options.groupId} rejected a member: ${errorName(errorCode)}`);
     }
     this.#epoch = memberEpoch;
     if (assignment !== null) this.#take(assignment.topicPartitions.flatMap(({ partitions }) => partitions));

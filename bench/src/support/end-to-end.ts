@@ -1,4 +1,4 @@
-/** How long a record takes from its producer to a consumer that waits for it, with acks=all; one after the other. */
+/** Measures end-to-end latency from an acks=all producer to a waiting consumer, one record at a time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks } from '@tidelog/core';
 import { connectTo, logEndOffset } from '@tidelog/harness';
@@ -6,16 +6,16 @@ import type { Connection } from '@tidelog/net';
 import { buildBatch, ErrorCode, errorName, Fetch, Metadata, Produce } from '@tidelog/protocol';
 import { createReplicated, type LiveCluster } from './live-cluster.ts';
 
-/** The first ones are not counted: connections and code warm up. */
+/** Number of initial records that warm up connections and code and are not measured. */
 const warmup = 500;
 
-/** Milliseconds of each. */
+/** Returns the latency of each record in milliseconds. */
 export async function endToEndLatencies(cluster: LiveCluster, topic: string, records: number): Promise<number[]> {
   await createReplicated(cluster.first.connection, topic, 1);
   const port = await leaderOf(cluster, topic);
   const [producer, consumer] = [connectTo(port), connectTo(port)];
   try {
-    // It may hear later than the first node that it leads.
+    // The leader may apply the new metadata later than the node that reported it.
     while ((await logEndOffset(producer, topic)) !== 0) await sleep(20);
     const latencies: number[] = [];
     for (let offset = 0; offset < warmup + records; offset++) {
@@ -46,10 +46,10 @@ async function send(producer: Connection, topic: string): Promise<void> {
   const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
   const answer = await producer.send(Produce, { acks: -1, timeoutMs: 30_000, topicData }, { version: 9 });
   const code = answer.responses[0]?.partitionResponses[0]?.errorCode;
-  if (code !== ErrorCode.NONE) throw new Error(`a record was rejected: ${errorName(code ?? -1)}`);
+  if (code !== ErrorCode.NONE) throw new Error(`produce failed: ${errorName(code ?? -1)}`);
 }
 
-/** When the record at the offset was there. */
+/** Fetches until the record at the offset arrives, and returns the time of its arrival. */
 async function receive(consumer: Connection, topic: string, fetchOffset: number): Promise<number> {
   const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }];
   const wanted = { maxWaitMs: 10_000, minBytes: 1, maxBytes: 1 << 20, topics: [{ topic, partitions }] };

@@ -1,13 +1,13 @@
 /**
- * One line of the table: what was measured, against what in the same run, the ratio, and what it must reach. Ratios are
- * what counts: they hold on a slow machine as on a fast one.
+ * One row of the results table: a measured value, its baseline from the same run, their ratio, and the goals. Ratios
+ * matter most, because they are largely independent of the machine's speed.
  */
 import { quantileOf, seriesOf, short, spreadOf } from './statistics.ts';
 
 export interface Goal {
   readonly kind: 'atLeast' | 'atMost';
   readonly value: number;
-  /** What the goal is about: the ratio, or the figure itself. */
+  /** Whether the goal applies to the ratio or to the measured value. */
   readonly of: 'ratio' | 'figure';
 }
 
@@ -18,7 +18,7 @@ export interface Figure {
   readonly value: number;
   readonly spread: number;
   readonly rounds: number;
-  /** The limit or the peer, measured in the same rounds. */
+  /** The baseline program or other product, measured in the same rounds. */
   readonly against?: { readonly name: string; readonly value: number; readonly spread: number };
   readonly ratio?: number;
   readonly goals: readonly Goal[];
@@ -32,11 +32,13 @@ export interface Measured {
   readonly values: readonly number[];
   readonly against?: { readonly name: string; readonly values: readonly number[] } | undefined;
   readonly goals?: readonly Goal[];
-  /** Which of the values is the figure: 0.99 for the 99th percentile; the median when not given. */
+  /** The quantile to report, for example 0.99 for p99. Defaults to the median. */
   readonly quantile?: number;
 }
 
-/** The ratio is the median over the rounds' own ratios, so that a slow minute weighs on both sides alike. */
+/**
+ * Summarizes the samples. The ratio is the median of the per-round ratios, so a slow period affects both sides equally.
+ */
 export function figureOf({ part, name, unit, values, against, goals = [], quantile }: Measured): Figure {
   const figureIn = (of: readonly number[]): number =>
     quantile === undefined ? seriesOf(of).median : quantileOf(of, quantile);
@@ -63,7 +65,7 @@ function holds(goals: readonly Goal[], value: number, ratio: number | undefined)
   });
 }
 
-/** What a figure may be at most, or must be at least. */
+/** Goals that bound the measured value from above or below. */
 export const atMost = (value: number): readonly Goal[] => [{ kind: 'atMost', value, of: 'figure' }];
 export const atLeast = (value: number): readonly Goal[] => [{ kind: 'atLeast', value, of: 'figure' }];
 

@@ -1,4 +1,4 @@
-/** A program of ours in a process of its own that takes a message and answers with one. */
+/** Runs a file from `programs/` in a child process and exchanges IPC messages with it. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
 
@@ -17,10 +17,10 @@ export class Forked implements Disposable {
     return this.#child.pid ?? 0;
   }
 
-  /** What the program says next. */
+  /** Resolves with the next message from the child. Rejects if the child exits first. */
   next<T>(): Promise<T> {
     return new Promise((resolve, reject) => {
-      const onExit = (): void => reject(new Error('the program ended'));
+      const onExit = (): void => reject(new Error('the child process exited'));
       this.#child.once('exit', onExit);
       this.#child.once('message', (message) => {
         this.#child.off('exit', onExit);

@@ -1,10 +1,10 @@
-/** Counts the frames in a stream of bytes without keeping them; the beginning of each may be looked at. */
+/** Counts length-prefixed frames in a byte stream without buffering them. */
 export class FrameCounter {
   readonly #length = Buffer.alloc(4);
   #lengthBytes = 0;
   #left = 0;
 
-  /** How many frames ended in this chunk. */
+  /** Consumes a chunk and returns the number of frames that ended in it. */
   push(chunk: Buffer): number {
     let ended = 0;
     let at = 0;

@@ -1,4 +1,4 @@
-/** What the two kinds of group members have in common, for those who watch a group come to rest. */
+/** The interface shared by classic and KIP-848 group members, which `TestGroup` uses to detect a stable group. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@tidelog/net';
 
@@ -6,30 +6,30 @@ export interface MemberOptions {
   readonly connection: Connection;
   readonly groupId: string;
   readonly topic: string;
-  /** Of the topic. */
+  /** Number of partitions of the topic. */
   readonly partitions: number;
-  /** Called when what the member has, or its place in the group, changed. */
+  /** Called when the member's assignment or state changes. */
   readonly onChange: () => void;
 }
 
 export interface GroupMember {
-  /** The partitions it may read now. */
+  /** The partitions that the member currently owns. */
   readonly assigned: ReadonlySet<number>;
-  /** The generation or epoch that it is at rest in; undefined while it joins, syncs or gives something up. */
+  /** The generation or epoch in which the member is stable, or undefined while it is joining, syncing or revoking. */
   readonly settledIn: number | undefined;
-  /** How many partitions it had to give up so far. */
+  /** Total number of partitions revoked from this member. */
   readonly givenUp: number;
-  /** Joins, and stays a member until it leaves or stops; rejects when the coordinator rejects for good. */
+  /** Joins the group and remains a member until `leave` or `stop` is called. Rejects on a fatal coordinator error. */
   run(): Promise<void>;
-  /** One heartbeat of a member at rest; rejects when it is rejected. */
+  /** Sends one heartbeat as a stable member. Rejects if the coordinator returns an error. */
   beat(): Promise<void>;
-  /** Stops, and says so to the coordinator. */
+  /** Stops the member and leaves the group. */
   leave(): Promise<void>;
-  /** Stops without a word: the coordinator keeps it as a member until its session ends. */
+  /** Stops the member without leaving. The coordinator keeps it in the group until its session expires. */
   stop(): void;
 }
 
-/** A pause that can be cut short. */
+/** A sleep that can be interrupted. */
 export class Nap {
   #wake: () => void = () => undefined;
 

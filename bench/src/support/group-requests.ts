@@ -1,9 +1,9 @@
-/** What a consumer asks of its group's coordinator apart from membership: where it is, and the committed offsets. */
+/** Group coordinator requests other than those for membership: FindCoordinator, OffsetCommit and OffsetFetch. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@tidelog/net';
 import { ErrorCode, errorName, FindCoordinator, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
 
-/** The coordinators that are known at the moment: node ids by group. */
+/** Returns the coordinator's node ID for each group that currently has one. */
 export async function findCoordinators(
   connection: Connection,
   groups: readonly string[],
@@ -14,7 +14,9 @@ export async function findCoordinators(
   return new Map(known.map(({ key, nodeId }) => [key, nodeId]));
 }
 
-/** Waits until a group has a coordinator that has loaded it. The first to ask makes `__consumer_offsets`. */
+/**
+ * Waits until the group's coordinator has loaded it. The first FindCoordinator request creates `__consumer_offsets`.
+ */
 export async function untilCoordinated(connection: Connection, group: string): Promise<void> {
   const deadline = performance.now() + 60_000;
   while (performance.now() < deadline) {
@@ -23,7 +25,7 @@ export async function untilCoordinated(connection: Connection, group: string): P
     await findCoordinators(connection, [group]).catch(() => undefined);
     await sleep(20);
   }
-  throw new Error(`the group ${group} has no coordinator`);
+  throw new Error(`group ${group} has no coordinator after 60 seconds`);
 }
 
 export interface Commit {
@@ -31,11 +33,11 @@ export interface Commit {
   readonly topic: string;
   /** Offsets by partition. */
   readonly offsets: ReadonlyMap<number, number>;
-  /** Of the member that commits; nobody's when absent, as tools do. */
+  /** The committing member. Omit it to commit outside of the group, as admin tools do. */
   readonly member?: { readonly memberId: string; readonly generation: number };
 }
 
-/** Commits, and throws when any of it was rejected. */
+/** Commits offsets. Throws if the commit fails for any partition. */
 export async function commitOffsets(connection: Connection, { group, topic, offsets, member }: Commit): Promise<void> {
   const partitions = Array.from(offsets, ([partitionIndex, committedOffset]) => {
     return { partitionIndex, committedOffset, committedMetadata: '' };
@@ -48,7 +50,8 @@ export async function commitOffsets(connection: Connection, { group, topic, offs
   };
   const response = await connection.send(OffsetCommit, request, { version: 8 });
   for (const { errorCode } of response.topics.flatMap((one) => one.partitions)) {
-    if (errorCode !== ErrorCode.NONE) throw new Error(`a commit of ${group} was rejected: ${errorName(errorCode)}`);
+    if (errorCode !== ErrorCode.NONE)
+      throw new Error(`offset commit for group ${group} failed: ${errorName(errorCode)}`);
   }
 }
 
@@ -58,7 +61,7 @@ export interface OffsetQuery {
   readonly partitions: readonly number[];
 }
 
-/** The offsets of those groups that were answered for, by partition. */
+/** Returns the committed offsets by group and partition. Omits groups for which the broker returned an error. */
 export async function fetchOffsets(
   connection: Connection,
   queries: readonly OffsetQuery[],

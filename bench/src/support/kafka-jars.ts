@@ -1,4 +1,4 @@
-/** Apache Kafka on this machine, and the flags its own start script gives the Java machine. */
+/** Locates Apache Kafka's jars and provides the JVM flags of its start script. */
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,13 +8,13 @@ export interface KafkaJars {
   readonly classPath: string;
 }
 
-/** Without them the parts that need Kafka say that they were skipped. */
+/** Returns Kafka's jars, or the reason why they are unavailable. Benchmarks that need them are then skipped. */
 export function findKafka(): KafkaJars | { readonly missing: string } {
   const classPath = findClassPath();
   return typeof classPath === 'string' ? { classPath } : classPath;
 }
 
-/** What bin/kafka-run-class.sh and kafka-server-start.sh pass. */
+/** Returns the JVM arguments that bin/kafka-run-class.sh and kafka-server-start.sh use. */
 export function javaArguments({ classPath }: KafkaJars, heap = '1G'): string[] {
   const logging = join(tmpdir(), 'tidelog-bench-log4j2.properties');
   writeFileSync(logging, 'rootLogger.level=warn\n');

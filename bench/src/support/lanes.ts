@@ -1,4 +1,6 @@
-/** Does something `count` times, so many at once: each lane begins its next when its last has ended. */
+/**
+ * Calls `work` `count` times from `lanes` concurrent loops. Each loop starts its next call when the previous one ends.
+ */
 export async function inLanes(
   { count, lanes }: { readonly count: number; readonly lanes: number },
   work: (index: number, lane: number) => Promise<void>,

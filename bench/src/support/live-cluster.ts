@@ -1,4 +1,4 @@
-/** Three running nodes with a connection to each: who is there, who is the active controller, who was killed. */
+/** A running three-node cluster with one connection per node. Tracks which nodes are still running. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, createTopics, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
@@ -26,7 +26,7 @@ export class LiveCluster implements AsyncDisposable {
     this.#processes = processes;
   }
 
-  /** Resolves when each of the three knows of all. */
+  /** Starts the cluster and resolves when every broker's metadata lists all three brokers. */
   static async start(product: Product, settings: Readonly<Record<string, string | number>> = {}) {
     const cluster = new LiveCluster(await prepareCluster(product, settings));
     for (const node of cluster.#processes.nodes) {
@@ -53,7 +53,7 @@ export class LiveCluster implements AsyncDisposable {
 
   get first(): LiveNode {
     const [first] = this.running;
-    if (first === undefined) throw new Error('no node runs');
+    if (first === undefined) throw new Error('no node is running');
     return first;
   }
 
@@ -61,7 +61,7 @@ export class LiveCluster implements AsyncDisposable {
     return this.running.map(({ port }) => `127.0.0.1:${port}`).join(',');
   }
 
-  /** What the running nodes have used together. */
+  /** Total CPU time used by the running nodes. */
   get cpuSeconds(): number {
     return this.running.reduce((sum, { id }) => sum + cpuSeconds(this.pid(id)), 0);
   }
@@ -77,7 +77,7 @@ export class LiveCluster implements AsyncDisposable {
     return { leaderId: partition?.leaderId ?? -1, leaderEpoch: partition?.leaderEpoch ?? -1 };
   }
 
-  /** SIGKILL; resolves when the process is gone. */
+  /** Sends SIGKILL to a node and resolves when its process has exited. */
   async kill(id: number): Promise<void> {
     this.#running.get(id)?.connection.close();
     this.#running.delete(id);
@@ -93,21 +93,22 @@ export class LiveCluster implements AsyncDisposable {
     const deadline = performance.now() + 180_000;
     for (const { connection } of this.running) {
       while ((await brokersSeen(connection)).length < this.running.length) {
-        if (performance.now() > deadline) throw new Error(`three ${this.name} brokers did not find each other`);
+        if (performance.now() > deadline)
+          throw new Error(`the ${this.name} brokers did not form a cluster within three minutes`);
         await sleep(20);
       }
     }
   }
 }
 
-/** The brokers that are there, as the one at this connection sees it; none when it does not answer. */
+/** Returns the broker IDs in one broker's Metadata response, or an empty list if the request fails. */
 export async function brokersSeen(connection: Connection): Promise<readonly number[]> {
   const request = { topics: [], allowAutoTopicCreation: false };
   const seen = await connection.send(Metadata, request, { version: 9, timeoutMs: 5000 }).catch(() => undefined);
   return seen?.brokers.map(({ nodeId }) => nodeId) ?? [];
 }
 
-/** A topic with three replicas. */
+/** Creates a topic with replication factor 3. */
 export async function createReplicated(connection: Connection, name: string, numPartitions: number): Promise<void> {
   await createTopics(connection, [{ name, partitions: numPartitions, replicationFactor: 3 }]);
 }

@@ -1,4 +1,4 @@
-/** A decoder for MetadataResponse v12 as one would write it by hand, for the codec benchmark to be measured against. */
+/** A handwritten decoder for MetadataResponse v12, the baseline of the codec benchmark. */
 class Cursor {
   readonly bytes: Buffer;
   at = 0;
@@ -50,7 +50,7 @@ class Cursor {
   }
 
   tags(): void {
-    if (this.uvarint() !== 0) throw new Error('no tagged fields expected');
+    if (this.uvarint() !== 0) throw new Error('unexpected tagged fields');
   }
 }
 

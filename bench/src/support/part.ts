@@ -1,18 +1,18 @@
 import type { Figure } from './figure.ts';
 
 export interface PartContext {
-  /** How often each measurement is repeated; both sides of a ratio take turns. */
+  /** Number of times to repeat each measurement. The two sides of a comparison alternate. */
   readonly rounds: number;
-  /** Says that something could not be measured here, and why. */
+  /** Reports a measurement that was skipped, with the reason. */
   readonly skip: (what: string) => void;
-  /** Says how far it has come. */
+  /** Prints a progress message. */
   readonly note: (what: string) => void;
 }
 
-/** One subject of the benchmark; `--only` selects by name. */
+/** A benchmark, which `--only` selects by name. */
 export interface Part {
   readonly name: string;
-  /** What it measures, in a line for `--help`. */
+  /** One-line description for `--help`. */
   readonly about: string;
   run(context: PartContext): Promise<Figure[]>;
 }

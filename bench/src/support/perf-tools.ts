@@ -1,6 +1,6 @@
 /**
- * Apache Kafka's own performance tools, run as a user runs them, and what their last lines say. Payloads come from a
- * file: making random ones costs the producer's tool more than sending them.
+ * Runs Apache Kafka's perf tools and parses their summary lines. Payloads are read from a file, because generating
+ * random ones costs ProducerPerformance more than sending them.
  */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -19,19 +19,23 @@ export interface PerfTarget {
   readonly jars: KafkaJars;
 }
 
-/** Records a second, as the tool counts them. */
+/** Runs ProducerPerformance and returns the records per second that it reports. */
 export async function producePerf(to: PerfTarget, load: PerfLoad, settings: readonly string[]): Promise<number> {
   const properties = ['--command-property', `bootstrap.servers=${to.bootstrap}`, ...settings];
   const payload = ['--payload-file', payloadFile(load.recordBytes)];
   const args = ['--topic', to.topic, '--num-records', `${load.records}`, '--throughput', '-1', ...payload];
   const output = await runTool(to.jars, ['org.apache.kafka.tools.ProducerPerformance', ...args, ...properties]);
-  // "500000 records sent, 251509.1 records/sec (24.0 MB/sec), ..." is the last line.
+  // The last line has the form "500000 records sent, 251509.1 records/sec (24.0 MB/sec), ...".
   const last = [...output.matchAll(/^(\d+) records sent, ([\d.]+) records\/sec/gm)].at(-1);
-  if (last === undefined || Number(last[1]) !== load.records) throw new Error(`not understood: ${output}`);
+  if (last === undefined || Number(last[1]) !== load.records)
+    throw new Error(`unexpected ProducerPerformance output: ${output}`);
   return Number(last[2]);
 }
 
-/** Records a second while fetching, the join of the group left out; undefined when the tool did not get them all. */
+/**
+ * Runs ConsumerPerformance and returns its fetch rate in records per second, which excludes joining the group. Returns
+ * undefined if it did not receive all records.
+ */
 export async function consumePerf(from: PerfTarget, records: number): Promise<number | undefined> {
   const where = ['--bootstrap-server', from.bootstrap, '--topic', from.topic];
   const limits = ['--num-records', `${records}`, '--hide-header', '--timeout', '15000'];
@@ -43,7 +47,7 @@ export async function consumePerf(from: PerfTarget, records: number): Promise<nu
   return Number(fields?.[4]) >= records ? Number(fields?.[9]) : undefined;
 }
 
-/** A hundred payloads of that size, a line each. */
+/** Writes 100 random payloads of the given size to a file, one per line, and returns its path. */
 function payloadFile(recordBytes: number): string {
   const file = join(tmpdir(), `tidelog-bench-payload-${recordBytes}`);
   const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';

@@ -1,17 +1,17 @@
-/** Who is measured: Tidelog, and Apache Kafka beside it where its jars and a JDK are. */
+/** Selects the brokers to compare: Tidelog, and Apache Kafka if Java and its jars are available. */
 import { tidelog, type Product } from './broker-process.ts';
 import { findKafka } from './kafka-jars.ts';
 import type { PartContext } from './part.ts';
 
-/** Tidelog comes first. */
+/** Returns the available products, starting with Tidelog. */
 export function products({ skip }: PartContext, what: string): readonly Product[] {
   const kafka = findKafka();
   if (!('missing' in kafka)) return [tidelog, { name: 'kafka', jars: kafka }];
-  skip(`${what} beside Apache Kafka: ${kafka.missing}`);
+  skip(`${what} compared with Apache Kafka: ${kafka.missing}`);
   return [tidelog];
 }
 
-/** Measures each product once, in turns; the values of each by its name. */
+/** Collects samples by product name. */
 export class Turns<Sample> {
   readonly samples = new Map<Product['name'], Sample[]>();
 
@@ -20,7 +20,7 @@ export class Turns<Sample> {
     this.samples.set(product, [...before, sample]);
   }
 
-  /** What Tidelog's samples say, with Kafka's as what they are held against. */
+  /** Extracts one value from each sample. Returns Tidelog's values, with Kafka's as the baseline. */
   figures(of: (sample: Sample) => number): {
     readonly values: readonly number[];
     readonly against: { readonly name: string; readonly values: readonly number[] } | undefined;

@@ -1,28 +1,28 @@
-/** Requests that are built once and sent many times, as the bytes that go over the wire. */
+/** Builds request frames once, so that the load generator can send the same bytes repeatedly. */
 import { Chunks } from '@tidelog/core';
 import { buildBatch, Fetch, Produce, RequestHeader, type Api } from '@tidelog/protocol';
 
 export interface Shape {
-  /** Bytes of a record's value. */
+  /** Size of a record's value in bytes. */
   readonly recordBytes: number;
-  /** Bytes of a request, about. */
+  /** Approximate size of a request in bytes. */
   readonly requestBytes: number;
-  /** 1 when absent. */
+  /** Defaults to 1. */
   readonly acks?: number;
-  /** `bench` when absent. */
+  /** Defaults to `bench`. */
   readonly clientId?: string;
 }
 
 export interface ProduceRequest {
-  /** With the length in front. */
+  /** The request, including its length prefix. */
   readonly frame: Buffer;
-  /** Where the batch begins in the frame behind its length, and how long it is. */
+  /** Offset of the batch in the frame, excluding the length prefix. */
   readonly batchAt: number;
   readonly batchBytes: number;
   readonly records: number;
 }
 
-/** One batch for partition 0 of a topic. */
+/** Builds a Produce request with one batch for partition 0. */
 export function produceRequest(
   topic: string,
   { recordBytes, requestBytes, acks = 1, clientId }: Shape,
@@ -37,7 +37,7 @@ export function produceRequest(
   return { frame, batchAt: frame.indexOf(batch.subarray(0, 61)) - 4, batchBytes: batch.length, records: count };
 }
 
-/** Everything from an offset on, up to so many bytes, at once. */
+/** Builds a Fetch request for up to `maxBytes` of partition 0, starting at `offset`. */
 export function fetchRequest(
   topic: string,
   { offset, maxBytes, clientId }: { offset: number; maxBytes: number; clientId?: string | undefined },

@@ -1,7 +1,7 @@
 /**
- * One load against several brokers, in turns of a fraction of a second. A machine's pace changes by a fifth from one
- * second to the next, and in a virtual one a page that is touched for the first time costs several times as much: with
- * turns of seconds the same two brokers compared as anything from 0.4 to 0.9.
+ * Runs one workload against several brokers in alternating time slices of less than a second. A machine's speed varies
+ * by 20% from one second to the next, and in a VM the first access to a page is several times slower. With slices of
+ * several seconds, the ratio between the same two brokers varied from 0.4 to 0.9.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createTopics, logEndOffset, type NodeProcess } from '@tidelog/harness';
@@ -16,17 +16,17 @@ import { writeBack } from './write-back.ts';
 export interface Contender {
   readonly broker: NodeProcess;
   readonly connection: Connection;
-  /** The broker's listener speaks TLS. */
+  /** True if the broker's listener uses TLS. */
   readonly usesTls: boolean;
 }
 
 export interface Round {
-  /** A forked load.ts. */
+  /** A child process running load.ts. */
   readonly load: Forked;
-  /** The requests are those of all turns. */
+  /** The workload. `requests` is the total over all time slices. */
   readonly shape: Shape & Pick<LoadOrder, 'requests' | 'inFlight'>;
   readonly turns: number;
-  /** What was produced is read again. */
+  /** True to also fetch the produced data. */
   readonly fetches: boolean;
 }
 
@@ -35,15 +35,15 @@ export interface Sample {
   readonly cpuPerGibibyte: number;
 }
 
-/** In the order of the contenders. */
+/** The produce and fetch samples of one round, in the order of the contenders. */
 export type RoundSamples = Record<LoadOrder['kind'], readonly Sample[]>;
 
-/** For all contenders: the files of one round are gone before the next begins. */
+/** Broker settings that delete one round's segment files before the next round starts. */
 export const deletingAtOnce = { 'log.segment.delete.delay.ms': 50 };
 
 let topics = 0;
 
-/** On a topic of its own, whose name begins with `bench-`. */
+/** Runs one round on a new topic whose name starts with `bench-`. */
 export async function roundOfTurns(contenders: readonly Contender[], round: Round): Promise<RoundSamples> {
   const topic = `bench-${String(topics++).padStart(4, '0')}`;
   for (const { connection } of contenders) {
@@ -56,7 +56,7 @@ export async function roundOfTurns(contenders: readonly Contender[], round: Roun
   for (const { broker, connection } of contenders) {
     const end = await logEndOffset(connection, topic);
     if (end !== expected)
-      throw new Error(`${broker.runtime.name} rejected requests: ${topic} ends at ${end}, not ${expected}`);
+      throw new Error(`${broker.runtime.name} rejected requests: ${topic} ends at offset ${end}, expected ${expected}`);
     await connection.send(DeleteTopics, { topicNames: [topic], timeoutMs: 10_000 }, { version: 5 });
   }
   await sleep(500);
@@ -88,7 +88,10 @@ async function inTurns(
   });
 }
 
-/** Each goes first as often as the others, and behind each of them: one leaves work behind, another a warm machine. */
+/**
+ * Returns the contenders in the order for one time slice. Rotating and reversing the order evens out the influence of
+ * the previous contender, which may leave background work or warm caches.
+ */
 function orderOf<T>(all: readonly T[], turn: number): T[] {
   const first = turn % all.length;
   const order = [...all.slice(first), ...all.slice(0, first)];

@@ -1,4 +1,4 @@
-/** How long a broker that was stopped in good order takes, from its spawn until its coordinator has loaded the log. */
+/** Measures the time from spawning a broker after a clean shutdown until its coordinator has loaded its log. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';

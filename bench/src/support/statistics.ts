@@ -1,4 +1,4 @@
-/** Medians and spread: what a series of measurements says when some of them were disturbed. */
+/** Summary statistics that are robust against outliers. */
 
 export interface Series {
   readonly median: number;
@@ -7,7 +7,7 @@ export interface Series {
 }
 
 export function seriesOf(values: readonly number[]): Series {
-  if (values.length === 0) throw new Error('nothing was measured');
+  if (values.length === 0) throw new Error('cannot summarize an empty list of samples');
   const sorted = values.toSorted((a, b) => a - b);
   const at = (i: number): number => sorted[Math.min(sorted.length - 1, Math.max(0, i))] ?? 0;
   const middle = sorted.length / 2;
@@ -15,18 +15,18 @@ export function seriesOf(values: readonly number[]): Series {
   return { median, min: at(0), max: at(sorted.length - 1) };
 }
 
-/** The smallest value that this share of them does not exceed: 0.99 of twenty is the largest. */
+/** Returns the nearest-rank quantile. For example, quantile 0.99 of 20 values is the largest one. */
 export function quantileOf(values: readonly number[], share: number): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
 }
 
-/** How far the values lie apart, as a share of the median: 0.1 is "within ten percent". */
+/** Returns the range of the values as a fraction of the median. */
 export function spreadOf({ median, min, max }: Series): number {
   return median === 0 ? 0 : (max - min) / median;
 }
 
-/** Three significant digits, with thousands separated. */
+/** Formats a number with three significant digits and thousands separators. */
 export function short(value: number): string {
   const rounded = Number(value.toPrecision(3));
   return rounded.toLocaleString('en-US', { maximumFractionDigits: rounded < 10 ? 2 : rounded < 100 ? 1 : 0 });

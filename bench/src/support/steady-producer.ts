@@ -1,15 +1,15 @@
-/** A client of a whole cluster that loses nodes, and a producer that shows for how long it stands still then. */
+/** A client and a continuous producer for measuring how long writes stall when nodes fail. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import type { ProcessCluster } from '@tidelog/harness';
 
-/** Asks again every few milliseconds: what is measured is the cluster, and not how long a client waits. */
+/** Creates a client that retries every few milliseconds, so that its backoff does not distort the measurement. */
 export function clientOf({ nodes }: ProcessCluster): Kafka {
   const brokers = nodes.map(({ port }) => `127.0.0.1:${port}`);
   return new Kafka({ brokers, clientId: 'bench', requestTimeoutMs: 5000, retryBackoffMs: 5, retryBackoffMaxMs: 10 });
 }
 
-/** Produces one record after the other with acks=all and remembers when each was acknowledged. */
+/** Produces one record at a time with acks=all and records the time of each acknowledgment. */
 export class SteadyProducer {
   readonly acknowledgedAt: number[] = [];
   readonly #done: Promise<void>;
@@ -19,7 +19,7 @@ export class SteadyProducer {
     this.#done = this.#run(kafka, topic);
   }
 
-  /** The longest time without an acknowledgement since then, up to now. */
+  /** Returns the longest interval without an acknowledgment between `from` and now, in milliseconds. */
   longestGapSince(from: number): number {
     const after = this.acknowledgedAt.filter((at) => at >= from);
     const before = this.acknowledgedAt.findLast((at) => at < from) ?? from;
@@ -32,7 +32,7 @@ export class SteadyProducer {
     return gap;
   }
 
-  /** Waits for so many more acknowledgements. */
+  /** Waits for `count` more acknowledgments. */
   async more(count: number): Promise<void> {
     const until = this.acknowledgedAt.length + count;
     while (this.acknowledgedAt.length < until) await sleep(5);

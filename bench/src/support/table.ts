@@ -2,10 +2,10 @@ import Table from 'cli-table3';
 import { goalText, type Figure } from './figure.ts';
 import { short } from './statistics.ts';
 
-/** All figures with their ratios and goals, then the remarks. */
+/** Prints the results with their ratios and goals as a table, followed by the remarks. */
 export function printTable(figures: readonly Figure[], remarks: readonly string[]): void {
   const table = new Table({
-    head: ['part', 'what', 'Tidelog', '±', 'against', 'its figure', '±', 'ratio', 'must reach', ''],
+    head: ['part', 'what', 'Tidelog', '±', 'against', 'value', '±', 'ratio', 'goal', ''],
     style: { head: [], border: [], compact: true },
     colAligns: ['left', 'left', 'right', 'right', 'left', 'right', 'right', 'right', 'left', 'left'],
   });

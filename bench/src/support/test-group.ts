@@ -1,4 +1,7 @@
-/** Many members of one group in this process, each with a connection of its own, and when they come to rest. */
+/**
+ * Runs many members of one consumer group in this process, each with its own connection, and detects when the group is
+ * stable.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
@@ -39,7 +42,7 @@ export class TestGroup implements Disposable {
     });
   }
 
-  /** Everybody is connected and nobody has joined. */
+  /** Creates and connects the members without joining the group. */
   static async prepare(options: TestGroupOptions): Promise<TestGroup> {
     const connections = Array.from({ length: options.size }, () => connectTo(options.port));
     await Promise.all(connections.map((connection) => connection.versions()));
@@ -48,7 +51,7 @@ export class TestGroup implements Disposable {
     return new TestGroup(options, connections, topics[0]?.topicId ?? '');
   }
 
-  /** All join, one every so many milliseconds; resolves with the milliseconds from the last join until all rest. */
+  /** Starts one member every `everyMs` ms. Returns the milliseconds from the last join until the group is stable. */
   async join(everyMs: number): Promise<number> {
     for (const [i, member] of this.members.entries()) {
       if (everyMs > 0 && i > 0) await sleep(everyMs);
@@ -61,10 +64,12 @@ export class TestGroup implements Disposable {
     return await this.#untilAtRest();
   }
 
-  /** One leaves: how long the others need, and how many partitions they had to give up though nobody had left them. */
+  /**
+   * Removes one member. Returns the time until the group is stable, and the number of partitions revoked from others.
+   */
   async leave(): Promise<{ readonly tookMs: number; readonly disturbed: number }> {
     const [gone, ...others] = this.#present;
-    if (gone === undefined) throw new Error('nobody is there');
+    if (gone === undefined) throw new Error('the group has no members');
     const givenUp = (): number => others.reduce((sum, member) => sum + member.givenUp, 0);
     const before = givenUp();
     this.#present = others;
@@ -73,13 +78,13 @@ export class TestGroup implements Disposable {
     return { tookMs, disturbed: givenUp() - before };
   }
 
-  /** The members fall silent, as they are. */
+  /** Stops all members without leaving the group. */
   stop(): void {
     for (const member of this.members) member.stop();
   }
 
   [Symbol.dispose](): void {
-    // Whoever still waits for an answer is told that its connection is closed.
+    // Requests still in flight will fail when their connections close.
     this.#failed ??= new Error('the group is disposed');
     this.stop();
     for (const connection of this.#connections) connection.close();
@@ -99,7 +104,7 @@ export class TestGroup implements Disposable {
   }
 
   #fail(): void {
-    this.#failed ??= new Error(`the group ${this.#options.groupId} did not come to rest within two minutes`);
+    this.#failed ??= new Error(`group ${this.#options.groupId} did not stabilize within two minutes`);
     this.#onRest?.();
   }
 
@@ -107,7 +112,7 @@ export class TestGroup implements Disposable {
     if (this.#onRest !== undefined && this.#isAtRest()) this.#onRest();
   }
 
-  /** In one generation, everybody with its fair share, and each partition with exactly one. */
+  /** Returns true if all members are stable, each has its fair share, and every partition has exactly one owner. */
   #isAtRest(): boolean {
     const { kind, partitions } = this.#options;
     const fair = Math.floor(partitions / this.#present.length);

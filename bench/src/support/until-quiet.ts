@@ -2,13 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { writeBack } from './write-back.ts';
 
 const lookMs = 500;
-/** Of one processor. Six idle brokers take about half of it. */
+/** The share of one CPU below which the brokers count as idle. Six idle brokers use about half of this. */
 const idleShare = 0.2;
 const looksMax = 30;
 
 /**
- * Resolves when the programs that take turns are at rest, or after a quarter of a minute. A Java machine goes on
- * compiling for seconds after its turn, and would do so on the processors that the next turn needs.
+ * Waits up to 15 seconds for the measured processes to become idle. A JVM keeps compiling for seconds after a run and
+ * would otherwise take CPU time from the next one.
  */
 export async function untilQuiet(cpuSeconds: () => number): Promise<void> {
   writeBack();

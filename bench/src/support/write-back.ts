@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 
 /**
- * Has the kernel write what waits in its cache, so that no turn pays for the one before: it would do so in the middle
- * of the next one, with a processor of its own, and hold up whoever writes.
+ * Flushes dirty pages to disk, so that a run does not pay for the previous one. Otherwise kernel writeback would use a
+ * CPU and block writers in the middle of the measurement.
  */
 export function writeBack(): void {
   spawnSync('sync');

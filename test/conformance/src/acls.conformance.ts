@@ -1,6 +1,6 @@
 /**
- * Access control lists from outside: a cluster whose nodes log in at each other and reach each other as super users,
- * kcat as a user who is rejected until Apache Kafka's own kafka-acls allows it, and allowed then.
+ * Tests ACLs with third-party tools. The nodes authenticate to each other as super users. A kcat user is denied until
+ * Apache Kafka's kafka-acls grants access.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required
 const users = ['node', 'admin', 'alice'].map((name) => `user_${name}="${name}-secret"`).join(' ');
 const login = (name: string): string => `${module} username="${name}" password="${name}-secret"`;
 
-/** As a copied server.properties has them. */
+/** The settings as they would appear in a server.properties file copied from Kafka. */
 const settings = {
   'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
   'sasl.enabled.mechanisms': 'PLAIN',
@@ -29,7 +29,7 @@ const settings = {
   'super.users': 'User:node;User:admin',
 };
 
-describe.skipIf(!hasKafka || typeof kcat !== 'string')('access control lists', () => {
+describe.skipIf(!hasKafka || typeof kcat !== 'string')('ACLs', () => {
   let cluster: ProcessCluster;
 
   beforeAll(async () => (cluster = await startCluster({ brokers: 2, settings })));
@@ -41,7 +41,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('access control lists', (
     return runProgram({ program: 'kcat', args: ['-b', cluster.bootstrap, ...options, ...args] });
   };
 
-  test('kcat may write a topic once kafka-acls has allowed it, and no other topic', async () => {
+  test('kcat can produce only to the topics that kafka-acls has allowed', async () => {
     const { directory } = cluster.node(1);
     const record = join(directory, 'record');
     writeFileSync(record, 'hello\n');

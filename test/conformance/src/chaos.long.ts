@@ -1,6 +1,7 @@
 /**
- * A short chaos run in each of the two ways links are cut: with an outside client and real processes nothing
- * acknowledged is lost, repeated, reordered or different on another replica. Longer ones: `npm run chaos`.
+ * Runs a short chaos test with each network fault mechanism, using real processes and a third-party client. No
+ * acknowledged record may be lost, duplicated, reordered or different between replicas. Use `npm run chaos` for longer
+ * runs.
  */
 import { findKcat } from '@tidelog/harness';
 import { describe, expect, test } from 'vitest';
@@ -16,7 +17,7 @@ if (typeof kcat !== 'string') {
 const seed = Number(process.env['TIDELOG_CHAOS_SEED'] ?? 1);
 
 describe.skipIf(typeof kcat !== 'string')('chaos', () => {
-  test.each([{ proxies: false }, { proxies: true }])('a short run (%o) has no anomaly', async ({ proxies }) => {
+  test.each([{ proxies: false }, { proxies: true }])('a short run (%o) finds no anomalies', async ({ proxies }) => {
     const lines: string[] = [];
     const result = await runChaos({ seed, minutes: 0.6, proxies, log: (line) => lines.push(line) });
     for (const line of figuresOf(result)) console.log(line);

@@ -1,6 +1,6 @@
 /**
- * Offset commits a second: two hundred groups, each with a connection of its own and one commit of one partition under
- * way, as consumers are. What was committed last is read back.
+ * Measures offset commit throughput with 200 groups. Like a consumer, each group has its own connection and one
+ * single-partition commit in flight. The last committed offsets are read back and verified.
  */
 import { connectTo, type NodeProcess } from '@tidelog/harness';
 import { figureOf, type Figure } from '../../support/figure.ts';
@@ -21,7 +21,7 @@ interface Sample {
 
 export async function groupCommits(brokers: readonly NodeProcess[], context: PartContext): Promise<Figure[]> {
   const turns = new Turns<Sample>();
-  // The first round warms both up.
+  // Round -1 is a warm-up and is not recorded.
   for (let round = -1; round < context.rounds; round++) {
     for (const broker of brokers) {
       const sample = await measure(broker);
@@ -63,7 +63,7 @@ async function measure(broker: NodeProcess): Promise<Sample> {
   const read = await fetchOffsets(first, queries);
   for (const [lane, offset] of last) {
     const committed = read.get(groupOf(lane))?.get(0);
-    if (committed !== offset) throw new Error(`${groupOf(lane)} has ${committed}, not ${offset}`);
+    if (committed !== offset) throw new Error(`${groupOf(lane)} has committed offset ${committed}, expected ${offset}`);
   }
   for (const connection of connections) connection.close();
   return { perSecond: commits / seconds, cpuMicros: (cpu / commits) * 1e6 };

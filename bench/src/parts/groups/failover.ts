@@ -1,7 +1,7 @@
 /**
- * Three brokers, one of which coordinates ten thousand groups with a member and ten committed offsets each: how much
- * its memory grows by them, and how soon after a SIGKILL the others answer for all of them. Once the coordinator's
- * broker is the active controller too, and once it is not.
+ * Measures a three-broker cluster in which one broker coordinates 10,000 groups, each with one member and ten committed
+ * offsets: the coordinator's memory growth, and the time after SIGKILL until other brokers serve all groups. Runs once
+ * with the coordinator on the active controller and once on another node.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { coordinatorPartition } from '@tidelog/core';
@@ -22,7 +22,7 @@ const groupCount = 10_000;
 const topic = 'committed';
 const partitions = Array.from({ length: 10 }, (_, partition) => partition);
 const offsetsTopicPartitions = 50;
-/** The longest that brokers allow by default: nobody beats while the groups are made. */
+/** The default `group.max.session.timeout.ms`, because the members send no heartbeats. */
 const sessionTimeoutMs = 1_800_000;
 const settleMs = 5000;
 const mebibyte = 1 << 20;
@@ -34,7 +34,7 @@ interface Sample extends Served {
 
 export async function coordinatorFailover(context: PartContext): Promise<Figure[]> {
   const figures: Figure[] = [];
-  const compared = products({ ...context, skip: () => undefined }, 'failover of a coordinator');
+  const compared = products({ ...context, skip: () => undefined }, 'coordinator failover');
   for (const controllerToo of [false, true]) {
     const turns = new Turns<Sample>();
     for (let round = 0; round < Math.max(1, Math.ceil(context.rounds / 3)); round++) {
@@ -51,18 +51,18 @@ export async function coordinatorFailover(context: PartContext): Promise<Figure[
 
 function figuresOf(who: string, turns: Turns<Sample>): Figure[] {
   const grown = { part, unit: 'MiB', goals: atMost(250) };
-  // The heap of a Java machine has the size it was given.
+  // Memory is reported only for Tidelog, because the JVM heap has a fixed size.
   const own = (of: (sample: Sample) => number): readonly number[] => turns.figures(of).values;
   return [
     figureOf({
       ...grown,
-      name: `${who} of 10,000 groups: resident growth`,
+      name: `${who}, 10,000 groups: resident memory growth`,
       values: own((one) => one.residentMebibytes),
     }),
-    figureOf({ ...grown, name: `${who} of 10,000 groups: heap growth`, values: own((one) => one.heapMebibytes) }),
+    figureOf({ ...grown, name: `${who}, 10,000 groups: heap growth`, values: own((one) => one.heapMebibytes) }),
     figureOf({
       part,
-      name: `${who} of 10,000 groups killed: all served`,
+      name: `${who}, 10,000 groups: failover time`,
       unit: 'ms',
       ...turns.figures((one) => one.servedMs),
       goals: atMost(2000),
@@ -76,7 +76,7 @@ async function measure(product: Product, controllerToo: boolean): Promise<Sample
   const { leaderId: controller } = await cluster.quorum();
   const leaders = await coordinators(cluster.first);
   const candidate = cluster.running.find(({ id }) => (id === controller) === controllerToo);
-  if (candidate === undefined) throw new Error('no such broker');
+  if (candidate === undefined) throw new Error('no broker matches the requested controller role');
   const names = groupsOf(candidate.id, leaders);
   await sleep(settleMs);
   const before = await memory(cluster, candidate);
@@ -90,7 +90,9 @@ async function measure(product: Product, controllerToo: boolean): Promise<Sample
   };
 }
 
-/** Who leads each partition of `__consumer_offsets`, which the first question for a coordinator creates. */
+/**
+ * Returns the leader of each partition of `__consumer_offsets`. The first FindCoordinator request creates the topic.
+ */
 async function coordinators({ connection }: LiveNode): Promise<ReadonlyMap<number, number>> {
   const request = { topics: [{ name: '__consumer_offsets' }], allowAutoTopicCreation: false };
   for (;;) {
@@ -104,7 +106,7 @@ async function coordinators({ connection }: LiveNode): Promise<ReadonlyMap<numbe
   }
 }
 
-/** Names that hash to partitions which this broker leads. */
+/** Returns group IDs that hash to offsets partitions led by the given broker. */
 function groupsOf(broker: number, leaders: ReadonlyMap<number, number>): string[] {
   const names: string[] = [];
   for (let i = 0; names.length < groupCount; i++) {
@@ -149,23 +151,24 @@ async function joinAlone(connection: LiveNode['connection'], groupId: string): P
 }
 
 function reject(groupId: string, errorCode: number): void {
-  if (errorCode !== ErrorCode.NONE) throw new Error(`the group ${groupId}: ${errorName(errorCode)}`);
+  if (errorCode !== ErrorCode.NONE) throw new Error(`request for group ${groupId} failed: ${errorName(errorCode)}`);
 }
 
 interface Served {
-  /** When the first group was. */
+  /** Milliseconds until the first group was served. */
   readonly firstMs: number;
   readonly servedMs: number;
 }
 
-/** Milliseconds from the kill until each group's offsets came from the broker that the others name for it. */
+/** Kills a broker and measures the time until the new coordinators return the committed offsets of every group. */
 async function killAndWait(cluster: LiveCluster, gone: LiveNode, names: readonly string[]): Promise<Served> {
   const offsets = new Map(names.map((name, i) => [name, i]));
   const from = performance.now();
   const killed = cluster.kill(gone.id);
   let firstMs = Infinity;
   while (offsets.size > 0) {
-    if (performance.now() - from > 120_000) throw new Error(`${offsets.size} groups were not served in two minutes`);
+    if (performance.now() - from > 120_000)
+      throw new Error(`${offsets.size} groups were not served within two minutes`);
     await serveSome(cluster, offsets).catch(onlyNetworkErrors);
     if (offsets.size < names.length) firstMs = Math.min(firstMs, performance.now() - from);
     if (offsets.size > 0) await sleep(10);
@@ -179,7 +182,7 @@ function onlyNetworkErrors(error: unknown): void {
   if (!(error instanceof NetworkError)) throw error;
 }
 
-/** Takes away the groups whose offsets were answered, and rightly. */
+/** Fetches offsets for some of the waiting groups, verifies them, and removes the served groups from `waiting`. */
 async function serveSome(cluster: LiveCluster, waiting: Map<string, number>): Promise<void> {
   const found = await findCoordinators(cluster.first.connection, [...waiting.keys()].slice(0, 2000));
   for (const { id, connection } of cluster.running) {
@@ -188,7 +191,7 @@ async function serveSome(cluster: LiveCluster, waiting: Map<string, number>): Pr
     for (const [group, committed] of await fetchOffsets(connection, own)) {
       const expected = waiting.get(group);
       const isWhole = partitions.every((partition) => committed.get(partition) === expected);
-      if (!isWhole) throw new Error(`${group} lost offsets`);
+      if (!isWhole) throw new Error(`group ${group} lost committed offsets`);
       waiting.delete(group);
     }
   }

@@ -1,6 +1,6 @@
 /**
- * What a heartbeat costs the broker when nothing happens: a hundred members at rest, each on its own connection, beat
- * at a steady pace together. The processor time is that of the whole process, idle work included.
+ * Measures the broker's CPU time per heartbeat in a stable group. 100 members, each with its own connection, send
+ * heartbeats at a constant total rate. The CPU time covers the whole process, including background work.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeProcess } from '@tidelog/harness';
@@ -26,11 +26,11 @@ export async function groupHeartbeats(brokers: readonly NodeProcess[], context: 
     for (let round = 0; round < context.rounds; round++) {
       for (const broker of brokers) {
         const micros = await measure(broker, kind, `beats-${kind}-${round}`);
-        context.note(`${broker.runtime.name}: ${micros.toFixed(1)} us for a ${name} heartbeat`);
+        context.note(`${broker.runtime.name}: ${micros.toFixed(1)} us per ${name} heartbeat`);
         turns.add(broker.runtime.name, micros);
       }
     }
-    const what = `${name}: broker CPU of a heartbeat`;
+    const what = `${name}: broker CPU per heartbeat`;
     figures.push(figureOf({ part, name: what, unit: 'us', ...turns.figures((micros) => micros), goals: atMost(30) }));
   }
   return figures;
@@ -47,7 +47,7 @@ async function measure(broker: NodeProcess, kind: GroupKind, groupId: string): P
   return ((cpuSeconds(broker.pid) - before) * 1e6) / beats;
 }
 
-/** Spreads the beats over the members and the time; resolves with how many were answered. */
+/** Sends heartbeats at a constant rate, round-robin over the members. Returns the number of responses. */
 async function beatFor({ members }: TestGroup, forSeconds: number): Promise<number> {
   const answers: Promise<void>[] = [];
   const from = performance.now();

@@ -1,6 +1,7 @@
 /**
- * A hundred members join a group of their own over 300 partitions, all at once and one every ten milliseconds: the time
- * from the last join until each partition has its owner. Then one leaves, and only what it had may move.
+ * Measures rebalances of a group with 100 members and 300 partitions. The members join either all at once or 10 ms
+ * apart, and the result is the time from the last join until every partition is assigned. Then one member leaves, and
+ * only its partitions may be reassigned.
  */
 import type { NodeProcess } from '@tidelog/harness';
 import { atMost, figureOf, type Figure } from '../../support/figure.ts';
@@ -12,7 +13,7 @@ import { memberCount, part, topic } from './subject.ts';
 interface Protocol {
   readonly kind: GroupKind;
   readonly name: string;
-  /** Milliseconds within which the group must be at rest. */
+  /** Goal for the time until the group is stable, in milliseconds. */
   readonly inTime: number;
 }
 
@@ -50,24 +51,35 @@ export async function groupJoins(brokers: readonly NodeProcess[], context: PartC
 function figuresOf({ kind, name, inTime }: Protocol, turns: Turns<Sample>): Figure[] {
   const joined = { part, unit: 'ms' };
   const goals = atMost(inTime);
-  // Cooperative members that have something already rebalance twice, each time within a heartbeat's interval (3 s).
+  // Cooperative members that already own partitions rebalance twice, each taking up to one heartbeat interval (3 s).
   const inRowGoals = kind === 'cooperative-sticky' ? [] : goals;
   const figures = [
-    figureOf({ ...joined, goals, name: `${name}: 100 join at once`, ...turns.figures((one) => one.atOnceMs) }),
+    figureOf({ ...joined, goals, name: `${name}: 100 members join at once`, ...turns.figures((one) => one.atOnceMs) }),
     figureOf({
       ...joined,
       goals: inRowGoals,
-      name: `${name}: 100 join in a second`,
+      name: `${name}: 100 members join over 1 s`,
       ...turns.figures((one) => one.inRowMs),
     }),
   ];
-  // An eager protocol takes everything from everybody.
+  // The eager protocol always revokes all partitions, so there is nothing more to measure.
   if (kind === 'range') return figures;
   const { values } = turns.figures((one) => one.disturbed);
   return [
     ...figures,
-    figureOf({ part, name: `${name}: one leaves, others give up`, unit: 'partitions', values, goals: atMost(0) }),
-    figureOf({ part, name: `${name}: one leaves, at rest`, unit: 'ms', ...turns.figures((one) => one.leftMs) }),
+    figureOf({
+      part,
+      name: `${name}: revoked from others when one leaves`,
+      unit: 'partitions',
+      values,
+      goals: atMost(0),
+    }),
+    figureOf({
+      part,
+      name: `${name}: rebalance time when one leaves`,
+      unit: 'ms',
+      ...turns.figures((one) => one.leftMs),
+    }),
   ];
 }
 

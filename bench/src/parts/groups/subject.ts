@@ -1,4 +1,4 @@
-/** What the groups of this part consume. */
+/** Constants shared by the consumer group benchmarks. */
 export const part = 'groups';
 export const topic = { name: 'grouped', partitions: 300 };
 export const memberCount = 100;

@@ -1,6 +1,6 @@
 /**
- * One run: three broker processes under load, one fault after the other in an order that the seed gives, then repair,
- * a final read, a clean stop and the check of everything that was seen.
+ * One chaos run. Three broker processes under load suffer a seeded sequence of faults, each followed by recovery. The
+ * run ends with a final read and a clean shutdown, and checks the recorded history for anomalies.
  */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,29 +22,31 @@ export interface ChaosOptions {
   readonly minutes: number;
   readonly ratePerSecond?: number;
   readonly partitions?: number;
-  /** Cut links by proxies although namespaces could be had. */
+  /** True to partition the network with proxies even if network namespaces are available. */
   readonly proxies?: boolean;
   readonly log?: (line: string) => void;
 }
 
 export interface ChaosResult {
   readonly links: Links['kind'];
-  /** How many of each. */
+  /** Number of injected faults by name. */
   readonly faults: ReadonlyMap<string, number>;
   readonly sent: number;
   readonly acknowledged: number;
   readonly read: number;
-  /** How many sends were rejected, as they had to be. */
+  /** Number of deliberately invalid sends that the brokers rejected. */
   readonly rejected: number;
-  /** For each fault, the longest time in which a partition acknowledged nothing, in milliseconds. */
+  /** For each fault, the longest interval in which a partition acknowledged no record, in milliseconds. */
   readonly recoveryMs: readonly number[];
   readonly findings: readonly Finding[];
 }
 
 const topic = 'chaos';
-/** Three seconds as a rule; a machine that starts a process in twenty takes longer. What is stuck is stuck for good. */
+/**
+ * Recovery normally takes three seconds, but much longer on an overloaded machine. Only a permanent stall should fail.
+ */
 const recoverWithinMs = 60_000;
-/** On a machine so slow that the time is over before. */
+/** Minimum number of faults per run, even if a slow machine exceeds the requested duration. */
 const faultsMin = 3;
 
 export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
@@ -113,7 +115,7 @@ async function run(cluster: ProcessCluster, options: RunOptions): Promise<ChaosR
       await progress(producer);
       const longestMs = Math.round(producer.outage.longestMs);
       recoveryMs.push(longestMs);
-      log(`  ${producer.acknowledged} acknowledged, a partition without one for up to ${longestMs} ms`);
+      log(`  ${producer.acknowledged} records acknowledged; longest partition stall: ${longestMs} ms`);
       await sleep(300 + random.below(1500));
     }
     rejected.kill();
@@ -140,13 +142,13 @@ async function run(cluster: ProcessCluster, options: RunOptions): Promise<ChaosR
   }
 }
 
-/** Waits for acknowledgements of every partition. A cluster that was repaired must come to them. */
+/** Waits until every partition has acknowledged a new record. Throws if the cluster does not recover in time. */
 async function progress(producer: Producer): Promise<void> {
   const from = performance.now();
   while (!producer.outage.hasAllSince(from)) {
     if (performance.now() - from > recoverWithinMs) {
       const said = producer.said.join('\n');
-      throw new Error(`a partition acknowledged nothing for ${recoverWithinMs} ms after the repair; kcat:\n${said}`);
+      throw new Error(`a partition was still unavailable ${recoverWithinMs} ms after the fault ended; kcat:\n${said}`);
     }
     await sleep(10);
   }
@@ -162,10 +164,10 @@ async function describeTopic(bootstrap: string): Promise<string> {
   return await runProgram({ program: 'kcat', args, mayFail: true, timeoutMs: 10_000 });
 }
 
-/** The replicas' own files, once they have caught up and stopped in good order. */
+/** Stops the brokers cleanly once they have caught up, and reads each replica's records from its segment files. */
 async function stopAndRead(cluster: ProcessCluster): Promise<Map<number, Observed[]>> {
   await Promise.all(nodeIds.map((id) => cluster.node(id).ready()));
-  // Followers fetch within milliseconds of each other; the last ones may still be on their way.
+  // Give the followers time to fetch the last records.
   await sleep(1000);
   const replicas = new Map<number, Observed[]>();
   for (const id of nodeIds) await cluster.node(id).signal('SIGTERM');

@@ -1,4 +1,4 @@
-/** A run as lines for machines: one figure each, `chaos <name>=<value>`. */
+/** Formats the result of a chaos run as machine-readable lines of the form `chaos <name>=<value>`. */
 import type { ChaosResult } from './chaos-run.ts';
 import { anomalies } from './history.ts';
 

@@ -16,7 +16,7 @@ const kinds = (history: Partial<History>): string[] => [
   ...new Set(check({ ...sound, ...history }).map(({ anomaly }) => anomaly)),
 ];
 
-test('a sound history has no findings', () => {
+test('a valid history has no findings', () => {
   expect(kinds({})).toEqual([]);
 });
 
@@ -39,14 +39,14 @@ const injected: [Anomaly, Partial<History>][] = [
   ['G1a', { replicas: new Map([[1, records('0', '1', '2', 'rejected-7xxx')]]) }],
 ];
 
-test.each(injected)('%s is found', (anomaly, history) => {
+test.each(injected)('detects the anomaly %s', (anomaly, history) => {
   expect(kinds(history)).toContain(anomaly);
 });
 
-test('every anomaly is injected above', () => {
+test('the test cases cover every kind of anomaly', () => {
   expect(new Set(injected.map(([anomaly]) => anomaly))).toEqual(new Set(anomalies));
 });
 
-test('a reader that ends before the last record has skipped nothing', () => {
+test('does not report a skip when the reader stops before the last record', () => {
   expect(kinds({ during: records('0') })).toEqual([]);
 });
