@@ -1,6 +1,6 @@
 /**
- * Our client for as long as one likes (TIDELOG_SOAK_MINUTES) while a broker is killed or stopped every minute: nothing
- * is lost, written twice or stuck, and the client does not grow.
+ * Soak test of @tidelog/client, with the duration set by TIDELOG_SOAK_MINUTES. One broker is killed or stopped every
+ * minute. No record may be lost, duplicated or stuck, and the client's memory must not grow.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
@@ -15,7 +15,7 @@ const minutes = Number(process.env['TIDELOG_SOAK_MINUTES'] ?? 3);
 const partitions = 6;
 const turnMs = 20;
 const recordsPerTurn = 2 * partitions;
-/** What the garbage collector and the caches of Node may differ by. */
+/** Tolerance for variation in garbage collection and Node.js caches. */
 const growthMaxMebibytes = 24;
 
 function heldMebibytes(): number {
@@ -25,7 +25,10 @@ function heldMebibytes(): number {
   return (heapUsed + external) / 2 ** 20;
 }
 
-/** Numbers that grow by one in each partition. What is read again after a member has left goes back, never ahead. */
+/**
+ * Verifies that each partition's values increase by one. After a rebalance, values may repeat but must never be
+ * skipped.
+ */
 class Sequence {
   readonly #next = new Array<number>(partitions).fill(0);
   repeated = 0;
@@ -34,7 +37,7 @@ class Sequence {
   take({ partition, value }: Message): void {
     const number = Number(value?.toString());
     const next = this.#next[partition] ?? 0;
-    if (number > next) this.gaps.push(`partition ${partition} goes from ${next - 1} to ${number}`);
+    if (number > next) this.gaps.push(`partition ${partition} skips from ${next - 1} to ${number}`);
     if (number < next) this.repeated++;
     this.#next[partition] = Math.max(next, number + 1);
   }
@@ -78,7 +81,7 @@ class Writer {
 }
 
 test(
-  'a client goes on for as long as it must, whatever its brokers do',
+  'the client survives repeated broker failures without data loss or memory growth',
   { timeout: (minutes + 20) * 60_000 },
   async () => {
     const random = new SeededRandom(8);
@@ -102,8 +105,8 @@ test(
       const held = heldMebibytes();
       if (minute === 0) heldAtFirst = held;
       const { sent, longestMs } = writer;
-      const reading = `${read.count} read, ${read.repeated} of them again`;
-      const state = `${held.toFixed(1)} MiB held, the slowest send took ${Math.round(longestMs)} ms`;
+      const reading = `${read.count} consumed, ${read.repeated} redelivered`;
+      const state = `${held.toFixed(1)} MiB retained, slowest send ${Math.round(longestMs)} ms`;
       console.log(`minute ${minute + 1}, ${signal}: ${sent} sent, ${reading}; ${state}`);
     }
     await writer.finish();

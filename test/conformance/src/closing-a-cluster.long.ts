@@ -1,7 +1,7 @@
 /**
- * The walk of docs/security.md from an open cluster to a closed one: three nodes, each broker and controller, go from
- * PLAINTEXT to SASL_SSL with access control lists by rolling restarts, while a producer and a group never stop. Nothing
- * that was acknowledged is lost, doubled or out of order, and afterwards only those get in who may.
+ * Tests the procedure in docs/security.md for securing a running cluster. Three combined nodes migrate from PLAINTEXT
+ * to SASL_SSL with ACLs through rolling restarts, while a producer and a consumer group keep running. No acknowledged
+ * record may be lost, duplicated or reordered, and afterwards only authorized clients have access.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -27,7 +27,10 @@ const write = (name: string, text: string): string => {
   return join(directory, name);
 };
 
-/** What a node needs for its second listeners: certificates, and the users that are known before the metadata is. */
+/**
+ * Settings for the secure listeners: certificates, and the bootstrap users that are available before metadata is
+ * loaded.
+ */
 const security = {
   'listener.security.protocol.map':
     'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SECURE:SASL_SSL,SECURE_CONTROLLER:SASL_SSL',
@@ -45,7 +48,7 @@ const security = {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test.each(['static', 'dynamic'])(
-  'a cluster with a %s quorum is closed while it works, and nothing is lost',
+  'a cluster with a %s quorum is secured under load without data loss',
   { timeout: testMs },
   async (quorum) => {
     await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
@@ -87,7 +90,7 @@ test.each(['static', 'dynamic'])(
       return { 'controller.quorum.voters': undefined, 'controller.quorum.bootstrap.servers': servers };
     };
 
-    // Second listeners, which nobody has to use yet.
+    // Step 1: add the secure listeners alongside the plaintext ones.
     const listenersOf = (node: NodeProcess): string => {
       const [client, controller] = portsOf(node);
       return `SECURE://127.0.0.1:${client},SECURE_CONTROLLER://127.0.0.1:${controller}`;
@@ -100,7 +103,7 @@ test.each(['static', 'dynamic'])(
       'inter.broker.listener.name': 'PLAINTEXT',
     }));
 
-    // The applications move over, each as a user.
+    // Step 2: move the applications to the secure listener, with SCRAM credentials.
     for (const user of ['shop', 'stranger']) await open.admin.setScramPassword(user, { password: `${user}-secret` });
     await using shop = as('shop');
     load.moveTo(shop);
@@ -109,7 +112,7 @@ test.each(['static', 'dynamic'])(
     await open.close();
     await reading;
 
-    // So do the nodes, with an authorizer that rejects nobody yet.
+    // Step 3: move inter-node traffic too, and enable an authorizer that still allows everything.
     await restartEach(() => ({
       ...quorumAt(secureVoters),
       'controller.listener.names': 'SECURE_CONTROLLER,CONTROLLER',
@@ -128,7 +131,7 @@ test.each(['static', 'dynamic'])(
     ]);
     await isWorking();
 
-    // The doors close.
+    // Step 4: remove the plaintext listeners and deny access by default.
     await restartEach((node) => ({
       listeners: listenersOf(node),
       'listener.security.protocol.map': 'SECURE:SASL_SSL,SECURE_CONTROLLER:SASL_SSL',
@@ -157,20 +160,20 @@ test.each(['static', 'dynamic'])(
   },
 );
 
-/** Voters are in the metadata from then on, and not in the settings. */
+/** Upgrades to a dynamic quorum, which stores the voters in the metadata log instead of the configuration. */
 async function upgradeQuorum(bootstrap: string): Promise<void> {
   const upgrade = ['features', 'upgrade', '--feature', 'kraft.version=1', '--bootstrap-server', bootstrap];
   await runProgram(tidelogCommand(...upgrade));
 }
 
-/** A member of the group, until its client is closed. */
+/** Consumes as a group member and adds the values to `seen`, until the client is closed. */
 async function readOn(kafka: Kafka, seen: Set<number>): Promise<void> {
   for await (const { messages } of kafka.consumer({ group: 'audit', topics: ['orders'] }).batches()) {
     for (const { value } of messages) seen.add(Number(String(value)));
   }
 }
 
-/** How many records there are. */
+/** Consumes the topic with kcat as the given user and returns the number of records. */
 async function readWithKcat(bootstrap: string, user: string): Promise<number> {
   const options = {
     'security.protocol': 'SASL_SSL',

@@ -1,4 +1,4 @@
-/** What Apache Kafka's own tools say of a cluster of three while its brokers come and go. */
+/** Runs Apache Kafka's admin tools against a three-node cluster while its brokers stop and restart. */
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
@@ -27,7 +27,7 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
       java('org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-server', cluster.bootstrap, ...what),
     );
 
-  test('describe --status tells the leader, and another one when it was killed', async () => {
+  test('describe --status shows the leader, and a new leader after it is killed', async () => {
     const leaderOf = (text: string): number => Number(/^LeaderId:\s+(\d+)/m.exec(text)?.[1]);
     const before = await quorum('describe', '--status');
     expect(before).toMatch(/^ClusterId:\s+conformance-cluster-01w/m);
@@ -41,7 +41,7 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
     await leader.ready();
   });
 
-  test('describe --replication lists three voters that keep up', async () => {
+  test('describe --replication lists three voters that are caught up', async () => {
     const described = async (): Promise<unknown> => {
       const lines = (await quorum('describe', '--replication')).trim().split('\n').slice(1);
       const voters = lines.map((line) => line.trim().split(/\s+/));
@@ -51,7 +51,7 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
         statuses: voters.map((columns) => columns.at(-1) ?? '').toSorted(),
       };
     };
-    // The one that was restarted last may still be on its way.
+    // The most recently restarted node may still be catching up.
     await expect.poll(described, patiently).toEqual({
       ids: ['1', '2', '3'],
       keepUp: true,
@@ -59,7 +59,7 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
     });
   });
 
-  test('topics --describe shows the replicas in sync, and one fewer while a broker is down', async () => {
+  test('topics --describe shows the ISR shrinking and expanding as a broker restarts', async () => {
     await createTopic('described', 3);
     const describeTopic = async (): Promise<string[]> => {
       const command = java(
@@ -78,7 +78,7 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
           .join(','),
       );
     };
-    // Whom the tool asks may learn of it a moment later than the others.
+    // Poll, because the broker that the tool queries may receive the metadata later than the others.
     const all = ['1,2,3', '1,2,3', '1,2,3'];
     await expect.poll(describeTopic, patiently).toEqual(all);
     const node = cluster.node(2);

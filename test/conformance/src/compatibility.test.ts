@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { compatibilityFile, compatibilityPage } from './compatibility.ts';
 
-// When it fails: node --conditions=source test/conformance/src/compatibility.ts
-test('docs/compatibility.md says what the listeners serve', async () => {
+// To regenerate the page: node --conditions=source test/conformance/src/compatibility.ts
+test('docs/compatibility.md matches the APIs that the listeners advertise', async () => {
   expect(readFileSync(compatibilityFile, 'utf8')).toBe(await compatibilityPage());
 });

@@ -1,8 +1,8 @@
 /**
- * Writes docs/compatibility.md: which APIs in which versions Tidelog serves, beside those of Apache Kafka 4.4. The
- * truth is the handler tables, read where clients read them: from the ApiVersions answers of a node's listeners.
+ * Generates docs/compatibility.md, which compares the API versions that Tidelog supports with those of Apache Kafka
+ * 4.4. The versions are read from the ApiVersions responses of a running node's listeners.
  *
- *   node --conditions=source test/conformance/src/compatibility.ts
+ *    node --conditions=source test/conformance/src/compatibility.ts
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -4,15 +4,15 @@ import { composeServices, objectionsTo } from './compose-services.ts';
 const services = composeServices();
 const secured = /:SASL_/;
 
-test.each(services.filter(({ missing }) => missing === undefined))('$name starts with its settings', (service) => {
+test.each(services.filter(({ missing }) => missing === undefined))('accepts the configuration of $name', (service) => {
   expect(objectionsTo(service)).toEqual([]);
 });
 
-test.each(services.filter(({ missing }) => missing !== undefined))('$name is told what is missing', (service) => {
+test.each(services.filter(({ missing }) => missing !== undefined))('reports what $name lacks', (service) => {
   expect(objectionsTo(service)[0]).toContain(service.missing);
 });
 
-test('only SASL and what stands in another file may be missing', () => {
+test('only SASL services and services that depend on another file fail to start', () => {
   const others = services.filter(({ missing, environment }) => {
     return missing !== undefined && !secured.test(environment['KAFKA_LISTENER_SECURITY_PROTOCOL_MAP'] ?? '');
   });

@@ -1,10 +1,11 @@
 /**
- * Kafka services of public compose files, as facts: what people start the images of Apache and Confluent with, and what
- * Tidelog makes of it when only the name of the image is changed.
+ * Loads Kafka service definitions taken from public compose files for the Apache and Confluent images, and checks how
+ * Tidelog handles them when only the image name is changed.
  *
- * In compose-services.json a service that is `like` another has its environment with the given changes (null: not set);
- * `missing` is what Tidelog has to name when it cannot start with it, `kafka` what Apache Kafka's own check objects to
- * (KafkaConfig of 4.1). Left out are options of the JVM and its logs, and of Confluent's own settings all but a few.
+ * In compose-services.json, a service that is `like` another inherits its environment with the given changes (null
+ * unsets a variable). `missing` is the text that Tidelog's error must contain if it cannot start, and `kafka` is the
+ * error from Apache Kafka's own validation (KafkaConfig of 4.1). JVM options, logging options and most
+ * Confluent-specific settings are omitted.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +35,7 @@ export function composeServices(): ComposeService[] {
   const text = readFileSync(join(import.meta.dirname, 'compose-services.json'), 'utf8');
   const entries = JSON.parse(text) as Readonly<Record<string, Entry>>;
   const environmentOf = (name: string): Record<string, string> => {
-    const { like, environment } = must(entries[name], `no service ${name}`);
+    const { like, environment } = must(entries[name], `unknown service ${name}`);
     const all = { ...(like === undefined ? {} : environmentOf(like)), ...environment };
     return Object.fromEntries(Object.entries(all).filter((entry): entry is [string, string] => entry[1] !== null));
   };
@@ -43,7 +44,7 @@ export function composeServices(): ComposeService[] {
   });
 }
 
-/** What the first lines of the log would say; none when the node starts. */
+/** Returns the configuration errors that a node would log for a service, or an empty list if it would start. */
 export function objectionsTo({ environment }: ComposeService): readonly string[] {
   try {
     nodeConfigOf(collectProperties({ environment }));
@@ -54,7 +55,7 @@ export function objectionsTo({ environment }: ComposeService): readonly string[]
   }
 }
 
-/** A row per compose file and outcome, for docs/compatibility.md. */
+/** Returns the table for docs/compatibility.md, with one row per compose file and outcome. */
 export function composeTable(): string {
   const rows = new Map<string, string[]>();
   for (const service of composeServices()) {
@@ -64,7 +65,7 @@ export function composeTable(): string {
     rows.set(key, [...(rows.get(key) ?? []), service.service]);
   }
   const lines = Array.from(rows, ([row, services]) => row.replace('%', services.join(', ')));
-  return ['| project | compose file | services | Tidelog | Apache Kafka 4.1 |', '|---|---|---|---|---|', ...lines].join(
+  return ['| Project | Compose file | Services | Tidelog | Apache Kafka 4.1 |', '|---|---|---|---|---|', ...lines].join(
     '\n',
   );
 }

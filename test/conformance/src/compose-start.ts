@@ -1,9 +1,9 @@
 /**
- * Starts the services of compose-services.json for real, each in a container of the given image, and says what became
- * of it: `ready`, `waits` for controllers that are in no container here, or the first line that says what is missing.
- * Needs a Docker engine and an image (deploy/Dockerfile). Exits with 1 when docs/compatibility.md is wrong about one.
+ * Starts each service of compose-services.json in a container of the given image and prints the outcome: `ready`,
+ * `waiting` (for controllers that are not running here), or the first logged error. Requires Docker and an image built
+ * from deploy/Dockerfile. Exits with code 1 if an outcome contradicts docs/compatibility.md.
  *
- *   node --conditions=source test/conformance/src/compose-start.ts [image [part of a service's name]]
+ *    node --conditions=source test/conformance/src/compose-start.ts [image [service name filter]]
  */
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -20,14 +20,14 @@ function docker(...args: readonly string[]): string {
   return execFileSync('docker', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
 }
 
-/** Whether the quorum has its majority in this one container: nobody else among the voters. */
+/** Returns true if the service lists at most one controller, so that one container can form a quorum. */
 function isAlone({ environment }: ComposeService): boolean {
   const servers =
     environment['KAFKA_CONTROLLER_QUORUM_VOTERS'] ?? environment['KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS'] ?? '';
   return !servers.includes(',');
 }
 
-/** An address at which the broker serves inside its container, without TLS. */
+/** Returns the address of a non-TLS broker listener inside the container. */
 function bootstrapServer({ environment }: ComposeService): string {
   const [, host = '', port = '9092'] =
     /(?:^|,)(?!CONTROLLER|SSL)[\w-]+:\/\/([^:,]*):(\d+)/.exec(environment['KAFKA_LISTENERS'] ?? '') ?? [];
@@ -51,7 +51,7 @@ async function outcomeOf(service: ComposeService): Promise<string> {
         }
         return 'ready';
       }
-      if (!isRunning) return `ended: ${log.slice(-500)}`;
+      if (!isRunning) return `exited: ${log.slice(-500)}`;
       if (!isAlone(service) && log.includes('"level"')) return 'waits';
       if (Date.now() > deadline) return `not ready: ${log.slice(-500)}`;
       await sleep(200);
@@ -69,6 +69,6 @@ for (const service of services) {
   if (!isRight) failures += 1;
   console.log(`${isRight ? 'ok   ' : 'WRONG'} ${service.name}: ${outcome}`);
 }
-console.log(`${failures} of ${services.length} services did not do as expected`);
+console.log(`${failures} of ${services.length} services had an unexpected outcome`);
 rmSync(secrets, { recursive: true });
 process.exitCode = failures === 0 ? 0 : 1;

@@ -1,14 +1,14 @@
-/** docker-compose.yml for real: the image is built and started, and loses nothing while its brokers are killed. */
+/** Builds the image, starts docker-compose.yml, and checks that no data is lost when brokers are killed. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgram } from './support/shell.ts';
 
 const hasDocker = spawnSync('docker', ['info'], { stdio: 'ignore' }).status === 0;
-if (!hasDocker) console.log('the containers are not tried: no Docker engine answers');
+if (!hasDocker) console.log('docker compose test skipped: no Docker engine is available');
 
 test.skipIf(!hasDocker)(
-  'containers: three brokers by docker compose survive the death of each',
+  'a docker compose cluster survives the loss of each of its three brokers',
   async () => {
     const script = join(import.meta.dirname, '../../../scripts/compose-check.sh');
     expect(await runProgram({ program: 'bash', args: [script, '--require'], timeoutMs: 1_800_000 })).toContain(

@@ -1,6 +1,6 @@
 /**
- * A source in two workers of Kafka Connect with `exactly.once.source.support`, while every broker and every worker is
- * killed, and once all brokers at the same time: each record is there once, and in order.
+ * Runs a source connector on two Kafka Connect workers with `exactly.once.source.support`. Every broker and worker is
+ * killed, including all brokers at once. Each record must be written exactly once and in order.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ const partitions = 4;
 const testMs = 3_600_000;
 const patiently = { timeout: testMs / 4, interval: 1000 };
 
-test('a source of Kafka Connect writes each record once, whatever is killed', { timeout: testMs }, async () => {
+test('a Kafka Connect source writes exactly once despite broker and worker failures', { timeout: testMs }, async () => {
   using program = new JavaProgram('Numbers', findKafkaConnect());
   await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   await using kafka = new Kafka(cluster.bootstrap);
@@ -27,7 +27,7 @@ test('a source of Kafka Connect writes each record once, whatever is killed', { 
   using other = startWorker(program, cluster, otherPort);
   try {
     for (const [round, ids] of [[1], [2], [1, 2, 3], [3]].entries()) {
-      // With another number of tasks the leader of the workers fences the producers of all former ones.
+      // Changing the task count makes the leader fence the producers of all previous tasks.
       await expect.poll(() => configure({ port, tasks: 3 - (round % 2) }), patiently).toMatch(/^20/);
       await goesOn(kafka);
       const killed = ids.map((id) => cluster.node(id));
@@ -45,7 +45,7 @@ test('a source of Kafka Connect writes each record once, whatever is killed', { 
   }
 });
 
-/** Until each partition has more than what was under way could bring. */
+/** Waits until every partition has grown by more records than could have been in flight. */
 async function goesOn(kafka: Kafka): Promise<void> {
   const counts = async (): Promise<number[]> =>
     (await numbersIn(kafka, 'numbers', partitions)).map(({ length }) => length);
@@ -65,7 +65,7 @@ function startWorker(program: JavaProgram, { bootstrap }: ProcessCluster, port: 
     'status.storage.topic': 'connect-status',
     'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
     'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
-    // The rest only saves time.
+    // The remaining settings only speed up the test.
     'plugin.discovery': 'service_load',
     'session.timeout.ms': 6000,
     'heartbeat.interval.ms': 1000,
@@ -80,7 +80,7 @@ function startWorker(program: JavaProgram, { bootstrap }: ProcessCluster, port: 
   return new Restarted(program.command(file));
 }
 
-/** Makes the connector or changes it; gives the status and the text of the answer. */
+/** Creates or updates the connector. Returns the HTTP status followed by the response body. */
 async function configure({ port, tasks }: { readonly port: number; readonly tasks: number }): Promise<string> {
   const settings = { 'connector.class': 'Numbers', 'exactly.once.support': 'required', 'tasks.max': tasks, partitions };
   const response = await fetch(`http://127.0.0.1:${port}/connectors/numbers/config`, {

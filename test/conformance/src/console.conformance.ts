@@ -1,6 +1,6 @@
 /**
- * The console in a real browser, as a newcomer uses it: a topic, a record, a group. axe-core looks at every page, and
- * nothing that is shown is taken for markup.
+ * Tests the web console in a real browser by following a new user's first steps: a topic, a record and a group. Also
+ * checks every page for accessibility with axe-core, and that record content is never interpreted as HTML.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -20,12 +20,12 @@ if (typeof program !== 'string') {
   if (process.env['CI'] === 'true') throw new Error(program.missing);
 }
 
-/** Without them it talks to its maker's hosts as soon as it starts. */
+/** Stops Chromium from contacting Google's servers at startup. */
 const quietly = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run'];
 const builtPage = resolve(import.meta.dirname, '../../../packages/console/dist/page');
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-describe.skipIf(typeof program !== 'string')('the console', () => {
+describe.skipIf(typeof program !== 'string')('web console', () => {
   let cluster: TestCluster;
   let browser: Browser;
   let page: Page;
@@ -39,15 +39,15 @@ describe.skipIf(typeof program !== 'string')('the console', () => {
     cluster = await createCluster({ settings: { 'admin.listeners': address.slice(0, -1) } });
     browser = await chromium.launch({ executablePath: program as string, args: quietly });
     page = await browser.newPage({ viewport: { width: 360, height: 740 } });
-    // For what hangs: a busy machine is no defect.
+    // This timeout only catches hangs, so it allows for a heavily loaded machine.
     page.setDefaultTimeout(300_000);
     page.on('console', (message) => {
-      // A broker that is busy may say so; the page shows it and asks again.
+      // A busy broker may return an HTTP error. The page displays it and retries.
       const isAnswer = message.text().startsWith('Failed to load resource');
       if (message.type() === 'error' && !isAnswer) complaints.push(message.text());
     });
     page.on('pageerror', (error) => complaints.push(error.message));
-    page.on('dialog', (dialog) => complaints.push(`a script of a record ran: ${dialog.message()}`));
+    page.on('dialog', (dialog) => complaints.push(`a script in a record was executed: ${dialog.message()}`));
   });
 
   afterAll(async () => {
@@ -55,13 +55,13 @@ describe.skipIf(typeof program !== 'string')('the console', () => {
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  test('what the first visit loads is less than 200 KB', () => {
+  test('the initial download is smaller than 200 KB', () => {
     const sizes = readdirSync(builtPage).map((name) => gzipSync(readFileSync(join(builtPage, name))).length);
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(200_000);
   });
 
-  test('makes a topic, writes a record and shows it as what it is, on a small screen', async () => {
-    // It opens a moment after the broker is ready.
+  test('creates a topic, produces a record and displays it escaped, on a small screen', async () => {
+    // The admin listener opens shortly after the broker is ready.
     const isThere = (): Promise<boolean> =>
       fetch(address).then(
         ({ ok }) => ok,
@@ -85,7 +85,7 @@ describe.skipIf(typeof program !== 'string')('the console', () => {
     expect(complaints).toEqual([]);
   });
 
-  test('shows live what is written, and goes on by itself when its broker was away', async () => {
+  test('the live view shows new records and resumes after a broker restart', async () => {
     await using kafka = new Kafka(cluster.bootstrap);
     const producer = kafka.producer();
     await page.getByRole('switch', { name: 'Live' }).check();
@@ -101,7 +101,7 @@ describe.skipIf(typeof program !== 'string')('the console', () => {
     expect(complaints).toEqual([]);
   });
 
-  test('is used with the keyboard alone, from the search to a setting and to the end of a topic', async () => {
+  test('supports searching, editing a config and deleting a topic with the keyboard', async () => {
     await page.setViewportSize({ width: 1440, height: 900 });
     await page.goto(`${address}#/`);
     const press = async (...keys: readonly string[]): Promise<void> => {
@@ -129,7 +129,7 @@ describe.skipIf(typeof program !== 'string')('the console', () => {
     expect(complaints).toEqual([]);
   });
 
-  test('axe-core finds nothing on any page', async () => {
+  test('no page has axe-core accessibility violations', async () => {
     await using kafka = new Kafka(cluster.bootstrap);
     await kafka.admin.createTopics({ menu: { partitions: 2 } });
     await kafka.producer().send('menu', { key: 'k', value: '{"a": [1]}', headers: { trace: '1' } });

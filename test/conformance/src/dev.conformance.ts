@@ -1,4 +1,4 @@
-/** `tidelog dev`, which is `npm start`, as a person meets it: ports that are taken, data that is there, sudden ends. */
+/** Tests `tidelog dev` (`npm start`) in common situations: ports in use, existing data, and abrupt termination. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -15,7 +15,7 @@ let port: number;
 
 interface Dev {
   readonly child: ChildProcess;
-  /** Everything printed so far. */
+  /** Returns all output so far. */
   readonly output: () => string;
   readonly ended: Promise<number | null>;
 }
@@ -27,7 +27,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function dev(...args: readonly string[]): Dev {
-  // Without HTTP, whose port others on this machine may want at the same moment.
+  // Disable the HTTP listeners, whose default ports may be in use on this machine.
   const silent = ['--override', 'http.listeners=', '--override', 'admin.listeners='];
   const command = tidelogCommand('dev', '--data', data, ...silent, ...args);
   const child = spawn(command.program, command.args, { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -44,7 +44,7 @@ function isFree(): Promise<boolean> {
   });
 }
 
-test('a start that finds a running cluster says where it is, and a killed one leaves no broker behind', async () => {
+test('a second instance reports the running cluster, and SIGKILL leaves no broker running', async () => {
   const running = dev('--brokers', '1', '--port', String(port));
   await expect.poll(running.output, patiently).toContain(`1 broker ready. Bootstrap: localhost:${port}`);
   const second = dev();
@@ -55,14 +55,14 @@ test('a start that finds a running cluster says where it is, and a killed one le
   await expect.poll(isFree, patiently).toBe(true);
 });
 
-test('data of another number of brokers is rejected, with what to type instead', async () => {
+test('rejects data from a different number of brokers and suggests a command', async () => {
   const other = dev('--brokers', '3');
   expect(await other.ended).toBe(1);
   expect(other.output()).toContain('has the data of a cluster of 1 broker, which 3 cannot serve');
   expect(other.output()).toContain(`dev --data ${data}`);
 });
 
-test('a port that was asked for and is taken is rejected with the process that has it', async () => {
+test('rejects a requested port that is in use and names the process that holds it', async () => {
   const server = createServer();
   await new Promise<void>((done) => void server.listen(port, '127.0.0.1', done));
   const asked = dev('--port', String(port));
@@ -72,7 +72,7 @@ test('a port that was asked for and is taken is rejected with the process that h
   await new Promise((done) => void server.close(done));
 });
 
-test('SIGTERM ends it without another word, and without an error', async () => {
+test('exits silently with code 0 on SIGTERM', async () => {
   const running = dev('--port', String(port));
   await expect.poll(running.output, patiently).toContain('Ctrl-C stops it cleanly.');
   const said = running.output();
@@ -81,7 +81,7 @@ test('SIGTERM ends it without another word, and without an error', async () => {
   expect(running.output()).toBe(said);
 });
 
-test('a broker that ends before it serves is told of while the others run', async () => {
+test('reports a broker that exits during startup while the others keep running', async () => {
   const broken = join(directory, 'broken');
   mkdirSync(join(broken, 'broker-2'), { recursive: true });
   writeFileSync(

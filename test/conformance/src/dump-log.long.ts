@@ -1,6 +1,6 @@
 /**
- * `tidelog dump-log` over files that Apache Kafka wrote: every codec, an idempotent producer and transactions, several
- * segments. It finds as many records as were produced and nothing wrong; a damaged byte it finds.
+ * Runs `tidelog dump-log` on files written by Apache Kafka, covering every codec, an idempotent producer, transactions
+ * and multiple segments. It must count all produced records, report no problems in valid files, and detect corruption.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,7 +23,7 @@ interface Summary {
   readonly problems: readonly string[];
 }
 
-describe.skipIf(!hasKafka)('dump-log reads what Apache Kafka wrote', () => {
+describe.skipIf(!hasKafka)('dump-log on files written by Apache Kafka', () => {
   let kafka: NodeProcess;
   let input: string;
   let directory: string;
@@ -68,7 +68,7 @@ describe.skipIf(!hasKafka)('dump-log reads what Apache Kafka wrote', () => {
   const summaries = async (...args: string[]): Promise<Summary[]> =>
     (await dump(...args)).filter(({ type }) => type === 'summary') as unknown as Summary[];
 
-  test.each(codecs)('all records of %s', async (codec) => {
+  test.each(codecs)('reads all records with compression %s', async (codec) => {
     const path = join(kafka.dataDirectory, `dump-${codec}-0`);
     const found = await summaries('--deep-iteration', '--files', path);
     expect(found.flatMap(({ file, problems }) => problems.map((problem) => `${file}: ${problem}`))).toEqual([]);
@@ -79,7 +79,7 @@ describe.skipIf(!hasKafka)('dump-log reads what Apache Kafka wrote', () => {
     expect(found.some(({ file, entries = 0 }) => file.endsWith('.timeindex') && entries > 0)).toBe(true);
   });
 
-  test('transactions: data, markers, producer snapshots', async () => {
+  test('reads transactional records, markers and producer snapshots', async () => {
     const path = join(kafka.dataDirectory, 'dump-transactions-0');
     const lines = await dump('--print-data-log', '--files', path);
     const of = (type: string): Record<string, unknown>[] => lines.filter((line) => line['type'] === type);
@@ -93,18 +93,18 @@ describe.skipIf(!hasKafka)('dump-log reads what Apache Kafka wrote', () => {
     expect(snapshots.at(-1)).toMatchObject({ entries: 1 });
   });
 
-  test("the coordinators' own topics", async () => {
+  test('reads the __transaction_state topic', async () => {
     const names = readdirSync(kafka.dataDirectory).filter((name) => name.startsWith('__transaction_state-'));
     const found = await summaries('--deep-iteration', '--files', names.map((n) => join(kafka.dataDirectory, n)).join());
     expect(found.flatMap(({ problems }) => problems)).toEqual([]);
     expect(found.reduce((sum, { records = 0 }) => sum + records, 0)).toBeGreaterThan(0);
   });
 
-  test('a damaged byte is found, and so is a cut end', async () => {
+  test('detects a corrupt byte and a truncated batch', async () => {
     const path = join(kafka.dataDirectory, 'dump-lz4-0', '00000000000000000000.log');
     const bytes = readFileSync(path);
     const spoilt = join(directory, '00000000000000000000.log');
-    // Of the first batch, also when a slow producer put one record into it.
+    // This byte is inside the first batch even if that batch holds only one record.
     const place = 65;
     bytes[place] = (bytes[place] ?? 0) ^ 1;
     writeFileSync(spoilt, bytes);

@@ -1,6 +1,6 @@
 /**
- * A quorum that is begun by one controller, grown to three and left by the first one, all by the command line: what
- * `tidelog storage format` and `tidelog quorum` are for.
+ * Tests `tidelog storage format` and `tidelog quorum` with a dynamic quorum. The quorum starts with one controller,
+ * grows to three, and then removes the first.
  */
 import { join } from 'node:path';
 import { clusterId, ProcessCluster, tidelogCommand } from '@tidelog/harness';
@@ -39,13 +39,13 @@ beforeAll(async () => {
 
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-test('a controller of a dynamic quorum says at its formatting whether it is a first voter', async () => {
+test('formatting a dynamic quorum controller requires a choice of initial voters', async () => {
   const properties = cluster.node(1).propertiesFile;
   const unsaid = tidelog('storage', 'format', '-c', properties, '-t', clusterId, '--ignore-formatted');
   await expect(unsaid).rejects.toThrow('give --standalone or --initial-controllers');
 });
 
-test('controllers join, and the one that leads leaves', async () => {
+test('controllers can be added to the quorum, and the leader can be removed', async () => {
   await expect.poll(describe, patiently).toEqual({ leaderId: 1, voters: [1] });
   for (const id of [2, 3]) {
     const { controllerPort } = cluster.node(id);
@@ -59,6 +59,6 @@ test('controllers join, and the one that leads leaves', async () => {
     return { voters, isLed: voters.includes(leaderId) };
   };
   await expect.poll(left, patiently).toEqual({ voters: [2, 3], isLed: true });
-  // Who is no voter any more is a broker all the same.
+  // The removed voter still works as a broker.
   await tidelog('topics', 'create', '--topic', 't', '--bootstrap-server', cluster.node(1).bootstrap);
 });

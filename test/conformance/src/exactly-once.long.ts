@@ -1,10 +1,10 @@
 /**
- * Copying a topic exactly once, 100 records a transaction, with one client after the other, each as its documentation
- * says, while copiers and brokers are killed all along the way: the copy has every record once, in the order of its
- * partition. With a million records for each client, and 50 copiers and 20 brokers killed:
+ * Copies a topic exactly once, 100 records per transaction, with each client used as its documentation recommends.
+ * Copiers and brokers are killed throughout. The copy must contain every record once, in partition order. To run it
+ * with one million records per client, 50 copier kills and 20 broker kills:
  *
- *   TIDELOG_CONFORMANCE=all TIDELOG_CONFORMANCE_RECORDS=1000000 TIDELOG_CONFORMANCE_KILLS=70 \
- *     npx vitest run --config vitest.conformance.config.ts exactly-once
+ *    TIDELOG_CONFORMANCE=all TIDELOG_CONFORMANCE_RECORDS=1000000 TIDELOG_CONFORMANCE_KILLS=70 \
+ *      npx vitest run --config vitest.conformance.config.ts exactly-once
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,13 +19,13 @@ import { numbersBy, numbersIn } from './support/steady-writer.ts';
 
 const records = Number(process.env['TIDELOG_CONFORMANCE_RECORDS'] ?? 50_000);
 const kills = Number(process.env['TIDELOG_CONFORMANCE_KILLS'] ?? 14);
-/** Of every seven kills these hit a broker, the others the copier. */
+/** In each cycle of seven kills, these positions kill a broker. The others kill the copier. */
 const brokerKills = new Set([2, 5]);
 const partitions = 6;
 const testMs = 7_200_000;
 const settings = {
   'min.insync.replicas': 2,
-  // So that a group soon goes on without the copier that was killed.
+  // Short timeouts, so that the group quickly removes a killed copier.
   'group.consumer.min.session.timeout.ms': 5000,
   'group.consumer.session.timeout.ms': 5000,
   'group.consumer.min.heartbeat.interval.ms': 500,
@@ -53,7 +53,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-test('Apache Kafka for Java', { timeout: testMs }, async () => {
+test('the Java client copies exactly once', { timeout: testMs }, async () => {
   using copier = new JavaProgram('Copier');
   await copyUnderKills('java', copier.command());
 });
@@ -66,12 +66,14 @@ test('librdkafka', { timeout: testMs }, async () => {
 
 test('kafkajs', { timeout: testMs }, () => copyUnderKills('kafkajs', nodeProgram('kafkajs-copier.ts')));
 
-test('our own client', { timeout: testMs }, () => copyUnderKills('tidelog', nodeProgram('copier.ts')));
+test('@tidelog/client copies exactly once', { timeout: testMs }, () =>
+  copyUnderKills('tidelog', nodeProgram('copier.ts')),
+);
 
 async function copyUnderKills(to: string, command: readonly string[]): Promise<void> {
   await kafka.admin.createTopics({ [to]: { partitions } });
   using copier = new Restarted([...command, cluster.bootstrap, 'from', to]);
-  // The group's offsets say it: they are committed with the copies.
+  // The group's offsets measure progress, because they are committed in the same transaction as the copies.
   const copied = async (): Promise<number> => {
     const offsets = await kafka.admin.committedOffsets(to).catch(() => ({ from: {} }));
     return Object.values(offsets['from'] ?? {}).reduce((sum, offset) => sum + offset, 0);
@@ -91,7 +93,7 @@ async function copyUnderKills(to: string, command: readonly string[]): Promise<v
       await node.ready();
     }
     await expect.poll(copied, { timeout: testMs, interval: 2000 }).toBe(records);
-    // Nothing is copied a second time by the process that comes next.
+    // A restarted copier must not copy anything again.
     copier.kill();
     await sleep(10_000);
     expect(await numbersIn(kafka, to, partitions)).toEqual(numbersBy(partitions, records));

@@ -1,6 +1,6 @@
 /**
- * Three broker processes and an outside client: acks=all records from kcat while each broker in turn is killed and
- * started again, read back as exactly what was acknowledged.
+ * Produces acks=all records with kcat to three broker processes while each broker is killed and restarted. The topic
+ * must then contain exactly the acknowledged records.
  */
 import { createReadStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,7 +39,7 @@ async function createTopic(name: string, partitions: number): Promise<void> {
   await runProgram(tidelogCommand('topics', 'create', '--bootstrap-server', cluster.bootstrap, ...what));
 }
 
-/** Whether the node is in sync with each partition, as it sees that itself. */
+/** Returns, for each partition, whether the node's own metadata lists it in the ISR. */
 async function inSyncWith({ nodeId, port }: NodeProcess): Promise<boolean[]> {
   const client = new RawClient(port);
   await client.opened();
@@ -48,7 +48,7 @@ async function inSyncWith({ nodeId, port }: NodeProcess): Promise<boolean[]> {
   return (answer?.topics[0]?.partitions ?? []).map(({ isrNodes }) => isrNodes.includes(nodeId));
 }
 
-/** Each quarter but the first only after another promise. */
+/** Yields the bytes in four parts, waiting for the corresponding promise after each part. */
 async function* inQuarters(
   bytes: Buffer,
   waits: readonly PromiseWithResolvers<void>[],
@@ -67,18 +67,18 @@ async function linesOf(path: string): Promise<string[]> {
 }
 
 describe.skipIf(typeof kcat !== 'string')('kcat', () => {
-  test('reads back exactly what was acknowledged while each broker in turn was killed', async () => {
+  test('reads back exactly the acknowledged records after each broker was killed', async () => {
     await createTopic('failover', 3);
     const input = join(directory, 'input');
     writeLines(input, count);
     const said = join(directory, 'said');
     const safe = ['-X', 'acks=all', '-X', 'enable.idempotence=true', '-X', 'message.timeout.ms=500000'];
-    // A queue that is short against the input, so that the faults meet records on their way.
+    // The queue is small relative to the input, so that records are in flight during every fault.
     const pace = ['-X', 'linger.ms=5', '-X', 'queue.buffering.max.messages=5000', '-X', 'batch.num.messages=500'];
     const args = ['-b', cluster.bootstrap, '-P', '-E', '-t', 'failover', ...safe, ...pace, '-v', '-v', '-v'];
     const ended = new AbortController();
     const killed = [1, 2, 3].map(() => Promise.withResolvers<void>());
-    // However fast the machine is: there is a quarter left to send after each of the first three kills.
+    // Hold back a quarter of the input for each of the first three kills, however fast the machine is.
     const quarters = inQuarters(readFileSync(input), killed);
     const producing = runProgram({ program: 'kcat', args, input: quarters, stderr: said }).finally(() => ended.abort());
     producing.catch(() => undefined);
@@ -93,8 +93,8 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
       await sleep(500);
       node.spawn();
       await node.ready();
-      // Who restarts brokers one after the other goes on now: nobody else may be missing.
-      expect(await inSyncWith(node), 'ready, and not in sync').toEqual([true, true, true]);
+      // A rolling restart continues once a node is ready, so the node must already be in every ISR.
+      expect(await inSyncWith(node), 'the node is ready but not in the ISR').toEqual([true, true, true]);
     }
     await producing;
     expect(kills).toBeGreaterThanOrEqual(3);
@@ -114,11 +114,11 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
       values.push(value.join(' '));
     }
     console.log(`cluster records=${values.length} kills=${kills} unacknowledged=${unacknowledged}`);
-    expect(acknowledged.size, 'acknowledged and not there').toBe(0);
-    expect(unacknowledged, 'there and not acknowledged').toBe(0);
+    expect(acknowledged.size, 'acknowledged records are missing').toBe(0);
+    expect(unacknowledged, 'unacknowledged records are in the log').toBe(0);
     const missing = new Set(await linesOf(input));
     expect(values.length).toBe(missing.size);
     for (const value of values) missing.delete(value);
-    expect(missing.size, 'sent and not there').toBe(0);
+    expect(missing.size, 'sent records are missing').toBe(0);
   });
 });

@@ -1,4 +1,4 @@
-/** `tidelog features` against one broker: what is in force, what it becomes, and what is rejected. */
+/** Tests describing, upgrading and downgrading features with `tidelog features` on one broker. */
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from './support/shell.ts';
@@ -18,14 +18,14 @@ async function levels(): Promise<Record<string, number>> {
   return Object.fromEntries(shown.features.map(({ feature, level }) => [feature, level]));
 }
 
-test('kraft.version is raised, and in force when the command ends', async () => {
+test('a kraft.version upgrade is finalized by the time the command exits', async () => {
   expect(await levels()).toMatchObject({ 'metadata.version': 30, 'kraft.version': 0 });
   await features('upgrade', '--feature', 'kraft.version=1');
   expect(await levels()).toMatchObject({ 'kraft.version': 1 });
   await expect(features('downgrade', '--feature', 'kraft.version=0')).rejects.toThrow('can not be lowered to 0');
 });
 
-test('a release stands for the levels of all features', async () => {
+test('--release-version sets the levels of all features', async () => {
   await features('downgrade', '--release-version', '4.0', '--dry-run');
   expect(await levels()).toMatchObject({ 'metadata.version': 30 });
   await features('downgrade', '--release-version', '4.0');
@@ -35,7 +35,7 @@ test('a release stands for the levels of all features', async () => {
   expect(await levels()).toMatchObject({ 'metadata.version': 30, 'eligible.leader.replicas.version': 1 });
 });
 
-test('of features that go together all are rejected when one is', async () => {
+test('a multi-feature update is rejected as a whole if one level is invalid', async () => {
   const both = ['--feature', 'group.version=0', '--feature', 'metadata.version=99'];
   await expect(features('downgrade', ...both)).rejects.toThrow('The controller supports levels 7 to 30, not 99');
   await features('disable', '--feature', 'group.version');

@@ -1,8 +1,8 @@
-/** A short fuzz run over decoders and the live socket; `npm run fuzz` is the long one. */
+/** A short fuzz run against the decoders and a live broker. Use `npm run fuzz` for longer runs. */
 import { expect, test } from 'vitest';
 import { runFuzz } from './fuzz/run-fuzz.ts';
 
-test('twenty seconds of fuzzing find nothing', async () => {
+test('twenty seconds of fuzzing find no failures', async () => {
   const seed = Number(process.env['TIDELOG_FUZZ_SEED'] ?? 20_261_121);
   const report = await runFuzz({ seed, durationMs: 20_000 });
   console.log(`seed ${seed}\n${report.text}`);

@@ -1,4 +1,4 @@
-/** `tidelog groups` against three brokers: a classic group, one of the consumer protocol, others without members. */
+/** Tests `tidelog groups` on three brokers with a classic group, a KIP-848 group and empty groups. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
@@ -27,7 +27,7 @@ const json = async (...args: string[]): Promise<Record<string, unknown>[]> => {
   return JSON.parse(await groups(...args, '--json')) as Record<string, unknown>[];
 };
 
-/** kafkajs joins the group to do this, which takes seconds. */
+/** Commits offsets with kafkajs. This takes seconds, because kafkajs joins the group to do so. */
 const commitAsOutsider = async (groupId: string, offsets: readonly number[]): Promise<void> => {
   const all = offsets.map((offset, partition) => ({ partition, offset: String(offset) }));
   await admin.setOffsets({ groupId, topic, partitions: all });
@@ -72,7 +72,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-test('describe shows offsets, ends and lag of a group without members', async () => {
+test('describe shows the offsets, log end offsets and lag of an empty group', async () => {
   await commitAsOutsider('idle', [5, 20, 0]);
   const rows = await json('describe', '--group', 'idle');
   const expected = { group: 'idle', topic, logEndOffset: perPartition, consumerId: null };
@@ -89,7 +89,7 @@ test('describe shows offsets, ends and lag of a group without members', async ()
 test.each([
   ['kafkajs', 'classic'],
   ['platformatic', 'consumer'],
-])('a member of %s is seen, with what it reads, in a group of type %s', async (client, type) => {
+])('describe shows a %s member and its assignment in a %s group', async (client, type) => {
   const group = `group-${client}`;
   startMember(client, group);
   const whatItReads = async (): Promise<unknown> =>
@@ -154,19 +154,19 @@ test.each([
   expect(await committed('reset')).toEqual(expected);
 });
 
-test('delete-offsets forgets the partitions it names', async () => {
+test('delete-offsets deletes only the offsets of the given partitions', async () => {
   await setAll('forgetful', 2);
   await groups('delete-offsets', '--group', 'forgetful', '--topic', `${topic}:1`);
   expect(await json('describe', '--group', 'forgetful')).toMatchObject([{ partition: 0 }, { partition: 2 }]);
 });
 
-test('delete deletes a group, which is not there afterwards', async () => {
+test('delete removes a group', async () => {
   await setAll('short-lived', 2);
   expect(await groups('delete', '--group', 'short-lived')).toContain('Deleted group short-lived.');
   await expect(groups('describe', '--group', 'short-lived')).rejects.toThrow('GROUP_ID_NOT_FOUND');
 });
 
-test('an unknown topic is named', async () => {
+test('reset-offsets reports an unknown topic by name', async () => {
   const asked = ['--group', 'reset', '--topic', 'nowhere', '--to-latest'];
   await expect(groups('reset-offsets', ...asked)).rejects.toThrow('topic nowhere does not exist');
 });

@@ -1,7 +1,7 @@
 /**
- * Consumer groups of four clients and both protocols: two members share twelve partitions, and when one leaves in good
- * order the other one goes on with all. Of cooperative members the one that leaves disturbs nobody else. What happens
- * when members and coordinators are killed is in groups.long.ts.
+ * Tests consumer groups with four clients and both protocols. Two members share twelve partitions, and when one leaves,
+ * the other takes over all of them. With cooperative rebalancing, a leaving member must not disturb the others. Member
+ * and coordinator crashes are tested in groups.long.ts.
  */
 import kafkajs, { type Admin, type Producer } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,7 +11,7 @@ import { groupClients, MemberProcess } from './support/group-clients.ts';
 const { Kafka, logLevel } = kafkajs;
 const bootstrap = inject('bootstrap');
 const partitions = 12;
-/** Members that a busy machine keeps waiting are no dead ones. */
+/** A long session timeout, so that members on a loaded machine are not considered dead. */
 const sessionMs = 45_000;
 const running: MemberProcess[] = [];
 let admin: Admin;
@@ -41,7 +41,7 @@ function start(command: readonly [string, ...string[]]): MemberProcess {
   return member;
 }
 
-/** Produces one record for each partition, again and again, until it is so. The names of all. */
+/** Repeatedly produces one record to each partition until the condition holds. Returns all produced values. */
 async function produceUntil(topic: string, isSo: () => boolean): Promise<string[]> {
   const values: string[] = [];
   while (!isSo()) {
@@ -58,7 +58,7 @@ async function produceUntil(topic: string, isSo: () => boolean): Promise<string[
 }
 
 test.concurrent.each(groupClients.filter(({ isMissing }) => !isMissing))(
-  '$name: two members share the partitions, and one that leaves hands its own over',
+  '$name: two members share the partitions, and one takes over when the other leaves',
   async ({ name, command }) => {
     const topic = `groups-${name}`;
     await createTopic(topic);
@@ -78,7 +78,7 @@ test.concurrent.each(groupClients.filter(({ isMissing }) => !isMissing))(
 );
 
 test.skipIf(groupClients.some(({ name, isMissing }) => name === 'kcat' && isMissing))(
-  'a cooperative member that leaves disturbs nobody else',
+  'no partitions are revoked from the other members when a cooperative member leaves',
   async () => {
     const topic = 'groups-cooperative';
     await createTopic(topic);

@@ -1,7 +1,7 @@
 /**
- * Consumer groups of four clients and both protocols on three brokers: two members share twelve partitions, one of
- * them is killed, then the broker that coordinates the group, and together they deliver every record at least once.
- * Kafka's own tool sees their lag.
+ * Tests consumer groups with four clients and both protocols on three brokers. Two members share twelve partitions. One
+ * member is killed, then the group's coordinator, and every record must still be delivered at least once. Kafka's
+ * kafka-consumer-groups tool verifies the lag.
  */
 import { coordinatorPartition } from '@tidelog/core';
 import type { ProcessCluster } from '@tidelog/harness';
@@ -54,7 +54,7 @@ describe('consumer groups', () => {
     await producer.disconnect();
   };
 
-  /** Until the members together have everything below `count`. */
+  /** Waits until the members have together received the first `count` records. */
   const delivered = async (members: readonly MemberProcess[], count: number): Promise<void> => {
     const deadline = Date.now() + 300_000;
     for (;;) {
@@ -112,7 +112,9 @@ describe('consumer groups', () => {
     });
   }
 
-  /** The lag of all partitions as Kafka's own tool sees it, when it is as wanted or after some attempts. */
+  /**
+   * Returns the group's total lag according to kafka-consumer-groups. Retries up to ten times until it equals `wanted`.
+   */
   const lagOf = async (group: string, wanted: number): Promise<number> => {
     const args = ['--bootstrap-server', cluster.bootstrap, '--describe', '--group', group];
     const main = 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand';

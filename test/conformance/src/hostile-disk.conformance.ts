@@ -1,6 +1,6 @@
 /**
- * What runs out and what breaks below a real broker process: file descriptors, the disk, a bit of a file. Nothing that
- * was acknowledged is lost, the rest goes on, and what ran out needs no restart to be used again.
+ * Tests a broker process under file descriptor exhaustion, a full disk and bit corruption. No acknowledged record may
+ * be lost, unaffected partitions must keep working, and the broker must recover from exhaustion without a restart.
  */
 import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
@@ -46,7 +46,7 @@ class Topic {
     return topic;
   }
 
-  /** Another broker may have been told of a new topic before the one that is asked here. */
+  /** Looks up a topic, retrying because this broker may learn of a new topic later than the others. */
   static async of(client: RawClient, name: string): Promise<Topic> {
     const find = async (): Promise<string> => {
       const metadata = await client.ask(Metadata, 13, { topics: [{ name }], allowAutoTopicCreation: false });
@@ -65,7 +65,7 @@ class Topic {
     return response.errorCode;
   }
 
-  /** All records of partition 0 by offset, or the error. */
+  /** Returns all records of partition 0 by offset, or the name of the error code. */
   async read(): Promise<Map<number, string> | string> {
     const found = new Map<number, string>();
     for (let next = 0; ;) {
@@ -89,7 +89,7 @@ class Topic {
   }
 }
 
-test('256 file descriptors: connections beyond them wait or fail, topics beyond them work, all recovers', async () => {
+test('a broker limited to 256 file descriptors survives 200 partitions and 400 connections', async () => {
   await using cluster = await startCluster({ brokers: 1 });
   const node = cluster.node(1);
   await node.signal('SIGTERM');
@@ -119,7 +119,7 @@ test('256 file descriptors: connections beyond them wait or fail, topics beyond 
 });
 
 const canMount = process.getuid?.() === 0 && process.platform === 'linux' && mountWorks();
-if (!canMount) console.log('the test of a full disk is skipped: only root may mount a small tmpfs');
+if (!canMount) console.log('full disk tests skipped: mounting a tmpfs requires root');
 
 function mountWorks(): boolean {
   const probe = mkdtempSync(join(tmpdir(), 'tidelog-mount-'));
@@ -129,7 +129,7 @@ function mountWorks(): boolean {
   return works;
 }
 
-test.skipIf(!canMount)('a full disk: KAFKA_STORAGE_ERROR, nothing lost, and on again when there is space', async () => {
+test.skipIf(!canMount)('a full disk causes KAFKA_STORAGE_ERROR until space is freed, without data loss', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-full-'));
   const data = join(directory, 'node-1', 'data');
   mkdirSync(data, { recursive: true });
@@ -162,12 +162,12 @@ test.skipIf(!canMount)('a full disk: KAFKA_STORAGE_ERROR, nothing lost, and on a
   }
 });
 
-test.skipIf(!canMount)('a full disk: that of one broker holds up no partition that others have too', async () => {
+test.skipIf(!canMount)('a full disk on one broker does not block replicated partitions', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-full-'));
   const data = join(directory, 'node-2', 'data');
   mkdirSync(data, { recursive: true });
   spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=40m', 'tmpfs', data]);
-  // Nobody leaves the ISR for being slow.
+  // A long lag time ensures that no replica leaves the ISR merely for being slow.
   const settings = { 'min.insync.replicas': 2, 'replica.lag.time.max.ms': 3_600_000 };
   const cluster = await startCluster({ brokers: 3, directory, settings });
   try {
@@ -197,7 +197,7 @@ test.skipIf(!canMount)('a full disk: that of one broker holds up no partition th
   }
 });
 
-test('a bit that flips below the recovery point takes its partition offline, and says where', async () => {
+test('a flipped bit below the recovery point takes the partition offline and is logged', async () => {
   await using cluster = await startCluster({ brokers: 1 });
   const node = cluster.node(1);
   const client = new RawClient(node.port);
@@ -206,7 +206,7 @@ test('a bit that flips below the recovery point takes its partition offline, and
     await spoilt.produce(`spoilt ${i}`);
     await sound.produce(`sound ${i}`);
   }
-  // A clean stop moves the recovery point to the end; the unclean one after it makes the next start look.
+  // A clean shutdown moves the recovery point to the log end. The following crash makes the next start verify the log.
   await node.signal('SIGTERM');
   await restart(node);
   await node.signal('SIGKILL');
@@ -222,7 +222,7 @@ test('a bit that flips below the recovery point takes its partition offline, and
   flipBit(file, 1000);
   await node.signal('SIGKILL');
   await restart(node);
-  // The only replica was given up as damaged: that it is whole again is the operator's word (tidelog leader-election).
+  // The only replica was marked corrupt, so the operator must trigger an unclean election (tidelog leader-election).
   const operator = new RawClient(node.port);
   const topicPartitions = [{ topic: 'spoilt', partitions: [0] }];
   await operator.ask(ElectLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: patienceMs });

@@ -1,7 +1,7 @@
 /**
- * Requests that are well formed and mean harm, against one real broker process with a well-behaved client beside it:
- * batches that lie in every header field under a right checksum, compression bombs, names that are paths or terminal
- * commands in every field of every API, and numbers of partitions that nobody can have.
+ * Sends well-formed but malicious requests to one broker process that also serves a canary client: batches with invalid
+ * header fields and a valid CRC, compression bombs, paths and terminal escape sequences in every string field of every
+ * API, and impossible partition counts.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, crc32c, must, SeededRandom } from '@tidelog/core';
@@ -44,7 +44,7 @@ afterEach(({ task }) => {
   console.log(`${task.name}: peak memory +${Math.round(besieged.growthMebibytes())} MiB`);
 });
 
-/** Bombs are inflated a piece at a time: a whole one would be up to 512 MiB, and ten come at once. */
+/** The broker must decompress in pieces to stay within this limit: ten bombs of up to 512 MiB each arrive at once. */
 afterAll(() => besieged?.judge({ growthMebibytes: 512 }));
 
 async function produce(client: RawClient, batch: Buffer): Promise<number> {
@@ -53,7 +53,7 @@ async function produce(client: RawClient, batch: Buffer): Promise<number> {
   return must(answer?.responses[0]?.partitionResponses[0]).errorCode;
 }
 
-/** Every field of the header: its place, its width, and values that it should not have. */
+/** Each batch header field with its byte offset, its width and invalid values to try. */
 const fields: readonly (readonly [name: string, at: number, width: 1 | 2 | 4 | 8, values: readonly number[]])[] = [
   ['baseOffset', 0, 8, [1, -1, 2 ** 52, -(2 ** 52)]],
   ['batchLength', 8, 4, [0, -1, 48, 49, 1, 2_147_483_647, -2_147_483_648]],
@@ -69,7 +69,7 @@ const fields: readonly (readonly [name: string, at: number, width: 1 | 2 | 4 | 8
   ['recordCount', 57, 4, [0, 1, 2, 4, -1, 2_147_483_647]],
 ];
 
-/** What a broker may say of such a batch; anything else is a bug, above all UNKNOWN_SERVER_ERROR. */
+/** The acceptable errors for an invalid batch. Any other, especially UNKNOWN_SERVER_ERROR, is a bug. */
 const rightAnswers: readonly number[] = [
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.INVALID_RECORD,
@@ -84,10 +84,10 @@ const rightAnswers: readonly number[] = [
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   ErrorCode.MESSAGE_TOO_LARGE,
 ];
-/** Fields that the broker sets itself, or values that make another batch that is right. */
+/** Fields that the broker overwrites, or whose altered values may still form a valid batch. */
 const harmless = /^(baseOffset|partitionLeaderEpoch|(base|max)Timestamp|producerId|producerEpoch|baseSequence)=/;
 
-test('batches that lie in every field of the header, with a right checksum', async () => {
+test('rejects batches with a valid CRC but invalid header fields', async () => {
   const records = ['a', 'b', 'c'].map((text) => ({ key: null, value: Buffer.from(text), timestamp: Date.now() }));
   const client = besieged.connect();
   const accepted: string[] = [];
@@ -107,7 +107,9 @@ test('batches that lie in every field of the header, with a right checksum', asy
 });
 
 const mebibyte = 1024 * 1024;
-/** As much as fits below the limit of a message in each codec. */
+/**
+ * The uncompressed size for each codec, chosen so that the compressed batch still fits within the message size limit.
+ */
 const bombs: readonly (readonly [Codec, number])[] = [
   ['gzip', 256 * mebibyte],
   ['zstd', 512 * mebibyte],
@@ -115,7 +117,7 @@ const bombs: readonly (readonly [Codec, number])[] = [
   ['snappy', 16 * mebibyte],
 ];
 
-test.each(scaled(bombs.slice(1, 2), bombs))('compression bombs of %s, ten at a time', async (codec, size) => {
+test.each(scaled(bombs.slice(1, 2), bombs))('rejects ten concurrent %s compression bombs', async (codec, size) => {
   const packed = compress(codec, Buffer.alloc(size));
   const batch = Buffer.concat([
     buildBatch({ records: [{ key: null, value: null, timestamp: 1 }] }).subarray(0, 61),
@@ -130,7 +132,7 @@ test.each(scaled(bombs.slice(1, 2), bombs))('compression bombs of %s, ten at a t
   for (const client of clients) client.destroy();
 });
 
-test('a snappy block that claims four gibibytes, an lz4 frame and a zstd frame that claim terabytes', async () => {
+test('rejects snappy, lz4 and zstd frames that declare huge uncompressed sizes', async () => {
   const claims: readonly (readonly [number, Buffer])[] = [
     [2, Buffer.from('ffffffff0f00', 'hex')],
     [2, Buffer.concat([Buffer.from('82534e4150505900', 'hex'), Buffer.from('00000001000000017fffffff', 'hex')])],
@@ -169,9 +171,9 @@ const names: readonly string[] = [
   'constructor',
 ];
 
-test('names that are paths, terminal commands or no names, in every string of every API', async () => {
+test('survives paths, escape sequences and invalid names in every string field of every API', async () => {
   const { sampleValue } = await loadFuzzTools();
-  // What these do when they work is not harm by name: they take the broker out of the cluster.
+  // Skip the APIs that would legitimately remove the broker from the cluster.
   const left = new Set(['UnregisterBroker', 'RemoveRaftVoter', 'UpdateFeatures']);
   let sent = 0;
   for (const api of apis.filter((candidate) => !left.has(candidate.name))) {
@@ -188,7 +190,7 @@ test('names that are paths, terminal commands or no names, in every string of ev
       }
     }
   }
-  console.log(`${sent} requests with hostile names`);
+  console.log(`sent ${sent} requests with malicious names`);
   expect(sent).toBeGreaterThan(scaled(600, 3000));
 });
 
@@ -201,7 +203,7 @@ function encoded(api: Api, version: number, value: Record<string, unknown>): Buf
   }
 }
 
-/** The value with every text in it replaced; ids and bytes stay. */
+/** Returns a copy of `value` with every string replaced by `name`. UUIDs and byte fields are kept. */
 function named(value: unknown, name: string): unknown {
   if (typeof value === 'string') return /^[\w-]{22}$/.test(value) ? value : name;
   if (Array.isArray(value)) return (value.length > 0 ? value : []).map((element) => named(element, name));
@@ -209,7 +211,7 @@ function named(value: unknown, name: string): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, named(field, name)]));
 }
 
-test('topics of path-like names are rejected by name, and legal ones at the limit are made', async () => {
+test('rejects path-like topic names and accepts a valid name of maximum length', async () => {
   const client = besieged.connect();
   const spec = { numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
   const long = 'y'.repeat(249);
@@ -229,7 +231,7 @@ test('topics of path-like names are rejected by name, and legal ones at the limi
   client.destroy();
 });
 
-test('a million partitions, or two thousand million, are rejected', async () => {
+test('rejects partition counts that are huge, zero or negative', async () => {
   const client = besieged.connect();
   const random = new SeededRandom(1);
   for (const numPartitions of [1_000_000, 2_147_483_647, 0, -2]) {

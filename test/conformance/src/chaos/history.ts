@@ -1,17 +1,17 @@
 /**
- * What a run's history is checked for, in the words of the Jepsen Kafka checker. Every record's value is its number,
- * sent once, in order, by an idempotent producer; a partition is a totally ordered log. A second producer sends what
- * brokers must reject.
+ * Checks the history of a chaos run for anomalies, named as in Jepsen's Kafka checker. An idempotent producer sends
+ * sequence numbers as values, once each and in order, and each partition is a totally ordered log. A second producer
+ * sends records that the brokers must reject.
  *
- *   lost-write            acknowledged, and not there
- *   undelivered           the producer gave up, although everything was repaired long before its time was up
- *   duplicate             one value at two offsets
- *   inconsistent-offsets  one offset with two values, or a replica without a record
- *   nonmonotonic          offsets or values that go back, to one reader
- *   poll-skip             a reader was not given what lies between two records that it was given
- *   unseen                read during the run, and gone at the end
- *   phantom               never sent, or in a replica's files and served to nobody
- *   G1a                   rejected, and read all the same
+ *    lost-write            an acknowledged record is missing
+ *    undelivered           the producer failed a send, although all faults ended long before its timeout
+ *    duplicate             one value appears at two offsets
+ *    inconsistent-offsets  one offset has two values, or a replica lacks a record
+ *    nonmonotonic          a consumer saw offsets or values decrease
+ *    poll-skip             a consumer skipped records between two that it received
+ *    unseen                a record was consumed during the run but is missing at the end
+ *    phantom               a record was never sent, or is stored on a replica but never served
+ *    G1a                   a rejected record was read (aborted read)
  */
 export interface Observed {
   readonly partition: number;
@@ -25,15 +25,15 @@ export interface Acknowledged {
 }
 
 export interface History {
-  /** Whether the producer was told that everything it sent was delivered; then every number below `sent` is due. */
+  /** True if the producer reported every record as delivered. Every number below `sent` must then be in the log. */
   readonly allDelivered: boolean;
   readonly sent: number;
   readonly acknowledged: readonly Acknowledged[];
-  /** Read while the faults went on, in the order of reading. */
+  /** Records consumed while faults were being injected, in the order received. */
   readonly during: readonly Observed[];
-  /** Everything, read by a client at the end. */
+  /** All records, as consumed at the end of the run. */
   readonly final: readonly Observed[];
-  /** Everything in the log files, by replica. */
+  /** All records in each replica's segment files, by node ID. */
   readonly replicas: ReadonlyMap<number, readonly Observed[]>;
 }
 
@@ -51,7 +51,7 @@ export const anomalies = [
 
 export type Anomaly = (typeof anomalies)[number];
 
-/** Marks what is sent to be rejected. */
+/** Prefix of the values of records that the brokers must reject. */
 export const rejectedPrefix = 'rejected-';
 
 export interface Finding {
@@ -76,7 +76,8 @@ function lostAndRepeated({ acknowledged, final, sent, allDelivered }: History): 
   const found: Finding[] = [];
   const places = new Map(final.map((record) => [placeOf(record), record.value]));
   for (const place of acknowledged) {
-    if (!places.has(placeOf(place))) found.push({ anomaly: 'lost-write', detail: `acknowledged ${placeOf(place)}` });
+    if (!places.has(placeOf(place)))
+      found.push({ anomaly: 'lost-write', detail: `acknowledged record ${placeOf(place)} is missing` });
   }
   const firstPlace = new Map<string, string>();
   for (const record of final) {
@@ -93,12 +94,12 @@ function lostAndRepeated({ acknowledged, final, sent, allDelivered }: History): 
   }
   const due = allDelivered ? sent : 0;
   for (let n = 0; n < due; n++) {
-    if (!firstPlace.has(String(n))) found.push({ anomaly: 'lost-write', detail: `the delivered value ${n}` });
+    if (!firstPlace.has(String(n))) found.push({ anomaly: 'lost-write', detail: `delivered value ${n} is missing` });
   }
   return found;
 }
 
-/** One producer sends numbers that rise; within a partition they rise too, and so do the offsets a reader is given. */
+/** Checks that values and offsets increase within each partition, since one producer sends increasing numbers. */
 function nonmonotonic({ during, final }: History): Finding[] {
   const found: Finding[] = [];
   for (const [name, records] of [
@@ -121,7 +122,10 @@ function nonmonotonic({ during, final }: History): Finding[] {
   return found;
 }
 
-/** The reader begins at the first offset and is never assigned anew: up to where it was, it was given everything. */
+/**
+ * Checks for gaps in the consumed records. The consumer starts at the first offset and is never reassigned, so it must
+ * have received every record before its last position.
+ */
 function skipped({ during, final }: History): Finding[] {
   const found: Finding[] = [];
   for (const [partition, there] of Map.groupBy(final, (record) => record.partition)) {
@@ -131,13 +135,13 @@ function skipped({ during, final }: History): Finding[] {
     const missed = there.filter(({ offset }) => offset < last && !given.has(offset));
     const [first] = missed;
     if (first === undefined) continue;
-    const detail = `the reader during the run was at ${partition}@${last} without ${missed.length} records before it`;
+    const detail = `the live consumer reached ${partition}@${last} but skipped ${missed.length} records`;
     found.push({ anomaly: 'poll-skip', detail: `${detail}, the first at ${placeOf(first)}` });
   }
   return found;
 }
 
-/** One offset, two values: between readers at different times, or between replicas. */
+/** Checks that the live consumer and every replica agree with the final read. */
 function inconsistent({ during, final, replicas }: History): Finding[] {
   const found: Finding[] = [];
   const truth = new Map(final.map((record) => [placeOf(record), record.value]));
@@ -145,17 +149,17 @@ function inconsistent({ during, final, replicas }: History): Finding[] {
     for (const record of records) {
       const value = truth.get(placeOf(record));
       if (value === undefined || value === record.value) continue;
-      const detail = `${placeOf(record)} is ${value}, but ${record.value} to ${who}`;
+      const detail = `${placeOf(record)} is ${value}, but ${who} has ${record.value}`;
       found.push({ anomaly: 'inconsistent-offsets', detail });
     }
   };
-  compare('the reader during the run', during);
+  compare('the live consumer', during);
   for (const [node, records] of replicas) {
     compare(`replica ${node}`, records);
     const phantoms = records.filter((record) => !truth.has(placeOf(record)));
     const [unread] = phantoms;
     if (unread !== undefined) {
-      const what = `${phantoms.length} records that nobody is served`;
+      const what = `${phantoms.length} records that are never served`;
       found.push({ anomaly: 'phantom', detail: `replica ${node} holds ${what}, the first at ${placeOf(unread)}` });
     }
     const there = new Set(records.map(placeOf));
@@ -168,21 +172,24 @@ function inconsistent({ during, final, replicas }: History): Finding[] {
   return found;
 }
 
-/** Somebody was served a record that nobody finds at the end. */
+/** Checks for records that were consumed during the run but are missing from the final read. */
 function unseen({ during, final }: History): Finding[] {
   const there = new Set(final.map(placeOf));
   return during
     .filter((record) => !there.has(placeOf(record)))
-    .map((record) => ({ anomaly: 'unseen', detail: `${placeOf(record)} was read during the run and is gone` }));
+    .map((record) => ({
+      anomaly: 'unseen',
+      detail: `${placeOf(record)} was consumed during the run but is now missing`,
+    }));
 }
 
 const wasRejected = ({ value }: Observed): boolean => value.startsWith(rejectedPrefix);
 
-/** The producer of these was told that they were not written. */
+/** Checks that no rejected record was consumed or stored. */
 function rejectedAndRead({ during, final, replicas }: History): Finding[] {
   const everywhere = [during, final, ...replicas.values()].flat().filter(wasRejected);
   const places = new Map(everywhere.map((record) => [placeOf(record), record.value]));
   return [...places].map(([place, value]) => {
-    return { anomaly: 'G1a', detail: `${value.slice(0, 20)} was rejected and is at ${place}` };
+    return { anomaly: 'G1a', detail: `rejected record ${value.slice(0, 20)} is stored at ${place}` };
   });
 }

@@ -1,7 +1,7 @@
 /**
- * The network between the brokers of a chaos run, so that it can be cut. As root every broker gets a network namespace
- * of its own on a bridge, and a cut is a route that swallows packets (namespace-links.ts); elsewhere brokers reach each
- * other through proxies in this process that stand still (proxy-links.ts). Clients reach every broker at all times.
+ * The network between the brokers of a chaos run, with injectable partitions. When running as root, each broker gets
+ * its own network namespace and a partition is a blackhole route (namespace-links.ts). Otherwise the brokers connect
+ * through pausable proxies in this process (proxy-links.ts). Clients can always reach every broker.
  */
 import type { NodeAddress, NodeSettings } from '@tidelog/config';
 
@@ -9,10 +9,10 @@ export interface Links extends AsyncDisposable {
   readonly kind: 'namespaces' | 'proxies';
   /** Returns the listener and voter settings that differ from those derived from the node addresses. */
   settingsOf(nodeId: number): NodeSettings;
-  /** What to put before the command of that broker's process. */
+  /** Returns the command prefix that starts a process in the broker's network. */
   launcherOf(nodeId: number): readonly string[];
   addressOf(nodeId: number): Required<NodeAddress>;
-  /** What `from` sends to `to` does not arrive until `heal`. */
+  /** Blocks traffic from `from` to `to`, in that direction only, until `heal` is called. */
   cut(from: number, to: number): void;
   heal(): void;
 }

@@ -1,6 +1,7 @@
 /**
- * `npm run chaos`: three real broker processes under load from kcat while they are killed, stopped, restarted and cut
- * off from each other. Prints one line per figure; ends with 1 when anything was lost, repeated or inconsistent.
+ * Entry point of `npm run chaos`. Runs three broker processes under load from kcat while they are killed, paused,
+ * restarted and partitioned. Prints one line per result, and exits with code 1 if any record was lost, duplicated or
+ * inconsistent.
  */
 import { findKcat, readFlags } from '@tidelog/harness';
 import { runChaos } from './chaos-run.ts';

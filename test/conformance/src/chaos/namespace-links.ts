@@ -1,6 +1,6 @@
 /**
- * A network namespace per broker, and a veth pair for each two of them and for each to this process: nothing is bridged
- * or forwarded, so no firewall of the machine is in between. A cut is a route that swallows packets. Needs root and
+ * Gives each broker a network namespace, with a veth pair to every other broker and to this process. Nothing is bridged
+ * or forwarded, so the host's firewall does not interfere. A partition is a blackhole route. Requires root and
  * iproute2.
  */
 import { spawnSync } from 'node:child_process';
@@ -10,7 +10,7 @@ import { nodeIds, type Links } from './links.ts';
 const brokerPort = 9092;
 const controllerPort = 9093;
 const httpPort = 8080;
-/** The last byte of this process' address, which reaches all brokers at all times. */
+/** Last octet of this process's IP address, which can always reach every broker. */
 const clientNode = 254;
 
 export class NamespaceLinks implements Links {
@@ -24,7 +24,7 @@ export class NamespaceLinks implements Links {
     this.#subnet = `10.${200 + (process.pid % 50)}.${process.pid % 250}`;
   }
 
-  /** Undefined where namespaces cannot be had. */
+  /** Sets up the namespaces. Returns undefined if they are unavailable on this machine. */
   static create(): NamespaceLinks | undefined {
     if (process.getuid?.() !== 0 || spawnSync('ip', ['-V']).status !== 0) return undefined;
     const links = new NamespaceLinks();
@@ -121,7 +121,7 @@ export class NamespaceLinks implements Links {
   }
 }
 
-/** The name of the interface that leads there. */
+/** Returns the name of the network interface that connects to a node. */
 const toNode = (nodeId: number): string => `to-${nodeId}`;
 
 function ip(args: readonly string[]): void {

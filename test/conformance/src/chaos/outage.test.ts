@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Outage } from './outage.ts';
 
-test('the silence of one partition counts although another one goes on', () => {
+test('measures the stall of one partition while another makes progress', () => {
   const outage = new Outage(2);
   outage.begin(100);
   for (let now = 110; now <= 500; now += 10) outage.acknowledged(0, now);
@@ -9,7 +9,7 @@ test('the silence of one partition counts although another one goes on', () => {
   expect(outage.longestMs).toBe(350);
 });
 
-test('silence from before the fault does not count', () => {
+test('ignores the time before the fault began', () => {
   const outage = new Outage(1);
   outage.acknowledged(0, 10);
   outage.begin(1000);
@@ -17,7 +17,7 @@ test('silence from before the fault does not count', () => {
   expect(outage.longestMs).toBe(5);
 });
 
-test('recovery is when every partition goes on', () => {
+test('reports recovery only when every partition has a new acknowledgment', () => {
   const outage = new Outage(2);
   outage.acknowledged(0, 60);
   outage.acknowledged(1, 40);

@@ -1,4 +1,4 @@
-/** How long partitions go without an acknowledgement while a fault is at work. Clock: monotonic milliseconds. */
+/** Tracks how long partitions go without an acknowledgment during a fault. Times are monotonic milliseconds. */
 export class Outage {
   readonly #lastAt: (number | undefined)[];
   #since = 0;
@@ -8,7 +8,7 @@ export class Outage {
     this.#lastAt = Array.from({ length: partitions }, () => undefined);
   }
 
-  /** A fault begins: silence counts from now on. */
+  /** Marks the start of a fault and resets the measurement. */
   begin(now: number): void {
     this.#since = now;
     this.#longest = 0;
@@ -19,12 +19,12 @@ export class Outage {
     this.#lastAt[partition] = now;
   }
 
-  /** Whether every partition has had an acknowledgement after that. */
+  /** Returns true if every partition has had an acknowledgment after `time`. */
   hasAllSince(time: number): boolean {
     return this.#lastAt.every((at) => at !== undefined && at > time);
   }
 
-  /** The longest silence of a partition that has ended since the fault began. */
+  /** The longest completed stall of any partition since the fault began. */
   get longestMs(): number {
     return this.#longest;
   }

@@ -1,7 +1,7 @@
 /**
- * Brokers on localhost that reach each other through proxies. Who connects is read from the client id of the first
- * request (`node-<id>-...` or `broker-<id>-...`), so that each pair and direction can be cut by itself: bytes of a cut
- * direction stay in the proxy's sockets until the link is healed.
+ * Connects brokers on localhost through proxies. A proxy identifies the connecting node by the client ID of its first
+ * request (`node-<id>-...` or `broker-<id>-...`), so each pair and direction can be blocked separately. Blocked data
+ * stays in the proxy's sockets until the partition heals.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { NodeAddress, NodeSettings } from '@tidelog/config';
@@ -17,7 +17,7 @@ interface Pair {
 
 type Purpose = 'broker' | 'controller' | 'brokerProxy' | 'controllerProxy' | 'http' | 'client';
 const purposes: readonly Purpose[] = ['broker', 'controller', 'brokerProxy', 'controllerProxy', 'http', 'client'];
-/** Of a request's first bytes: length, api key, api version, correlation id. */
+/** Offset of the client ID in a request frame, after the length, API key, API version and correlation ID. */
 const clientIdAt = 12;
 
 export class ProxyLinks implements Links {
@@ -124,7 +124,7 @@ export class ProxyLinks implements Links {
   }
 }
 
-/** The node whose client id the first request carries; -1 for somebody else. */
+/** Returns the node ID in the client ID of a connection's first request, or -1 if the peer is not a node. */
 function clientOf(first: Buffer): number {
   const text = first.toString('latin1', clientIdAt, clientIdAt + 40);
   return Number(/(?:node|broker)-(\d+)-/.exec(text)?.[1] ?? -1);

@@ -1,4 +1,4 @@
-/** What the log files of a stopped broker hold of a topic, read without the broker. */
+/** Reads a topic's records directly from the segment files of a stopped broker. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Chunks } from '@tidelog/core';

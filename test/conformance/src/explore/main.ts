@@ -1,7 +1,7 @@
 /**
- * `npm run explore`: looks for what nobody has found yet. The simulator, the models of the unit tests, the fuzzing and
- * the chaos take turns with fresh seeds until the time is over. Each failure is printed with the line that replays it;
- * ends with 1 when there was one.
+ * Entry point of `npm run explore`, which searches for new bugs. It runs the simulator, the model-based tests, the
+ * fuzzer and the chaos test in rotation with random seeds until the time limit. Prints a replay command for each
+ * failure and exits with code 1 if there was any.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
@@ -25,9 +25,9 @@ const flags = readFlags(help, {
 
 interface Explorer {
   readonly name: string;
-  /** Of a round. */
+  /** Duration of one round. */
   readonly minutes: number;
-  /** The arguments of npm run, or of vitest for the models. */
+  /** Returns the command line for one round. */
   readonly command: (options: { readonly seed: number; readonly minutes: number }) => readonly string[];
 }
 
@@ -63,7 +63,8 @@ const explorers: readonly Explorer[] = [
 
 const chosen = flags.only.split(',').map((name) => {
   const found = explorers.find((explorer) => explorer.name === name.trim());
-  if (found === undefined) throw new Error(`no "${name}"; one of: ${explorers.map((one) => one.name).join(', ')}`);
+  if (found === undefined)
+    throw new Error(`unknown runner "${name}"; expected one of ${explorers.map((one) => one.name).join(', ')}`);
   return found;
 });
 const logs = mkdtempSync(join(tmpdir(), 'tidelog-explore-'));

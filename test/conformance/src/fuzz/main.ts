@@ -1,6 +1,6 @@
 /**
- * `npm run fuzz`: the decoders and the live socket of a real broker, from one seed, for as long as asked. It prints
- * what it tried and what came of it; a failure prints the command that replays it and ends with exit code 1.
+ * Entry point of `npm run fuzz`. Fuzzes the decoders and a live broker's socket from one seed for the given time, and
+ * prints statistics. On failure, it prints a replay command and exits with code 1.
  */
 import { readFlags } from '@tidelog/harness';
 import { runFuzz } from './run-fuzz.ts';

@@ -1,8 +1,8 @@
 /**
- * A fuzz run: a fifth of the time over the decoders in this process, the rest over the socket of a real broker with a
- * well-behaved client beside it. What counts as a failure: an error that no decoder may throw, a broker that ends, a
- * log line with a stack, a neighbor that sees anything but right answers, memory that grows without bound, a turn of
- * the broker's loop that holds everybody up.
+ * One fuzz run. It spends a fifth of its time on the decoders in this process, and the rest on the socket of a real
+ * broker that also serves a well-behaved canary client. The run fails if a decoder throws an unexpected error, the
+ * broker exits or logs a stack trace, the canary receives a wrong response, memory grows without bound, or the broker's
+ * event loop stalls.
  */
 import type { NodeProcess } from '@tidelog/harness';
 import { fuzzDecoders } from '@tidelog/protocol';
@@ -14,7 +14,7 @@ import { SocketWalks } from './socket-walks.ts';
 export interface FuzzRun {
   readonly seed: number;
   readonly durationMs: number;
-  /** Only this walk. */
+  /** Replays only the walk with this number. */
   readonly walk?: number;
   readonly onProgress?: (line: string) => void;
 }
@@ -22,28 +22,28 @@ export interface FuzzRun {
 export interface FuzzRunReport {
   readonly text: string;
   readonly failures: readonly string[];
-  /** The walk after which the broker was not well. */
+  /** Number of the first walk in the last group that ran before the failure, or undefined if nothing failed. */
   readonly failedWalk: number | undefined;
 }
 
 const decoderSlice = 1000;
 const walksAtOnce = 16;
-/** What a broker may come to hold after the warm-up, in which codecs of all versions are compiled. */
+/** Limit on the growth of retained memory after the warm-up, during which the codecs of all versions are compiled. */
 const growthMaxMebibytes = 64;
 /**
- * What its resident memory may grow by meanwhile: V8 keeps pages beyond what is held, because the server lets a heap
- * grow to four times what survives a collection. 10 to 90 were seen.
+ * Limit on the growth of resident memory. It is higher because the server lets V8's heap grow to four times the size
+ * that survives a collection. Observed values range from 10 to 90 MiB.
  */
 const residentGrowthMaxMebibytes = 256;
 const warmUpShare = 1 / 4;
-/** A broker that is held up for longer than this serves nobody well, on a slow machine either. */
+/** Limit on the canary's p99 latency, which must hold even on a slow machine. */
 const neighborP99MaxMs = 500;
-/** Of processor time, from when the neighbor is served: before that modules load. 50 are not reached as a rule. */
+/** Limit on the CPU time of one event loop iteration, normally under 50 ms. Module loading at startup is excluded. */
 const turnMaxMs = 200;
 
 export async function runFuzz(run: FuzzRun): Promise<FuzzRunReport> {
   const failures: string[] = [];
-  const decoders = run.walk === undefined ? await overDecoders(run, failures) : 'decoders: left out';
+  const decoders = run.walk === undefined ? await overDecoders(run, failures) : 'decoders: skipped';
   run.onProgress?.(decoders);
   const { text, failedWalk } = await overSocket(run, failures);
   return { text: `${decoders}\n${text}`, failures, failedWalk };
@@ -94,22 +94,23 @@ async function overSocket(run: FuzzRun, failures: string[]): Promise<{ text: str
     run.onProgress?.(`${walks.figures()}, resident ${Math.round(residentMebibytes(pid))} MiB`);
   } while (performance.now() < end && run.walk === undefined && suspicious.length === 0);
   const ended = !node.isRunning;
-  if (ended) failures.push(`the broker ended: ${node.output().slice(-2000)}`);
+  if (ended) failures.push(`the broker exited: ${node.output().slice(-2000)}`);
   const growth = ended || warm === undefined ? { held: 0, resident: 0 } : growthOf(warm, await memoryOf(node));
-  if (growth.held > growthMaxMebibytes) failures.push(`what the broker holds grew by ${growth.held} MiB`);
+  if (growth.held > growthMaxMebibytes) failures.push(`retained memory grew by ${growth.held} MiB`);
   if (growth.resident > residentGrowthMaxMebibytes) failures.push(`resident memory grew by ${growth.resident} MiB`);
   const turnMs = longestTurnMs(node.output(), servedAt);
-  if (turnMs > turnMaxMs) failures.push(`a turn of the loop took ${turnMs} ms, at most ${turnMaxMs}`);
+  if (turnMs > turnMaxMs) failures.push(`an event loop iteration took ${turnMs} ms, limit ${turnMaxMs} ms`);
   const { failures: seen, rounds, p99Ms, maxMs } = await neighbor.end();
-  failures.push(...seen.map((failure) => `the neighbor: ${failure}`));
-  if (p99Ms > neighborP99MaxMs) failures.push(`the neighbor: p99 ${p99Ms} ms, at most ${neighborP99MaxMs}`);
-  failures.push(...suspiciousLines(node.output()).map((line) => `the log: ${line.slice(0, 1500)}`));
-  failures.push(...strangeFiles(node).map((name) => `a file of ours by a name of theirs: ${JSON.stringify(name)}`));
+  failures.push(...seen.map((failure) => `canary: ${failure}`));
+  if (p99Ms > neighborP99MaxMs) failures.push(`canary: p99 latency ${p99Ms} ms, limit ${neighborP99MaxMs} ms`);
+  failures.push(...suspiciousLines(node.output()).map((line) => `suspicious log line: ${line.slice(0, 1500)}`));
+  failures.push(
+    ...strangeFiles(node).map((name) => `unexpected file in the node's directory: ${JSON.stringify(name)}`),
+  );
   const text =
-    `socket: ${walks.figures()}, crashes ${ended ? 1 : 0}, ` +
-    `RSS growth ${growth.resident} MiB since the warm-up, held ${growth.held} MiB of it, ` +
-    `longest turn ${turnMs} ms, ` +
-    `neighbor ${rounds} rounds, p99 ${p99Ms} ms, max ${maxMs} ms`;
+    `socket: ${walks.figures()}, crashes ${ended ? 1 : 0}, RSS growth ${growth.resident} MiB since the warm-up ` +
+    `(${growth.held} MiB retained), longest event loop iteration ${turnMs} ms, canary ${rounds} rounds, p99 ` +
+    `${p99Ms} ms, max ${maxMs} ms`;
   return { text, failedWalk: failures.length > 0 ? Math.max(0, next - walksAtOnce) : undefined };
 }
 

@@ -1,8 +1,8 @@
 /**
- * Walks over a broker's socket: each is a connection of its own that does what a client does, in an order of its own
- * (versions, metadata, produce, fetch, offsets, groups, transactions, admin), spoilt on the way: requests mutated, cut
- * anywhere, sent a few bytes at a time, pipelined, left unread, hung up on. A walk is made from the seed and its number
- * alone, so that one can be replayed.
+ * Random walks over a broker's socket. Each walk opens a connection and sends client requests in random order
+ * (versions, metadata, produce, fetch, offsets, groups, transactions, admin). It may mutate, truncate or pipeline
+ * requests, send them a few bytes at a time, leave responses unread, or disconnect. A walk depends only on the seed and
+ * its number, so it can be replayed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, must, SeededRandom } from '@tidelog/core';
@@ -21,9 +21,9 @@ import {
 } from '@tidelog/protocol';
 import { RawClient, requestFrame } from '../support/raw-client.ts';
 
-/** They work as they should when an administrator sends them, and the broker is gone or frozen then. */
+/** APIs that are not fuzzed, because a valid request would remove or throttle the broker. */
 const leftOut = new Set(['UnregisterBroker', 'RemoveRaftVoter', 'AddRaftVoter', 'UpdateFeatures', 'AlterClientQuotas']);
-/** How long a walk waits for an answer before it goes on. */
+/** How long a walk waits for a response before it continues. */
 const patienceMs = 50;
 const topic = 'fuzz';
 
@@ -59,8 +59,8 @@ export class SocketWalks {
 
   figures(): string {
     return (
-      `${this.#walks} walks, ${this.#frames} frames, ${this.#mutations} mutations, ` +
-      `${this.#answers} answers, ${this.#closes} closed by the broker`
+      `${this.#walks} walks, ${this.#frames} frames, ${this.#mutations} mutations, ${this.#answers} responses, ` +
+      `${this.#closes} closed by the broker`
     );
   }
 
@@ -129,7 +129,7 @@ export class SocketWalks {
     }
   }
 
-  /** Any API in any version, with a value that it can carry. */
+  /** Returns a well-formed request for a random API and version, with random field values. */
   #sampleRequest(random: SeededRandom): Buffer {
     for (;;) {
       const api = must(this.#apis[random.below(this.#apis.length)]);
@@ -152,7 +152,7 @@ export class SocketWalks {
   }
 }
 
-/** A few bytes at a time. */
+/** Sends about the first 200 bytes in pieces of up to 16 bytes. */
 async function dribble(client: RawClient, bytes: Buffer, random: SeededRandom): Promise<void> {
   for (let at = 0; at < Math.min(bytes.length, 200) && !client.closed;) {
     const end = at + 1 + random.below(16);
