@@ -26,7 +26,7 @@ const settings = {
 const attackedTopic = 'attacked';
 
 export const attacked: Part = {
-  name: 'attacked',
+  name: 'attacks',
   about: 'producer throughput while an attacker sends small but expensive requests',
   async run({ rounds, note }) {
     await using broker = await prepareBroker(tidelog, settings);
@@ -36,13 +36,13 @@ export const attacked: Part = {
     await firstAcknowledgedRecord(connection, 'warm');
     await createTopics(connection, [
       { name: attackedTopic, partitions: 1000 },
-      { name: 'honest', partitions: 1 },
+      { name: 'steady', partitions: 1 },
     ]);
     connection.close();
     const { port } = broker;
     const pace = async (frame: Buffer): Promise<number> => {
       using _ = new Repeated(port, frame);
-      const { records, seconds } = await producer.ask<LoadResult>({ ...order, port, topic: 'honest' });
+      const { records, seconds } = await producer.ask<LoadResult>({ ...order, port, topic: 'steady' });
       return records / seconds;
     };
     await pace(idempotentProducers(attackedTopic, 5000));
@@ -69,7 +69,7 @@ async function beside({ name, frame }: Attack, rounds: number, pace: (frame: Buf
     turns.reverse();
   }
   return figureOf({
-    part: 'attacked',
+    part: 'attacks',
     name: `attack: ${name}`,
     unit: 'records/s',
     values,

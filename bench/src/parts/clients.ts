@@ -113,7 +113,7 @@ const speeds: readonly Compared<ClientSpeed>[] = [
 
 const delays: readonly Compared<LatencyResult>[] = [
   { unit: 'ms, p50', of: ({ p50 }) => p50 },
-  { unit: 'ms, 99 %', goal: { kind: 'atMost', value: 1, of: 'ratio' }, of: ({ p99 }) => p99 },
+  { unit: 'ms, p99', goal: { kind: 'atMost', value: 1, of: 'ratio' }, of: ({ p99 }) => p99 },
 ];
 
 /** Compares @tidelog/client with each of the other clients. */

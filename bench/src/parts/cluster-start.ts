@@ -41,7 +41,7 @@ export const clusterStart: Part = {
       }),
       figureOf({
         part,
-        name: 'createCluster({ brokers: 3 }), imported',
+        name: 'createCluster({ brokers: 3 }), after import',
         unit: 'ms',
         values: inProcess,
         goals: atMost(300),

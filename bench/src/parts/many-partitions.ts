@@ -40,7 +40,7 @@ export const manyPartitions: Part = {
       figureOf({ part, name: 'startup after SIGKILL', unit: 'ms', values: [afterKill], goals: inTime }),
       figureOf({
         part,
-        name: '10,000: resident',
+        name: 'resident memory',
         unit: 'MiB',
         values: memory,
         goals: [{ kind: 'atMost', value: 1024, of: 'figure' }],

@@ -89,7 +89,7 @@ async function measureShapes(bench: Bench, { rounds }: PartContext, kind: LoadOr
         name: shape.name,
         unit: 'MiB/s',
         values: ours.map(({ mebibytesPerSecond }) => mebibytesPerSecond),
-        against: { name: 'limit', values: theirs.map(({ mebibytesPerSecond }) => mebibytesPerSecond) },
+        against: { name: 'bare server', values: theirs.map(({ mebibytesPerSecond }) => mebibytesPerSecond) },
         ...(kind === 'produce' ? { goals: [goal] } : {}),
       }),
       figureOf({
@@ -97,7 +97,7 @@ async function measureShapes(bench: Bench, { rounds }: PartContext, kind: LoadOr
         name: `${shape.name}: server CPU`,
         unit: 'ms/GiB',
         values: ours.map(({ cpuPerGibibyte }) => cpuPerGibibyte),
-        against: { name: 'limit', values: theirs.map(({ cpuPerGibibyte }) => cpuPerGibibyte) },
+        against: { name: 'bare server', values: theirs.map(({ cpuPerGibibyte }) => cpuPerGibibyte) },
       }),
     );
   }

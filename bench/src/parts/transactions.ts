@@ -54,7 +54,7 @@ async function compare({ rounds, note }: PartContext, turn: Turn, measure: () =>
     runs.with.push(within);
   }
   const figure = (unit: string, goal: Figure['goals'][number], of: (run: Run) => number): Figure => {
-    const against = { name: 'without', values: runs.without.map(of) };
+    const against = { name: 'no transactions', values: runs.without.map(of) };
     const name = `1,000 records of ${turn.name} per transaction`;
     return figureOf({ part: 'transactions', name, unit, values: runs.with.map(of), against, goals: [goal] });
   };

@@ -5,7 +5,7 @@ import { short } from './statistics.ts';
 /** Prints the results with their ratios and goals as a table, followed by the remarks. */
 export function printTable(figures: readonly Figure[], remarks: readonly string[]): void {
   const table = new Table({
-    head: ['part', 'what', 'Tidelog', '±', 'against', 'value', '±', 'ratio', 'goal', ''],
+    head: ['benchmark', 'measurement', 'Tidelog', '±', 'baseline', 'value', '±', 'ratio', 'goal', 'met'],
     style: { head: [], border: [], compact: true },
     colAligns: ['left', 'left', 'right', 'right', 'left', 'right', 'right', 'right', 'left', 'left'],
   });

@@ -27,7 +27,7 @@ export async function compatibilityPage(): Promise<string> {
   return [
     head,
     table(wire, broker, controller),
-    `## Not served yet\n\n${missing.map(({ name }) => `\`${name}\``).join(', ')}.`,
+    `## Unsupported APIs\n\n${missing.map(({ name }) => `\`${name}\``).join(', ')}.`,
     `${composeHead}\n\n${composeTable()}`,
     foot,
   ].join('\n\n');
@@ -61,7 +61,7 @@ function table(served: readonly Api[], broker: Served, controller: Served): stri
     const mark = (text: string | undefined): string => text ?? '';
     return `| ${key} | ${name} | ${kafka} | ${mark(broker.get(key))} | ${mark(controller.get(key))} |`;
   });
-  return ['| key | API | Kafka 4.4 | brokers | controllers |', '|--:|---|---|---|---|', ...rows].join('\n');
+  return ['| Key | API | Kafka 4.4 | Brokers | Controllers |', '|--:|---|---|---|---|', ...rows].join('\n');
 }
 
 function range(min: number, max: number): string {
@@ -70,27 +70,32 @@ function range(min: number, max: number): string {
 
 const head = `# Compatibility
 
-Tidelog speaks the protocol of Apache Kafka 4.4. A client asks each listener what it serves (ApiVersions), and uses the
-highest version that both know; what is not served is not advertised.
+Tidelog implements the wire protocol of Apache Kafka 4.4. A client sends an ApiVersions request to each listener and
+uses the highest version that both sides support. Unsupported APIs and versions are not advertised.
 
-This page is generated from those answers (\`test/conformance/src/compatibility.ts\`) and a test holds it to
-them. The versions under "Kafka 4.4" are its stable ones. Produce is advertised from 0, as Kafka does for old
-librdkafka, and served from 3.`;
+This page is generated from a running node's ApiVersions responses by \`test/conformance/src/compatibility.ts\`, and
+a test keeps it up to date.
 
-const composeHead = `## Compose files
+## Supported APIs
 
-Kafka services of public compose files, started with only the name of the image changed. The first line of the log says
-what a service needs that is not there. \`test/conformance/src/compose-start.ts\` starts them all in containers.
-The last column is what Apache Kafka's check of its configuration says to the same settings.`;
+The "Kafka 4.4" column lists Kafka's stable versions. Like Kafka, Tidelog advertises Produce from version 0 for old
+librdkafka clients, but accepts only version 3 and later.`;
 
-const foot = `## Beyond the protocol
+const composeHead = `## Docker Compose files
 
-| what | is |
+The table shows what happens when a Kafka service from a public compose file is started with only the image name
+changed. If Tidelog cannot start, its first log line gives the reason. The last column shows how Apache Kafka's
+configuration validation treats the same settings.
+\`test/conformance/src/compose-start.ts\` runs all of these services in containers.`;
+
+const foot = `## Storage, configuration and clients
+
+| Area | Compatibility |
 |---|---|
-| files on disk | Kafka's, for its tools to read and the other way round; values of metadata records are protobuf |
-| record format | batches of magic 2 only, with none, gzip, snappy, lz4 and zstd |
-| configuration | Kafka's keys and defaults; see [running.md](running.md) |
-| clients tried by the test suite | kcat (librdkafka), kafkajs, Apache Kafka's Java tools |
+| On-disk format | Kafka's tools and Tidelog's read each other's files. Metadata record values use protobuf. |
+| Record format | Record batches with magic 2 only, uncompressed or compressed with gzip, snappy, lz4 or zstd. |
+| Configuration | Kafka's keys and defaults. See [running.md](running.md). |
+| Tested clients | kcat (librdkafka), kafkajs, @platformatic/kafka, Kafka's Java clients and tools, Streams, Connect. |
 `;
 
 if (import.meta.filename === process.argv[1]) {

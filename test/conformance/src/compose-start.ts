@@ -52,7 +52,7 @@ async function outcomeOf(service: ComposeService): Promise<string> {
         return 'ready';
       }
       if (!isRunning) return `exited: ${log.slice(-500)}`;
-      if (!isAlone(service) && log.includes('"level"')) return 'waits';
+      if (!isAlone(service) && log.includes('"level"')) return 'waiting';
       if (Date.now() > deadline) return `not ready: ${log.slice(-500)}`;
       await sleep(200);
     }
@@ -65,7 +65,7 @@ let failures = 0;
 for (const service of services) {
   const outcome = await outcomeOf(service);
   const { missing } = service;
-  const isRight = missing === undefined ? ['ready', 'waits'].includes(outcome) : outcome.includes(missing);
+  const isRight = missing === undefined ? ['ready', 'waiting'].includes(outcome) : outcome.includes(missing);
   if (!isRight) failures += 1;
   console.log(`${isRight ? 'ok   ' : 'WRONG'} ${service.name}: ${outcome}`);
 }

@@ -58,13 +58,15 @@ test('the Java client copies exactly once', { timeout: testMs }, async () => {
   await copyUnderKills('java', copier.command());
 });
 
-test('librdkafka', { timeout: testMs }, async () => {
+test('librdkafka copies exactly once', { timeout: testMs }, async () => {
   const modules = findLibrdkafka();
   if (typeof modules !== 'string') throw new Error(modules.missing);
   await copyUnderKills('librdkafka', ['env', `PYTHONPATH=${modules}`, 'python3', program('copier.py')]);
 });
 
-test('kafkajs', { timeout: testMs }, () => copyUnderKills('kafkajs', nodeProgram('kafkajs-copier.ts')));
+test('kafkajs copies exactly once', { timeout: testMs }, () =>
+  copyUnderKills('kafkajs', nodeProgram('kafkajs-copier.ts')),
+);
 
 test('@tidelog/client copies exactly once', { timeout: testMs }, () =>
   copyUnderKills('tidelog', nodeProgram('copier.ts')),

@@ -1,6 +1,6 @@
 /**
- * Bad clients against one real broker process, with a well-behaved one beside them: bytes that are no requests,
- * requests that end early, stay for ever or lie about their length, and clients that do not read.
+ * Runs malicious clients against one broker process that also serves a canary client: garbage bytes, requests that are
+ * truncated, never completed or have a wrong length, and clients that do not read their responses.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, SeededRandom } from '@tidelog/core';
@@ -12,9 +12,9 @@ import { framed, requestFrame, type RawClient } from './support/raw-client.ts';
 
 let besieged: Besieged;
 /**
- * Unread responses may hold 256 MiB, and one batch more for each client; the tail of the log holds some of the 96 MiB
- * that are produced, and V8 leaves as much as it finds cheap uncollected. One whole response for each of the clients
- * that do not read would be 2200 MiB.
+ * Limit on the broker's peak memory growth. Unread responses may use 256 MiB plus one batch per client, the tail cache
+ * holds part of the 96 MiB produced, and V8 collects garbage lazily. Buffering a full response for every client that
+ * does not read would take 2,200 MiB.
  */
 const growthMaxMebibytes = 1024;
 const random = new SeededRandom(20_261_121);
@@ -25,7 +25,7 @@ beforeAll(async () => {
 
 afterAll(() => besieged?.judge({ growthMebibytes: growthMaxMebibytes }));
 
-/** Sends the bytes on a connection of their own and waits until the broker has closed it. */
+/** Sends the bytes on a new connection and expects the broker to close it without a response. */
 async function closes(bytes: Buffer): Promise<void> {
   const client = besieged.connect();
   client.send(bytes);
@@ -46,7 +46,7 @@ afterEach(({ task }) => {
   console.log(`${task.name}: peak memory +${Math.round(besieged.growthMebibytes())} MiB`);
 });
 
-test('other protocols and lengths that cannot be are closed at once', async () => {
+test('closes the connection on other protocols and invalid frame lengths', async () => {
   const lengths = [-1, 0, 7, -2_147_483_648, 2_147_483_647, 104_857_601].map((length) => {
     const bytes = Buffer.alloc(64, 1);
     bytes.writeInt32BE(length);
@@ -59,7 +59,7 @@ test('other protocols and lengths that cannot be are closed at once', async () =
   for (const bytes of [...lengths, ...greetings, tls]) await closes(bytes);
 });
 
-test('random bytes', async () => {
+test('survives random bytes', async () => {
   const pieces = Array.from({ length: 500 }, () => random.bytes(1 + random.below(4096)));
   await inParallel(pieces, async (bytes) => {
     const client = besieged.connect();
@@ -69,7 +69,7 @@ test('random bytes', async () => {
   });
 });
 
-test('requests that end at every length, by closing and by a frame that is too short', async () => {
+test('survives requests truncated at every length, by a disconnect or a short frame', async () => {
   const partitionData = [
     { index: 0, records: Chunks.of(buildBatch({ records: [{ key: null, value: Buffer.from('x'), timestamp: 1 }] })) },
   ];
@@ -98,7 +98,7 @@ test('requests that end at every length, by closing and by a frame that is too s
   );
 });
 
-test('unknown API keys and versions', async () => {
+test('rejects unknown API keys and versions', async () => {
   const header = (key: number, version: number): Buffer => {
     const bytes = Buffer.alloc(200);
     bytes.writeInt16BE(key, 0);
@@ -118,7 +118,7 @@ test('unknown API keys and versions', async () => {
   expect(answer?.readInt16BE(4)).toBe(35);
 });
 
-test('huge array counts at every place of every API and version', async () => {
+test('survives huge array lengths in every API and version', async () => {
   const { sampleValue } = await loadFuzzTools();
   const risky = new Set([
     'UnregisterBroker',
@@ -134,7 +134,7 @@ test('huge array counts at every place of every API and version', async () => {
       frames.push(...withHugeCounts(requestFrame(api, version, value), api.flexibleSince, version));
     }
   }
-  console.log(`${frames.length} requests with huge counts`);
+  console.log(`sending ${frames.length} requests with huge array lengths`);
   await inParallel(frames, async (bytes) => {
     const client = besieged.connect();
     client.send(bytes);
@@ -143,7 +143,7 @@ test('huge array counts at every place of every API and version', async () => {
   });
 });
 
-/** The frame with 2^31-1, as an int32 or as a varint, put over some of its places. */
+/** Returns copies of the frame with 2^31-1, as an int32 or a varint, written at about 16 random positions. */
 function withHugeCounts(frame: Buffer, flexibleSince: number | undefined, version: number): Buffer[] {
   const flexible = flexibleSince !== undefined && version >= flexibleSince;
   const count = Buffer.from(flexible ? 'ffffffff07' : '7fffffff', 'hex');
@@ -154,7 +154,7 @@ function withHugeCounts(frame: Buffer, flexibleSince: number | undefined, versio
     .map((at) => Buffer.concat([frame.subarray(0, at), count, frame.subarray(at + count.length)]));
 }
 
-test('a thousand connections that begin a request and never end it, some a byte at a time', async () => {
+test('tolerates 1,000 connections that never finish a request, some sending single bytes', async () => {
   const request = requestFrame(Metadata, 13, { topics: null, allowAutoTopicCreation: false });
   const clients: RawClient[] = [];
   for (let i = 0; i < 1000; i++) {
@@ -173,7 +173,7 @@ test('a thousand connections that begin a request and never end it, some a byte 
   for (const client of clients) client.destroy();
 });
 
-test('a client that asks ten thousand times and never reads', async () => {
+test('responds to 10,000 pipelined requests from a client that delays reading', async () => {
   const client = besieged.connect();
   await client.opened();
   client.socket.pause();
@@ -185,7 +185,7 @@ test('a client that asks ten thousand times and never reads', async () => {
   client.destroy();
 });
 
-test('fetches of two gibibytes by clients that do not read', async () => {
+test('survives 2 GiB fetch requests from clients that do not read the responses', async () => {
   const topic = await bigTopic(96);
   const clients = Array.from({ length: 40 }, () => besieged.connect({ keep: false }));
   for (const client of clients) {
@@ -213,7 +213,7 @@ function hugeFetch(topicId: string): Buffer {
   });
 }
 
-/** A topic with so many mebibytes; its id. */
+/** Creates a topic, fills it with about the given number of MiB, and returns its topic ID. */
 async function bigTopic(mebibytes: number): Promise<string> {
   const client = besieged.connect();
   for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Apache Kafka's own Java programs: its console producer and consumer, its DumpLogSegments over the files that Tidelog
- * wrote, and what its tools say of a cluster.
+ * Tests Apache Kafka's Java tools against Tidelog: the console producer and consumer, DumpLogSegments on files that
+ * Tidelog wrote, and the admin tools.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,9 +18,9 @@ if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kc
 
 const count = scaled(20_000, 200_000);
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
-/** A Java program takes seconds of processor time to start. */
+/** The codecs tested with Java. The short run uses only one, because each JVM takes seconds of CPU time to start. */
 const byJava = scaled(['lz4'], codecs);
-/** How the tool says that a file is not as it should be. */
+/** Matches the problems that DumpLogSegments reports for a file. */
 const complaint = /mismatch|corrupt|invalid|exception|not found/i;
 
 describe.skipIf(!hasKafka || typeof kcat !== 'string')("Apache Kafka's tools", () => {
@@ -57,12 +57,12 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')("Apache Kafka's tools", (
     return found;
   };
 
-  test.each(byJava)('console producer with %s, console consumer', async (codec) => {
+  test.each(byJava)('the console consumer reads what the console producer wrote with %s', async (codec) => {
     await produce(`java-${codec}`, codec);
     expect(await consume(`java-${codec}`)).toBe(digest);
   });
 
-  test('DumpLogSegments --deep-iteration --index-sanity-check finds nothing wrong with the files', async () => {
+  test('DumpLogSegments finds no problems in the log and index files', async () => {
     for (const codec of codecs.filter((one) => !byJava.includes(one))) {
       const args = ['-b', cluster.bootstrap, '-P', '-t', `java-${codec}`, '-p', '0', '-z', codec, '-l', input];
       await runProgram({ program: 'kcat', args });

@@ -1,7 +1,7 @@
 /**
- * kafkajs, and our package with its interface, in the same program: the producer with every codec, the admin client,
- * and the consumer in a group, byte for byte; with --all also after a kill -9 of the only broker. kafkajs itself has
- * gzip only; the others are ours, as the plugins that it takes.
+ * Runs the same tests on kafkajs and on @tidelog/kafkajs: the producer with every codec, the admin client, and a group
+ * consumer with byte-exact verification. With --all, it also kills the only broker. kafkajs has only gzip built in, so
+ * Tidelog's other codecs are registered as plugins.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,7 +37,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
       clientId: 'conformance',
       brokers: bootstrap.split(','),
       logLevel: logLevel.NOTHING,
-      // A minute, in which a broker comes back on a busy machine too.
+      // Retry for about a minute, which allows a broker to restart on a loaded machine.
       retry: { retries: 60, initialRetryTime: 50, maxRetryTime: 1000 },
     });
   let kafka: KafkaClient;
@@ -99,7 +99,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
         if (digest.count >= wanted) done();
         return Promise.resolve();
       };
-      // It goes on by itself after a crash that it says it restarts from.
+      // The consumer recovers by itself from a crash that has `restart` set.
       consumer.on(consumer.events.CRASH, ({ payload }) => void (payload.restart || fail(payload.error)));
       void consumer.run({ eachBatch }).catch(fail);
     });
@@ -109,7 +109,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
   };
 
   test.each(['None', 'GZIP', 'Snappy', 'LZ4', 'ZSTD'] as const)(
-    'what goes in with %s comes out the same',
+    'records round-trip unchanged with compression %s',
     async (codec) => {
       const topic = `${client}-${codec}`;
       const { path, digest } = input(topic, perCodec);
@@ -120,7 +120,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
     },
   );
 
-  test('admin: topics, cluster, offsets, configs, deleting records', async () => {
+  test('the admin client manages topics, configs and offsets, and deletes records', async () => {
     const topic = `${client}-admin`;
     const configEntries = [{ name: 'retention.ms', value: '86400000' }];
     expect(await admin.createTopics({ topics: [{ topic, numPartitions: 3, configEntries }] })).toBe(true);
@@ -151,12 +151,12 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
     const entries = [{ name: 'max.message.bytes', value: '2000000' }];
     await admin.alterConfigs({ validateOnly: false, resources: [{ ...resource, configEntries: entries }] });
     await expect.poll(() => configOf('max.message.bytes'), patiently).toBe('2000000');
-    // AlterConfigs replaces: what it does not name is back at its default.
+    // AlterConfigs replaces the whole configuration, so omitted keys revert to their defaults.
     await expect.poll(() => configOf('retention.ms'), patiently).toBe('604800000');
 
     const { path } = input(topic, 5000);
     await produce(kafka, topic, path, Compression.None);
-    // kafkajs looks the leader up in what it knows already, and learns of the topic by asking for its offsets.
+    // kafkajs looks up the leader only in its cached metadata. Fetching the offsets adds the topic to that cache.
     await admin.fetchTopicOffsets(topic);
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '4000' }] });
     const offsets = await admin.fetchTopicOffsets(topic);
@@ -165,7 +165,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
     await expect.poll(() => admin.listTopics(), patiently).not.toContain(topic);
   });
 
-  test.each(scaled([], [1_000_000]))('a group consumes all of %i, and again after a kill -9', async (count) => {
+  test.each(scaled([], [1_000_000]))('a group consumes %i records before and after a broker crash', async (count) => {
     await using cluster = await startCluster({ brokers: 1 });
     const alone = clientOf(cluster.bootstrap);
     const topic = `${client}-million`;
@@ -180,7 +180,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
   });
 
   test.each(scaled([], [200_000]))(
-    'a kill -9 in the middle of an idempotent producer of %i repeats nothing and loses nothing',
+    'an idempotent producer writes %i records exactly once across a broker crash',
     async (count) => {
       await using cluster = await startCluster({ brokers: 1 });
       const alone = clientOf(cluster.bootstrap);

@@ -1,4 +1,4 @@
-/** kcat (librdkafka): every codec, byte for byte. With --all also through a kill -9 of the only broker. */
+/** Tests byte-exact round trips with kcat (librdkafka) for every codec. With --all, it also kills the only broker. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
 
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  test.each(codecs)('what goes in with %s comes out the same', async (codec) => {
+  test.each(codecs)('records round-trip unchanged with compression %s', async (codec) => {
     const topic = `kcat-${codec}`;
     await runProgram({
       program: 'kcat',
@@ -42,13 +42,13 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
   });
 
   test.each(scaled([], codecs))(
-    'a kill -9 in the middle of producing with %s loses nothing acknowledged, repeats nothing and keeps the order',
+    'a broker crash while producing with %s does not lose, duplicate or reorder acknowledged records',
     async (codec) => {
       await using cluster = await startCluster({ brokers: 1 });
       const node = cluster.node(1);
       const topic = `killed-${codec}`;
       const said = join(directory, `${topic}.err`);
-      // kcat ends when its only broker is gone; until then it tells every acknowledged offset (-v -v -v).
+      // kcat exits when its only broker dies. Until then, -v -v -v makes it log every acknowledged offset.
       const args = ['-b', cluster.bootstrap, '-P', '-t', topic, '-p', '0', '-z', codec, '-l', '-v', '-v', '-v'];
       const flags = ['-X', 'enable.idempotence=true', '-X', 'linger.ms=2'];
       const producing = runProgram({ program: 'kcat', args: [...args, ...flags, input], stderr: said, mayFail: true });
@@ -80,7 +80,7 @@ function lastAcknowledged(path: string): number {
   return last;
 }
 
-/** Waits until the topic has some records, but not long enough to have them all. */
+/** Waits until a twentieth of the records has been written. */
 async function partWritten(cluster: ProcessCluster, topic: string): Promise<void> {
   for (;;) {
     const args = ['-b', cluster.bootstrap, '-Q', '-t', `${topic}:0:-1`];

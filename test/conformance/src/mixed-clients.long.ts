@@ -1,6 +1,6 @@
 /**
- * One topic for programs in several languages: a key lands on the same partition whoever writes it, and our client,
- * kcat and Java share a group as they are, without settings for each other.
+ * Tests interoperability between @tidelog/client, kcat and the Java client: they map a key to the same partition, and
+ * they can share a consumer group without special settings.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ const partitions = 6;
 const keys = Array.from({ length: 60 }, (_, i) => `key-${i}`);
 const lines = (writer: string): string => keys.map((key) => `${key}:${writer}/${key}\n`).join('');
 
-describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('programs in several languages', () => {
+describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('clients in different languages', () => {
   const bootstrap = inject('bootstrap');
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-mixed-'));
   const mixed = topic('mixed', { key: string, value: string });
@@ -78,7 +78,7 @@ describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('programs in severa
   });
 
   test.each(['Java', 'ours'])(
-    'keep what they can when others join a group with sticky members that %s leads',
+    'keep their partitions when members join a sticky group whose leader is %s',
     async (leader) => {
       await using kafka = new Kafka(bootstrap);
       const name = `sticky-${leader}`;

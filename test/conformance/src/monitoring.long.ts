@@ -1,6 +1,6 @@
 /**
- * A real cluster under a real Prometheus: every panel of our dashboards has data, so have the names and the public
- * dashboards that docs/monitoring.md promises, and a broker that is stopped sets off its alert and no other.
+ * Scrapes a cluster with a real Prometheus. Every panel of Tidelog's dashboards must have data, as must the metric
+ * names and public dashboards listed in docs/monitoring.md. Stopping a broker must fire exactly one alert.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ let kafka: Kafka;
 let traffic: Promise<void> | undefined;
 const end = new AbortController();
 
-/** Something to see: records, a group that reads them and one that fell behind. */
+/** Generates activity for the dashboards: records, groups that keep up, and a group that lags. */
 async function makeTraffic(): Promise<void> {
   const producer = kafka.producer();
   for (let i = 0; !end.signal.aborted; i++) {
@@ -67,7 +67,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-/** What Grafana would put in for its variables. */
+/** Substitutes Grafana's template variables in a query. */
 function withValues(query: string): string {
   const values: Readonly<Record<string, string>> = {
     __rate_interval: '15s',
@@ -83,7 +83,7 @@ function withValues(query: string): string {
   return filled.replaceAll(/instance="\.\*"/g, 'instance=~".*"').replaceAll('[5m]', '[15s]');
 }
 
-/** Panels of which no query has data, or not each. */
+/** Returns the panels without data. `must` selects whether some or every query of a panel has to return samples. */
 async function panelsWithoutData(queries: readonly PublicQuery[], must: 'some' | 'every'): Promise<string[]> {
   const panels = Map.groupBy(queries, ({ dashboard, panel }) => `${dashboard}: ${panel}`);
   const empty: string[] = [];
@@ -95,7 +95,7 @@ async function panelsWithoutData(queries: readonly PublicQuery[], must: 'some' |
 }
 
 describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
-  test('has data for every panel of our dashboards', async () => {
+  test("has data for every panel of Tidelog's dashboards", async () => {
     const queries = readdirSync(dashboards).flatMap((file) => {
       const { panels } = JSON.parse(readFileSync(join(dashboards, file), 'utf8')) as { readonly panels: Panel[] };
       return panels.flatMap(({ title, targets }) =>
@@ -106,18 +106,18 @@ describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
     expect(await panelsWithoutData(queries, 'every')).toEqual([]);
   });
 
-  test('has every name of the exporters, with their labels', async () => {
+  test('has every exporter metric with its labels', async () => {
     const missing: string[] = [];
     for (const [name, labels] of Object.entries(exporterNames)) {
       const samples = await watcher.query(name);
-      // A label without a value is none to Prometheus, and a partition that nobody reads has no member.
+      // Prometheus drops empty labels, such as the member of an unconsumed partition, so one complete sample is enough.
       const isWhole = samples.some(({ metric }) => labels.every((label) => metric[label] !== undefined));
       if (!isWhole) missing.push(`${name}: ${JSON.stringify(samples[0]?.metric)}`);
     }
     expect(missing).toEqual([]);
   });
 
-  test('has data for the public dashboards, but for what docs/monitoring.md explains', async () => {
+  test('has data for the public dashboards, except for panels listed in docs/monitoring.md', async () => {
     const file = join(import.meta.dirname, 'dashboard-queries.json');
     const queries = JSON.parse(readFileSync(file, 'utf8')) as readonly PublicQuery[];
     const documented = readFileSync(join(import.meta.dirname, '../../../docs/monitoring.md'), 'utf8');
@@ -126,7 +126,7 @@ describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
     expect(unexplained).toEqual([]);
   });
 
-  test('warns of nothing while all is well, and of a stopped broker only', async () => {
+  test('fires no alert on a healthy cluster, and only TidelogBrokerDown when a broker stops', async () => {
     expect(await watcher.firing()).toEqual([]);
     await cluster.node(3).signal('SIGTERM');
     const seen = new Set<string>();

@@ -1,4 +1,4 @@
-/** What npm starts ends with npm: its shell passes no signal on, and brokers must not outlive their supervisor. */
+/** Tests that a broker started through npm exits with npm, whose shell does not forward signals. */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -27,7 +27,7 @@ const isReady = async (): Promise<boolean> => {
 test.each([
   ['npm', ['run', 'tidelog', '--']],
   ['npx', ['tidelog']],
-])('SIGTERM to %s stops the broker that it started, in good order', async (program, args) => {
+])('SIGTERM to %s cleanly shuts down the broker that it started', async (program, args) => {
   const marker = join(node.dataDirectory, '.kafka_cleanshutdown');
   const properties = join(node.directory, 'server.properties');
   const npm = spawn(program, [...args, 'server', properties], { cwd: root, stdio: 'ignore' });

@@ -1,4 +1,4 @@
-/** What `npm run release` packs, installed into an empty project and used there as its README says. */
+/** Installs the packages built by `npm run release` into an empty project and uses them as their READMEs describe. */
 import { execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { isAll } from './support/scale.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-packages-'));
 const project = join(directory, 'project');
-/** A project with our package in kafkajs's place. */
+/** A project that installs @tidelog/kafkajs under the name kafkajs. */
 const changedOver = join(directory, 'changed-over');
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -29,7 +29,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 function install(into: string, packages: readonly string[]): void {
   mkdirSync(into);
   writeFileSync(join(into, 'package.json'), '{"private":true}');
-  // What is optional comes from the registry, and must not be needed.
+  // Optional dependencies would come from the registry, and the packages must work without them.
   const flags = ['--offline', '--omit=optional', '--no-audit', '--no-fund', '--no-package-lock'];
   runIn(into, 'npm', 'install', ...flags, ...packages);
   symlinkSync(join(root, 'node_modules/@types'), join(into, 'node_modules/@types'));
@@ -80,7 +80,7 @@ test.each([
      const { createCluster } = require('@tidelog/testing');
      const { Kafka } = require('kafkajs');`,
   ],
-])('a test that is %s has a cluster, and kafkajs uses it, or our package in its place', (_, file, imports) => {
+])('a test written as %s can use a cluster with kafkajs or @tidelog/kafkajs', (_, file, imports) => {
   for (const where of [project, changedOver]) {
     writeFileSync(join(where, file), imports + body);
     expect(runIn(where, process.execPath, '--test', '--test-reporter=tap', file)).toContain('# pass 1');
@@ -98,7 +98,7 @@ const typed = [
   'es2024,esnext.disposable',
 ];
 
-test("programs with kafkajs's types compile when our package is in its place", () => {
+test("a program that uses kafkajs's types compiles against @tidelog/kafkajs", () => {
   const program = `
     import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
     import type { Consumer, EachMessagePayload, KafkaConfig } from 'kafkajs';
@@ -113,7 +113,7 @@ test("programs with kafkajs's types compile when our package is in its place", (
   expect(runIn(changedOver, join(root, 'node_modules/.bin/tsc'), ...typed, 'typed.mts')).toBe('');
 });
 
-test('the types stand alone', () => {
+test('the published type declarations are self-contained', () => {
   const program = `
     import { Kafka } from '@tidelog/client';
     import { createCluster, type TestCluster } from '@tidelog/testing';
@@ -136,7 +136,7 @@ const roundTrip = `
   })();`;
 const imported = `import { json, Kafka, string, topic } from '@tidelog/client';${roundTrip}`;
 
-describe('the client writes and reads', () => {
+describe('the published client produces and consumes', () => {
   const expectRoundTrip = (program: string, file: string): void => {
     expect(run(program, file, inject('bootstrap'), `trip-${randomUUID()}`)).toBe('o-1 pizza\n');
   };
@@ -157,7 +157,7 @@ describe('the client writes and reads', () => {
     expectRoundTrip(process.execPath, outfile);
   });
 
-  // Bun takes a minute to install, so the gate does without.
+  // Installing Bun takes a minute, so this test runs only with --all.
   const testOfAll = isAll ? test : () => undefined;
   testOfAll('under Bun', () => {
     const bun = join(directory, 'bun');
@@ -169,16 +169,16 @@ describe('the client writes and reads', () => {
   });
 });
 
-test('a command of any language finds a cluster in its environment', () => {
+test('tidelog-testing passes the bootstrap servers to any command', () => {
   const program = `console.log(/^127.0.0.1:\\d+$/.test(process.env.KAFKA_BOOTSTRAP_SERVERS))`;
   expect(run(command('tidelog-testing'), '--', process.execPath, '-e', program)).toBe('true\n');
 });
 
-test('npx tidelog dev runs a cluster, which ends with npx', async () => {
+test('npx tidelog dev runs a cluster that stops when npx does', async () => {
   const [port = 0] = await freePorts(1);
   const args = ['tidelog', 'dev', '--brokers', '1', '--port', String(port), '--ephemeral'];
   const npx = spawn('npx', args, { cwd: project, stdio: ['ignore', 'pipe', 'inherit'] });
-  // Not when npx has exited, but when nobody is left who could print.
+  // 'close' fires only when every process that shares the pipe has exited, not just npx.
   const ended = new Promise((done) => void npx.once('close', done));
   let output = '';
   npx.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));

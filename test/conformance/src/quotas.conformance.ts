@@ -1,4 +1,4 @@
-/** Quotas from outside: Apache Kafka's own kafka-configs sets and shows them. */
+/** Tests setting and describing quotas with Apache Kafka's kafka-configs. */
 import { describe, expect, inject, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { runProgram } from './support/shell.ts';
@@ -7,7 +7,7 @@ describe.skipIf(!hasKafka)('quotas', () => {
   const configs = (...args: readonly string[]): Promise<string> =>
     runProgram(java('org.apache.kafka.tools.ConfigCommand', '--bootstrap-server', inject('bootstrap'), ...args));
 
-  test("Kafka's kafka-configs sets quotas of users, clients and ips, and shows them", async () => {
+  test('kafka-configs sets and describes quotas for users, clients and IPs', async () => {
     const entity = ['--entity-type', 'users', '--entity-name', 'quota-user', '--entity-type', 'clients'];
     const client = [...entity, '--entity-name', 'quota-client'];
     const rates = ['--add-config', 'producer_byte_rate=1048576,request_percentage=12.5'];

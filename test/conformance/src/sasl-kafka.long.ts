@@ -1,4 +1,4 @@
-/** Our client logs in at Apache Kafka, makes users there, and stays logged in while the broker ends its sessions. */
+/** Tests @tidelog/client against Apache Kafka: SASL authentication, creating SCRAM users, and reauthentication. */
 import { Kafka, type SaslOptions } from '@tidelog/client';
 import { describe, expect, test } from 'vitest';
 import { hasKafka } from './support/java.ts';
@@ -19,7 +19,7 @@ const settings = {
   'connections.max.reauth.ms': '4000',
 };
 
-/** Kafka takes unsigned tokens as long as nobody has given it keys. */
+/** Returns an unsigned JWT, which Kafka accepts when no validation keys are configured. */
 function unsignedToken(): string {
   const encoded = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
   const now = Date.now() / 1000;
@@ -27,7 +27,7 @@ function unsignedToken(): string {
 }
 
 describe.skipIf(!hasKafka)('Apache Kafka', () => {
-  test('lets our client in by every mechanism, and keeps it', async () => {
+  test('authenticates and reauthenticates @tidelog/client with every mechanism', async () => {
     await using broker = await startKafka(1, settings);
     const open = (sasl: SaslOptions): Kafka => new Kafka({ brokers: broker.bootstrap, sasl });
     await using admin = open({ mechanism: 'PLAIN', username: 'admin', password: 'secret' });
@@ -35,7 +35,7 @@ describe.skipIf(!hasKafka)('Apache Kafka', () => {
     for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
       await admin.admin.setScramPassword('alice', { password: 'hush', mechanism });
     }
-    // The broker hears of them a moment after the controller has decided.
+    // The broker receives new credentials shortly after the controller commits them.
     const credentials = async (): Promise<unknown> => (await admin.admin.listScramUsers())[0]?.credentials ?? [];
     await expect.poll(credentials, { timeout: patienceMs }).toHaveLength(2);
     await using clients = new AsyncDisposableStack();

@@ -1,4 +1,4 @@
-/** Clients log in by every mechanism that they have, at a cluster whose nodes log in at each other. */
+/** Tests SASL authentication with each client's mechanisms, on a cluster whose internal connections also use SASL. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ const users = `user_admin="admin-secret" user_${username}="${escaped(escaped(pas
 const settings = {
   'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
   'sasl.enabled.mechanisms': [...passwords, 'OAUTHBEARER'].join(','),
-  'delegation.token.secret.key': 'of the cluster',
+  'delegation.token.secret.key': 'token-secret',
   'sasl.oauthbearer.expected.audience': tokenAudience,
   'sasl.oauthbearer.expected.issuer': tokenIssuer,
   'sasl.mechanism.inter.broker.protocol': 'PLAIN',
@@ -36,12 +36,12 @@ const settings = {
   'listener.name.controller.scram-sha-512.sasl.jaas.config': `${scramModule} ${admin};`,
 };
 
-/** For JAAS, and once more for a file of properties. */
+/** Escapes quotes and backslashes. Apply it once for JAAS and once more for a `.properties` file. */
 function escaped(text: string): string {
   return text.replaceAll(/["\\]/g, '\\$&');
 }
 
-describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
+describe.skipIf(!hasKafka || typeof kcat !== 'string')('SASL authentication', () => {
   let cluster: ProcessCluster;
   let directory: string;
 
@@ -58,14 +58,14 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** For Java's programs. */
+  /** Writes a client properties file for the Java tools and returns its path. */
   const clientProperties = (mechanism: string, login: string): string => {
     const file = join(directory, `${mechanism}.properties`);
     writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${mechanism}\nsasl.jaas.config=${login};\n`);
     return file;
   };
 
-  test("Kafka's kafka-configs makes a SCRAM user, who logs in by kcat, kafkajs, Java and our client", async () => {
+  test('a user created by kafka-configs authenticates with kcat, kafkajs, Java and our client', async () => {
     const of = ['--bootstrap-server', cluster.bootstrap];
     const user = ['--entity-type', 'users', '--entity-name', username];
     const config = scram.map((mechanism) => `${mechanism}=[password=secret]`).join(',');
@@ -92,7 +92,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
     );
   });
 
-  test("Kafka's kafka-delegation-tokens issues a token, by which our client logs in", async () => {
+  test('our client authenticates with a token issued by kafka-delegation-tokens', async () => {
     const of = ['--bootstrap-server', cluster.bootstrap];
     const tokens = (...what: string[]): Promise<string> => {
       const config = ['--command-config', clientProperties('PLAIN', `${plain} ${admin}`)];
@@ -103,7 +103,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('logins', () => {
     await produceByOurs({ mechanism: 'SCRAM-SHA-256', username: id, password: hmac, isToken: true });
   });
 
-  test('a wrong password is told as what it is, by our client too', async () => {
+  test('a wrong password fails with SASL_AUTHENTICATION_FAILED and is logged without secrets', async () => {
     const wrong: SaslOptions = { mechanism: 'SCRAM-SHA-512', username, password: 'wrong' };
     await expect(produceByOurs(wrong)).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED', retriable: false });
     expect(cluster.node(1).output()).toContain('login rejected: invalid password');

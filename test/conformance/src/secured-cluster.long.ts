@@ -1,7 +1,7 @@
 /**
- * Three nodes from a server.properties as Apache Kafka's documentation has them: key stores of keytool, users from
- * `storage format`, SASL_SSL between all nodes and for clients, an authorizer. kcat, kafkajs, Java's client and our own
- * log in by each mechanism, and Kafka's tools for users, ACLs, quotas and delegation tokens work.
+ * Tests three nodes configured as in Apache Kafka's security documentation: keytool keystores, users from `storage
+ * format`, SASL_SSL for all connections, and an authorizer. kcat, kafkajs, the Java client and @tidelog/client
+ * authenticate with every mechanism, and Kafka's tools manage users, ACLs, quotas and delegation tokens.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,11 +30,11 @@ const scram = `${security}.scram.ScramLoginModule required`;
 const bearer = `${security}.oauthbearer.OAuthBearerLoginModule required`;
 const validator = `${security}.oauthbearer.OAuthBearerValidatorCallbackHandler`;
 const login = (user: string): string => `username="${user}" password="${user}-secret"`;
-/** On lines of their own, as the documentation has them. */
+/** The PLAIN users, on continuation lines as in Kafka's documentation. */
 const plainUsers = ['admin', 'alice'].map((user) => `\\\n    user_${user}="${user}-secret"`).join(' ');
 const storePassword = 'test1234';
 
-describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafka documents it', () => {
+describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kafka documents it', () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-secured-'));
   const file = (name: string): string => join(directory, name);
   let endpoint: TokenEndpoint;
@@ -55,7 +55,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Of Kafka's programs, as `user`. */
+  /** Writes a client properties file that authenticates Kafka's tools as `user`, and returns its path. */
   const clientProperties = (mechanism: Mechanism, user: string, jaas?: string): string => {
     const module = { PLAIN: plain, 'SCRAM-SHA-256': scram, 'SCRAM-SHA-512': scram, OAUTHBEARER: bearer }[mechanism];
     const path = file(`${mechanism}-${user}.properties`);
@@ -77,7 +77,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
     writeFileSync(path, lines.join('\n'));
     return path;
   };
-  /** One of Kafka's programs. */
+  /** Runs one of Kafka's tools with the client properties file `as`. */
   const tool = (name: string, { as, stdin }: { as: string; stdin?: string }, ...args: string[]): Promise<string> => {
     const { program, args: flags } = java(`org.apache.kafka.tools.${name}`, '--bootstrap-server', bootstrap);
     const allowed = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${endpoint.tokensUrl}`;
@@ -89,7 +89,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
   const ours = (sasl: SaslOptions): Kafka =>
     new Kafka({ brokers: bootstrap, tls: { ca: readFileSync(file('authority.pem')) }, sasl });
 
-  test('whom kafka-configs makes and kafka-acls allows writes by each mechanism with each client', async () => {
+  test('a user set up by kafka-configs and kafka-acls produces with every client and mechanism', async () => {
     const alice = ['--entity-type', 'users', '--entity-name', 'alice'];
     const password = 'SCRAM-SHA-256=[password=alice-secret],SCRAM-SHA-512=[iterations=8192,password=alice-secret]';
     await asAdmin('ConfigCommand', ...alice, '--alter', '--add-config', password);
@@ -122,7 +122,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
     await expect(writeByKcat('PLAIN')).rejects.toThrow(/authorization failed/i);
   });
 
-  test('kafka-configs sets a quota of a user, shows it and takes it away', async () => {
+  test('kafka-configs sets, describes and deletes a user quota', async () => {
     const alice = ['--entity-type', 'users', '--entity-name', 'alice'];
     await asAdmin('ConfigCommand', ...alice, '--alter', '--add-config', 'producer_byte_rate=1048576');
     expect(await asAdmin('ConfigCommand', ...alice, '--describe')).toContain('producer_byte_rate=1048576.0');
@@ -130,7 +130,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
     expect(await asAdmin('ConfigCommand', ...alice, '--describe')).not.toContain('producer_byte_rate');
   });
 
-  test('kafka-delegation-tokens makes a token, by which Java and our client log in as its owner', async () => {
+  test('Java and our client authenticate with a token from kafka-delegation-tokens', async () => {
     const tokens = (...what: string[]): Promise<string> => asAdmin('DelegationTokenCommand', ...what);
     const made = await tokens('--create', '--max-life-time-period', '-1', '--renewer-principal', 'User:alice');
     const [id = '', hmac = ''] = /^(\S{22})\s+(\S{88})\s.*User:admin/m.exec(made)?.slice(1) ?? [];
@@ -147,7 +147,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
     expect(await tokens('--describe')).not.toContain(hmac);
   });
 
-  test("the log says so when a client does not trust the nodes' certificate", async () => {
+  test('the broker logs when a client does not trust its certificate', async () => {
     const foreign = ['-X', 'security.protocol=SASL_SSL', '-X', 'sasl.mechanisms=PLAIN', '-X', 'sasl.username=alice'];
     const ask = [
       '-b',
@@ -207,7 +207,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster closed as Kafk
   }
 });
 
-/** As librdkafka calls it. */
+/** Returns librdkafka's settings for OAUTHBEARER with OIDC client credentials. */
 const oidc = ({ tokensUrl }: TokenEndpoint): Record<string, string> => ({
   'sasl.oauthbearer.method': 'oidc',
   'sasl.oauthbearer.token.endpoint.url': tokensUrl,
@@ -215,7 +215,7 @@ const oidc = ({ tokensUrl }: TokenEndpoint): Record<string, string> => ({
   'sasl.oauthbearer.client.secret': 'any',
 });
 
-/** The library that kcat consists of: Debian builds kcat without what fetches tokens. */
+/** Produces with librdkafka through Python, because Debian's kcat is built without OIDC support. */
 async function writeByLibrdkafka(options: Readonly<Record<string, string>>): Promise<void> {
   const modules = findLibrdkafka();
   if (typeof modules !== 'string') throw new Error(modules.missing);
@@ -233,7 +233,7 @@ async function writeByLibrdkafka(options: Readonly<Record<string, string>>): Pro
 const keytool = (...args: string[]): Promise<string> =>
   runProgram({ program: 'keytool', args: [...args, '-storepass', storePassword, '-noprompt'] });
 
-/** An authority, a key store for the nodes that it has signed, and trust stores, all named as in the documentation. */
+/** Creates a CA, a node keystore signed by it, and truststores, with the file names from Kafka's documentation. */
 async function makeStores(directory: string): Promise<void> {
   const [authority = '', server = '', ca = '', request = '', signed = ''] = [
     'authority.jks',
@@ -256,7 +256,7 @@ async function makeStores(directory: string): Promise<void> {
   await keytool('-importcert', '-keystore', server, '-alias', 'localhost', '-file', signed);
 }
 
-/** The same on all nodes. */
+/** Returns the security settings that all nodes share. */
 const protection = (directory: string, keysUrl: string): NodeSettings => ({
   'ssl.keystore.location': join(directory, 'server.keystore.jks'),
   'ssl.keystore.password': storePassword,
@@ -275,7 +275,7 @@ const protection = (directory: string, keysUrl: string): NodeSettings => ({
   'sasl.oauthbearer.jwks.endpoint.url': keysUrl,
   'sasl.oauthbearer.expected.audience': tokenAudience,
   'sasl.oauthbearer.expected.issuer': tokenIssuer,
-  'delegation.token.secret.key': 'of the cluster',
+  'delegation.token.secret.key': 'token-secret',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:admin',
 });

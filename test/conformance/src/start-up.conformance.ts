@@ -1,6 +1,6 @@
 /**
- * A node that does not become ready: its quorum is down. It says so over HTTP and in its log, and SIGTERM ends it as
- * cleanly as one that served.
+ * Tests a node that cannot become ready because its quorum is down. It must report the reason over HTTP and in its log,
+ * and still shut down cleanly on SIGTERM.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,25 +26,25 @@ const ask = async (path: string): Promise<{ status: number; body: string } | und
   return response && { status: response.status, body: await response.text() };
 };
 
-test('/healthz answers although the node is not ready', async () => {
+test('/healthz returns 200 while the node is not ready', async () => {
   await expect.poll(() => ask('/healthz'), patiently).toMatchObject({ status: 200 });
 });
 
-test('/readyz says why it is not', async () => {
+test('/readyz returns 503 with the reason', async () => {
   await expect.poll(() => ask('/readyz'), patiently).toMatchObject({ status: 503 });
   expect((await ask('/readyz'))?.body).toContain('the broker is registering');
 });
 
-test('/metrics is there', async () => {
+test('/metrics is served while the node is not ready', async () => {
   const metrics = (await ask('/metrics'))?.body;
   expect(metrics).toMatch(/^process_open_fds \d+/m);
 });
 
-test('the log is written', async () => {
+test('the node logs its progress while it is not ready', async () => {
   await expect.poll(() => node.output(), patiently).toContain('registering with the controller');
 });
 
-test('SIGTERM stops it, with 0 and the logs marked clean', async () => {
+test('SIGTERM makes the node exit with code 0 and mark its logs clean', async () => {
   const marker = join(node.dataDirectory, '.kafka_cleanshutdown');
   expect(existsSync(marker)).toBe(false);
   expect(await node.signal('SIGTERM')).toBe(0);

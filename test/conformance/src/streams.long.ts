@@ -1,6 +1,6 @@
 /**
- * A word count by Kafka Streams with `processing.guarantee=exactly_once_v2`, in two instances, while every broker and
- * every instance is killed, and once all brokers at the same time: no word counts twice or not at all.
+ * Runs two instances of a Kafka Streams word count with `processing.guarantee=exactly_once_v2`. Every broker and
+ * instance is killed, including all brokers at once. Every word must be counted exactly once.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,10 +14,10 @@ import { SteadyWriter } from './support/steady-writer.ts';
 const words = 50;
 const testMs = 3_600_000;
 
-/** The words of a line: some come often, some seldom. */
+/** Returns the words of a line. Some words are frequent and others rare. */
 const wordsOf = (line: number): string[] => [`w${line % words}`, `w${(line * 7) % 13}`, `w${line % 3}`];
 
-test('a word count of Kafka Streams is right, whatever is killed meanwhile', { timeout: testMs }, async () => {
+test('a Kafka Streams word count is exact despite broker and instance failures', { timeout: testMs }, async () => {
   using program = new JavaProgram('WordCount');
   await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   await using kafka = new Kafka(cluster.bootstrap);
@@ -30,7 +30,7 @@ test('a word count of Kafka Streams is right, whatever is killed meanwhile', { t
     const textOf = (line: number): string => wordsOf(line).join(' ');
     const writer = new SteadyWriter({ kafka, topic: 'lines', partitions: 4, textOf, pauseMs: 1000 });
     for (const ids of [[1], [2], [1, 2, 3], [3]]) {
-      // Until it has counted since the last time.
+      // Wait until the application has made progress since the previous failure.
       const before = await countedIn(kafka);
       await expect.poll(() => countedIn(kafka), { timeout: testMs, interval: 1000 }).toBeGreaterThan(before);
       const killed = ids.map((id) => cluster.node(id));
@@ -46,7 +46,7 @@ test('a word count of Kafka Streams is right, whatever is killed meanwhile', { t
       for (const word of wordsOf(line)) wanted.set(word, (wanted.get(word) ?? 0) + 1);
     }
     await expect.poll(() => countedIn(kafka), { timeout: testMs, interval: 2000 }).toBeGreaterThanOrEqual(lines * 3);
-    // A word that counts twice might come later.
+    // Allow time for late duplicates to appear.
     await sleep(10_000);
     expect(await countsIn(kafka)).toEqual(wanted);
   } catch (error) {
@@ -55,7 +55,7 @@ test('a word count of Kafka Streams is right, whatever is killed meanwhile', { t
   }
 });
 
-/** All words so far. */
+/** Returns the total number of words counted so far. */
 async function countedIn(kafka: Kafka): Promise<number> {
   return [...(await countsIn(kafka)).values()].reduce((sum, count) => sum + count, 0);
 }

@@ -1,6 +1,6 @@
 /**
- * A cluster whose brokers and controllers talk over TLS among themselves and with clients, all of whom show a
- * certificate: kcat (librdkafka), kafkajs and Tidelog's own client read what the others have written.
+ * Tests a cluster that requires mutual TLS on all broker, controller and client connections. kcat (librdkafka), kafkajs
+ * and @tidelog/client produce to one topic, and all their records must be readable.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +25,7 @@ const settings = {
 const secrets = topic('secrets', { key: string, value: string });
 const everybody = ['tidelog', 'kafkajs', ...(typeof findKcat() === 'string' ? ['kcat'] : [])];
 
-test('kcat, kafkajs and our own client meet on a cluster that speaks nothing but TLS', async () => {
+test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async () => {
   const warnings: LogLine[] = [];
   const onLog = (line: LogLine): void => void (line.level === 'warn' && warnings.push(line));
   await using cluster = await createCluster({ brokers: 3, settings, onLog });

@@ -1,6 +1,6 @@
 /**
- * Apache Kafka's `kafka-transactions` against three broker processes. One transaction is open and well; another one
- * hangs, as those of clients before KIP-890 could: no coordinator knows of it.
+ * Runs Apache Kafka's `kafka-transactions` against three broker processes. One transaction is open and healthy. Another
+ * is hanging, as could happen before KIP-890: no coordinator knows about it.
  */
 import { Kafka, routeTo } from '@tidelog/client';
 import { Chunks } from '@tidelog/core';
@@ -17,7 +17,7 @@ const minuteMs = 60_000;
 let cluster: ProcessCluster;
 let kafka: Kafka;
 
-/** The rows of the table that it prints, by the names of their columns. */
+/** Runs kafka-transactions and returns the rows of its output table, keyed by column name. */
 async function tool(...args: string[]): Promise<Record<string, string | undefined>[]> {
   const at = ['--bootstrap-server', cluster.bootstrap];
   const printed = await runProgram(java('org.apache.kafka.tools.TransactionsCommand', ...at, ...args));
@@ -33,7 +33,7 @@ async function committedIn(topic: string): Promise<string[]> {
   return values;
 }
 
-/** A batch of a transaction that was never begun, twenty minutes old. */
+/** Creates a hanging transaction by writing a 20-minute-old transactional batch that no coordinator knows about. */
 async function hang(topic: string): Promise<void> {
   const producer = { producerId: 4711, producerEpoch: 3, baseSequence: 0, isTransactional: true };
   const records = [{ key: null, value: Buffer.from('lost'), timestamp: Date.now() - 20 * minuteMs }];
@@ -62,10 +62,10 @@ describe.skipIf(!hasKafka)('kafka-transactions', () => {
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  test('list, describe and describe-producers tell of an open transaction, and it is not taken to hang', async () => {
+  test('list and describe show an open transaction, and find-hanging does not report it', async () => {
     const producer = kafka.producer({ transactionalId: 'alive', transactionTimeoutMs: 10 * minuteMs });
     await producer.transaction(async (transaction) => {
-      // Old enough to be suspected: its coordinator has to vouch for it.
+      // The record is old enough to make find-hanging check the transaction with its coordinator.
       await transaction.send('well', { value: 'open', timestamp: Date.now() - 20 * minuteMs });
       const listed = await tool('list');
       expect(listed).toMatchObject([{ TransactionalId: 'alive', TransactionState: 'Ongoing' }]);
@@ -87,13 +87,13 @@ describe.skipIf(!hasKafka)('kafka-transactions', () => {
     await expect.poll(() => committedIn('well'), patiently).toEqual(['open']);
   });
 
-  test('find-hanging finds a transaction that no coordinator will end, and abort lets readers go on', async () => {
+  test('find-hanging finds a hanging transaction, and abort unblocks read_committed consumers', async () => {
     await kafka.producer().send('stuck', { value: 'before' });
     await hang('stuck');
     await kafka.producer().send('stuck', { value: 'after' });
     expect(await committedIn('stuck')).toEqual(['before']);
     const hanging = [{ Topic: 'stuck', Partition: '0', ProducerId: '4711', ProducerEpoch: '3', StartOffset: '1' }];
-    // Two of them are followers.
+    // The tool must also find it on the two followers.
     for (const { nodeId } of cluster.nodes) {
       expect(await tool('find-hanging', '--broker-id', String(nodeId))).toMatchObject(hanging);
     }

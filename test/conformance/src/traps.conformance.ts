@@ -1,4 +1,4 @@
-/** What is easily got wrong by who knows the protocol from its description alone, on the wire of one broker. */
+/** Tests details of the wire protocol that are easy to get wrong when working only from its specification. */
 import { Chunks } from '@tidelog/core';
 import type { ProcessCluster } from '@tidelog/harness';
 import {
@@ -73,13 +73,13 @@ async function fetch(
   return client.ask(Fetch, 12, { ...limits, sessionEpoch: -1, ...session, topics, forgottenTopicsData: [] });
 }
 
-test('ApiVersions is answered with header v0 in every version, and Produce is said to begin at 0', async () => {
+test('ApiVersions always uses response header v0 and advertises Produce from v0', async () => {
   for (const version of [0, 3, 4]) {
     const software = { clientSoftwareName: 'traps', clientSoftwareVersion: '1' };
     client.send(requestFrame(ApiVersions, version, software, 99));
     const frame = await client.nextFrame();
     if (frame === undefined) throw new Error('the connection was closed');
-    // Correlation id, then at once the body: an error code. A flexible header would have a byte of tagged fields.
+    // The error code directly follows the correlation ID. A flexible header would add a tagged fields byte in between.
     expect([frame.readInt32BE(0), frame.readInt16BE(4)]).toEqual([99, 0]);
     const { apiKeys } = decodeResponse(ApiVersions, version, frame);
     expect(apiKeys.find(({ apiKey }) => apiKey === Produce.key)?.minVersion).toBe(0);
@@ -90,7 +90,7 @@ test('ApiVersions is answered with header v0 in every version, and Produce is sa
   expect(decodeResponse(ApiVersions, 0, unsupported ?? Buffer.alloc(0)).apiKeys.length).toBeGreaterThan(0);
 });
 
-test('the client id of a flexible header has a length of two bytes', async () => {
+test('the client ID in a flexible request header has an int16 length', async () => {
   const body = Metadata.request.encode({ topics: [], allowAutoTopicCreation: false }, 9).toBuffer();
   const header = Buffer.from([0, Metadata.key, 0, 9, 0, 0, 0, 5, 0, 2, 0x69, 0x64, 0]);
   client.send(framed(Buffer.concat([header, body])));
@@ -102,7 +102,7 @@ test('the client id of a flexible header has a length of two bytes', async () =>
   expect((await client.nextFrame())?.readInt32BE(0)).toBe(6);
 });
 
-test('a repetition is answered with the offset that the batch has had all along', async () => {
+test('a duplicate batch is acknowledged with its original offset', async () => {
   const first = await produce(['a', 'b'], { baseSequence: 0 });
   const base = first?.baseOffset ?? -1;
   await produce(['c'], { baseSequence: 2 });
@@ -112,7 +112,7 @@ test('a repetition is answered with the offset that the batch has had all along'
   expect((await produce(['e'], { baseSequence: 9 }))?.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
 });
 
-test('a fetch in the middle of a batch gets the whole batch', async () => {
+test('a fetch from the middle of a batch returns the whole batch', async () => {
   const produced = await produce(['a', 'b', 'c']);
   const base = produced?.baseOffset ?? -1;
   const response = await fetch(fetchTraps({ 0: base + 2 }));
@@ -121,7 +121,7 @@ test('a fetch in the middle of a batch gets the whole batch', async () => {
   expect([first?.header.baseOffset, first?.header.recordCount]).toEqual([base, 3]);
 });
 
-test('an incremental fetch leaves out what has no news', async () => {
+test('an incremental fetch omits unchanged partitions', async () => {
   await produce(['x'], { index: 1 });
   const latest = (await fetch(fetchTraps({ 0: 0, 1: 0 })))?.responses[0]?.partitions;
   const ends = latest?.map(({ highWatermark }) => highWatermark) ?? [];
@@ -139,7 +139,7 @@ test('an incremental fetch leaves out what has no news', async () => {
   expect(unknown?.errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
-test('in Metadata v0 no topics means all, from v1 on null means all and none means none', async () => {
+test('an empty Metadata topic list means all topics in v0 and no topics from v1', async () => {
   const names = async (version: number, topics: [] | null): Promise<string[]> => {
     const asked = version < 4 ? { topics } : { topics, allowAutoTopicCreation: false };
     const response = await client.ask(Metadata, version, asked);
@@ -152,7 +152,7 @@ test('in Metadata v0 no topics means all, from v1 on null means all and none mea
   }
 });
 
-test('a version that is not served closes the connection without an answer', async () => {
+test('an unsupported API version closes the connection without a response', async () => {
   for (const [api, version] of [
     [Metadata, 99],
     [Produce, 2],

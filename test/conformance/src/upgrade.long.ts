@@ -1,6 +1,6 @@
 /**
- * A cluster that runs the last commit without transactions is upgraded to this one, a broker at a time and under load:
- * nothing that was acknowledged is lost, groups go on where they were, and transactions work afterwards.
+ * Performs a rolling upgrade under load, by default from the last commit without transactions to the working tree. No
+ * acknowledged record may be lost, groups must resume from their offsets, and transactions must work afterwards.
  *
  * TIDELOG_UPGRADE_FROM selects another commit, or the directory of an installed checkout.
  */
@@ -38,19 +38,19 @@ function supportsAdminListeners(checkout: string): boolean {
   return spawnSync('git', ['-C', checkout, 'grep', '-qF', 'admin.listeners', '--', 'packages']).status === 0;
 }
 
-/** Goes on reading as a member of a group: so many records, or all there are. */
+/** Resumes consuming as a group member, and returns up to `wanted` records. */
 async function readOn(kafka: Kafka, wanted = Infinity): Promise<string[]> {
   const values: string[] = [];
   await using consumer = kafka.consumer({ group: 'audit', topics: ['orders'], stopAtEnd: true });
   for await (const { partition, value } of consumer) {
-    // The one that the loop is left with comes again.
+    // The record on which the loop breaks is not committed, so it is delivered again.
     if (values.length === wanted) break;
     values.push(`${partition}:${String(value)}`);
   }
   return values;
 }
 
-test(`brokers of ${from} are upgraded under load, and nothing is lost`, { timeout: testMs }, async () => {
+test(`a rolling upgrade from ${from} under load loses no records`, { timeout: testMs }, async () => {
   using checkout = existsSync(join(from, 'package.json')) ? undefined : new Checkout(from);
   const old = checkout?.path ?? resolve(from);
   const settings = { 'min.insync.replicas': 2, 'admin.listeners': supportsAdminListeners(old) ? '' : undefined };
@@ -72,7 +72,7 @@ test(`brokers of ${from} are upgraded under load, and nothing is lost`, { timeou
   }
   const count = await load.stop();
   expect(await numbersIn(kafka, 'orders', partitions)).toEqual(numbersBy(partitions, count));
-  // The group goes on behind what it has read: nothing comes again, and nothing is left out.
+  // The group resumes after its committed offsets, without duplicates or gaps.
   const all = seen.concat(await readOn(kafka));
   expect(all).toHaveLength(count);
   expect(new Set(all).size).toBe(count);

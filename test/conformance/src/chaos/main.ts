@@ -7,14 +7,14 @@ import { findKcat, readFlags } from '@tidelog/harness';
 import { runChaos } from './chaos-run.ts';
 import { figuresOf } from './figures.ts';
 
-const help = `npm run chaos                                 five minutes of faults from a seed of today
-npm run chaos -- --minutes 10 --seed 7        so long, with the faults of that seed
-npm run chaos -- --rate 5000 --partitions 12  records a second, over so many partitions; 1000 and 4 when not given
-npm run chaos -- --proxies                    cut links by proxies, as where network namespaces cannot be had
-npm run chaos -- --quiet                      only the figures
+const help = `npm run chaos                                 inject faults for five minutes, with a time-based seed
+npm run chaos -- --minutes 10 --seed 7        set the duration and the seed
+npm run chaos -- --rate 5000 --partitions 12  set records per second (default: 1000) and partitions (default: 4)
+npm run chaos -- --proxies                    partition the network with proxies instead of network namespaces
+npm run chaos -- --quiet                      print only the results
 
-Needs kcat, and pip for a newer librdkafka. Prints "chaos <name>=<value>" lines; exit code 1 when an anomaly was found,
-with the command to replay it.`;
+Requires kcat, and pip to install a newer librdkafka. Prints "chaos <name>=<value>" lines. If it finds an anomaly, it
+prints a replay command and exits with code 1.`;
 
 const flags = readFlags(help, {
   minutes: { type: 'string', default: '5' },

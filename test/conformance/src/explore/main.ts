@@ -10,13 +10,13 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { readFlags } from '@tidelog/harness';
 
-const help = `npm run explore                           half an hour of fresh seeds
-npm run explore -- --minutes 120          so long
-npm run explore -- --only simulate,fuzz   some of: simulate, models, fuzz, chaos
+const help = `npm run explore                           search with random seeds for 30 minutes
+npm run explore -- --minutes 120          set the duration
+npm run explore -- --only simulate,fuzz   select runners from: simulate, models, fuzz, chaos
 
-They take turns: simulate gets half of the time. What fails is printed with the line that replays it, and its whole
-output is kept in a file. A seed that found a mistake in Tidelog stays: in test/simulation/src/seeds.json, or as a
-test of its own.`;
+The runners alternate, and simulate gets half of the time. Each failure is printed with a replay command, and its full
+output is saved to a file. If a seed reveals a bug, add it to test/simulation/src/seeds.json or write a regression
+test.`;
 
 const flags = readFlags(help, {
   minutes: { type: 'string', default: '30' },

@@ -5,12 +5,12 @@
 import { readFlags } from '@tidelog/harness';
 import { runFuzz } from './run-fuzz.ts';
 
-const help = `npm run fuzz                              one minute from a random seed
-npm run fuzz -- --seed 7 --minutes 10     so long, from that seed
-npm run fuzz -- --seed 7 --walk 1234      one walk over the socket alone
+const help = `npm run fuzz                              fuzz for one minute with a random seed
+npm run fuzz -- --seed 7 --minutes 10     set the seed and the duration
+npm run fuzz -- --seed 7 --walk 1234      replay a single socket walk
 
-A fifth of the time goes to the decoders, the rest to the socket of a real broker with a well-behaved client beside it.
-Exit code 1 when anything was found, with the command to replay it.`;
+A fifth of the time goes to the decoders, and the rest to the socket of a real broker that also serves a canary client.
+On failure, it prints a replay command and exits with code 1.`;
 
 const values = readFlags(help, {
   seed: { type: 'string', default: String(Math.floor(Math.random() * 2 ** 31)) },

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** Copies a topic exactly once until it is killed, or cannot go on: Copier BOOTSTRAP FROM TO. */
+/** Copies a topic exactly once until it is killed or fails. Usage: Copier BOOTSTRAP FROM TO */
 public class Copier {
   public static void main(String[] args) {
     Properties settings = new Properties();

@@ -7,8 +7,8 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.*;
 
 /**
- * A worker of Kafka Connect, and a source for it that counts from 0 on in each partition of the topic `numbers`. Where
- * a task goes on, it knows from Connect's offsets alone. Argument: the worker's properties.
+ * Runs a Kafka Connect worker with a source connector that writes 0, 1, 2, ... to each partition of the topic
+ * `numbers`. A restarted task resumes from the source offsets that Connect stores. Usage: Numbers WORKER_PROPERTIES
  */
 public class Numbers extends SourceConnector {
     private int partitions;
@@ -31,7 +31,7 @@ public class Numbers extends SourceConnector {
     }
 
     public static class Counter extends SourceTask {
-        /** By partition. */
+        /** The next number to write, by partition. */
         private final Map<Integer, Long> next = new HashMap<>();
 
         public void stop() {}

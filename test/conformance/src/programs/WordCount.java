@@ -8,7 +8,7 @@ import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThr
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Produced;
 
-/** Counts the words of the topic `lines` into the topic `counts`, exactly once: WordCount BOOTSTRAP STATE_DIRECTORY. */
+/** Counts the words in topic `lines` into topic `counts`, exactly once. Usage: WordCount BOOTSTRAP STATE_DIRECTORY */
 public class WordCount {
   public static void main(String[] args) {
     Properties settings = new Properties();

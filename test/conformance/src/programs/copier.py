@@ -1,4 +1,4 @@
-"""Copies a topic exactly once with librdkafka until it is killed, or cannot go on: copier.py BOOTSTRAP FROM TO."""
+"""Copies a topic exactly once with librdkafka until it is killed or fails. Usage: copier.py BOOTSTRAP FROM TO"""
 
 import sys
 
@@ -10,7 +10,7 @@ producer = Producer(
         "bootstrap.servers": bootstrap,
         "transactional.id": target,
         "linger.ms": 1,
-        # Or it may stand still for ten minutes after a broker's restart: docs/troubleshooting.md.
+        # Otherwise the producer may stall for ten minutes after a broker restart; see docs/troubleshooting.md.
         "connections.max.idle.ms": 10000,
     }
 )
@@ -31,10 +31,10 @@ while True:
     if not messages:
         continue
     producer.begin_transaction()
-    following = {}
+    next_offsets = {}
     for message in messages:
         producer.produce(target, message.value(), partition=message.partition())
-        following[message.partition()] = message.offset() + 1
-    offsets = [TopicPartition(source, partition, offset) for partition, offset in following.items()]
+        next_offsets[message.partition()] = message.offset() + 1
+    offsets = [TopicPartition(source, partition, offset) for partition, offset in next_offsets.items()]
     producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata())
     producer.commit_transaction()

@@ -1,4 +1,4 @@
-/** Copies a topic exactly once with our own client until it is killed or cannot go on: copier.ts BOOTSTRAP FROM TO. */
+/** Copies a topic exactly once with @tidelog/client, until it is killed or fails. Usage: copier.ts BOOTSTRAP FROM TO */
 import { Kafka } from '@tidelog/client';
 
 const [bootstrap = '', from = '', to = ''] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-/** Copies a topic exactly once with kafkajs until it is killed or cannot go on: kafkajs-copier.ts BOOTSTRAP FROM TO. */
+/** Copies a topic exactly once with kafkajs, until it is killed or fails. Usage: kafkajs-copier.ts BOOTSTRAP FROM TO */
 import kafkajs from 'kafkajs';
 
 const atOnce = 100;
@@ -7,7 +7,7 @@ const kafka = new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafka
 const producer = kafka.producer({ transactionalId: to, idempotent: true, maxInFlightRequests: 1 });
 const consumer = kafka.consumer({ groupId: to, sessionTimeout: 6000, heartbeatInterval: 1000 });
 await producer.connect();
-// It does not ask for stable offsets: what the process before it had open must be over before it reads them.
+// kafkajs does not request stable offsets, so the previous process's open transaction must end before it fetches them.
 await (await producer.transaction()).abort();
 await consumer.connect();
 await consumer.subscribe({ topic: from, fromBeginning: true });
@@ -31,7 +31,7 @@ async function copy(partition: number, messages: readonly kafkajs.KafkaMessage[]
     await transaction.sendOffsets({ consumerGroupId: to, topics });
     await transaction.commit();
   } catch (error) {
-    // Whether it was committed is for the next process to find out.
+    // The outcome is unknown. The next process resumes from the committed offsets.
     console.error(error);
     process.exit(1);
   }

@@ -1,7 +1,8 @@
 /**
- * One real broker with a well-behaved client beside it that works all the time, and the judgement at the end: the same
- * process lives, the neighbor saw nothing but right answers, the log tells of no bug and fools no terminal, and
- * nothing was written outside of the data directory; with --all also that memory and the turns of the loop are bounded.
+ * A broker process for attack tests, with a well-behaved canary client that runs continuously. The final verification
+ * checks that the process is still running, the canary received only correct responses, the log contains no bugs or
+ * control characters, and no unexpected files were created. With --all, it also checks memory growth and event loop
+ * stalls.
  */
 import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
 import { expect } from 'vitest';
@@ -11,13 +12,13 @@ import { isAll } from './scale.ts';
 import { startCluster } from './start-cluster.ts';
 import { forgetPeak, longestTurnMs, peakMebibytes, strangeFiles, suspiciousLines } from './watch.ts';
 
-/** Of processor time. */
+/** Limit on the CPU time of one event loop iteration. */
 const turnMaxMs = 1000;
 
 export interface Judgement {
-  /** The most that the process may come to take above what it took at the start. */
+  /** Limit on the growth of peak resident memory since startup. */
   readonly growthMebibytes: number;
-  /** Complaints of the log that the test provokes on purpose. */
+  /** Matches the log errors that the test provokes deliberately. */
   readonly expectedErrors?: RegExp;
 }
 
@@ -53,13 +54,15 @@ export class Besieged {
     return peakMebibytes(this.#pid) - this.#restingMebibytes;
   }
 
-  /** Judges and ends the broker. */
+  /** Stops the broker and the canary, and asserts that the attacks did no harm. */
   async judge({ growthMebibytes, expectedErrors = /^$/ }: Judgement): Promise<void> {
     const growth = this.growthMebibytes();
     const report = await this.neighbor.end();
     const figures = `${report.rounds} rounds, p50 ${report.p50Ms} ms, p99 ${report.p99Ms} ms, max ${report.maxMs} ms`;
     const turnMs = longestTurnMs(this.node.output(), this.#servedAt);
-    console.log(`neighbor: ${figures}; peak memory grew by ${Math.round(growth)} MiB; longest turn ${turnMs} ms`);
+    console.log(
+      `canary: ${figures}; peak memory grew by ${Math.round(growth)} MiB; longest event loop iteration ${turnMs} ms`,
+    );
     const lines = suspiciousLines(this.node.output()).filter((line) => !expectedErrors.test(line));
     const strange = strangeFiles(this.node);
     const alive = this.node.isRunning;
@@ -69,7 +72,7 @@ export class Besieged {
     expect(report.rounds).toBeGreaterThan(0);
     expect(lines).toEqual([]);
     expect(strange).toEqual([]);
-    // How much V8 leaves uncollected, and how much comes together in one turn, is also a matter of what else runs.
+    // Garbage collection and the work per iteration depend on the machine's load, so CI skips these checks.
     if (!isAll) return;
     expect(growth).toBeLessThan(growthMebibytes);
     expect(turnMs).toBeLessThan(turnMaxMs);

@@ -1,13 +1,13 @@
 /**
- * Loaded into a broker (node --import): prints a line for each turn of its loop that took much processor time, and at
- * SIGUSR2 what memory it holds once all else is collected. The time that passed and the resident memory would tell of
- * others' work on a busy machine and of what V8 finds cheap to leave.
+ * Preloaded into a broker with `node --import`. Logs every event loop iteration that uses a lot of CPU time and, on
+ * SIGUSR2, the memory retained after a full garbage collection. Unlike wall time and resident memory, these values do
+ * not depend on the machine's load or on V8's lazy collection.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 const everyMs = 10;
-/** What is told; what is allowed is far above. */
+/** Reporting threshold, well below the limits that the tests enforce. */
 const longMs = 50;
 let last = process.threadCpuUsage();
 

@@ -1,6 +1,6 @@
 /**
- * What compose files mount at /etc/kafka/secrets: keystores and the files with their passwords, made by Java's keytool,
- * as the examples of Kafka and Confluent have them made.
+ * Creates the files that compose files mount at /etc/kafka/secrets: keystores generated with keytool, and their
+ * password files, as in the examples from Kafka and Confluent.
  */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdtempSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { join } from 'node:path';
 
 const password = 'confluent';
 
-/** The directory to mount, with every file that one of the environments names. */
+/** Creates every secret file that the environments refer to, and returns the directory to mount. */
 export function makeSecrets(environments: readonly Readonly<Record<string, string>>[]): string {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-secrets-'));
   const at = (name: string): string => join(directory, name);

@@ -1,4 +1,4 @@
-/** Metrics that people's dashboards and alerts ask exporters for, with the labels that they choose and group by. */
+/** The exporter metrics that common dashboards and alerts query, with the labels that they filter and group by. */
 const topicPartition = ['topic', 'partition'];
 const topicPartitionOfMinion = ['topic_name', 'partition_id'];
 const group = ['group_id', 'topic_name'];

@@ -1,4 +1,4 @@
-/** Members of consumer groups as processes of their own: librdkafka, kafkajs, @platformatic/kafka and Java. */
+/** Runs consumer group members as child processes, using librdkafka, kafkajs, @platformatic/kafka or Java. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
 import { findKcat } from '@tidelog/harness';
@@ -12,9 +12,9 @@ interface Membership {
   readonly bootstrap: string;
   readonly group: string;
   readonly topic: string;
-  /** Of the classic protocol; the other one has it from the broker. */
+  /** Session timeout for the classic protocol. With KIP-848, the broker sets it. */
   readonly sessionMs: number;
-  /** Of Java's classic consumer, which has its own otherwise. */
+  /** Assignor class for Java's classic consumer. Defaults to the client's own default. */
   readonly assignor?: string;
 }
 
@@ -69,7 +69,7 @@ export const groupClients: readonly GroupClient[] = [
   },
 ];
 
-/** A member as a process, and the values that it printed. */
+/** A group member running as a child process. Collects the record values that it prints. */
 export class MemberProcess {
   readonly values = new Set<string>();
   readonly ended: Promise<void>;
@@ -92,7 +92,7 @@ export class MemberProcess {
     );
   }
 
-  /** As kcat tells of cooperative rebalances: partitions that were given to it and taken from it, in order. */
+  /** Parses kcat's log of cooperative rebalances. Returns the assigned and revoked partitions in order. */
   rebalances(): { readonly isRevoked: boolean; readonly partitions: readonly string[] }[] {
     return Array.from(this.errors.matchAll(/incremental (assignment|revoke) of \d+ .*?protocol\):(.*)/g), (found) => ({
       isRevoked: found[1] === 'revoke',
@@ -100,7 +100,7 @@ export class MemberProcess {
     }));
   }
 
-  /** By what it was told so far. */
+  /** Returns the partitions that the member owns according to the rebalances that it has logged. */
   owned(): Set<string> {
     const owned = new Set<string>();
     for (const { isRevoked, partitions: changed } of this.rebalances()) {
@@ -112,7 +112,7 @@ export class MemberProcess {
     return owned;
   }
 
-  /** In good order. */
+  /** Makes the member leave the group gracefully. */
   leave(): void {
     this.#isDismissed = true;
     this.#child.kill('SIGTERM');
@@ -123,8 +123,9 @@ export class MemberProcess {
     this.#child.kill('SIGKILL');
   }
 
-  /** Throws what it said when it ended by itself. */
+  /** Throws with the member's error output if it exited unexpectedly. */
   assertRuns(): void {
-    if (!this.#isDismissed && this.#child.exitCode !== null) throw new Error(`a member ended: ${this.errors}`);
+    if (!this.#isDismissed && this.#child.exitCode !== null)
+      throw new Error(`a group member exited unexpectedly: ${this.errors}`);
   }
 }

@@ -1,10 +1,8 @@
 /**
- * One consumer of a group as a process of its own, so that a test can kill it: prints the value of each record on a
- * line.
+ * A group consumer that runs as a separate process, so that a test can kill it. Prints each record's value on its own
+ * line, and leaves the group on SIGTERM.
  *
- *   node group-member.ts kafkajs|platformatic <bootstrap> <group> <topic> <session timeout in ms>
- *
- * SIGTERM has it leave in good order.
+ *    node group-member.ts kafkajs|platformatic <bootstrap> <group> <topic> <session timeout in ms>
  */
 import { Consumer, MessagesStreamModes, stringDeserializers } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
@@ -31,7 +29,7 @@ async function runKafkajs(): Promise<void> {
   });
 }
 
-/** Begins anew when the client gives up, as a program under supervision would. */
+/** Recreates the consumer whenever it fails, as a process supervisor would. */
 async function runPlatformatic(): Promise<void> {
   for (;;) {
     try {

@@ -1,4 +1,4 @@
-/** Our own Java programs in `programs/`, which use Apache Kafka's clients, Streams and Connect as applications do. */
+/** Compiles and runs the Java programs in `programs/`, which use Apache Kafka's clients, Streams and Connect. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { findKafkaStreams } from '@tidelog/harness';
 
 export class JavaProgram implements Disposable {
-  /** Removed at the end: the classes are there, and the program may write there. */
+  /** Temporary directory for the compiled classes and the program's own files. It is deleted on disposal. */
   readonly directory: string;
   readonly #name: string;
   readonly #jars: string;

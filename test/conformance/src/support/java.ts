@@ -1,4 +1,4 @@
-/** Apache Kafka's Java programs, with flags for a short life: most of what such a program costs is its start. */
+/** Builds commands for Apache Kafka's Java tools, with JVM flags that minimize startup time. */
 import { findKafka } from '@tidelog/harness';
 
 const found = findKafka();

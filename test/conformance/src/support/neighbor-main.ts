@@ -1,8 +1,7 @@
 /**
- * The well-behaved client beside the hostile ones, a process of its own so that their work does not slow it: it
- * produces numbered records with acks=all and reads each of them back, until its standard input ends. It prints one
- * line when it has been served for the first time, and one of JSON at the end: how many rounds, how long they took, and
- * what went wrong.
+ * The canary: a well-behaved client that runs alongside malicious ones, in its own process so that they cannot slow it
+ * down. It produces numbered records with acks=all and reads each one back until its standard input closes. It prints
+ * one line after the first successful round, and finally a JSON report with round counts, latencies and failures.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks, createNodeWorld, silentLogger } from '@tidelog/core';
@@ -35,7 +34,7 @@ const times: number[] = [];
 const work = { stopping: false };
 let topicId = '';
 let next = 0;
-/** A leader that has many partitions to make at once rejects at first, and every client tries again. */
+/** Deadline for retrying the first produce, which a leader that is still creating many partitions may reject. */
 let startsUntil = performance.now() + patienceMs;
 
 process.stdin.on('end', () => (work.stopping = true)).resume();
@@ -61,7 +60,7 @@ async function produce(): Promise<void> {
   }
   startsUntil = 0;
   if (answer?.errorCode !== 0) throw new Error(`produce: ${errorName(answer?.errorCode ?? -1)}`);
-  if (answer.baseOffset !== next) throw new Error(`produced at ${answer.baseOffset}, not ${next}`);
+  if (answer.baseOffset !== next) throw new Error(`produced at offset ${answer.baseOffset}, expected ${next}`);
 }
 
 async function readBack(): Promise<void> {
@@ -84,7 +83,7 @@ async function readBack(): Promise<void> {
     for (const { offset, value } of recordsOf(batch.bytes)) {
       if (offset < next) continue;
       if (offset !== next || value?.toString() !== `value ${next}`)
-        throw new Error(`offset ${offset}: ${String(value)}`);
+        throw new Error(`unexpected record at offset ${offset}: ${String(value)}`);
       next++;
     }
   }

@@ -1,4 +1,4 @@
-/** Starts the well-behaved client of neighbor-main.ts, and has it say how it fared. */
+/** Starts the well-behaved client in canary-main.ts and collects its report. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,18 +24,18 @@ export class Neighbor {
     this.#child.stdout?.on('data', (chunk: Buffer) => (this.#output += chunk.toString()));
   }
 
-  /** When it has been served for the first time, or has ended because it was not. */
+  /** Resolves when the canary has completed its first round or has exited. */
   async served(): Promise<void> {
     while (this.#output === '' && this.#child.exitCode === null) await sleep(10);
   }
 
-  /** Ends its work; what it reports. */
+  /** Stops the canary and returns its report. */
   async end(): Promise<NeighborReport> {
     const closed = new Promise((done) => void this.#child.once('close', done));
     this.#child.stdin?.end();
     if (this.#child.exitCode === null) await closed;
     const report = this.#output.split('\n').find((line) => line.startsWith('{'));
-    if (report === undefined) throw new Error('the neighbor ended without a report');
+    if (report === undefined) throw new Error('the canary exited without a report');
     return JSON.parse(report) as NeighborReport;
   }
 }

@@ -1,10 +1,10 @@
-/** Lines of a file as values of records, and the digest of values that come back in order. */
+/** Reads the lines of a file as record values, and computes the digest of consumed values in offset order. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
 const newline = 10;
 
-/** The lines without their ends, in batches of about `size`. */
+/** Yields the lines of a file, without line endings, in batches of up to `size`. */
 export function* lineBatches(path: string, size: number): Generator<Buffer[], void, undefined> {
   const bytes = readFileSync(path);
   let batch: Buffer[] = [];
@@ -19,7 +19,7 @@ export function* lineBatches(path: string, size: number): Generator<Buffer[], vo
   if (batch.length > 0) yield batch;
 }
 
-/** Takes values in the order of their offsets and rejects any other. */
+/** Computes the SHA-256 of record values in offset order, and throws on a gap. */
 export class OrderedDigest {
   readonly #hash = createHash('sha256');
   #next = 0;
@@ -28,10 +28,10 @@ export class OrderedDigest {
     return this.#next;
   }
 
-  /** A record; one that was seen already, as after a rebalance, does not count twice. */
+  /** Adds a record. Ignores one that was already added, as happens after a rebalance. */
   add(offset: number, value: Buffer | null): void {
     if (offset < this.#next) return;
-    if (offset !== this.#next) throw new Error(`offset ${offset} came where ${this.#next} was to follow`);
+    if (offset !== this.#next) throw new Error(`received offset ${offset}, expected ${this.#next}`);
     this.#next++;
     this.#hash.update(value ?? '').update('\n');
   }

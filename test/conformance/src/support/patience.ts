@@ -1,8 +1,8 @@
 /**
- * How long to wait for what comes soon on a quiet machine. On a busy one it takes ten times as long and is no defect;
- * what does not come at all is.
+ * Timeout for conditions that normally hold quickly. It only has to detect hangs, and a loaded machine can be ten times
+ * slower than an idle one.
  */
 export const patienceMs = 300_000;
 
-/** For expect.poll. */
+/** Options for `expect.poll` with that timeout. */
 export const patiently = { timeout: patienceMs, interval: 50 } as const;

@@ -1,4 +1,6 @@
-/** A Prometheus that scrapes the nodes of a cluster each second, with our alert rules made impatient. */
+/**
+ * Runs a Prometheus server that scrapes a cluster every second and evaluates Tidelog's alert rules with short delays.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,9 +33,9 @@ export class Prometheus implements AsyncDisposable {
   static async start(cluster: ProcessCluster): Promise<Prometheus> {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-prometheus-'));
     const rules = readFileSync(join(import.meta.dirname, '../../../../deploy/alerts.yml'), 'utf8');
-    // What is told after ten minutes says how busy the machine is, and that is not asked here.
+    // Shorten the `for` durations, except for the ten-minute alerts, which would only reflect the machine's load.
     writeFileSync(join(directory, 'alerts.yml'), rules.replaceAll(/^( +for:) (30s|1m|5m)$/gm, '$1 5s'));
-    // The labels that Strimzi's operator puts on what it scrapes.
+    // The labels that the Strimzi operator adds to its scrape targets.
     const targets = cluster.nodes.map(({ nodeId, httpPort }) => ({
       targets: [`127.0.0.1:${httpPort}`],
       labels: {
@@ -54,7 +56,7 @@ export class Prometheus implements AsyncDisposable {
     return new Prometheus(directory, port);
   }
 
-  /** What a query gives now. Rejects when Prometheus does not take it. */
+  /** Runs an instant query. Rejects if Prometheus returns an error. */
   async query(query: string): Promise<readonly Sample[]> {
     const { result } = await this.#get<{ readonly result: readonly Sample[] }>(
       `query?query=${encodeURIComponent(query)}`,
@@ -76,7 +78,7 @@ export class Prometheus implements AsyncDisposable {
   async #get<Data>(path: string): Promise<Data> {
     const response = await fetch(`http://127.0.0.1:${this.#port}/api/v1/${path}`);
     const answer = (await response.json()) as { readonly data: Data; readonly error?: string };
-    if (!response.ok) throw new Error(`Prometheus rejects ${path}: ${answer.error}`);
+    if (!response.ok) throw new Error(`Prometheus request ${path} failed: ${answer.error}`);
     return answer.data;
   }
 }

@@ -1,4 +1,4 @@
-/** A client that sends the bytes it is told, right or wrong, and says what came back. */
+/** A client that sends arbitrary bytes, valid or not, and records the response frames. */
 import { connect, type Socket } from 'node:net';
 import { Chunks } from '@tidelog/core';
 import { RequestHeader, ResponseHeader, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
@@ -7,7 +7,7 @@ import { patienceMs } from './patience.ts';
 export class RawClient {
   readonly socket: Socket;
   readonly frames: Buffer[] = [];
-  /** Bytes received, frames or not. */
+  /** Total number of bytes received, including incomplete frames. */
   bytes = 0;
   closed = false;
   readonly #keep: boolean;
@@ -15,7 +15,7 @@ export class RawClient {
   #pendingBytes = 0;
   #wake = Promise.withResolvers<void>();
 
-  /** With `keep: false` what comes is counted and dropped. */
+  /** With `keep: false`, received bytes are counted and discarded. */
   constructor(port: number, { keep = true }: { readonly keep?: boolean } = {}) {
     this.#keep = keep;
     this.socket = connect({ port, host: '127.0.0.1', noDelay: true });
@@ -40,14 +40,14 @@ export class RawClient {
     if (!this.socket.destroyed && this.socket.writable) this.socket.write(bytes);
   }
 
-  /** The response to a request, or undefined when the broker closed the connection instead. */
+  /** Sends a request and returns the response, or undefined if the broker closes the connection instead. */
   async ask<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
     this.send(requestFrame(api, version, request));
     const frame = await this.nextFrame();
     return frame === undefined ? undefined : decodeResponse(api, version, frame);
   }
 
-  /** The next frame that has not been taken; undefined when the connection closed first. Throws when neither comes. */
+  /** Returns the next unread frame, or undefined if the connection closes first. Throws on timeout. */
   async nextFrame(timeoutMs = patienceMs): Promise<Buffer | undefined> {
     const deadline = Date.now() + timeoutMs;
     while (this.frames.length === 0 && !this.closed) await this.#change(deadline);
@@ -65,7 +65,7 @@ export class RawClient {
 
   async #change(deadline: number): Promise<void> {
     const left = deadline - Date.now();
-    if (left <= 0) throw new Error('the broker neither answered nor closed the connection in time');
+    if (left <= 0) throw new Error('timed out waiting for the broker to respond or close the connection');
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([this.#wake.promise, new Promise((done) => (timer = setTimeout(done, left)))]);
     clearTimeout(timer);
@@ -94,7 +94,7 @@ export class RawClient {
   }
 }
 
-/** A request as it goes over the wire, its length in front. */
+/** Encodes a request with its header and length prefix. */
 export function requestFrame<A extends Api>(
   api: A,
   version: number,

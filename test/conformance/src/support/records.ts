@@ -1,4 +1,4 @@
-/** Input that compresses like real data and whose order shows: numbered lines made from a seed, and their digest. */
+/** Generates seeded, numbered lines as test input. They compress like real data and reveal reordering. */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { SeededRandom } from '@tidelog/core';

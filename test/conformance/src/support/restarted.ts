@@ -1,4 +1,4 @@
-/** An application that whoever watches over it starts again whenever it ends, as an orchestrator does. */
+/** Runs a program and restarts it whenever it exits, as an orchestrator would. */
 import { spawn, type ChildProcess } from 'node:child_process';
 
 const restartMs = 200;
@@ -15,7 +15,7 @@ export class Restarted implements Disposable {
     this.#start();
   }
 
-  /** The end of it, for the message of a failing test. */
+  /** The most recent output, for the message of a failing test. */
   get printed(): string {
     return this.#printed;
   }

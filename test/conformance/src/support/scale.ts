@@ -1,6 +1,6 @@
 /**
- * How much a scenario does: little in the gate, which says of a commit the same thing every time and soon, and much
- * with `npm run conformance -- --all`.
+ * Selects the size of a test: small by default, so that CI is fast and deterministic, and large with `npm run
+ * conformance -- --all`.
  */
 export const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
 

@@ -1,6 +1,6 @@
 /**
- * What stands before the first scenario: the programs that they drive, installed once, and three brokers for every
- * scenario that leaves them as they are. One that kills, stops or reconfigures brokers starts its own.
+ * Global setup for the conformance tests. Installs the third-party tools and starts a shared three-broker cluster. A
+ * test that kills, stops or reconfigures brokers must start its own cluster.
  */
 import { findKafka, findKcat } from '@tidelog/harness';
 import type { TestProject } from 'vitest/node';
@@ -23,6 +23,9 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
     const ended = cluster.nodes.filter((node) => !node.isRunning).map(({ nodeId }) => nodeId);
     await cluster[Symbol.asyncDispose]();
     if (lines.length === 0 && ended.length === 0) return;
-    throw new Error(`the shared cluster: nodes ${ended.join()} ended; its log says\n${lines.slice(0, 20).join('\n')}`);
+    throw new Error(
+      `the shared cluster failed (exited nodes: [${ended.join()}]); suspicious log ` +
+        `lines:\n${lines.slice(0, 20).join('\n')}`,
+    );
   };
 }

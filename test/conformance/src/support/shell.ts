@@ -1,4 +1,4 @@
-/** Runs an outside program to its end, with its output kept, or fails with what it said. */
+/** Runs an external program to completion and returns its output. Throws with the output if the program fails. */
 import { spawn } from 'node:child_process';
 import { createWriteStream, openSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -7,15 +7,15 @@ import { patienceMs } from './patience.ts';
 export interface Run {
   readonly program: string;
   readonly args: readonly string[];
-  /** A file for its standard input. */
+  /** Path of a file to use as standard input. */
   readonly stdin?: string;
-  /** Its standard input, as it comes. */
+  /** Data to stream to standard input. */
   readonly input?: AsyncIterable<Buffer>;
-  /** A file for its standard output; it is returned as text otherwise. */
+  /** Path of a file for standard output. By default, the output is returned as a string. */
   readonly stdout?: string;
-  /** A file for what it says on standard error; the end of it is kept for the message of a failure otherwise. */
+  /** Path of a file for standard error. By default, its tail is included in the error on failure. */
   readonly stderr?: string;
-  /** It may end with an error: the caller looks at what it wrote. */
+  /** True to ignore a nonzero exit code. */
   readonly mayFail?: boolean;
   readonly timeoutMs?: number;
   readonly environment?: Readonly<Record<string, string>>;
@@ -33,7 +33,7 @@ export async function runProgram(run: Run): Promise<string> {
     timeout: timeoutMs,
     killSignal: 'SIGKILL',
   });
-  // What is left when the program ends goes nowhere; its exit code tells whether that is right.
+  // Ignore write errors if the program exits before reading all input. The exit code shows whether it failed.
   if (input !== undefined && child.stdin !== null) Readable.from(input).pipe(child.stdin.on('error', () => undefined));
   let text = '';
   let errors = '';
@@ -44,6 +44,6 @@ export async function runProgram(run: Run): Promise<string> {
   const code = await new Promise<number | null>((done) => void child.once('close', (status) => done(status)));
   await written;
   if (code !== 0 && run.mayFail !== true)
-    throw new Error(`${program} ${args.join(' ')} ended with ${code}:\n${errors}\n${text.slice(-2000)}`);
+    throw new Error(`${program} ${args.join(' ')} exited with code ${code}:\n${errors}\n${text.slice(-2000)}`);
   return text;
 }

@@ -1,20 +1,20 @@
-/** Writes numbers from 0 on, to the partitions of a topic in turn, until it is told to stop: there is always work. */
+/** Continuously produces the numbers 0, 1, 2, ... round-robin to a topic's partitions until it is stopped. */
 import type { Kafka, Producer } from '@tidelog/client';
 
 export interface SteadyWriterOptions {
   readonly kafka: Kafka;
   readonly topic: string;
   readonly partitions: number;
-  /** Default: the number. */
+  /** Converts a number to the record value. Defaults to `String`. */
   readonly textOf?: (number: number) => string;
-  /** Between two lots of `atOnce`; longer for readers that do more than read. */
+  /** Delay between batches, 50 ms by default. Increase it for slow consumers. */
   readonly pauseMs?: number;
 }
 
 const atOnce = 300;
 
 export class SteadyWriter {
-  /** So many were acknowledged. */
+  /** Number of acknowledged records. */
   count = 0;
   readonly #done: Promise<void>;
   #producer: Producer;
@@ -25,12 +25,12 @@ export class SteadyWriter {
     this.#done = this.#run(options);
   }
 
-  /** Goes on by another client, as an application that was started again with other settings. */
+  /** Switches to another client, like an application that is restarted with new settings. */
   moveTo(kafka: Kafka): void {
     this.#producer = producerOf(kafka);
   }
 
-  /** How many there are; rejects when one was not written. */
+  /** Stops producing and returns the number of records written. Rejects if any send failed. */
   async stop(): Promise<number> {
     this.#isStopped = true;
     await this.#done;
@@ -54,14 +54,14 @@ function producerOf(kafka: Kafka): Producer {
   return kafka.producer({ lingerMs: 5 });
 }
 
-/** What of so many numbers is in each partition, in order. */
+/** Returns the expected content of each partition after `count` numbers were written. */
 export function numbersBy(partitions: number, count: number): number[][] {
   return Array.from({ length: partitions }, (_, partition) =>
     Array.from({ length: Math.ceil((count - partition) / partitions) }, (__, i) => partition + i * partitions),
   );
 }
 
-/** What is in each partition of a topic, in order. */
+/** Consumes a topic and returns the numbers in each partition, in order. */
 export async function numbersIn(kafka: Kafka, topic: string, partitions: number): Promise<number[][]> {
   const numbers: number[][] = Array.from({ length: partitions }, () => []);
   for await (const { partition, messages } of kafka.consumer({ topics: [topic], stopAtEnd: true }).batches()) {

@@ -1,4 +1,6 @@
-/** An identity provider: signs tokens, and gives them and its keys to whoever asks by HTTP (client credentials). */
+/**
+ * A minimal OAuth identity provider. It signs tokens and serves them (client credentials grant) and its keys over HTTP.
+ */
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -8,7 +10,7 @@ const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 export const tokenIssuer = 'conformance';
 export const tokenAudience = 'kafka';
 
-/** What `jwks.json` has. */
+/** The JWKS document with the provider's public key. */
 export const tokenKeys = JSON.stringify({ keys: [keys.publicKey.export({ format: 'jwk' })] });
 
 export function signedToken(subject: string): string {
@@ -22,7 +24,7 @@ export function signedToken(subject: string): string {
 
 export interface TokenEndpoint extends AsyncDisposable {
   readonly keysUrl: string;
-  /** A client that names itself and its secret, which may be anything, gets a token for its own name. */
+  /** URL of the token endpoint. It accepts any secret and issues a token whose subject is the client ID. */
   readonly tokensUrl: string;
 }
 

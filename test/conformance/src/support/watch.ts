@@ -1,4 +1,4 @@
-/** What the system says of a process, and what its log must never hold. */
+/** Health checks for a broker process: memory use, event loop stalls, suspicious log lines and unexpected files. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeProcess } from '@tidelog/harness';
@@ -9,7 +9,7 @@ export function residentMebibytes(pid: number): number {
   return statusField(pid, 'VmRSS');
 }
 
-/** The most it was since the last call of forgetPeak. */
+/** Returns the peak resident memory in MiB since the last call of `resetPeak`. */
 export function peakMebibytes(pid: number): number {
   return statusField(pid, 'VmHWM');
 }
@@ -23,7 +23,7 @@ function statusField(pid: number, name: string): number {
   return (Number(new RegExp(`${name}:\\s+(\\d+) kB`).exec(text)?.[1] ?? NaN) * 1024) / mebibyte;
 }
 
-/** Lines that tell of a bug or could fool a reader's terminal. */
+/** Returns the log lines that indicate a bug, are not JSON, or contain terminal control characters. */
 export function suspiciousLines(output: string): string[] {
   return output.split('\n').filter((line) => {
     // eslint-disable-next-line no-control-regex
@@ -34,25 +34,25 @@ export function suspiciousLines(output: string): string[] {
   });
 }
 
-/** What a broker with a probe holds when all else is collected. */
+/** Returns the MiB that a broker retains after a full garbage collection. The broker must run with the probe. */
 export async function heldMebibytes(node: NodeProcess): Promise<number> {
   const told = (): RegExpExecArray[] => [...node.output().matchAll(/^\{"level":30,"time":\d+,"heldBytes":(\d+)\}$/gm)];
   const before = told().length;
   process.kill(node.pid, 'SIGUSR2');
   while (told().length === before) {
-    if (!node.isRunning) throw new Error('the broker ended');
+    if (!node.isRunning) throw new Error('the broker exited');
     await sleep(20);
   }
   return Number(told().at(-1)?.[1]) / mebibyte;
 }
 
-/** The most processor time that a turn of the loop took since then, by what broker-probe.ts printed. */
+/** Returns the CPU time of the longest event loop iteration that broker-probe.ts has logged after `since`. */
 export function longestTurnMs(output: string, since: number): number {
   const told = output.matchAll(/^\{"level":30,"time":(\d+),"longTurnMs":(\d+)\}$/gm);
   return Math.max(0, ...[...told].filter(([, time]) => Number(time) > since).map(([, , turnMs]) => Number(turnMs)));
 }
 
-/** A running broker may be at replacing one, by way of a file beside it. */
+/** Files that a broker creates itself. A `.next` suffix appears while it replaces one atomically. */
 const ownFiles = [
   /^__cluster_metadata-0$/,
   /^(meta|bootstrap)\.(properties|checkpoint)(\.next)?$/,
@@ -61,7 +61,9 @@ const ownFiles = [
 ];
 const logDirectory = /^[a-zA-Z0-9._-]{1,249}-\d+(\.[a-zA-Z0-9_-]+-(delete|future))?$/;
 
-/** Entries of the data directory and the one above that nobody but a path in a topic's name can have made. */
+/**
+ * Returns unexpected entries in the data directory and its parent, which indicate path traversal through a topic name.
+ */
 export function strangeFiles(node: NodeProcess): string[] {
   const data = readdirSync(node.dataDirectory, { withFileTypes: true });
   const strange = data.filter(({ name }) => !ownFiles.some((own) => own.test(name)) && !logDirectory.test(name));
