@@ -4,7 +4,7 @@ import { readableMetrics } from './testing/readable-metrics.ts';
 import { TestController } from './testing/test-controller.ts';
 import { TopicMetrics } from './topic-metrics.ts';
 
-test('deleted topics give their places in the metrics to those that come after them, and stay in the total', () => {
+test('a deleted topic frees its metrics slot for a later topic and still counts in the total', () => {
   const metrics = readableMetrics();
   const read = (): Reading => metrics.read('kafka_server_brokertopicmetrics_bytesin_total');
   const controller = new TestController();

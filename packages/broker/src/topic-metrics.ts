@@ -1,14 +1,16 @@
 /**
- * Kafka's BrokerTopicMetrics: by topic, of topics that exist, and for all of them together (without a label). The
- * series are bounded: topics beyond the first `maxTopics` count in the total only, until one of those is deleted. So
- * no client can grow the metrics, nor take all their places for good, by creating topics.
+ * Kafka's BrokerTopicMetrics: one series per existing topic, plus an unlabeled total.
+ *
+ * The number of series is bounded. Topics beyond the first `maxTopics` count only in the total until a tracked topic is
+ * deleted. A client that creates topics can therefore neither grow the metrics without limit nor occupy all slots
+ * permanently.
  */
 import type { Labels, Metrics } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
 
 const maxTopics = 1000;
 
-/** What is counted of a topic, under Kafka's names: their lower-cased form is the metric's. */
+/** The counters of one topic, named as in Kafka. The metric name contains the field name in lowercase. */
 export class TopicCounts {
   messagesIn = 0;
   bytesIn = 0;
@@ -21,7 +23,7 @@ export class TopicCounts {
   replicationBytesIn = 0;
   replicationBytesOut = 0;
   invalidMessageCrcRecords = 0;
-  /** Batches are kept and sent as they came, so these stay where they are. */
+  /** Always 0, because the broker stores and serves batches without converting their format. */
   produceMessageConversions = 0;
   fetchMessageConversions = 0;
 }
@@ -32,10 +34,10 @@ const names = Object.keys(new TopicCounts()) as CounterName[];
 
 export class TopicMetrics {
   readonly #topics = new Map<string, { readonly labels: Labels; readonly counts: TopicCounts }>();
-  /** Of deleted topics, and of those that there was no place for. */
+  /** Combined counts of deleted topics and of topics beyond `maxTopics`. */
   readonly #others = new TopicCounts();
   readonly #image: () => MetadataImage;
-  /** The topics among which the deleted ones were looked for last. */
+  /** The topics image that was last checked for deleted topics. */
   #searched: MetadataImage['topics'] | undefined;
 
   constructor(metrics: Metrics, image: () => MetadataImage) {
@@ -50,7 +52,7 @@ export class TopicMetrics {
     }
   }
 
-  /** To count in. Not to be kept: a topic may be deleted. */
+  /** Returns the counters of a topic. Do not cache the result, because the topic may be deleted. */
   of(topic: string): TopicCounts {
     const known = this.#topics.get(topic);
     if (known !== undefined) return known.counts;
@@ -61,7 +63,9 @@ export class TopicMetrics {
     return counts;
   }
 
-  /** As in Kafka, a topic has a series from when there was something to count. */
+  /**
+   * Returns the total and the per-topic series of a counter. As in Kafka, a topic has no series until it is nonzero.
+   */
   #read(name: CounterName): (readonly [Labels, number])[] {
     this.#forgetDeleted();
     let total = this.#others[name];

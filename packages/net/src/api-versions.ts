@@ -1,12 +1,13 @@
 /**
- * ApiVersions v0-5, answered from the handler table: only what is served is advertised (KIP-35, KIP-511, KIP-584). A
- * version that is not known gets the v0 body with UNSUPPORTED_VERSION and the range of ApiVersions itself.
+ * Handles ApiVersions v0-5 (KIP-35, KIP-511, KIP-584). The response is derived from the handler table, so only
+ * implemented APIs are advertised. An unknown request version gets a v0 response with UNSUPPORTED_VERSION and the
+ * supported range of ApiVersions itself.
  *
- * Produce is advertised from version 0 although 0-2 are rejected, as Kafka does, because old librdkafka versions look at
- * the lower end. Up to v3 features with a minimum of 0 are left out, because old clients choke on them.
+ * As in Kafka, Produce is advertised from v0 although v0-2 are rejected, because old librdkafka releases check the
+ * minimum version. Up to v3, features with a minimum version of 0 are omitted, because old clients cannot parse them.
  *
- * From v5 a client may say which node of which cluster it means to reach. A broker that is another one sends it back to
- * its bootstrap servers (KIP-1242): an address that was given to somebody else must not take the client's records.
+ * From v5, a client may name the cluster and node that it expects to reach. Any other broker responds with
+ * REBOOTSTRAP_REQUIRED (KIP-1242), so that a broker which took over the address does not receive the client's records.
  */
 import type { RateLimitedLog } from '@tidelog/core';
 import { ApiVersions, ErrorCode, Produce, type Api, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -18,15 +19,15 @@ export interface FeatureRange {
   readonly maxVersion: number;
 }
 
-/** What ApiVersions says about features; read anew for each response. */
+/** The feature versions that ApiVersions reports. They are read again for each response. */
 export interface AdvertisedFeatures {
   readonly supported: readonly FeatureRange[];
   readonly finalized: readonly FeatureRange[];
-  /** The metadata offset they were read at; -1 when not known yet. */
+  /** The metadata offset at which the finalized features were read, or -1 if they are not known yet. */
   readonly finalizedEpoch: number;
 }
 
-/** A node as clients know it. */
+/** The cluster ID and node ID by which clients identify a node. */
 export interface NodeIdentity {
   readonly clusterId: string;
   readonly nodeId: number;
@@ -35,21 +36,24 @@ export interface NodeIdentity {
 export interface Advertisement {
   readonly handlers: readonly BoundHandler[];
   readonly features: () => AdvertisedFeatures;
-  /** Narrows what is advertised (forwarded APIs meet the controller's range); undefined leaves the API out. */
+  /**
+   * Narrows the advertised versions of an API, for example to the controller's range for a forwarded API. Returns
+   * undefined to omit the API.
+   */
   readonly advertise: (api: Api, versions: VersionRange) => VersionRange | undefined;
-  /** Undefined on a controller, which serves whoever finds it. */
+  /** Undefined on a controller, which does not check which node the client expects. */
   readonly identity: NodeIdentity | undefined;
   readonly log: RateLimitedLog;
 }
 
-/** Handlers with their own ApiVersions in front. */
+/** Returns the given handlers, preceded by an ApiVersions handler that advertises them. */
 export function withApiVersions(advertisement: Advertisement): readonly BoundHandler[] {
   const all: BoundHandler[] = [...advertisement.handlers];
   all.unshift(bind(apiVersions, { ...advertisement, handlers: all }));
   return all;
 }
 
-/** What answers an ApiVersions request of a version that nobody knows; its body is v0. */
+/** Returns the response to an ApiVersions request with an unsupported version. It must be encoded as v0. */
 export function unsupportedApiVersions(): ResponseInputOf<typeof ApiVersions> {
   const { min, max } = ApiVersions.versions;
   return {
@@ -92,12 +96,12 @@ function advertisedApis({ handlers, advertise }: Advertisement) {
 }
 
 const misrouted =
-  'a client took this broker for the one named here and was sent back to its bootstrap servers: look where the ' +
-  'advertised address of that broker leads (advertised.listeners, DNS, a load balancer)';
+  'a client expected a different broker at this address and was told to rebootstrap. Check that the advertised ' +
+  'address of the expected broker resolves correctly (advertised.listeners, DNS, load balancer)';
 
 type ApiVersionsRequest = RequestOf<typeof ApiVersions>;
 
-/** The client's software has a proper name and version, and it expects a node of a cluster or none at all. */
+/** Checks the client software name and version, and that the cluster ID and node ID are both set or both unset. */
 function isValid({ clientSoftwareName, clientSoftwareVersion, clusterId, nodeId }: ApiVersionsRequest): boolean {
   return isName(clientSoftwareName) && isName(clientSoftwareVersion) && (clusterId === null) === (nodeId === -1);
 }
@@ -107,7 +111,7 @@ function isForAnother({ clusterId, nodeId }: ApiVersionsRequest, identity: NodeI
   return clusterId !== identity.clusterId || nodeId !== identity.nodeId;
 }
 
-/** Letters, digits, dots and hyphens, beginning and ending with a letter or digit. */
+/** Checks that the text has only letters, digits, dots and hyphens, and starts and ends with a letter or digit. */
 function isName(text: string): boolean {
   return /^[a-zA-Z0-9.-]+$/.test(text) && !/^[.-]|[.-]$/.test(text);
 }

@@ -1,11 +1,12 @@
 /**
- * A count of bytes that many connections share. Like Kafka's memory pool it lets one taker overshoot, so that a request
- * larger than what is left is served rather than starved; who finds no room waits its turn.
+ * A memory budget shared by many connections. Like Kafka's memory pool, it lets one allocation exceed the limit, so
+ * that a request larger than the remaining capacity is not starved. Callers wait in FIFO order while the budget is
+ * exhausted.
  */
 export class ByteBudget {
   readonly limit: number;
   #used = 0;
-  /** In the order in which they began to wait. */
+  /** Callbacks waiting for capacity, in FIFO order. */
   readonly #waiting = new Set<() => void>();
 
   constructor(limit: number) {
@@ -34,7 +35,7 @@ export class ByteBudget {
     }
   }
 
-  /** Calls back once, when there is room again. */
+  /** Registers a callback that is called once, when capacity becomes available. */
   await(callback: () => void): void {
     this.#waiting.add(callback);
   }

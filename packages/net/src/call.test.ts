@@ -10,13 +10,13 @@ const collect = runInNewContext('gc') as () => void;
 const hasFastProperties = new Function('object', 'return %HasFastProperties(object)') as (object: object) => boolean;
 setFlagsFromString('--no-allow-natives-syntax');
 
-it('is no dictionary when all of the first calls were collected, which made each request dearer for good', async () => {
+it('a Call keeps V8 fast properties even if the first instances were garbage collected', async () => {
   const served = { clock: new NodeClock() } as Served;
   const owner = { peer: {} } as CallOwner;
   const open = (): Call => {
     return new Call(served, { apiVersion: 1, correlationId: 1, clientId: '', bodyAt: 0 }, Chunks.empty, owner, 0.5);
   };
-  // V8 decides after the seventh object how large those of a class are.
+  // V8 fixes the instance size of a class after the seventh instance.
   for (let i = 0; i < 6; i++) open();
   for (let i = 0; i < 6; i++) {
     collect();

@@ -1,9 +1,9 @@
 /**
- * One request of one connection, from its frame to the pieces of its response. It is the context that its handler sees.
- * Decoding waits until the call starts, so what waits in line costs no more than its frame.
+ * Tracks one inbound request from its frame to its encoded response. A Call is also the RequestContext that the handler
+ * receives. The body is decoded only when the call starts, so a queued request holds no more memory than its frame.
  *
- *   waiting ─start─▶ running ─answer─▶ done
- *                       └──────throw──▶ failed (the connection closes)
+ *    waiting ─start─▶ running ─respond─▶ done
+ *                        └──────throw───▶ failed (the connection closes)
  */
 import { Chunks, type Clock, type Millis } from '@tidelog/core';
 import type { ByteBudget } from './byte-budget.ts';
@@ -19,39 +19,42 @@ import type { Slices, StepsTo } from './slices.ts';
 
 export type CallStage = 'decode' | 'handle' | 'encode';
 
-/** What the calls of many connections share. */
+/** State shared by the calls of all connections of a listener. */
 export interface SharedByCalls {
   readonly budgets: {
-    /** Responses that clients have not read, and what is set aside for those being made. */
+    /** Counts response bytes that clients have not read yet, plus reservations for responses being built. */
     readonly responseBytes: ByteBudget;
   };
-  /** Who is held back for what requests take; absent: nobody. */
+  /** Enforces request quotas. If absent, clients are not throttled for request time. */
   readonly pace?: ClientThrottle | undefined;
 }
 
-/** The connection of a call. */
+/** The connection that a call belongs to. */
 export interface CallOwner {
   readonly peer: Peer;
   readonly closed: boolean;
-  /** Where the listener asks for one. */
+  /** Present only on listeners that require SASL. */
   readonly login?: InboundLogin | undefined;
-  /** Absent: no limits. */
+  /** If absent, no memory budget or quota applies. */
   readonly shared?: SharedByCalls;
-  /** Starts no further call for so long. */
+  /** Mutes the connection: no further call starts for `delayMs`. */
   mute?(delayMs: Millis): void;
-  /** Calls back once when the connection closes; at once when it has closed. */
+  /** Calls `callback` once when the connection closes, or immediately if it is already closed. */
   onDisconnect(callback: () => void): void;
-  /** A call is done (its response may have to wait for earlier ones), or has decided what later ones wait for. */
+  /**
+   * Called when a call completes, or when it finishes the ordered work that later calls wait for. The response of a
+   * completed call may still have to wait for earlier responses.
+   */
   onCallAdvanced(): void;
-  /** The request could not be decoded, the handler threw, or its response cannot be expressed. */
+  /** Called when the request cannot be decoded, the handler throws, or the response cannot be encoded. */
   onCallFailed(call: Call, stage: CallStage, error: unknown): void;
 }
 
-/** What serves one API. */
+/** The handler of one API, with its metrics and the services that its calls use. */
 export interface Served {
   readonly handler: BoundHandler;
   readonly meter: ApiMeter;
-  /** Where long work is done in steps. */
+  /** Runs long work in time slices. */
   readonly slices: Slices;
   readonly clock: Clock;
 }
@@ -60,23 +63,23 @@ export interface CallHeader {
   readonly apiVersion: number;
   readonly correlationId: number;
   readonly clientId: string | null;
-  /** Where the body begins in the frame. */
+  /** Byte position of the request body within the frame. */
   readonly bodyAt: number;
 }
 
-/** What an answer in the making sets aside at a time. */
+/** Minimum number of bytes by which a response that is being encoded grows its memory reservation. */
 const reservedAtOnce = 64 * 1024;
-/** Clients take a connection for dead when a request is not answered for 30 seconds, as most of them are set. */
+/** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
 const throttledMaxMs: Millis = 20_000;
-/** An answer may be so large however many others clients leave unread. */
+/** A response up to this size is allowed even if the response memory budget is exhausted. */
 const answerBytesMin = 1024 * 1024;
 
-/** Its private fields stand first (ARCHITECTURE.md, "The process"). */
+/** One inbound request. Private fields are declared first so that V8 keeps instances in fast-properties mode. */
 export class Call implements RequestContext, PipelinedCall {
   readonly #served: Served;
   readonly #header: CallHeader;
   readonly #owner: CallOwner;
-  /** Only where somebody is held back for it. */
+  /** Measures handler time for the request quota. Undefined if no request quota applies. */
   readonly #cost: RequestCost | undefined;
   #frame: Chunks | undefined;
   #startedAt: Millis = 0;
@@ -89,9 +92,9 @@ export class Call implements RequestContext, PipelinedCall {
   throttleMs: Millis = 0;
   done = false;
   isDeciding = false;
-  /** Whom to tell when the response has left. */
+  /** Callbacks to run after the response has been written to the network. */
   sentCallbacks: (() => void)[] | undefined;
-  /** Empty when nothing goes back. */
+  /** The framed response. Empty if the request has no response (Produce with acks=0). */
   response: readonly Buffer[] = [];
 
   constructor(served: Served, header: CallHeader, frame: Chunks, owner: CallOwner, receivedAt: Millis) {
@@ -101,7 +104,7 @@ export class Call implements RequestContext, PipelinedCall {
     this.#owner = owner;
     this.frameBytes = frame.byteLength;
     this.login = owner.login;
-    // Who has not logged in has no name yet to whose account it could go.
+    // An unauthenticated client has no principal yet that a quota could be charged to.
     const pace = owner.login?.isPending === true ? undefined : owner.shared?.pace;
     this.#cost = pace?.isTimed === true ? new RequestCost(pace, served.clock) : undefined;
     this.receivedAt = receivedAt;
@@ -232,7 +235,7 @@ export class Call implements RequestContext, PipelinedCall {
     );
   }
 
-  /** The connection closed before the answer; gives whom to tell. */
+  /** Releases the call's memory after its connection closed early. Returns the `onClose` callbacks to run. */
   abandon(): readonly (() => void)[] {
     this.reserveResponse(0);
     const callbacks = this.#closeCallbacks ?? [];
@@ -247,7 +250,7 @@ export class Call implements RequestContext, PipelinedCall {
     if ((reply as NoResponse) === noResponse) return this.#finish([], answeredAt);
     this.throttle(this.#cost?.charge(this) ?? 0);
     const { api, large = false } = this.#served.handler;
-    // The client is told, so that it can wait by itself.
+    // Report the throttle time in the response so that the client can back off by itself (KIP-219).
     const told = this.throttleMs > 0 ? { ...(reply as object), throttleTimeMs: Math.ceil(this.throttleMs) } : reply;
     let body: Chunks | Promise<Chunks>;
     try {
@@ -265,7 +268,10 @@ export class Call implements RequestContext, PipelinedCall {
     );
   }
 
-  /** A large answer counts while it is made, and is given up when nobody waits for it or there is no room for it. */
+  /**
+   * Encodes a large response incrementally and reserves memory as it grows. Aborts if the connection closes or the
+   * response memory budget is exhausted.
+   */
   *#encodeInSteps(reply: unknown): Generator<void, Chunks> {
     const encoding = this.#served.handler.api.response.encodeInSteps(reply, this.#header.apiVersion);
     for (;;) {
@@ -276,8 +282,8 @@ export class Call implements RequestContext, PipelinedCall {
       if (this.#owner.closed) return encoding.return(Chunks.empty).value as Chunks;
       if (isTooLarge && bytes > answerBytesMin) {
         encoding.return(Chunks.empty);
-        const detail = `the answer to ${this.apiName} has over ${bytes} bytes, and there is no room for more`;
-        throw new RejectedRequestError('size', `${detail}: ask for less at once`);
+        const detail = `the ${this.apiName} response exceeds ${bytes} bytes and response memory is exhausted`;
+        throw new RejectedRequestError('size', `${detail}: request less data at a time`);
       }
       yield;
     }

@@ -1,6 +1,7 @@
 /**
- * The two ways out of a broker, as interfaces: to the active controller and to the other brokers. The server gives
- * both over net's connections, the simulator over its own; replication and coordinators see no socket.
+ * Interfaces for inter-node requests: from a broker to the active controller, and to other brokers. Replication and the
+ * coordinators depend only on these interfaces, not on sockets. The server implements them with this package's
+ * `Connection`, and tests can substitute in-memory implementations.
  */
 import type { Millis } from '@tidelog/core';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
@@ -10,19 +11,19 @@ export interface ChannelSendOptions {
   readonly version?: number;
 }
 
-/** Requests to the active controller, whoever that is. Rejects when there is none in time. */
+/** Sends requests to the current active controller. `send` rejects if no controller responds within the timeout. */
 export interface ControllerChannel {
   send<A extends Api>(api: A, request: RequestInputOf<A>, options?: ChannelSendOptions): Promise<ResponseOf<A>>;
 }
 
-/** One connection to one broker's inter-broker listener. Responses come in the order of the requests. */
+/** A connection to one broker's inter-broker listener. Responses arrive in request order. */
 export interface PeerConnection {
   send<A extends Api>(api: A, request: RequestInputOf<A>, options?: ChannelSendOptions): Promise<ResponseOf<A>>;
-  /** Rejects what has no answer yet. A later `send` connects again. */
+  /** Closes the connection and rejects all in-flight requests. A later `send` reconnects. */
   close(): void;
 }
 
 export interface PeerConnections {
-  /** A connection of its own to the broker; it connects when first used and again after a failure. */
+  /** Returns a dedicated connection to the broker. It connects on first use and reconnects after a failure. */
   open(brokerId: number, purpose: string): PeerConnection;
 }

@@ -11,7 +11,7 @@ afterEach(async () => {
   for (const listener of running.splice(0)) await listener.stop({ graceMs: 0 });
 });
 
-/** Takes note of what it is told, and lets everybody wait for as long as the test says. */
+/** A fake throttle that records the reported request times and throttles every client for `waitMs`. */
 class Pace implements ClientThrottle {
   readonly isTimed = true;
   readonly busy: [clientId: string | null, busyMs: Millis][] = [];
@@ -36,7 +36,7 @@ function work(ms: Millis): void {
   for (const until = world.clock.monotonic() + ms; world.clock.monotonic() < until;);
 }
 
-/** Works for as many milliseconds as the generation says, as often as the member's name is long. */
+/** Busy-waits for `generationId` milliseconds per step, with one step per character of `memberId`. */
 const heartbeat = handler(Heartbeat, [0, 4], (_: undefined, { generationId, memberId, groupId }, context) => {
   if (groupId === 'node') context.exemptFromQuotas();
   const steps = (function* () {
@@ -55,7 +55,7 @@ async function start(pace: Pace): Promise<Running> {
   return started;
 }
 
-test('a client hears how long it has to be silent, and its next request is not started before', async () => {
+test('a throttled client receives the throttle time, and its next request is delayed by it', async () => {
   const pace = new Pace();
   const { connect } = await start(pace);
   const client = connect();
@@ -65,14 +65,14 @@ test('a client hears how long it has to be silent, and its next request is not s
   client.request(Heartbeat, 4, { groupId: 'g', generationId: 1, memberId: 'm' });
   await until(() => client.frames.length === 1);
   const [first] = client.frames;
-  // The correlation id and the end of its header come first, then throttle_time_ms.
+  // throttle_time_ms follows the correlation ID and the header's empty tagged fields.
   expect(first?.readInt32BE(5)).toBe(300);
   expect(pace.busy.length).toBe(1);
   await until(() => client.frames.length === 2);
   expect(world.clock.monotonic() - before).toBeGreaterThan(290);
 });
 
-test('all the time that a request takes of the loop counts, in steps too; that of nodes counts apart', async () => {
+test('the request quota counts every step of a request, and exempt time is recorded separately', async () => {
   const pace = new Pace();
   const { connect } = await start(pace);
   const client = connect();
@@ -87,7 +87,7 @@ test('all the time that a request takes of the loop counts, in steps too; that o
   expect(pace.busy.length).toBe(1);
 });
 
-test('a new connection waits for as long as its address has to', async () => {
+test('a new connection is delayed by the connection rate quota of its IP address', async () => {
   const pace = new Pace();
   const { connect } = await start(pace);
   pace.waitMs = 200;

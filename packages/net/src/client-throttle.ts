@@ -1,28 +1,32 @@
 /**
- * How clients are held back for what they take: the network says what a request or a connection has cost, hears for how
- * long its client has to be silent, and mutes the connection so long. Nothing is measured while nobody is held back.
+ * The interface between the network layer and client quotas. The network layer reports the cost of each request or new
+ * connection, receives a throttle time, and mutes the connection for that long. Request time is measured only while a
+ * request quota is configured.
  */
 import type { Clock, Millis } from '@tidelog/core';
 import type { StepsTo } from './slices.ts';
 
-/** Who is held back; a RequestContext has all of it. */
+/** Identifies the client that a quota applies to. RequestContext satisfies this interface. */
 export interface PacedRequest {
   readonly principal: string;
   readonly clientId: string | null;
 }
 
 export interface ClientThrottle {
-  /** Somebody is held back for the time that requests take. */
+  /** True if any request quota (request_percentage) is configured. */
   readonly isTimed: boolean;
-  /** A request took so much time of the loop: how long its client has to be silent for it. */
+  /** Records the event loop time that a request used and returns the client's throttle time. */
   requestWaitMs(request: PacedRequest, busyMs: Millis): Millis;
-  /** So much time went into requests of other nodes, which are not held back. */
+  /** Records event loop time used by inter-node requests, which are exempt from quotas. */
   noteExempt(busyMs: Millis): void;
-  /** How long a new connection has to wait before it is served; one that would wait longer than that is not counted. */
+  /**
+   * Records a new connection and returns how long to delay it. The connection does not count toward the quota if the
+   * delay would exceed `maxDelayMs`.
+   */
   connectionWaitMs(remoteAddress: string, patienceMs: Millis): Millis;
 }
 
-/** What one request costs: the time of the loop that goes into it, in one go or in steps. */
+/** Measures the event loop time that one request uses, including work that runs in later time slices. */
 export class RequestCost {
   readonly #pace: ClientThrottle;
   readonly #clock: Clock;
@@ -44,7 +48,7 @@ export class RequestCost {
     this.#busySince = undefined;
   }
 
-  /** Steps that count, also those that are done while a longer piece of work counts already. */
+  /** Wraps `steps` so that each step is timed. A step inside an already timed section is not counted twice. */
   ofSteps<Result>(steps: StepsTo<Result>): StepsTo<Result> {
     return {
       next: () => {
@@ -63,7 +67,7 @@ export class RequestCost {
     this.#isExempt = true;
   }
 
-  /** Puts to the client's account what was not there yet; gives how long it has to be silent for it. */
+  /** Charges the time measured since the last call to the client's quota and returns the throttle time. */
   charge(request: PacedRequest): Millis {
     const busyMs = this.#busyMs;
     this.#busyMs = 0;

@@ -6,7 +6,7 @@ const gateOf = (limits: Partial<ConnectionLimits>, behind?: ConnectionLimiter): 
   new ConnectionLimiter({ ...defaultNetworkLimits, ...limits }, behind);
 const admitted = { kind: 'admitted', delayMs: 0 };
 
-test('listeners share the limits of their node, and what one rejects counts nowhere', () => {
+test('listeners share the node-wide limits, and a rejected connection counts toward no limit', () => {
   const node = gateOf({ maxConnections: 3, maxConnectionsPerIp: 2 });
   const [clients, others] = [gateOf({ maxConnections: 1 }, node), gateOf({}, node)];
   expect(clients.admit('a', 0)).toEqual(admitted);
@@ -22,7 +22,7 @@ test('listeners share the limits of their node, and what one rejects counts nowh
   expect(others.admit('c', 0)).toEqual(admitted);
 });
 
-test('connections above the rate wait, and those that would wait for too long are rejected', () => {
+test('connections above the creation rate are delayed, or rejected if the delay would be too long', () => {
   const gate = gateOf({ maxConnectionCreationRate: 2 });
   const admissions = Array.from({ length: 30 }, () => gate.admit('a', 10_000));
   expect(admissions.slice(0, 5).map((one) => one.kind === 'admitted' && one.delayMs)).toEqual([0, 0, 0, 500, 1000]);

@@ -1,9 +1,10 @@
 /**
- * Who may connect: max.connections, max.connections.per.ip with its overrides, and max.connection.creation.rate. It
- * counts; it does not know sockets. Above the rate a connection is admitted but must wait before it is served, like
- * Kafka's delayed accept; above a count, or when it would have to wait for too long, it is rejected.
+ * Enforces max.connections, max.connections.per.ip (with its overrides) and max.connection.creation.rate. The limiter
+ * only counts; it has no access to sockets.
  *
- * A listener has a gate of its own, behind which there may be the one of the whole node.
+ * A connection above the rate is admitted with a delay, like Kafka's delayed accept. A connection is rejected if it
+ * exceeds a count or if its delay would be too long. Each listener has its own limiter, whose parent may be the
+ * node-wide limiter.
  */
 import type { Millis } from '@tidelog/core';
 
@@ -14,29 +15,32 @@ export interface ConnectionLimits {
   readonly maxConnectionsPerIp: number;
   /** max.connections.per.ip.overrides */
   readonly maxConnectionsPerIpOverrides: ReadonlyMap<string, number>;
-  /** max.connection.creation.rate, per second; a connection above it waits before it is served. */
+  /** max.connection.creation.rate, in connections per second. Connections above the rate are delayed. */
   readonly maxConnectionCreationRate: number;
 }
 
 export interface RejectedConnection {
   readonly kind: 'rejected';
-  /** The key that says so. */
+  /** The configuration key of the limit that was exceeded. */
   readonly limit: string;
   readonly value: number;
 }
 
 export type Admission = { readonly kind: 'admitted'; readonly delayMs: Millis } | RejectedConnection;
 
-/** Clients give up on a connection that is silent for longer, and would come again while the old ones still wait. */
+/**
+ * The longest delay for a new connection. After a longer one, clients time out and reconnect while their old
+ * connections are still queued.
+ */
 export const connectionPatienceMs: Millis = 10_000;
 
 export class ConnectionLimiter {
-  /** Others count from the next connection on. */
+  /** The current limits. A change applies only to new connections. */
   limits: ConnectionLimits;
   readonly #behind: ConnectionLimiter | undefined;
   readonly #byAddress = new Map<string, number>();
   #count = 0;
-  /** When the next connection is in time for the rate; up to a second of it may be unused. */
+  /** The earliest time at which the rate allows the next connection. Up to one second of unused rate accumulates. */
   #nextAt = -Infinity;
 
   constructor(limits: ConnectionLimits, behind?: ConnectionLimiter) {

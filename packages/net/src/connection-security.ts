@@ -1,10 +1,10 @@
-/** How an outbound connection is secured before requests go over it. */
+/** TLS and SASL settings of an outbound connection. */
 import type { ConnectOptions } from '@tidelog/core';
 import type { ClientMechanism } from './sasl/mechanism.ts';
 
 export interface ConnectionSecurity {
-  /** TLS with these options; asked for at every connect, since certificates are replaced while a process runs. */
+  /** Returns the TLS options. Called on every connect, because certificates can be rotated at runtime. */
   readonly tls?: (() => NonNullable<ConnectOptions['tls']>) | undefined;
-  /** How to log in then. */
+  /** The SASL mechanism to authenticate with. If absent, the connection does not use SASL. */
   readonly sasl?: ClientMechanism | undefined;
 }

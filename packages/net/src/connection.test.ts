@@ -36,7 +36,7 @@ function connectionTo(port: number, options: Partial<ConnectionOptions> = {}): C
   return connection;
 }
 
-/** A peer that does as the test says, for peers that Tidelog would not be. */
+/** Starts a TCP server with scripted behavior, to simulate a misbehaving peer. Returns its port. */
 async function strangePeer(onConnection: (socket: Socket, count: number) => void): Promise<number> {
   let count = 0;
   const sockets: Socket[] = [];
@@ -71,7 +71,7 @@ function portOf(listener: KafkaListener): number {
   return listener.port;
 }
 
-test('requests share one connection, are matched by correlation id and use the highest common version', async () => {
+test('requests share one connection, are matched by correlation ID and use the highest common version', async () => {
   const { bench, listener } = await start();
   const connection = connectionTo(portOf(listener));
   const [waiting, ...others] = await Promise.all([
@@ -93,7 +93,7 @@ test('requests share one connection, are matched by correlation id and use the h
   expect((await connection.versions()).get(Metadata.key)).toEqual({ min: 1, max: 1 });
 });
 
-test('a version that is asked for is used, one that nobody serves is rejected before anything is sent', async () => {
+test('an explicit version is used, and an unsupported version is rejected before sending', async () => {
   const { bench, listener } = await start();
   const connection = connectionTo(portOf(listener));
   await connection.send(Heartbeat, beat('x'), { version: 2 });
@@ -105,14 +105,14 @@ test('a version that is asked for is used, one that nobody serves is rejected be
   expect((await connection.send(Heartbeat, beat('x'))).errorCode).toBe(1);
 });
 
-test('a request that cannot be encoded is rejected and the connection goes on', async () => {
+test('a request that cannot be encoded is rejected, and the connection stays usable', async () => {
   const { listener } = await start();
   const connection = connectionTo(portOf(listener));
   await expect(connection.send(Heartbeat, beat('x'.repeat(70_000)))).rejects.toThrow();
   expect((await connection.send(Heartbeat, beat('x'))).errorCode).toBe(1);
 });
 
-test('a request that nobody answers is handed over, and answers behind it still match', async () => {
+test('responses still match their requests after a request that has no response', async () => {
   const { bench, listener } = await start();
   const connection = connectionTo(portOf(listener));
   await connection.post(Produce, produceRequest(0));
@@ -120,7 +120,7 @@ test('a request that nobody answers is handed over, and answers behind it still 
   expect(bench.started).toEqual(['silent', 'xy']);
 });
 
-test('a peer that cannot be reached is a connect error, and is tried again after a backoff', async () => {
+test('an unreachable peer causes a connect error, and the next attempt waits for the backoff', async () => {
   const { listener } = await start();
   const port = portOf(listener);
   await listener.stop();
@@ -134,7 +134,7 @@ test('a peer that cannot be reached is a connect error, and is tried again after
   expect((await connection.send(Heartbeat, beat('back'))).errorCode).toBe(4);
 });
 
-test('a request without an answer in time is a timeout; others in flight are closed, the next works', async () => {
+test('a request timeout fails the other in-flight requests, and the next request reconnects', async () => {
   const { listener, bench } = await start();
   const connection = connectionTo(portOf(listener));
   await connection.versions();
@@ -159,7 +159,7 @@ test('a request that timed out while it waited for the connection is never sent'
   expect([...bench.started, ...again.bench.started]).toEqual(['later']);
 });
 
-test('a connection that breaks rejects what is in flight as closed; closing here does too, for good', async () => {
+test('in-flight requests fail when the connection breaks, and all requests fail after close()', async () => {
   const { listener } = await start();
   const connection = connectionTo(portOf(listener));
   const inFlight = codeOf(connection.send(Heartbeat, beat('wait')));
@@ -173,7 +173,7 @@ test('a connection that breaks rejects what is in flight as closed; closing here
   expect(await codeOf(connection.send(Heartbeat, beat('x')))).toBe('closed');
 });
 
-test('a peer that answers nonsense, too much or out of turn is a protocol error', async () => {
+test('a malformed, oversized or unexpected response is a protocol error', async () => {
   const nonsense = [
     Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n'),
     Buffer.from('7fffffff', 'hex'),
@@ -191,14 +191,14 @@ test('a peer that answers nonsense, too much or out of turn is a protocol error'
   }
 });
 
-test('a peer that accepts and says nothing is given up in time', async () => {
+test('connection setup times out if the peer accepts but never responds', async () => {
   const port = await strangePeer(() => undefined);
   const connection = connectionTo(port, { connectTimeoutMs: 50, requestTimeoutMs: 3_600_000 });
   const tooLong = { code: 'connect', message: expect.stringContaining('not ready within 50 ms') };
   await expect(connection.send(Heartbeat, beat('x'))).rejects.toMatchObject(tooLong);
 });
 
-test('a peer that knows only an older ApiVersions is asked again in its version', async () => {
+test('ApiVersions is retried with the older version that the peer supports', async () => {
   const asked: number[] = [];
   const port = await strangePeer((socket) => {
     socket.on('data', (request: Buffer) => {
@@ -215,15 +215,15 @@ test('a peer that knows only an older ApiVersions is asked again in its version'
   expect(asked).toEqual([ApiVersions.latestStable, 1]);
 });
 
-test('an idle connection is closed and opened again when it is needed', async () => {
+test('an idle connection is closed and reopened by the next request', async () => {
   const { listener } = await start();
   const connection = connectionTo(portOf(listener), { maxIdleMs: 40 });
   await connection.send(Heartbeat, beat('x'));
-  await until(() => listener.connectionCount === 0, 'idle closed');
+  await until(() => listener.connectionCount === 0, 'the idle connection to close');
   expect((await connection.send(Heartbeat, beat('x'))).errorCode).toBe(1);
 });
 
-test('the pool keeps a connection per peer, drops one, and closes all', async () => {
+test('the pool keeps one connection per peer and can close one or all of them', async () => {
   const [one, two] = [await start(), await start()];
   const options = { world, clientId: 'pool', logger: silentLogger, reconnectBackoffMs: 10 };
   const connections = new Connections(options);
@@ -240,7 +240,7 @@ test('the pool keeps a connection per peer, drops one, and closes all', async ()
   if (first !== undefined) expect(await codeOf(connections.send(first, Heartbeat, beat('now')))).toBe('closed');
 });
 
-test('two handlers for one API, and versions that the API lacks, are rejected at construction', async () => {
+test('the dispatcher rejects duplicate handlers and versions that the API does not define', async () => {
   const bench = new Bench();
   await expect(start({ handlers: [...bench.handlers(), ...bench.handlers()] })).rejects.toThrow('two handlers');
   const wide = bind(
@@ -254,7 +254,7 @@ function produceRequest(acks: number) {
   return { transactionalId: 'silent', acks, timeoutMs: 1, topicData: [] };
 }
 
-test('the loss of a connection that was ready is told, and its end by close is not', async () => {
+test('onLost is called when an established connection breaks, but not after close()', async () => {
   const { listener } = await start();
   let lost = 0;
   const connection = connectionTo(listener.port, { onLost: () => lost++ });

@@ -1,12 +1,13 @@
 /**
- * Requests to one peer over a connection that is opened when it is first needed, negotiated once, shared by all who
- * send and opened again after it broke, with exponential backoff and jitter. It repeats no request: who sends decides
- * that.
+ * A reconnecting client connection to one peer. It connects on first use, negotiates API versions once per TCP
+ * connection, and is shared by all callers. After a failure it reconnects with exponential backoff and jitter. It never
+ * retries a request; that is the caller's decision.
  *
- *   idle ─send─▶ backing off ─▶ connecting ─▶ ready ─▶ (broken, idle for long) ─▶ idle
+ *    idle ─send─▶ backing off ─▶ connecting ─▶ ready ─▶ (broken or idle timeout) ─▶ idle
  *
- * A request that has no answer in time takes the connection with it, since answers come in order: on a dead path that
- * is how one finds out. What waits when a connection cannot be had is rejected rather than kept for the next attempt.
+ * A request timeout closes the TCP connection. Responses arrive in order, so all later requests are stuck too, and a
+ * timeout is the only way to detect a dead network path. If a connection attempt fails, the queued requests are
+ * rejected instead of being kept for the next attempt.
  */
 import { Deadlines, type Deadline, type Logger, type Millis, type World } from '@tidelog/core';
 import { Vote, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
@@ -21,44 +22,45 @@ export interface ConnectionOptions {
   readonly port: number;
   readonly clientId: string;
   readonly logger: Logger;
-  /** Plaintext when left out. */
+  /** TLS and SASL settings. Defaults to plaintext without authentication. */
   readonly security?: ConnectionSecurity;
-  /** request.timeout.ms; default 30 s. Covers waiting for the connection too. */
+  /** request.timeout.ms; default 30 s. Includes the time spent waiting for the connection. */
   readonly requestTimeoutMs?: Millis;
   /** socket.connection.setup.timeout.ms; default 10 s. */
   readonly connectTimeoutMs?: Millis;
   /** reconnect.backoff.ms and reconnect.backoff.max.ms; default 50 and 1,000. */
   readonly reconnectBackoffMs?: Millis;
   readonly reconnectBackoffMaxMs?: Millis;
-  /** The longest response accepted; default 100 MiB. */
+  /** Maximum size of a response; default 100 MiB. */
   readonly maxResponseBytes?: number;
   /**
-   * Large answers are read into pieces of 1 MiB, which saves copies where they are consumed as they come. What keeps a
-   * few bytes of one for long keeps all of the piece: not for a log's tail.
+   * Reads large responses directly into buffers of up to 1 MiB, which saves copies if the caller consumes them
+   * immediately. Do not enable it for data that is retained, such as a log's tail cache: a small slice keeps the whole
+   * buffer alive.
    */
   readonly answersInOnePiece?: boolean | undefined;
   readonly expected?: ExpectedPeers | undefined;
   /** connections.max.idle.ms; default 9 minutes. */
   readonly maxIdleMs?: Millis;
-  /** A connection that was ready has ended, and not by `close`. What was in flight was rejected before. */
+  /** Called when an established connection ends, except through `close`. In-flight requests are rejected first. */
   readonly onLost?: () => void;
 }
 
 export interface SendOptions {
-  /** Exactly this version; otherwise the highest that both sides know. */
+  /** The exact API version to use. Defaults to the highest version that both sides support. */
   readonly version?: number;
-  /** No higher version than this one. */
+  /** Upper bound for the negotiated API version. */
   readonly maxVersion?: number | undefined;
   readonly timeoutMs?: Millis;
 }
 
-/** A request, or how to make one for the version that both sides speak. */
+/** A request, or a function that builds the request for the negotiated API version. */
 export type RequestFor<A extends Api> = RequestInputOf<A> | ((version: number) => RequestInputOf<A>);
 
-/** A request from when it is asked for until it is answered, has failed or has timed out. */
+/** A request that has been submitted and has not yet completed, failed or timed out. */
 interface Waiting extends Waiter {
   readonly use: (link: PeerLink, waiter: Waiter) => void;
-  /** Undefined until one is ready. */
+  /** The link that the request was sent on. Undefined while the request waits for a connection. */
   link: PeerLink | undefined;
 }
 
@@ -91,30 +93,33 @@ export class Connection {
     this.#turnFlush = new TurnFlush(options.world.timers);
   }
 
-  /** Connects if need be. Rejects with NetworkError, or with ProtocolError if the request cannot be encoded. */
+  /**
+   * Sends a request, connecting first if necessary, and resolves with the response. Rejects with NetworkError, or with
+   * ProtocolError if the request cannot be encoded.
+   */
   send<A extends Api>(api: A, request: RequestFor<A>, options: SendOptions = {}): Promise<ResponseOf<A>> {
     return this.#exchange('send', api, request, options);
   }
 
   /**
-   * For requests that are never answered (Produce with acks=0): resolves when all of it has left this process. Whoever
-   * closes the connection earlier takes it back.
+   * Sends a request that has no response (Produce with acks=0). Resolves when all of its bytes have been handed to the
+   * kernel. The request may be lost if the connection is closed before then.
    */
   async post<A extends Api>(api: A, request: RequestFor<A>, options: SendOptions = {}): Promise<void> {
     await this.#exchange('post', api, request, options);
   }
 
-  /** The versions the peer serves, by API key. */
+  /** Returns the version ranges that the peer supports, by API key. */
   versions(timeoutMs?: Millis): Promise<ReadonlyMap<number, VersionOf>> {
     return this.#withLink('ApiVersions', timeoutMs, (link, waiter) => waiter.onResponse(link.versions));
   }
 
-  /** Rejects what waits and connects no more. */
+  /** Closes the connection permanently and rejects all pending requests. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
     this.#deadlines.cancel(this.#attempt);
-    const error = new NetworkError('closed', `the connection to ${this.#peerName} was closed here`);
+    const error = new NetworkError('closed', `the connection to ${this.#peerName} was closed locally`);
     this.#link?.close(error);
     this.#rejectWaiting(error);
   }
@@ -136,13 +141,15 @@ export class Connection {
   }
 
   /**
-   * Settles by what the waiter is told, or by the timeout. No function is assigned to a property here: V8 makes those
-   * in the old generation, where each would keep its request and its answer until the whole heap is collected.
+   * Runs `use` once a link is ready. The promise settles when the waiter is notified or the timeout expires.
+   *
+   * Do not assign a function literal to a property here. V8 allocates such closures in the old generation, where each
+   * would retain its request and response until the next full garbage collection.
    */
   #withLink<T>(what: string, timeoutMs = this.#options.requestTimeoutMs, use: Waiting['use']): Promise<T> {
     return new Promise((resolve, reject) => {
       const deadline = this.#deadlines.after(timeoutMs, () => {
-        this.#onTimeout(waiting, `no answer to ${what} from ${this.#peerName} within ${Math.round(timeoutMs)} ms`);
+        this.#onTimeout(waiting, `no response to ${what} from ${this.#peerName} within ${Math.round(timeoutMs)} ms`);
       });
       const onResponse = (response: unknown): void => {
         this.#deadlines.cancel(deadline);
@@ -160,12 +167,14 @@ export class Connection {
   #onTimeout(waiting: Waiting, text: string): void {
     this.#waiting.delete(waiting);
     waiting.onError(new NetworkError('timeout', text));
-    waiting.link?.close(new NetworkError('closed', `the connection to ${this.#peerName} was given up: ${text}`));
+    waiting.link?.close(
+      new NetworkError('closed', `the connection to ${this.#peerName} was closed after a timeout: ${text}`),
+    );
   }
 
   #enqueue(waiting: Waiting): void {
     if (this.#closed) {
-      waiting.onError(new NetworkError('closed', `the connection to ${this.#peerName} was closed here`));
+      waiting.onError(new NetworkError('closed', `the connection to ${this.#peerName} was closed locally`));
       return;
     }
     this.#lastUse = this.#options.world.clock.monotonic();
@@ -191,7 +200,7 @@ export class Connection {
 
   #connect(): void {
     const { connectTimeoutMs } = this.#options;
-    const tooLong = `${this.#peerName} was not ready within ${connectTimeoutMs} ms`;
+    const tooLong = `the connection to ${this.#peerName} was not ready within ${connectTimeoutMs} ms`;
     const giveUp = (): void => this.#link?.close(new NetworkError('connect', tooLong));
     this.#setup = this.#deadlines.after(connectTimeoutMs, giveUp);
     let wasReady = false;
@@ -249,7 +258,10 @@ export class Connection {
       if (this.#link === undefined) return;
       if (leftMs > 0) this.#expectUse(leftMs);
       else if (this.#link.inFlight > 0) this.#expectUse(maxIdleMs);
-      else this.#link.close(new NetworkError('closed', `the connection to ${this.#peerName} was idle`));
+      else
+        this.#link.close(
+          new NetworkError('closed', `the connection to ${this.#peerName} was closed because it was idle`),
+        );
     });
   }
 
@@ -258,18 +270,18 @@ export class Connection {
     const ours = version === undefined ? { min: api.versions.min, max: maxVersion } : range(version);
     const best = Math.min(peer?.max ?? -1, ours.max);
     if (peer !== undefined && best >= Math.max(peer.min, ours.min)) return best;
-    const theirs = peer === undefined ? 'does not serve it' : `serves versions ${peer.min} to ${peer.max}`;
-    const asked = `${api.name} v${ours.min} to v${ours.max} was asked for`;
+    const theirs = peer === undefined ? 'does not support this API' : `supports only v${peer.min} to v${peer.max}`;
+    const asked = `${api.name} v${ours.min} to v${ours.max} is required`;
     const todo = link.versions.has(Vote.key)
-      ? 'That is the port of a controller: give the one of a broker'
-      : 'The broker is too old for this: upgrade it, or do without';
+      ? 'This is a controller port: connect to a broker port instead'
+      : 'Upgrade the broker to use this feature';
     throw new NetworkError('unsupportedVersion', `${asked}, but ${this.#peerName} ${theirs}. ${todo}`);
   }
 }
 
 const range = (version: number): VersionOf => ({ min: version, max: version });
 
-/** The request for the version that is spoken. */
+/** Returns the request to send for the negotiated API version. */
 export function requestFor<A extends Api>(request: RequestFor<A>, version: number): RequestInputOf<A> {
   return typeof request === 'function' ? (request as (version: number) => RequestInputOf<A>)(version) : request;
 }

@@ -1,4 +1,4 @@
-/** Outbound connections by host and port, opened at first use, with one set of options. */
+/** A pool of outbound connections, one per host and port. Each opens on first use, and all share the same options. */
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 import { Connection, type ConnectionOptions, type SendOptions } from './connection.ts';
 
@@ -38,7 +38,7 @@ export class Connections {
     return this.to(endpoint).send(api, request, options);
   }
 
-  /** Closes and forgets the connection to a peer that is gone for good. */
+  /** Closes the connection to a peer that has been removed permanently, and deletes it from the pool. */
   drop({ host, port }: Endpoint): void {
     const key = `${host}:${port}`;
     this.#byEndpoint.get(key)?.close();

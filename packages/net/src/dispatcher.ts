@@ -1,9 +1,9 @@
 /**
- * From a frame to the handler that serves it: reads the header under its caps (8 KiB, 64 tagged fields, which the
- * header's message enforces), looks the API and version up in the one explicit list of handlers, and makes the Call.
- * What is not in the list closes the connection, as in Kafka; only ApiVersions of an unknown version gets an answer.
+ * Routes request frames to handlers. The dispatcher parses the request header (at most 8 KiB and 64 tagged fields,
+ * enforced by the header codec), looks up the API key and version in the handler table, and creates the Call.
  *
- * A dispatcher has no state of a connection; several listeners may share one.
+ * As in Kafka, an unsupported API or version closes the connection. The only exception is ApiVersions, which gets an
+ * error response. A dispatcher holds no per-connection state, so listeners can share one.
  */
 import { assert, RateLimitedLog, type Chunks, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
 import { ApiVersions, ProtocolError, RequestHeader, type Api } from '@tidelog/protocol';
@@ -15,7 +15,7 @@ import { RejectedRequestError } from './rejected-request-error.ts';
 import { saslHandlers } from './sasl/handlers.ts';
 import { Slices } from './slices.ts';
 
-/** ApiVersions may come from anybody, so its frames are kept small. */
+/** Size limit for ApiVersions requests. It is small because unauthenticated clients can send them. */
 const apiVersionsMaxBytes = 65_536;
 const correlationIdAt = 4;
 
@@ -25,11 +25,14 @@ export interface DispatcherOptions {
   readonly listenerKind: 'broker' | 'controller';
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Who a broker is: clients that look for another one are sent back (KIP-1242). Default: nobody asks. */
+  /** This broker's identity. A client that expects another node must rebootstrap (KIP-1242). Unchecked if absent. */
   readonly identity?: NodeIdentity;
-  /** Default: none. */
+  /** Returns the features to report in ApiVersions. Defaults to none. */
   readonly features?: () => AdvertisedFeatures;
-  /** Narrows what is advertised (forwarded APIs meet the controller's range); undefined leaves the API out. */
+  /**
+   * Narrows the advertised versions of an API, for example to the controller's range for a forwarded API. Returns
+   * undefined to omit the API.
+   */
   readonly advertise?: (api: Api, versions: VersionRange) => VersionRange | undefined;
 }
 
@@ -60,13 +63,13 @@ export class Dispatcher {
     for (const handler of this.handlers) {
       checkRange(handler);
       const { api } = handler;
-      assert(this.#byKey[api.key] === undefined, () => `two handlers for ${api.name}`);
+      assert(this.#byKey[api.key] === undefined, () => `two handlers are registered for ${api.name}`);
       this.#byKey[api.key] = serve(handler);
     }
     this.#unsupportedApiVersions = serve(rejectingApiVersions);
   }
 
-  /** The call that a frame asks for, not yet started. Throws RejectedRequestError. */
+  /** Parses the frame's header and returns a Call that has not started yet. Throws RejectedRequestError. */
   open(frame: Chunks, owner: CallOwner, receivedAt: Millis): Call {
     const start = frame.contiguous(0, correlationIdAt);
     const apiKey = start.readInt16BE(0);
@@ -75,18 +78,24 @@ export class Dispatcher {
     if (served === undefined) throw new RejectedRequestError('api', this.#unknown(apiKey, apiVersion));
     const { api, versions } = served.handler;
     if (apiKey === ApiVersions.key && frame.byteLength > apiVersionsMaxBytes) {
-      throw new RejectedRequestError('size', `an ApiVersions request of ${frame.byteLength} bytes`);
+      throw new RejectedRequestError(
+        'size',
+        `ApiVersions request of ${frame.byteLength} bytes exceeds the limit of ${apiVersionsMaxBytes} bytes`,
+      );
     }
     if (apiVersion < versions[0] || apiVersion > versions[1]) {
       if (apiKey === ApiVersions.key) return this.#openUnsupportedApiVersions(frame, owner, receivedAt);
       const range = `${versions[0]} to ${versions[1]}`;
-      throw new RejectedRequestError('version', `${api.name} v${apiVersion} is not served, only ${range}`);
+      throw new RejectedRequestError(
+        'version',
+        `${api.name} v${apiVersion} is not supported: expected version ${range}`,
+      );
     }
     const header = readHeader(frame, api.requestHeaderVersion(apiVersion), apiVersion);
     return new Call(served, header, frame, owner, receivedAt);
   }
 
-  /** Nothing behind the correlation id can be relied on, so nothing behind it is read. */
+  /** Reads only the correlation ID, because the rest of the header has an unknown layout in an unknown version. */
   #openUnsupportedApiVersions(frame: Chunks, owner: CallOwner, receivedAt: Millis): Call {
     const correlationId = frame.contiguous(correlationIdAt, 4).readInt32BE(0);
     const header = { apiVersion: 0, correlationId, clientId: null, bodyAt: frame.byteLength };
@@ -94,11 +103,11 @@ export class Dispatcher {
   }
 
   #unknown(apiKey: number, apiVersion: number): string {
-    return `API key ${apiKey} (v${apiVersion}) is not served on a ${this.listenerKind} listener`;
+    return `API key ${apiKey} (v${apiVersion}) is not supported on a ${this.listenerKind} listener`;
   }
 }
 
-/** An ApiVersions v0 request has no fields, which is all that is said about the request that came. */
+/** Responds to an unsupported ApiVersions version. It treats the request as v0, which has no fields to decode. */
 const rejectingApiVersions: BoundHandler = {
   api: ApiVersions,
   versions: [0, 0],
@@ -112,7 +121,7 @@ function readHeader(frame: Chunks, headerVersion: number, apiVersion: number): C
     return { apiVersion, correlationId: value.correlationId, clientId: value.clientId, bodyAt: end };
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    throw new RejectedRequestError('header', `the request's header is malformed: ${error.detail}`, error);
+    throw new RejectedRequestError('header', `the request header is malformed: ${error.detail}`, error);
   }
 }
 

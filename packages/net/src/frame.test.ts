@@ -27,7 +27,7 @@ function faultOf(first: Buffer, maxBytes = limits.maxBytes): string {
   return 'none';
 }
 
-test('two frames cut at every place, and at every two places, come out the same', () => {
+test('two frames are reassembled correctly for every split into up to three chunks', () => {
   const bodies = [Buffer.from('first frame'), Buffer.from('the second one')];
   const stream = Buffer.concat(bodies.map(framed));
   for (let i = 0; i <= stream.length; i++) {
@@ -44,7 +44,7 @@ test('two frames cut at every place, and at every two places, come out the same'
   }
 });
 
-test('random frames in random chunks come out whole; several chunks may wait unread', () => {
+test('random frames are reassembled from random chunks, even if several chunks are buffered', () => {
   const random = new SeededRandom(11);
   for (let round = 0; round < 50; round++) {
     const bodies = Array.from({ length: 1 + random.below(20) }, () => random.bytes(8 + random.below(9000)));
@@ -63,7 +63,7 @@ test('random frames in random chunks come out whole; several chunks may wait unr
   }
 });
 
-test('a frame within one chunk and one over large chunks share the memory they came in', () => {
+test('a frame within one chunk, or across large chunks, is returned without copying', () => {
   const reader = new FrameReader(limits);
   const chunk = framed(Buffer.alloc(100, 5));
   reader.push(chunk);
@@ -74,7 +74,7 @@ test('a frame within one chunk and one over large chunks share the memory they c
   expect(reader.next()?.pieces.map((piece) => piece.buffer)).toEqual(parts.map((part) => part.buffer));
 });
 
-test('a frame that dribbles in is held in few pieces, and its bytes are counted', () => {
+test('a frame that arrives byte by byte is coalesced into few buffers, and its bytes are counted', () => {
   const reader = new FrameReader(limits);
   const stream = framed(Buffer.alloc(50_000, 9));
   let frame: Chunks | undefined;
@@ -87,7 +87,7 @@ test('a frame that dribbles in is held in few pieces, and its bytes are counted'
   expect(frame?.pieces.length).toBeLessThan(50);
 });
 
-test('a length that no frame may have is rejected as soon as its four bytes are there, and says what was tried', () => {
+test('an invalid frame length is rejected after four bytes, and the error identifies the cause', () => {
   expect(faultOf(Buffer.from('160301', 'hex'))).toBe('none');
   expect(faultOf(Buffer.from('16030102', 'hex'))).toBe('tls');
   expect(faultOf(Buffer.from('GET / HTTP/1.1\r\n'))).toBe('http');
@@ -102,14 +102,14 @@ test('a length that no frame may have is rejected as soon as its four bytes are 
   expect(faultOf(Buffer.from('00100001', 'hex'))).toBe('tooLong');
 });
 
-test('a length of the greatest size allowed holds no memory before bytes come', () => {
+test('a frame with the maximum length allocates no memory before its bytes arrive', () => {
   const reader = new FrameReader({ minBytes: 8, maxBytes: 0x7fffffff });
   reader.push(Buffer.from('7fffffff00', 'hex'));
   expect(reader.next()).toBeUndefined();
   expect(reader.partialBytes).toBe(5);
 });
 
-test('a reader that is cleared holds nothing of what has come', () => {
+test('clear() discards all buffered bytes', () => {
   const reader = new FrameReader(limits);
   reader.push(framed(Buffer.alloc(5000)).subarray(0, 3000));
   expect(drain(reader)).toEqual([]);
@@ -119,7 +119,7 @@ test('a reader that is cleared holds nothing of what has come', () => {
   expect([reader.partialBytes, reader.next()]).toEqual([0, undefined]);
 });
 
-test('a large frame that is read into its place comes out in large pieces, however little arrives at a time', () => {
+test('a large frame read into the receive buffer consists of large pieces, however small the reads are', () => {
   const random = new SeededRandom(5);
   const bodies = [100, 400_000, 32_768, 2_500_000, 900_000].map((size) => random.bytes(size));
   const stream = Buffer.concat(bodies.map(framed));
@@ -137,7 +137,7 @@ test('a large frame that is read into its place comes out in large pieces, howev
     frames.map(() => true),
   );
   expect(bodies).toEqual([]);
-  // What comes with the length, and then one piece per MiB.
+  // Up to two pieces that arrived together with the length prefix, then one piece per MiB.
   for (const frame of frames) {
     expect(frame.pieces.length).toBeLessThanOrEqual(2 + Math.ceil(frame.byteLength / 1_048_576));
   }

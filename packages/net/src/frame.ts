@@ -1,22 +1,22 @@
 /**
- * Cuts frames out of the chunks a socket delivers, sharing their memory. Nothing is allocated from a claimed length: a
- * partial frame is the chunks that have come. Only dribbles are copied (chunks under 2 KiB of an unfinished frame grow
- * together), so that a sender of single bytes cannot turn each of them into an object of its own.
+ * Splits the chunks that a socket delivers into length-prefixed frames without copying. A partial frame consists of the
+ * chunks received so far, so an untrusted length prefix does not cause an allocation. Only chunks under 2 KiB are
+ * copied: they are coalesced, so that a peer that sends single bytes cannot force one object per byte.
  *
- *   chunks   [..len|body......][...body|len|bo][dy.....]
- *   frames        └────── frame ───┘        └── frame ┘
+ *    chunks   [..len|body......][...body|len|bo][dy.....]
+ *    frames        └────── frame ───┘        └── frame ┘
  */
 import { Chunks } from '@tidelog/core';
 
 const growTogetherBytes = 2048;
-/** What is missing of a frame gets memory of its size from here on, and never more at a time than that. */
+/** Minimum and maximum size of the buffer that `receiveBuffer` allocates for the remainder of a frame. */
 const placeMinBytes = 32 * 1024;
 const placeMaxBytes = 1024 * 1024;
 const lengthBytes = 4;
 
 export type FrameFault = 'tls' | 'http' | 'ssh' | 'negative' | 'tooShort' | 'tooLong';
 
-/** The length before a frame is one that no frame may have; the stream cannot be read any further. */
+/** Thrown for an invalid length prefix. The rest of the stream cannot be parsed. */
 export class FrameError extends Error {
   override readonly name = 'FrameError';
   readonly fault: FrameFault;
@@ -36,33 +36,33 @@ export interface FrameLimits {
 
 export class FrameReader {
   #limits: FrameLimits;
-  /** Chunks not yet looked at; the first is read from `#at` on. */
+  /** Chunks that have not been parsed yet. Parsing of the first one resumes at `#at`. */
   #chunks: Buffer[] = [];
   #at = 0;
   #lengthSoFar = 0;
   #lengthBytesSoFar = 0;
-  /** Bytes of the current frame's body that are still to come; -1 while its length is not complete. */
+  /** Body bytes of the current frame that have not arrived yet, or -1 while the length prefix is incomplete. */
   #missing = -1;
   #body: Buffer[] = [];
   #bodyBytes = 0;
-  /** Where the frame goes on, if whoever reads for it asks. */
+  /** The unused part of the buffer that `receiveBuffer` allocated for the current frame. */
   #place: Buffer | undefined;
 
   constructor(limits: FrameLimits) {
     this.#limits = limits;
   }
 
-  /** Bytes of a frame that has begun and not ended. */
+  /** The number of bytes received so far for the current incomplete frame. */
   get partialBytes(): number {
     return this.#lengthBytesSoFar + this.#bodyBytes;
   }
 
-  /** Bytes have come that `next` has not looked at. */
+  /** True if there are buffered bytes that `next` has not parsed yet. */
   get hasUnread(): boolean {
     return this.#chunks.length > 0;
   }
 
-  /** From the next frame on. */
+  /** Sets the size limits, starting with the next frame. */
   allow(limits: FrameLimits): void {
     this.#limits = limits;
   }
@@ -73,7 +73,10 @@ export class FrameReader {
     if (chunk.buffer === this.#place?.buffer) this.#place = this.#place.subarray(chunk.length);
   }
 
-  /** Memory for what comes next, where that is the greater part of a large frame: its pieces then are one. */
+  /**
+   * Returns a buffer for the socket's next read if much of the current frame is still missing, so that the frame ends
+   * up contiguous. Otherwise returns undefined.
+   */
   place(): Buffer | undefined {
     if (this.#missing < placeMinBytes || this.#chunks.length > 0) return undefined;
     if (this.#place?.length === 0) this.#place = undefined;
@@ -81,14 +84,14 @@ export class FrameReader {
     return this.#place;
   }
 
-  /** Drops all that has come and was not given out: nothing more is read. */
+  /** Discards all buffered bytes. The caller must not read further frames afterward. */
   clear(): void {
     this.#chunks = [];
     this.#at = 0;
     this.#beginFrame();
   }
 
-  /** The next whole frame without its length; undefined until more chunks come. Throws FrameError. */
+  /** Returns the next complete frame without its length prefix, or undefined if there is none. Throws FrameError. */
   next(): Chunks | undefined {
     for (;;) {
       const chunk = this.#chunks[0];
@@ -99,7 +102,7 @@ export class FrameReader {
     }
   }
 
-  /** True when the length is complete and the chunk has more. */
+  /** Consumes length prefix bytes. Returns true if the prefix is complete and the chunk has more bytes. */
   #readLength(chunk: Buffer): boolean {
     const at = this.#at;
     if (this.#lengthBytesSoFar === 0 && chunk.length - at >= lengthBytes) {
@@ -185,11 +188,12 @@ const httpGreetings: ReadonlySet<number> = new Set(
 );
 
 const explanations: Readonly<Record<FrameFault, (length: number, limits: FrameLimits) => string>> = {
-  tls: () => 'the peer opened with a TLS hello, but this port speaks plaintext (security.protocol of the client?)',
-  http: () => 'the peer speaks HTTP, but this port speaks the Kafka protocol',
-  ssh: () => 'the peer speaks SSH, but this port speaks the Kafka protocol',
-  negative: (length) => `the frame's length is negative (${length}): no Kafka peer, or a stream out of step`,
-  tooShort: (length, { minBytes }) => `the frame's length ${length} is below the ${minBytes} bytes that any frame has`,
+  tls: () => "received a TLS hello on a plaintext port. Check the client's security.protocol",
+  http: () => 'received HTTP data on a port that expects the Kafka protocol',
+  ssh: () => 'received an SSH greeting on a port that expects the Kafka protocol',
+  negative: (length) =>
+    `frame length ${length} is negative: the peer does not use the Kafka protocol, or the stream is corrupt`,
+  tooShort: (length, { minBytes }) => `frame length ${length} is below the minimum of ${minBytes} bytes`,
   tooLong: (length, { maxBytes }) =>
-    `the frame's length ${length} is above the limit of ${maxBytes} bytes (socket.request.max.bytes for requests)`,
+    `frame length ${length} is above the limit of ${maxBytes} bytes (socket.request.max.bytes for requests)`,
 };

@@ -1,14 +1,15 @@
 /**
- * One API, the versions served and the function that serves it. A handler names the narrow dependencies it needs and is
- * bound to them in the one explicit list that a node gives its Dispatcher; ApiVersions is computed from that list.
+ * A handler consists of an API, its supported versions and the function that serves it. Each handler declares only the
+ * dependencies that it needs. A node binds them in one explicit table and passes it to its Dispatcher, which also
+ * derives the ApiVersions response from it.
  *
- * A handler answers with a response, a promise of one, or `noResponse` (Produce with acks=0). An error that the
- * protocol can express is a response too; whatever is thrown closes the connection and is logged.
+ * A handler returns a response, a promise of one, or `noResponse` (Produce with acks=0). Protocol errors are returned
+ * as error codes in the response. A thrown error is logged and closes the connection.
  */
 import type { Api, RequestOf, ResponseInputOf } from '@tidelog/protocol';
 import type { RequestContext } from './request-context.ts';
 
-/** The request is served and nothing goes back. */
+/** Returned by a handler to complete the request without sending a response. */
 export const noResponse: unique symbol = Symbol('noResponse');
 export type NoResponse = typeof noResponse;
 
@@ -24,13 +25,13 @@ export type VersionRange = readonly [min: number, max: number];
 
 export interface HandlerOptions {
   /**
-   * Requests of this API start although earlier pipelined ones of the same connection still wait for their completion;
-   * the responses stay in order. What must happen in request order happens before the handler's first await.
+   * If true, a request can start while earlier pipelined requests on the same connection are still in flight. Responses
+   * are still sent in request order. Work that must happen in request order has to precede the handler's first await.
    */
   readonly pipelined?: boolean;
   /**
-   * The answer may be large: it becomes bytes in steps, so that it does not hold the loop, and its lists may be made
-   * then (`lazyList`), so that only its bytes are ever there at once.
+   * If true, the response is encoded incrementally so that it does not block the event loop. Its lists can be generated
+   * during encoding (`lazyList`), so that only the encoded bytes are held in memory.
    */
   readonly large?: boolean;
 }
@@ -53,7 +54,7 @@ export function handler<Deps, A extends Api>(
   return { api, versions, pipelined, large, handle };
 }
 
-/** A handler with its dependencies in hand: what a Dispatcher's list consists of. */
+/** A handler bound to its dependencies; one entry of a Dispatcher's handler table. */
 export interface BoundHandler {
   readonly api: Api;
   readonly versions: VersionRange;

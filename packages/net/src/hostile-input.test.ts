@@ -1,6 +1,6 @@
 /**
- * Bad input and bad clients against a live listener: the connection that misbehaves is closed with one clear line,
- * memory stays bounded, and a well-behaved connection beside it is always served.
+ * Tests malformed input and abusive clients against a live listener. The listener must close the offending connection
+ * with one clear log line, keep its memory bounded, and continue to serve well-behaved connections.
  */
 import { Chunks, SeededRandom } from '@tidelog/core';
 import { ApiVersions, Heartbeat, Metadata } from '@tidelog/protocol';
@@ -25,24 +25,24 @@ const good = requestFrame(Heartbeat, 4, { groupId: 'now', generationId: 0, membe
 async function serves({ connect }: Running): Promise<void> {
   const client = connect();
   client.heartbeat('now', 42);
-  await until(() => client.frames.length === 1, 'service for others');
+  await until(() => client.frames.length === 1, 'a response to a well-behaved client');
   client.socket.destroy();
 }
 
 async function closes(running: Running, ...pieces: Buffer[]): Promise<void> {
   const client = running.connect();
   client.send(...pieces);
-  await until(() => client.closed, `closing after ${Buffer.concat(pieces).toString('hex', 0, 40)}`);
+  await until(() => client.closed, `the connection to close after ${Buffer.concat(pieces).toString('hex', 0, 40)}`);
   expect(client.frames.length).toBe(0);
 }
 
-test('other protocols and impossible lengths are closed at once, with a line that says what was tried', async () => {
+test('other protocols and invalid frame lengths close the connection and log the cause', async () => {
   const cases: [string, Buffer][] = [
     ['TLS hello', Buffer.from('160301020001000200fc0303', 'hex')],
-    ['speaks HTTP', Buffer.from('GET / HTTP/1.1\r\nHost: x\r\n\r\n')],
-    ['speaks SSH', Buffer.from('SSH-2.0-OpenSSH_9.6\r\n')],
+    ['received HTTP', Buffer.from('GET / HTTP/1.1\r\nHost: x\r\n\r\n')],
+    ['received an SSH', Buffer.from('SSH-2.0-OpenSSH_9.6\r\n')],
     ['is negative', Buffer.from('ffffffff00', 'hex')],
-    ['below the 8 bytes', Buffer.from('0000000000', 'hex')],
+    ['below the minimum of 8 bytes', Buffer.from('0000000000', 'hex')],
     ['above the limit of 104857600 bytes', Buffer.from('7fffffff00', 'hex')],
   ];
   const started = await start();
@@ -53,7 +53,7 @@ test('other protocols and impossible lengths are closed at once, with a line tha
   await serves(started);
 });
 
-test('unknown keys, versions not served and malformed headers are closed; the limit on a frame is kept', async () => {
+test('unknown API keys, unsupported versions, malformed headers and oversized frames close the connection', async () => {
   const started = await start({ limits: { socketRequestMaxBytes: 1000 } });
   const altered = (at: number, value: number): Buffer => {
     const frame = Buffer.from(good);
@@ -91,25 +91,25 @@ test('a million tagged fields in a header and an ApiVersions of megabytes are re
   await serves(started);
 });
 
-test('a request cut off at every length, with the connection ended, disturbs nobody', async () => {
+test('a client that disconnects at any point in a request causes no warning and affects no other client', async () => {
   const started = await start();
   for (let length = 0; length < good.length; length++) {
     const client = started.connect();
     client.send(good.subarray(0, length));
     client.socket.end();
   }
-  await until(() => started.listener.connectionCount === 0, 'all closed');
+  await until(() => started.listener.connectionCount === 0, 'all connections to close');
   expect(started.log.complaints).toEqual([]);
   await serves(started);
 });
 
-test('a frame whose body is cut at every length is rejected or served, never more', async () => {
+test('a request body truncated at any length closes only its own connection', async () => {
   const started = await start();
   for (let length = 8; length < good.length - 4; length++) await closes(started, framed(good.subarray(4, 4 + length)));
   await serves(started);
 });
 
-test('random bytes, random frames and random bodies behind right headers leave the listener standing', async () => {
+test('the listener survives random bytes, random frames, and random bodies after valid headers', async () => {
   const started = await start({ limits: { partialFrameTimeoutMs: 100 } });
   const random = new SeededRandom(20261121);
   const apis = [ApiVersions, Heartbeat, Metadata];
@@ -131,9 +131,9 @@ test('random bytes, random frames and random bodies behind right headers leave t
   await until(() => started.listener.connectionCount === 0);
 });
 
-test('complaints are limited in rate, and say how many they stand for', async () => {
+test('warnings are rate limited and report how many were suppressed', async () => {
   const started = await start();
-  // All at once: one after the other they could take longer than the second that one line stands for.
+  // Connect concurrently. Sequential connections could take longer than the one-second rate limit window.
   await Promise.all(Array.from({ length: 20 }, () => closes(started, Buffer.from('GET / HTTP/1.1\r\n\r\n'))));
   expect(started.log.complaints.length).toBe(1);
   await sleep(1050);
@@ -141,12 +141,12 @@ test('complaints are limited in rate, and say how many they stand for', async ()
   expect(started.log.lines.at(-1)).toMatchObject({ suppressed: 19 });
 });
 
-test('a frame that trickles in is dropped at its deadline; one that comes fast enough is not', async () => {
+test('a frame that arrives too slowly is dropped at its deadline, and one above the minimum rate is not', async () => {
   const started = await start({ limits: { partialFrameTimeoutMs: 150, partialFrameMinBytesPerSecond: 1000 } });
   const slow = started.connect();
   const steady = started.connect();
   const big = requestFrame(Heartbeat, 0, { groupId: `now${'x'.repeat(20_000)}`, generationId: 0, memberId: '' }, 3);
-  // Each piece of the steady one buys half a second, which no pause of this process comes to.
+  // Each 500-byte piece extends the steady client's deadline by 500 ms, which is longer than any process pause.
   for (let i = 0; i < 40 && !slow.closed; i++) {
     slow.send(big.subarray(i, i + 1));
     steady.send(big.subarray(i * 500, i * 500 + 500));
@@ -158,14 +158,14 @@ test('a frame that trickles in is dropped at its deadline; one that comes fast e
   expect(started.log.complaints).toEqual([expect.stringContaining('too slowly')]);
 });
 
-test('a thousand half-open connections with half a request each cost a bounded amount and disturb nobody', async () => {
+test('a thousand connections with incomplete requests use bounded memory and do not block other clients', async () => {
   const limits = { partialFramesMaxBytes: 20 * 60_000, partialFrameTimeoutMs: 60_000 };
   const budgets = new NetworkBudgets(world, limits);
   const started = await start({ limits, budgets });
   const half = Buffer.concat([Buffer.from('000f4240000c0004', 'hex'), Buffer.alloc(60_000)]);
   const clients = Array.from({ length: 1000 }, () => started.connect());
   for (const client of clients) client.send(half);
-  await until(() => clients.filter(({ closed }) => closed).length >= 970, 'the oldest dropped');
+  await until(() => clients.filter(({ closed }) => closed).length >= 970, 'the oldest connections to be dropped');
   expect(budgets.partialFrames.bytes).toBeLessThanOrEqual(limits.partialFramesMaxBytes);
   await serves(started);
   for (const client of clients) client.socket.destroy();
@@ -173,7 +173,7 @@ test('a thousand half-open connections with half a request each cost a bounded a
   expect(budgets.partialFrames.bytes).toBe(0);
 });
 
-test('a client that never reads is not read either, and what is made for it is bounded', async () => {
+test('the listener stops reading from a client that does not read its responses', async () => {
   const started = await start({ limits: { connectionMaxUnreadBytes: 200_000 } });
   const client = started.connect();
   client.socket.pause();
@@ -182,14 +182,14 @@ test('a client that never reads is not read either, and what is made for it is b
   await until(() => started.listener.connectionCount === 1);
   await sleep(200);
   await serves(started);
-  // What the sockets of this machine hold is between the limit and this.
+  // The bound is loose because kernel socket buffers hold responses in addition to the configured limit.
   expect(started.bench.metadataAnswers).toBeLessThan(asked / 2);
   client.socket.resume();
-  await until(() => client.frames.length === asked, 'all answers once it reads');
+  await until(() => client.frames.length === asked, 'all responses after the client resumes reading');
   expect(client.answered.every((id, i) => id === i)).toBe(true);
 });
 
-test('too many requests in flight on one connection, or over all, stop the reading and not the service', async () => {
+test('reading pauses at the per-connection and global request limits and resumes afterward', async () => {
   const budgets = new NetworkBudgets(world, { queuedMaxRequestBytes: 500 });
   const started = await start({ limits: { connectionMaxInFlightRequests: 3 }, budgets });
   const client = started.connect();
@@ -217,7 +217,7 @@ test('too many requests in flight on one connection, or over all, stop the readi
   await until(() => budgets.requestBytes.used === 0);
 });
 
-test('requests in flight on one connection hold so many bytes, the first one as many as it has', async () => {
+test('in-flight request bytes are limited per connection, but the first request may exceed the limit', async () => {
   const budgets = new NetworkBudgets(world);
   const started = await start({ limits: { connectionMaxInFlightBytes: 12_500 }, budgets });
   const client = started.connect();
@@ -234,7 +234,7 @@ test('requests in flight on one connection hold so many bytes, the first one as 
   expect(budgets.requestBytes.used).toBeLessThan(17_500);
 });
 
-test('while requests hold much over all connections each has one at a time', async () => {
+test('pipelining is disabled while in-flight requests exceed the global byte limit', async () => {
   const started = await start({ limits: { pipelinedRequestsMaxBytes: 12_500 } });
   const [hog, other] = [started.connect(), started.connect()];
   hog.produce(`wait ${'x'.repeat(15_000)}`, 1);
@@ -247,7 +247,7 @@ test('while requests hold much over all connections each has one at a time', asy
   await until(() => started.bench.started.includes('wait other 2'));
 });
 
-test('connections are limited in all, per address and in rate', async () => {
+test('the listener limits total connections, connections per IP address and the connection rate', async () => {
   const total = await start({ limits: { maxConnections: 2 } });
   const perIp = await start({ limits: { maxConnectionsPerIpOverrides: new Map([['127.0.0.1', 1]]) } });
   const rate = await start({ limits: { maxConnectionCreationRate: 5 } });
@@ -269,20 +269,20 @@ test('connections are limited in all, per address and in rate', async () => {
   expect(performance.now() - before).toBeGreaterThan(100);
 });
 
-test('an idle connection is closed, one that waits for its answer is not', async () => {
+test('an idle connection is closed, but one that waits for a response is not', async () => {
   const started = await start({ limits: { connectionsMaxIdleMs: 60 } });
   const [idle, waiting] = [started.connect(), started.connect()];
   idle.heartbeat('now');
   waiting.heartbeat('wait');
-  await until(() => idle.closed, 'idle closed');
+  await until(() => idle.closed, 'the idle connection to close');
   await sleep(100);
   expect(waiting.closed).toBe(false);
   started.bench.finish('wait');
   await until(() => waiting.frames.length === 1);
-  await until(() => waiting.closed, 'closed once idle');
+  await until(() => waiting.closed, 'the connection to close after it became idle');
 });
 
-test('a response longer than the socket takes at once arrives whole', async () => {
+test('a response larger than the socket buffer arrives complete', async () => {
   const started = await start();
   const client = started.connect();
   client.metadata(3_000_000, 1);

@@ -7,7 +7,7 @@ import { sleep, startListener, world } from './testing/wire.ts';
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
-/** The beginning of a long frame. */
+/** Delivers the first chunk of a large frame and returns a weak reference to its memory. */
 function sendBeginning(handlers: SocketHandlers): WeakRef<ArrayBufferLike> {
   const chunk = Buffer.alloc(65_536);
   chunk.writeInt32BE(1_000_000);
@@ -15,7 +15,7 @@ function sendBeginning(handlers: SocketHandlers): WeakRef<ArrayBufferLike> {
   return new WeakRef(chunk.buffer);
 }
 
-test('an unfinished frame is let go when it counts no more, though its socket stays open', async () => {
+test('an incomplete frame is freed when the peer half-closes, even though the socket stays open', async () => {
   let handlers: SocketHandlers | undefined;
   const socket: Socket = {
     remoteAddress: '10.0.0.7',

@@ -1,14 +1,17 @@
 /**
- * One client's connection: frames in, calls through the pipeline, responses out in order. It owns the back-pressure of
- * that client and rejects to hold more of its bytes than the limits say: reading stops while too many requests wait for
- * their answer, the client does not read what it is sent, the process holds too many requests, or it is throttled.
+ * The server side of one client connection. It splits the input into frames, runs the requests through the pipeline,
+ * and writes the responses in request order.
  *
- *   onData ─▶ frames ─▶ dispatcher.open ─▶ pipeline ─▶ outbox ─(end of turn)─▶ one gathering write
- *      └──── pause / resume ◀── #isBlocked ◀──┘
+ * The connection applies backpressure, so it never holds more of the client's data than the limits allow. It stops
+ * reading while too many requests are in flight, the client is not reading its responses, the process-wide request
+ * memory is exhausted, or the client is throttled.
  *
- *   open ─drain()─▶ draining ─all answered─▶ ending ─socket closed─▶ closed
- *     └──── the peer ends its side ────────────▲                      ▲
- *     └──── close(), or the peer breaks a rule ───────────────────────┘
+ *    onData ─▶ frames ─▶ dispatcher.open ─▶ pipeline ─▶ outbox ─(end of loop iteration)─▶ one vectored write
+ *       └──── pause / resume ◀── #isBlocked ◀──┘
+ *
+ *    open ─drain()─▶ draining ─all responded─▶ ending ─socket closed─▶ closed
+ *      └──── the peer half-closes ───────────────▲                       ▲
+ *      └──── close(), or a protocol violation ───────────────────────────┘
  */
 import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, Socket, World } from '@tidelog/core';
 import type { Call, CallOwner, CallStage } from './call.ts';
@@ -28,16 +31,16 @@ import { InboundLogin, type SaslOptions } from './sasl/inbound-login.ts';
 import { adviceOn } from './tls/secure-step.ts';
 import type { TurnFlush } from './turn-flush.ts';
 
-/** A frame holds an API key, a version and a correlation id at least. */
+/** Every request frame has at least an API key, an API version and a correlation ID. */
 const requestMinBytes = 8;
 
-/** What the connections of a listener share. */
+/** State shared by all connections of a listener. */
 export interface ConnectionShared {
   readonly world: World;
   readonly dispatcher: Dispatcher;
   readonly limits: NetworkLimits;
   readonly budgets: NetworkBudgets;
-  /** Where clients have to log in. */
+  /** Set if the listener requires SASL authentication. */
   readonly sasl: SaslOptions | undefined;
   readonly deadlines: Deadlines;
   readonly turnFlush: TurnFlush;
@@ -48,10 +51,9 @@ export interface ConnectionShared {
 }
 
 export class InboundConnection implements CallOwner, PipelineOwner<Call>, PartialFrameHolder {
-  /** Another one after the login. */
+  /** The client's identity. It is replaced after each successful SASL authentication. */
   peer: Peer;
   readonly login: InboundLogin | undefined;
-  /** With the other connections of the listener. */
   readonly shared: ConnectionShared;
   readonly #socket: Socket;
   readonly #frames: FrameReader;
@@ -63,11 +65,11 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #mutedUntil: Deadline | undefined;
   #idleCheck: Deadline;
   #lastActivity: Millis;
-  /** Of requests that are not answered. */
+  /** Total frame size of the requests that have no response yet. */
   #inFlightBytes = 0;
   #paused = false;
   #pumping = false;
-  /** The peer has ended its side behind frames that had to wait: draining begins when they are taken. */
+  /** True if the peer half-closed while frames were still buffered. Draining starts once they are all accepted. */
   #hasPeerEnded = false;
   #disconnectCallbacks: (() => void)[] | undefined;
 
@@ -122,7 +124,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     });
   }
 
-  /** No answer can be given any more. */
+  /** True once the connection can no longer send responses. */
   get closed(): boolean {
     return this.#state === 'ending' || this.#state === 'closed';
   }
@@ -131,17 +133,17 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     return this.#paused;
   }
 
-  /** Reads no more, answers what is in flight, then closes. */
+  /** Stops reading, responds to the requests in flight, and then closes the connection. */
   drain(): void {
     if (this.#state !== 'open') return;
     this.#state = 'draining';
-    // Who waits for the answer to a failed login holds no memory meanwhile.
+    // Free buffered input now, so that a client awaiting a delayed authentication failure holds no memory.
     this.#frames.clear();
     this.#pump();
     this.#endWhenDrained();
   }
 
-  /** Closes now; what is in flight is abandoned. */
+  /** Closes the connection immediately and abandons the requests in flight. */
   close(): void {
     if (this.#state === 'closed') return;
     if (!this.closed) this.#outbox.flush();
@@ -149,7 +151,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#socket.destroy();
   }
 
-  /** Starts no further call and reads nothing for so long, or longer if it is muted for longer already. */
+  /** Stops reading and starting requests for `delayMs`. Has no effect if the connection is already muted for longer. */
   mute(delayMs: Millis): void {
     if (this.closed || delayMs <= 0) return;
     const { deadlines, world } = this.shared;
@@ -169,7 +171,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   mayStart(): boolean {
     if (this.#mutedUntil !== undefined || this.closed || this.#outbox.isClientBehind) return false;
-    // While the process holds as many unread responses as it may, a connection makes one at a time.
+    // While the response memory budget is exhausted, each connection runs only one request at a time.
     return !this.#pipeline.hasStarted || this.shared.budgets.responseBytes.hasRoom;
   }
 
@@ -200,8 +202,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const { maxBytes } = this.#partialFrames;
     const text =
       reason === 'slow'
-        ? 'connection closed: the peer began a request and sends the rest of it too slowly'
-        : `connection closed: unfinished requests hold over ${maxBytes} bytes and this one began first`;
+        ? 'connection closed: the client sent a request too slowly'
+        : `connection closed: incomplete requests exceed ${maxBytes} bytes in total, and this one is the oldest`;
     this.#complain(`partial-${reason}`, text, { bytes: this.#frames.partialBytes });
     this.shared.metrics.expiredConnections.add(1, { listener: this.peer.listenerName });
     this.close();
@@ -214,9 +216,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   /**
-   * The peer sends nothing more, and may be gone. What it has sent before and nobody has begun with is served all the
-   * same: a producer that wants no answers is done when it has sent. But where all memory for requests is taken now,
-   * peers that are still there come first.
+   * Handles a half-close: the peer sends nothing more and may have disconnected. Requests that were received but not
+   * started are still processed, because a producer with acks=0 may close right after sending. If request memory is
+   * exhausted, buffered frames are dropped in favor of clients that are still connected.
    */
   #onEnd(): void {
     if (this.#frames.hasUnread && this.shared.budgets.requestBytes.hasRoom) this.#hasPeerEnded = true;
@@ -230,13 +232,15 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#progress();
   }
 
-  /** Something was answered or sent: what waited for that goes on. */
+  /** Resumes work that was waiting for a request to complete or for a response to be written. */
   #progress(): void {
     if (this.#paused || this.#pipeline.hasWaiting) this.#pump();
     this.#endWhenDrained();
   }
 
-  /** Starts what may start, reads what may be read, and pauses or resumes the socket accordingly. */
+  /**
+   * Starts queued requests and parses buffered frames as far as the limits allow, then pauses or resumes the socket.
+   */
   #pump(): void {
     if (this.#pumping || this.closed) return;
     this.#pumping = true;
@@ -293,7 +297,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (this.#state === 'draining' && this.#pipeline.size === 0 && this.#outbox.isEmpty) this.#end();
   }
 
-  /** Sends what is ready and then closes; the idle check sees to a peer that does not take it. */
+  /** Flushes completed responses and half-closes the socket. The idle timeout handles a peer that never reads them. */
   #end(): void {
     if (this.closed) return;
     this.#outbox.flush();
@@ -355,7 +359,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 }
 
-/** Handlers' own callbacks: a bug in one takes nothing from the others. */
+/** Runs callbacks that handlers registered. An exception in one is logged and does not affect the others. */
 function tell(callbacks: readonly (() => void)[], peer: Peer, log: RateLimitedLog): void {
   for (const callback of callbacks) {
     try {
@@ -368,7 +372,7 @@ function tell(callbacks: readonly (() => void)[], peer: Peer, log: RateLimitedLo
 
 const failures: Readonly<Record<CallStage | 'close', string>> = {
   decode: 'connection closed: the request is malformed',
-  handle: 'connection closed: the handler failed',
-  encode: 'connection closed: the response cannot be expressed',
-  close: 'a handler failed when its connection closed',
+  handle: 'connection closed: the request handler threw an error',
+  encode: 'connection closed: the response could not be encoded',
+  close: "a request handler's connection-close callback threw an error",
 };

@@ -26,7 +26,7 @@ function versionsOf(client: RawClient, at: number, version: number) {
   return ApiVersions.response.decode(Chunks.of(client.frames[at] ?? Buffer.alloc(0)), version, 4);
 }
 
-test('a request is answered with its correlation id, whatever chunks it comes in', async () => {
+test("the response carries the request's correlation ID, however the request is split into chunks", async () => {
   const { connect } = await start();
   const client = connect();
   client.heartbeat('now', 7);
@@ -41,7 +41,7 @@ test('a request is answered with its correlation id, whatever chunks it comes in
   expect(heartbeatOf(client, 1)).toBe(4);
 });
 
-test('a request that is not pipelined waits for all before it and holds up all behind it', async () => {
+test('a non-pipelined request waits for earlier requests and blocks later ones', async () => {
   const { connect, bench } = await start();
   const client = connect();
   client.heartbeat('wait 1', 1);
@@ -55,7 +55,7 @@ test('a request that is not pipelined waits for all before it and holds up all b
   expect(client.answered).toEqual([1, 2, 3]);
 });
 
-test('pipelined requests start at once, their responses keep the order, others wait for them', async () => {
+test('pipelined requests start immediately and respond in order, and other requests wait for them', async () => {
   const { connect, bench } = await start();
   const client = connect();
   client.produce('wait a', 1);
@@ -76,7 +76,7 @@ test('pipelined requests start at once, their responses keep the order, others w
   await until(() => client.frames.length === 5);
 });
 
-test('a request with nothing to answer keeps the order of the others', async () => {
+test('a request without a response (acks=0) does not disturb the order of other responses', async () => {
   const { connect, bench } = await start();
   const client = connect();
   client.produce('wait 1', 1);
@@ -88,7 +88,7 @@ test('a request with nothing to answer keeps the order of the others', async () 
   expect(client.answered).toEqual([1, 3]);
 });
 
-test('ten thousand pipelined requests are answered in order', async () => {
+test('ten thousand pipelined requests receive their responses in order', async () => {
   const { connect } = await start();
   const client = connect();
   const count = 10_000;
@@ -102,7 +102,7 @@ test('ten thousand pipelined requests are answered in order', async () => {
   expect(client.answered).toEqual(Array.from({ length: count }, (_, id) => id));
 });
 
-test('ApiVersions says what is served, Produce from 0, features by version', async () => {
+test('ApiVersions lists the supported APIs, Produce from v0, and the features valid for its version', async () => {
   const features = () => ({
     supported: [
       { name: 'kraft.version', minVersion: 0, maxVersion: 1 },
@@ -135,7 +135,7 @@ test('ApiVersions says what is served, Produce from 0, features by version', asy
   expect(newest.finalizedFeaturesEpoch).toBe(12);
 });
 
-test('ApiVersions of an unknown version gets body v0 with code 35 and the connection lives on', async () => {
+test('an unknown ApiVersions version gets a v0 UNSUPPORTED_VERSION response on an open connection', async () => {
   const { connect } = await start();
   const client = connect();
   const frame = requestFrame(ApiVersions, 4, { clientSoftwareName: 'x', clientSoftwareVersion: '1' }, 5);
@@ -151,7 +151,7 @@ test('ApiVersions of an unknown version gets body v0 with code 35 and the connec
   expect(versionsOf(client, 1, 2).errorCode).toBe(0);
 });
 
-test('ApiVersions rejects a client that has no proper name', async () => {
+test('ApiVersions rejects an invalid client software name', async () => {
   const { connect } = await start();
   const client = connect();
   for (const name of ['', '-x', 'x.', 'a b', 'x\n']) {
@@ -162,7 +162,7 @@ test('ApiVersions rejects a client that has no proper name', async () => {
   expect(new Set(codes)).toEqual(new Set([ErrorCode.INVALID_REQUEST]));
 });
 
-test('a broker sends a client that looks for another one back to its bootstrap servers (KIP-1242)', async () => {
+test('a broker returns REBOOTSTRAP_REQUIRED to a client that expects another node (KIP-1242)', async () => {
   const { connect, log } = await start({ identity: { clusterId: 'here', nodeId: 3 } });
   const client = connect();
   const expectations = [
@@ -188,7 +188,7 @@ test('a broker sends a client that looks for another one back to its bootstrap s
   expect(log.complaints).toHaveLength(1);
 });
 
-test('a listener without an identity, as a controller has, serves whoever finds it', async () => {
+test("a listener without an identity, such as a controller's, ignores which node the client expects", async () => {
   const { connect } = await start();
   const client = connect();
   client.apiVersions(5, 0, { clusterId: 'elsewhere', nodeId: 7 });
@@ -196,7 +196,7 @@ test('a listener without an identity, as a controller has, serves whoever finds 
   expect(versionsOf(client, 0, 5).errorCode).toBe(ErrorCode.NONE);
 });
 
-test('what is advertised can be narrowed to what the controller serves', async () => {
+test('advertised versions can be narrowed to the range that the controller supports', async () => {
   const { connect } = await start({
     advertise: ({ key }, [min, max]) => (key === 12 ? undefined : [min, Math.min(max, 2)]),
   });
@@ -212,7 +212,7 @@ test('what is advertised can be narrowed to what the controller serves', async (
   ]);
 });
 
-test('a handler that throws, rejects or answers nonsense closes its connection and no other', async () => {
+test('a handler that throws, rejects or returns an invalid response closes only its own connection', async () => {
   const { connect, log } = await start();
   const other = connect();
   for (const name of ['boom', 'reject', 'bad']) {
@@ -222,14 +222,14 @@ test('a handler that throws, rejects or answers nonsense closes its connection a
     expect(client.frames.length).toBe(0);
   }
   expect(log.lines.filter(({ level }) => level === 'error').map(({ api, message }) => [api, message])).toEqual([
-    ['Heartbeat', 'connection closed: the handler failed'],
-    ['Heartbeat', 'connection closed: the response cannot be expressed'],
+    ['Heartbeat', 'connection closed: the request handler threw an error'],
+    ['Heartbeat', 'connection closed: the response could not be encoded'],
   ]);
   other.heartbeat('now');
   await until(() => other.frames.length === 1);
 });
 
-test('a handler knows its request, its peer, and when the connection is gone', async () => {
+test('the request context exposes the header and the peer, and reports a disconnect', async () => {
   const { connect, bench, listener } = await start({ isPrivileged: true });
   const client = connect();
   client.heartbeat('wait', 9, 4);
@@ -248,7 +248,7 @@ test('a handler knows its request, its peer, and when the connection is gone', a
   let calls = 0;
   let disconnects = 0;
   context?.onClose(() => {
-    throw new Error('handler broke in its callback');
+    throw new Error('injected callback failure');
   });
   context?.onClose(() => calls++);
   context?.onDisconnect(() => disconnects++);
@@ -262,7 +262,7 @@ test('a handler knows its request, its peer, and when the connection is gone', a
   await until(() => listener.connectionCount === 0);
 });
 
-test('a throttled connection gets its response at once and its next request later', async () => {
+test('a throttled connection gets its response immediately, and its next request is delayed', async () => {
   const { connect, bench } = await start();
   const client = connect();
   const before = performance.now();
@@ -274,7 +274,7 @@ test('a throttled connection gets its response at once and its next request late
   expect(performance.now() - before).toBeGreaterThan(450);
 });
 
-test('stop finishes what is in flight within its grace, reads nothing more and then closes', async () => {
+test('stop() completes in-flight requests within the grace period, reads no new ones and closes', async () => {
   const { connect, bench, listener } = await start();
   const client = connect();
   const idle = connect();
@@ -293,7 +293,7 @@ test('stop finishes what is in flight within its grace, reads nothing more and t
   await until(() => late.closed);
 });
 
-test('stop does not wait for ever', async () => {
+test('stop() closes connections when the grace period expires', async () => {
   const { connect, bench, listener } = await start();
   const client = connect();
   client.heartbeat('wait', 1);
@@ -303,7 +303,7 @@ test('stop does not wait for ever', async () => {
   await until(() => client.closed);
 });
 
-test('a client that ends its side still gets what was ready', async () => {
+test('a client that half-closes still receives its completed responses', async () => {
   const { listener } = await start();
   const chunks: Buffer[] = [];
   const client = connect({ host: '127.0.0.1', port: listener.port, allowHalfOpen: true });
@@ -315,7 +315,7 @@ test('a client that ends its side still gets what was ready', async () => {
   expect(Buffer.concat(chunks).toString('hex')).toBe('00000006000000010003');
 });
 
-test.each([3, 150])('%i requests that want no answer are served after their client went', async (count) => {
+test.each([3, 150])('%i acks=0 requests are processed after their client disconnects', async (count) => {
   const steps = function* (): Generator<Promise<void>, NoResponse> {
     yield sleep(served.length === 1 ? 20 : 0);
     return noResponse;

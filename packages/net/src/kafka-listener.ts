@@ -1,6 +1,7 @@
 /**
- * A listening socket and the connections that came by it: who may connect, what they share, and how all of it stops.
- * Before a connection is framed it passes the secure step (tls/secure-step.ts), which says who the peer is.
+ * A listening socket and its accepted connections. The listener enforces connection limits, owns the state that its
+ * connections share, and shuts them down gracefully. Each connection first passes the transport handshake
+ * (tls/transport-handshake.ts), which determines the peer's initial principal.
  */
 import {
   Deadlines,
@@ -33,21 +34,21 @@ export interface KafkaListenerOptions {
   /** The listener's name, as in `listeners`. */
   readonly name: string;
   readonly host: string;
-  /** 0 takes a free one; `port` says which after start(). */
+  /** 0 selects a free port, which `KafkaListener.port` returns after start(). */
   readonly port: number;
   readonly dispatcher: Dispatcher;
   readonly limits?: Partial<NetworkLimits>;
-  /** Bytes that listeners of one process share; each has its own when left out. */
+  /** Memory budgets shared by the listeners of one process. By default the listener has its own. */
   readonly budgets?: NetworkBudgets;
-  /** Where the listener's connections count; by `limits` when left out. */
+  /** Counts and limits the listener's connections. By default one is created from `limits`. */
   readonly gate?: ConnectionLimiter | undefined;
-  /** Requests that come by this listener are marked as coming from brokers and controllers. */
+  /** If true, requests on this listener are marked as coming from brokers or controllers. */
   readonly isPrivileged?: boolean;
-  /** Plaintext when left out. */
+  /** TLS settings. If absent, the listener uses plaintext. */
   readonly tls?: ListenerTls | undefined;
-  /** Clients have to log in, whoever their certificate says they are. */
+  /** If set, clients must authenticate with SASL, even if they present a TLS certificate. */
   readonly sasl?: SaslOptions | undefined;
-  /** Clients are held back for what they take; nobody is when left out. */
+  /** Enforces request and connection rate quotas. If absent, these quotas do not apply. */
   readonly pace?: ClientThrottle | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -63,9 +64,9 @@ export class KafkaListener {
   readonly #gate: ConnectionLimiter;
   readonly #secure: SecureStep;
   readonly #connections = new Set<InboundConnection>();
-  /** Not secure yet. */
+  /** Accepted sockets that have not completed the transport handshake. */
   readonly #opening = new Set<Socket>();
-  /** Of the connection that was accepted last. */
+  /** The rate limit delay of the most recently accepted connection. */
   #delayMs: Millis = 0;
   #listening: ListeningSocket | undefined;
   #stopping = false;
@@ -94,7 +95,7 @@ export class KafkaListener {
     };
   }
 
-  /** The port that is listened on, after start(). */
+  /** The bound port. Valid after start(). */
   get port(): number {
     return this.#listening?.port ?? this.#options.port;
   }
@@ -103,11 +104,11 @@ export class KafkaListener {
     return this.#gate.count;
   }
 
-  /** Rejects when the address cannot be had. */
+  /** Starts listening. Rejects if the address cannot be bound. */
   async start(): Promise<void> {
     const { world, name, host, port, tls, logger } = this.#options;
     const onError = (error: Error): void => {
-      this.#shared.log.write('warn', 'accept', { listener: name, err: error }, 'connections cannot be accepted now');
+      this.#shared.log.write('warn', 'accept', { listener: name, err: error }, 'failed to accept a connection');
     };
     const handshakeDelayMs = (): Millis => this.#delayMs;
     const options = { host, port, onError, tls: tls?.options, handshakeDelayMs };
@@ -115,7 +116,10 @@ export class KafkaListener {
     logger.info({ listener: name, host, port: this.port }, 'listening');
   }
 
-  /** Stops accepting and reading, lets requests in flight finish for `graceMs` (default 5 s), then closes all. */
+  /**
+   * Stops accepting and reading, waits up to `graceMs` (default 5 s) for in-flight requests, then closes all
+   * connections.
+   */
   async stop({ graceMs = defaultGraceMs }: { readonly graceMs?: Millis } = {}): Promise<void> {
     this.#stopping = true;
     await this.#listening?.close();
@@ -164,7 +168,7 @@ export class KafkaListener {
     const waitMs = this.#options.pace?.connectionWaitMs(remoteAddress, connectionPatienceMs) ?? 0;
     if (waitMs <= connectionPatienceMs) return { ...admission, delayMs: Math.max(admission.delayMs, waitMs) };
     this.#gate.release(remoteAddress);
-    return { kind: 'rejected', limit: 'the wait for the quota connection_creation_rate', value: Math.ceil(waitMs) };
+    return { kind: 'rejected', limit: 'the connection_creation_rate throttle time in ms', value: Math.ceil(waitMs) };
   }
 
   #open(socket: Socket, principal: string, servedFrom: Millis): void {
@@ -194,6 +198,6 @@ export class KafkaListener {
     const listener = this.#options.name;
     this.#shared.metrics.rejectedConnections.add(1, { listener });
     const fields = { listener, remoteAddress, limit, value };
-    this.#shared.log.write('warn', `rejected-${limit}`, fields, `connection refused: ${limit} is ${value}`);
+    this.#shared.log.write('warn', `rejected-${limit}`, fields, `connection rejected: ${limit} is ${value}`);
   }
 }

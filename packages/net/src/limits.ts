@@ -1,7 +1,7 @@
 /**
- * What a listener allows. Names are Kafka's keys in camel case; those without a key in their comment are Tidelog's own.
- * All are per listener, except queuedMaxRequestBytes, unreadResponsesMaxBytes and partialFramesMaxBytes: these are
- * shared by the listeners that are given the same NetworkBudgets.
+ * The limits of a listener. A field that corresponds to a Kafka setting names its key; the others are specific to
+ * Tidelog. Limits apply per listener, except that listeners with the same NetworkBudgets share queuedMaxRequestBytes,
+ * unreadResponsesMaxBytes and partialFramesMaxBytes.
  */
 import type { Millis } from '@tidelog/core';
 import type { ConnectionLimits } from './connection-limiter.ts';
@@ -11,29 +11,29 @@ export interface NetworkLimits extends ConnectionLimits {
   readonly socketRequestMaxBytes: number;
   /** connections.max.idle.ms; Infinity for Kafka's -1. */
   readonly connectionsMaxIdleMs: Millis;
-  /** queued.max.request.bytes: bytes of requests received and not yet answered; Infinity for Kafka's -1. */
+  /** queued.max.request.bytes: maximum total size of in-flight requests. Infinity stands for Kafka's -1. */
   readonly queuedMaxRequestBytes: number;
-  /** Requests of one connection received and not yet answered (Kafka allows one). */
+  /** Maximum number of in-flight requests per connection. Kafka processes only one at a time. */
   readonly connectionMaxInFlightRequests: number;
-  /** Bytes of one connection's requests received and not yet answered; one request may exceed it. */
+  /** Maximum total size of the in-flight requests of one connection. The last request accepted may exceed it. */
   readonly connectionMaxInFlightBytes: number;
-  /** The same over all connections; above it each has one request at a time, which is what Kafka always allows. */
+  /** In-flight request bytes across all connections above which each is limited to one request, as in Kafka. */
   readonly pipelinedRequestsMaxBytes: number;
-  /** Response bytes of one connection that its client has not read, above which no more of its requests are read. */
+  /** Unread response bytes on one connection above which the listener stops reading its requests. */
   readonly connectionMaxUnreadBytes: number;
-  /** Response bytes that clients have not read, over all connections; above it large responses are made smaller. */
+  /** Unread response bytes across all connections above which handlers reduce the size of large responses. */
   readonly unreadResponsesMaxBytes: number;
-  /** Bytes in frames that have begun and not ended, over all connections; above it the oldest such frame is dropped. */
+  /** Maximum total size of incomplete frames. Above it, the connection with the oldest one is closed. */
   readonly partialFramesMaxBytes: number;
-  /** A frame that has begun must end in this time, plus one second per `partialFrameMinBytesPerSecond` received. */
+  /** Time allowed to receive a frame, extended by one second per `partialFrameMinBytesPerSecond` bytes received. */
   readonly partialFrameTimeoutMs: Millis;
   readonly partialFrameMinBytesPerSecond: number;
-  /** The same as partialFramesMaxBytes for connections that have not logged in, which must take nothing from others. */
+  /** A separate partialFramesMaxBytes for unauthenticated connections, so that they cannot evict authenticated ones. */
   readonly strangersFramesMaxBytes: number;
-  /** Connections that have not logged in where they have to; beyond that the one that came first is closed. */
+  /** Maximum number of connections that are still authenticating (TLS or SASL). Above it, the oldest is closed. */
   readonly pendingLoginsMax: number;
   readonly pendingLoginsMaxPerIp: number;
-  /** They must have logged in by then. */
+  /** Time within which a new connection must authenticate. */
   readonly loginTimeoutMs: Millis;
 }
 

@@ -1,4 +1,4 @@
-/** What all listeners of a process may hold together. */
+/** The memory and connection budgets shared by all listeners of a process. */
 import { Deadlines, type World } from '@tidelog/core';
 import { ByteBudget } from './byte-budget.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
@@ -9,7 +9,7 @@ export class NetworkBudgets {
   readonly requestBytes: ByteBudget;
   readonly responseBytes: ByteBudget;
   readonly partialFrames: PartialFrames;
-  /** Of connections that have not logged in. */
+  /** Incomplete frames of unauthenticated connections. */
   readonly strangersFrames: PartialFrames;
   readonly logins: PendingLogins;
 

@@ -1,16 +1,16 @@
-/** Why an outbound request has no response. `unsupportedVersion` and `login` are final; the others may be retried. */
+/** The reason why an outbound request failed. All but `unsupportedVersion` and `authentication` are retriable. */
 export type NetworkErrorCode =
-  /** The connection could not be had. */
+  /** The connection could not be established. */
   | 'connect'
-  /** No response in time; the connection is given up, since a later answer could only come after this one. */
+  /** No response arrived in time. The connection is closed, because later responses would queue behind this one. */
   | 'timeout'
-  /** The connection closed (here or there) while the request was waiting; it may have been served. */
+  /** Either side closed the connection while the request was pending. The peer may have processed the request. */
   | 'closed'
-  /** The peer sent something that is no response of this protocol. */
+  /** The peer sent data that is not a valid Kafka response. */
   | 'protocol'
-  /** The peer does not let this side in, or is not the one that it seems to be; `cause` has Kafka's code. */
+  /** The peer rejected the credentials or failed to prove its own identity. `cause` has the Kafka error code. */
   | 'login'
-  /** The peer does not serve this API, or no version of it that is asked for. */
+  /** The peer does not support the API, or supports none of the requested versions. */
   | 'unsupportedVersion';
 
 export class NetworkError extends Error {

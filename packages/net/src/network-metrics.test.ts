@@ -2,7 +2,7 @@ import type { Labels, MetricOptions, Metrics, Reading } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { startListener, until } from './testing/wire.ts';
 
-/** Keeps the last value or the count of every series. */
+/** A fake metrics registry that keeps the last value or the observation count of each series. */
 class CountedMetrics implements Metrics {
   readonly #values = new Map<string, number>();
   readonly #readings = new Map<string, () => Reading>();
@@ -30,7 +30,7 @@ class CountedMetrics implements Metrics {
   }
 }
 
-test('requests, their bytes and times, and connections are counted under names of Kafka', async () => {
+test('request counts, sizes, latencies and connections are reported under the Kafka metric names', async () => {
   const metrics = new CountedMetrics();
   const { connect, listener } = await startListener({ metrics });
   const client = connect();

@@ -1,6 +1,6 @@
 /**
- * What the network counts, under Kafka's names (`kafka.network:type=RequestMetrics` and the socket server's). One set
- * per Metrics, however many listeners and dispatchers share it; labels are API names, versions and listener names.
+ * Network metrics, named after Kafka's `kafka.network:type=RequestMetrics` and socket server metrics. All listeners and
+ * dispatchers that use the same Metrics share one instance. Labels are the API name, API version and listener name.
  */
 import type { Counter, Gauge, Histogram, Labels, Metrics, Millis } from '@tidelog/core';
 
@@ -24,28 +24,28 @@ export class NetworkMetrics {
       metrics.counterOf({ name: `${prefix}_${name}`, help, labels: ['request'] }, () =>
         this.#used().map((meter) => [meter.labels, read(meter)]),
       );
-    const requests = { name: `${prefix}_requests_total`, help: 'Requests answered.', labels: ['request', 'version'] };
+    const requests = { name: `${prefix}_requests_total`, help: 'Completed requests.', labels: ['request', 'version'] };
     metrics.counterOf(requests, () => this.#used().flatMap((meter) => meter.byVersion()));
-    ofMeters('requestbytes_total', 'Bytes of requests.', (meter) => meter.requestBytes);
-    ofMeters('responsebytes_total', 'Bytes of responses.', (meter) => meter.responseBytes);
+    ofMeters('requestbytes_total', 'Total size of requests in bytes.', (meter) => meter.requestBytes);
+    ofMeters('responsebytes_total', 'Total size of responses in bytes.', (meter) => meter.responseBytes);
     this.expiredConnections = metrics.counter({
       name: 'kafka_network_socketserver_expiredconnectionskilled_total',
-      help: 'Connections closed because they were idle, or sent a frame too slowly.',
+      help: 'Connections closed because they were idle or sent a request too slowly.',
       labels: ['listener'],
     });
     this.rejectedConnections = metrics.counter({
       name: 'kafka_network_acceptor_refusedconnections_total',
-      help: 'Connections closed at once because a limit on connections was reached.',
+      help: 'Connections rejected because a connection limit was reached.',
       labels: ['listener'],
     });
     this.successfulLogins = metrics.counter({
       name: 'kafka_server_socket_server_metrics_successful_authentication_total',
-      help: 'Logins by SASL that succeeded.',
+      help: 'Successful SASL authentications.',
       labels: ['listener'],
     });
     this.failedLogins = metrics.counter({
       name: 'kafka_server_socket_server_metrics_failed_authentication_total',
-      help: 'Logins by SASL that failed: a wrong password or token, or a client that does not know how.',
+      help: 'Failed SASL authentications, caused by invalid credentials or an invalid SASL exchange.',
       labels: ['listener'],
     });
     this.#connectionCount = metrics.gauge({
@@ -85,7 +85,7 @@ export class NetworkMetrics {
   }
 }
 
-/** The measurements of one API. */
+/** The request metrics of one API. */
 export class ApiMeter {
   readonly labels: Labels;
   requestBytes = 0;
@@ -101,11 +101,11 @@ export class ApiMeter {
     this.labels = { request };
     const time = (name: string, help: string): Histogram =>
       metrics.histogram({ name: `${prefix}_${name}timems`, help, labels: ['request'] }, this.labels);
-    this.#total = time('total', 'From the whole request received to its response handed to the socket.');
-    this.#queue = time('requestqueue', 'Waiting for its turn on the connection.');
-    this.#local = time('local', 'In the handler, before it waits for anything.');
-    this.#remote = time('remote', 'Waiting for replication, the disk, other brokers or data.');
-    this.#throttle = time('throttle', 'For how long clients above their quota were held back, where they were.');
+    this.#total = time('total', 'Time in ms from receiving a request to completing its response.');
+    this.#queue = time('requestqueue', 'Time in ms that a request waits before its handler starts.');
+    this.#local = time('local', 'Time in ms that a request spends in the synchronous part of its handler.');
+    this.#remote = time('remote', 'Time in ms that a request waits for replication, disk I/O, other brokers or data.');
+    this.#throttle = time('throttle', 'Throttle time in ms of requests that exceeded a quota.');
   }
 
   answered(call: {

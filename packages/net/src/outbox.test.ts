@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Outbox } from './outbox.ts';
 import { TurnFlush } from './turn-flush.ts';
 
-test('the memory of responses comes back also from a socket that never gets empty', () => {
+test('sent callbacks run even if the socket buffer never drains completely', () => {
   const socket = {
     bufferedBytes: 0,
     write: (pieces: readonly Uint8Array[]): void => void (socket.bufferedBytes += Buffer.concat(pieces).length),

@@ -1,6 +1,7 @@
 /**
- * Responses of one connection on their way to its socket: what becomes ready in a turn leaves in one gathering write at
- * the end of it. It says when the client is behind with reading, which is when nothing more should be made for it.
+ * Buffers the outgoing bytes of one connection. Everything queued during an event loop iteration is sent in one
+ * vectored write at the end of that iteration. The outbox also reports when the client has too much unread data, so
+ * that the connection stops processing its requests.
  */
 import type { Socket } from '@tidelog/core';
 import type { ByteBudget } from './byte-budget.ts';
@@ -10,13 +11,13 @@ export interface OutboxOptions {
   readonly socket: Socket;
   readonly turnFlush: TurnFlush;
   readonly maxUnreadBytes: number;
-  /** Where the bytes count that the client has not taken; our own requests to peers count nowhere. */
+  /** The budget that unread response bytes are charged to. Absent on outbound connections. */
   readonly responseBytes?: ByteBudget;
-  /** What was in it is with the socket now. */
+  /** Called after the queued bytes have been passed to the socket. */
   readonly onFlushed: () => void;
 }
 
-/** Who waits for one write, which has left when the socket has let go of so many of all bytes that it ever held. */
+/** The callbacks of one write. They run once the socket has sent `end` bytes of all that it has ever buffered. */
 interface Leaving {
   readonly end: number;
   readonly callbacks: readonly (() => void)[];
@@ -26,16 +27,16 @@ export class Outbox implements Flushable {
   readonly #options: OutboxOptions;
   #pieces: Buffer[] = [];
   #bytes = 0;
-  /** To be told when the pieces have left; those of pieces that the socket still holds. */
+  /** Sent callbacks of the queued pieces. `flush` moves them to `#pendingWrites`. */
   #onLeft: (() => void)[] = [];
   #leaving: Leaving[] = [];
-  /** Of all bytes that were written, so many the socket had to hold. */
+  /** Cumulative number of bytes that the socket had to buffer because it could not send them immediately. */
   #heldEver = 0;
   #flushDue = false;
-  /** The socket holds more than the client may leave unread. */
+  /** True if the socket buffer has reached `maxUnreadBytes`. */
   #stalled = false;
   #isClosed = false;
-  /** What the budget knows of. */
+  /** The number of bytes currently charged to the `responseBytes` budget. */
   #counted = 0;
 
   constructor(options: OutboxOptions) {
@@ -50,7 +51,7 @@ export class Outbox implements Flushable {
     return this.#stalled || this.#bytes >= this.#options.maxUnreadBytes;
   }
 
-  /** Calls back when the pieces have left the process; never when the connection closes before. */
+  /** Queues pieces. The callbacks run once the kernel has taken them, and never if the connection closes first. */
   push(pieces: readonly Buffer[], onLeft: readonly (() => void)[] = []): void {
     for (const callback of onLeft) this.#onLeft.push(callback);
     for (const piece of pieces) {
@@ -83,7 +84,7 @@ export class Outbox implements Flushable {
     onFlushed();
   }
 
-  /** The socket holds nothing any more. */
+  /** Called when the socket's write buffer has become empty. */
   onDrain(): void {
     this.#stalled = false;
     this.#tellLeft();
@@ -91,8 +92,9 @@ export class Outbox implements Flushable {
   }
 
   /**
-   * A client that asks again before it has read everything never lets the socket get empty. One that was closed holds
-   * nothing, but what it held may still be read by the kernel.
+   * Runs the callbacks of completed writes. This cannot wait for a drain event, because a client that pipelines
+   * requests may never let the socket buffer empty. No callbacks run after a close: the socket then reports an empty
+   * buffer, but the kernel may still be reading that memory.
    */
   #tellLeft(): void {
     if (this.#leaving.length === 0 || this.#isClosed) return;
@@ -110,7 +112,7 @@ export class Outbox implements Flushable {
     this.#count(this.#options.socket.bufferedBytes);
   }
 
-  /** The socket holds nothing any more, for good. */
+  /** Called when the socket has closed. Releases all bytes charged to the budget. */
   onClosed(): void {
     this.#isClosed = true;
     this.#leaving = [];

@@ -1,9 +1,9 @@
 /**
- * All frames that have begun and not ended, over many connections: how many bytes they hold, and how long they have
- * been at it. A frame that comes too slowly is dropped with its connection, and when all together hold too much, the
- * one that began first is: a thousand connections with half a request each cost a bounded amount of memory.
+ * Tracks the size and age of incomplete frames across connections. A connection is closed if its frame arrives too
+ * slowly. If the total size exceeds the limit, the connection with the oldest frame is closed. Many connections that
+ * each send half a request therefore use a bounded amount of memory.
  *
- * A connection that is not being read has an excuse: its time starts again.
+ * The deadline restarts for a connection that the server itself has paused.
  */
 import {
   DeadlineQueue,
@@ -16,7 +16,7 @@ import {
 } from '@tidelog/core';
 
 export interface PartialFrameHolder {
-  /** We, not the peer, hold the frame up. */
+  /** True if the server has paused reading, so the delay is not the peer's fault. */
   readonly isPaused: boolean;
   dropPartialFrame(reason: 'slow' | 'memory'): void;
 }
@@ -28,13 +28,13 @@ export interface PartialFrameLimits {
 }
 
 /**
- * It stays from one frame to the next, with its deadline: nearly every read of a busy producer ends inside a frame, and
- * would set a timer and clear one.
+ * The incomplete frame of one connection. The entry and its timer are reused for the next frame: almost every read from
+ * a busy producer ends inside a frame, and would otherwise set and clear a timer.
  */
 interface Partial {
   bytes: number;
   beganAt: Millis;
-  /** Undefined between two frames. */
+  /** The frame's entry in the queue ordered by start time. Undefined between frames. */
   place: DeadlineEntry<PartialFrameHolder> | undefined;
   check: Deadline;
 }
@@ -57,12 +57,12 @@ export class PartialFrames {
     return this.#bytes;
   }
 
-  /** Above it frames are dropped. */
+  /** The total size above which the oldest incomplete frames are dropped. */
   get maxBytes(): number {
     return this.#limits.partialFramesMaxBytes;
   }
 
-  /** The holder's unfinished frame has so many bytes now; `isNew` when an earlier one has ended since the last call. */
+  /** Records the size of the holder's incomplete frame. `isNew` means that a frame completed since the last call. */
   update(holder: PartialFrameHolder, bytes: number, isNew: boolean): void {
     let partial = this.#partials.get(holder);
     if (partial !== undefined && (bytes === 0 || isNew)) this.#endFrame(partial);
@@ -77,7 +77,7 @@ export class PartialFrames {
     while (this.#bytes > this.maxBytes) this.#drop(must(this.#byBeginning.popDue(Infinity)), 'memory');
   }
 
-  /** No more of the holder's frames count here. */
+  /** Stops tracking the holder and releases its bytes. */
   forget(holder: PartialFrameHolder): void {
     const partial = this.#partials.get(holder);
     if (partial === undefined) return;
@@ -115,7 +115,7 @@ export class PartialFrames {
     const allowedMs = partialFrameTimeoutMs + (partial.bytes / partialFrameMinBytesPerSecond) * 1000;
     const leftMs = partial.beganAt + allowedMs - now;
     if (leftMs <= 0) return this.#drop(holder, 'slow');
-    // The next frame does not inherit the time that this one has earned.
+    // Check again within the base timeout, so that the next frame does not inherit this frame's extended deadline.
     partial.check = this.#deadlines.after(Math.min(leftMs, partialFrameTimeoutMs), () => this.#check(holder));
   }
 }

@@ -1,11 +1,11 @@
 /**
- * One TCP connection to a peer, from connecting to its end: negotiates versions, numbers requests, matches responses.
- * It lives once; Connection makes the next one. Responses are framed under a limit and a response that nobody asked for
- * ends the link, because this side does not trust its peers either.
+ * One TCP connection to a peer. It negotiates API versions, assigns correlation IDs and matches responses to requests.
+ * A link is never reused after it closes; Connection creates a new one. The peer is not trusted: responses have a size
+ * limit, and an unexpected response closes the link.
  *
- *   connecting ─open─▶ negotiating (ApiVersions) ─▶ logging in ─▶ ready ─▶ closed
- *                                                       ▲           │
- *                                                       └───────────┘ before the session ends
+ *    connecting ─open─▶ negotiating (ApiVersions) ─▶ authenticating ─▶ ready ─▶ closed
+ *                                                          ▲             │
+ *                                                          └─────────────┘ before the SASL session expires
  */
 import type { Chunks, Millis, Socket, Timer, World } from '@tidelog/core';
 import {
@@ -35,10 +35,10 @@ export interface VersionOf {
 
 export type PeerVersions = ReadonlyMap<number, VersionOf>;
 
-/** Whom a broker at an address is taken for (KIP-1242). By default whoever is there will do. */
+/** Supplies the identity of the broker expected at an address (KIP-1242). Without it, any broker is accepted. */
 export interface ExpectedPeers {
   at(host: string, port: number): NodeIdentity | undefined;
-  /** Somebody else was there: what is known of addresses is outdated. */
+  /** Called when a different node responded at the address, which means that the cached metadata is stale. */
   onOther(): void;
 }
 
@@ -49,19 +49,19 @@ export interface PeerLinkOptions {
   readonly clientId: string;
   readonly security?: ConnectionSecurity;
   readonly connectTimeoutMs: Millis;
-  /** A login may wait behind requests that take so long. */
+  /** Also the timeout for authentication, because re-authentication can queue behind in-flight requests. */
   readonly requestTimeoutMs: Millis;
   readonly maxResponseBytes: number;
   readonly answersInOnePiece?: boolean | undefined;
   readonly expected?: ExpectedPeers | undefined;
   readonly turnFlush: TurnFlush;
-  /** Also when it has logged in again: until then it was not ready for a moment. */
+  /** Called when the link becomes ready, and again after each re-authentication. */
   onReady(): void;
-  /** Called once; everything in flight was rejected before. */
+  /** Called once when the link closes, after all in-flight requests have been rejected. */
   onClosed(error: NetworkError): void;
 }
 
-/** Whoever waits for a response, or for a request to leave. */
+/** Receives the outcome of a request: its response, or confirmation that it was sent if it has no response. */
 export interface Waiter {
   onResponse(response: unknown): void;
   onError(error: Error): void;
@@ -83,13 +83,13 @@ export class PeerLink {
   readonly #socket: Socket;
   readonly #frames: FrameReader;
   readonly #outbox: Outbox;
-  /** In the order of sending, which is that of the answers. No Map, since every request is in it for a moment. */
+  /** In send order, which is also response order. An array is cheaper than a Map for such short-lived entries. */
   #inFlight: InFlight[] = [];
-  /** Of requests without an answer. */
+  /** Waiters of requests without a response (acks=0) that have not been fully written yet. */
   readonly #leaving = new Set<Waiter>();
   #nextCorrelationId = 0;
   #state: 'connecting' | 'negotiating' | 'loggingIn' | 'ready' | 'closed' = 'connecting';
-  /** It has answered a request that came after negotiation and login. */
+  /** True once the peer has responded to a request after version negotiation and authentication. */
   #hasServed = false;
   #loginTimer: Timer | undefined;
   #versions: PeerVersions = new Map();
@@ -119,21 +119,18 @@ export class PeerLink {
     return this.#inFlight.length;
   }
 
-  /** What the peer serves, once the link is ready. */
+  /** The API versions that the peer supports. Empty until they have been negotiated. */
   get versions(): PeerVersions {
     return this.#versions;
   }
 
-  /**
-   * Sends a request in exactly this version. Throws ProtocolError when it cannot be encoded, in which case nothing is
-   * sent.
-   */
+  /** Sends a request with the given version. Throws ProtocolError, and sends nothing, if it cannot be encoded. */
   send<A extends Api>(api: A, version: number, request: RequestInputOf<A>, waiter: Waiter): void {
     const correlationId = this.#push(api, version, request);
     this.#inFlight.push({ correlationId, api, version, waiter });
   }
 
-  /** The same for one that is never answered: the waiter hears when all of it has left this process. */
+  /** Sends a request that has no response. The waiter is notified when the kernel has taken all of its bytes. */
   post<A extends Api>(api: A, version: number, request: RequestInputOf<A>, waiter: Waiter): void {
     this.#push(api, version, request, () => {
       this.#leaving.delete(waiter);
@@ -156,7 +153,7 @@ export class PeerLink {
     return correlationId;
   }
 
-  /** Ends the link for a reason of this side's; what was sent in this turn still leaves. */
+  /** Flushes the queued requests, then closes the link and rejects the in-flight requests with `error`. */
   close(error: NetworkError): void {
     this.#outbox.flush();
     this.#fail(error);
@@ -188,11 +185,15 @@ export class PeerLink {
     }
     if (errorCode === ErrorCode.REBOOTSTRAP_REQUIRED) {
       this.#options.expected?.onOther();
-      this.#fail(new NetworkError('connect', `${this.#peerName} is not the broker any more that it was`));
+      this.#fail(
+        new NetworkError('connect', `the broker at ${this.#peerName} is not the expected node (REBOOTSTRAP_REQUIRED)`),
+      );
       return;
     }
     if (errorCode !== ErrorCode.NONE) {
-      this.#fail(new NetworkError('protocol', `${this.#peerName} answers ApiVersions with ${errorName(errorCode)}`));
+      this.#fail(
+        new NetworkError('protocol', `ApiVersions request to ${this.#peerName} failed with ${errorName(errorCode)}`),
+      );
       return;
     }
     this.#versions = new Map(apiKeys.map((one) => [one.apiKey, { min: one.minVersion, max: one.maxVersion }]));
@@ -209,7 +210,7 @@ export class PeerLink {
   #logIn(mechanism: ClientMechanism): void {
     const { host, port, requestTimeoutMs, world } = this.#options;
     this.#state = 'loggingIn';
-    const tooLong = `the login at ${this.#peerName} took over ${requestTimeoutMs} ms`;
+    const tooLong = `SASL authentication with ${this.#peerName} timed out after ${requestTimeoutMs} ms`;
     this.#loginTimer = world.timers.after(requestTimeoutMs, () => this.#fail(new NetworkError('connect', tooLong)));
     logIn({ mechanism, server: { host, port }, ask: (api, request) => this.#ask(api, request) }).then(
       (lifetimeMs) => this.#onLoggedIn(mechanism, lifetimeMs),
@@ -217,7 +218,7 @@ export class PeerLink {
     );
   }
 
-  /** Some of the session's time is left for what is in flight, and for clocks that differ. */
+  /** Schedules re-authentication at 85-95% of the session lifetime, to allow for in-flight requests and clock drift. */
   #onLoggedIn(mechanism: ClientMechanism, lifetimeMs: Millis): void {
     if (this.#state === 'closed') return;
     const { world } = this.#options;
@@ -230,7 +231,7 @@ export class PeerLink {
   #ask<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
     const version = Math.min(this.#versions.get(api.key)?.max ?? -1, api.latestStable);
     if (version < api.versions.min || (api.key === SaslHandshake.key && version < 1)) {
-      const text = `${this.#peerName} does not know ${api.name}: it is too old, or does not offer SASL`;
+      const text = `${this.#peerName} does not support ${api.name}: the broker is too old or has SASL disabled`;
       return Promise.reject(new NetworkError('unsupportedVersion', text));
     }
     return new Promise((resolve, reject) => {
@@ -251,7 +252,7 @@ export class PeerLink {
       }
     } catch (error) {
       const text = error instanceof Error ? error.message : String(error);
-      this.#fail(new NetworkError('protocol', `${this.#peerName} sent what is no response: ${text}`, error));
+      this.#fail(new NetworkError('protocol', `${this.#peerName} sent an invalid response: ${text}`, error));
     }
   }
 
@@ -259,26 +260,31 @@ export class PeerLink {
     const correlationId = frame.contiguous(0, 4).readInt32BE(0);
     const index = this.#inFlight.findIndex((one) => one.correlationId === correlationId);
     const waiting = this.#inFlight[index];
-    if (waiting === undefined) throw new Error(`nobody waits for correlation id ${correlationId}`);
+    if (waiting === undefined) throw new Error(`no in-flight request has correlation ID ${correlationId}`);
     const response = decodeResponse(frame, waiting);
     this.#inFlight.splice(index, 1);
     this.#hasServed ||= this.isReady;
     waiting.waiter.onResponse(response);
   }
 
-  /** A broker that misses TLS or a login says nothing to the client: when it hangs up is all that tells of it. */
+  /**
+   * Handles a close by the peer. A broker that requires TLS or SASL disconnects without an error response, so the error
+   * message infers the likely cause from the state of the link.
+   */
   #onEnd(): void {
     const { tls, sasl } = this.#options.security ?? {};
     const isRejected = !this.#hasServed && this.#inFlight.length > 0;
     let hint = '';
-    if (isRejected && this.#state === 'negotiating' && tls === undefined) hint = ' at once: it may ask for TLS';
-    if (isRejected && this.isReady && sasl === undefined) hint = ' at the first request: it may ask for a login';
+    if (isRejected && this.#state === 'negotiating' && tls === undefined)
+      hint = ' immediately: the listener may require TLS';
+    if (isRejected && this.isReady && sasl === undefined)
+      hint = ' on the first request: the listener may require SASL authentication';
     this.#fail(new NetworkError('closed', `${this.#peerName} closed the connection${hint}`));
   }
 
   #onClose(reason: Error | undefined): void {
     const wasConnecting = this.#state === 'connecting';
-    const text = wasConnecting ? `${this.#peerName} cannot be reached` : `the connection to ${this.#peerName} broke`;
+    const text = wasConnecting ? `cannot connect to ${this.#peerName}` : `the connection to ${this.#peerName} was lost`;
     const detail = reason === undefined ? text : `${text}: ${reason.message}`;
     this.#fail(new NetworkError(wasConnecting ? 'connect' : 'closed', detail, reason));
   }
@@ -305,7 +311,7 @@ interface ApiVersionsResponse {
 function decodeResponse(frame: Chunks, { api, version }: InFlight): unknown {
   const { end } = ResponseHeader.decodePrefix(frame, api.responseHeaderVersion(version));
   if (api.key !== ApiVersions.key) return api.response.decode(frame, version, end);
-  // A peer that does not know the version asked for says so in the v0 body.
+  // A peer that does not support the requested version returns UNSUPPORTED_VERSION in a v0 body.
   const errorCode = frame.byteLength >= end + 2 ? frame.contiguous(end, 2).readInt16BE(0) : 0;
   return api.response.decode(frame, errorCode === ErrorCode.UNSUPPORTED_VERSION ? 0 : version, end);
 }

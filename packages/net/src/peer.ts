@@ -1,13 +1,11 @@
-/** The identity of the client at the other end of an inbound connection. */
-
-/** What is the same for all requests of a connection. */
+/** The client at the other end of an inbound connection. These properties are shared by all of its requests. */
 export interface Peer {
-  /** Unique for the life of the process; a later connection has a higher one. */
+  /** Unique within the process and increasing: a later connection has a higher ID. */
   readonly connectionId: number;
   readonly listenerName: string;
   readonly remoteAddress: string;
   readonly principal: string;
-  /** The client has logged in with a delegation token, for which nobody gets further ones. */
+  /** True if the client authenticated with a delegation token. Such a client cannot obtain further tokens. */
   readonly isByToken?: boolean;
   readonly isPrivileged: boolean;
 }

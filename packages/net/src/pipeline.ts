@@ -1,34 +1,38 @@
 /**
- * The requests of one connection between arrival and answer. Answers leave in the order of arrival; a pipelined request
- * may start behind others of its kind that still wait, any other runs alone.
+ * Orders the in-flight requests of one connection. It maintains three invariants:
  *
- *   arrival ─▶ [ answered? ][ running P ][ running P ][ waiting ][ waiting ] ─▶
- *                 head                    └─ #started    ▲ a non-pipelined one waits until it is the head
+ * - Requests start in arrival order, and responses are released in arrival order.
+ * - A pipelined request (P) may start while earlier pipelined requests are running, but only after they have finished
+ *   their ordered work (`isInOrderedWork`).
+ * - Any other request runs alone: it starts when it reaches the head, and blocks later requests until it is done.
+ *
+ *    [ running P ][ done P ][ running P ][ waiting ][ waiting ] ◀─ arrival
+ *      head                              ▲ #started
  */
 import type { Millis } from '@tidelog/core';
 
 export interface PipelinedCall {
   readonly pipelined: boolean;
   readonly done: boolean;
-  /** It was started and still does what must happen in the order of arrival. */
+  /** True while the call is doing work that must happen in arrival order. Later calls cannot start until it ends. */
   readonly isDeciding: boolean;
-  /** May finish at once, in which case `done` is true when it returns. */
+  /** Starts the call. If it completes synchronously, `done` is true on return. */
   start(now: Millis): void;
 }
 
 export interface PipelineOwner<C> {
-  /** Whether another call may start now; when that changes the owner calls advance(). */
+  /** Returns whether another call may start now. The owner must call advance() when this becomes true again. */
   mayStart(): boolean;
-  /** Called in the order of arrival. */
+  /** Receives each completed call, in arrival order. */
   onAnswered(call: C): void;
 }
 
 export class Pipeline<C extends PipelinedCall> {
   readonly #owner: PipelineOwner<C>;
   readonly #calls: C[] = [];
-  /** So many calls from the head on were started. */
+  /** The number of calls, counted from the head, that have been started. */
   #started = 0;
-  /** The head was started and is not pipelined. */
+  /** True while a non-pipelined call is running at the head. */
   #exclusive = false;
   #advancing = false;
 
@@ -36,7 +40,7 @@ export class Pipeline<C extends PipelinedCall> {
     this.#owner = owner;
   }
 
-  /** Calls that are not answered. */
+  /** The number of calls whose response has not been released yet. */
   get size(): number {
     return this.#calls.length;
   }
@@ -53,7 +57,7 @@ export class Pipeline<C extends PipelinedCall> {
     this.#calls.push(call);
   }
 
-  /** Starts every call that may start. */
+  /** Starts waiting calls in order until it reaches one that must keep waiting. */
   advance(now: Millis): void {
     if (this.#advancing) return;
     this.#advancing = true;
@@ -72,7 +76,7 @@ export class Pipeline<C extends PipelinedCall> {
     }
   }
 
-  /** A call is done: hands over what can be answered by now, in order. */
+  /** Passes the completed calls at the head to the owner, in order. Must be called whenever a call completes. */
   release(): void {
     for (let head = this.#calls[0]; head?.done === true; head = this.#calls[0]) {
       this.#calls.shift();
@@ -82,7 +86,7 @@ export class Pipeline<C extends PipelinedCall> {
     }
   }
 
-  /** Takes out all calls that are not answered. */
+  /** Removes and returns all calls whose response has not been released. */
   clear(): C[] {
     this.#started = 0;
     this.#exclusive = false;

@@ -1,6 +1,6 @@
 export type RejectionReason = 'login' | 'header' | 'api' | 'version' | 'size' | 'unanswerable' | 'outdated';
 
-/** A request that cannot be served or answered: the connection closes, with a warning. Handlers may throw it too. */
+/** Thrown by the network layer or a handler to reject a request by closing its connection and logging a warning. */
 export class RejectedRequestError extends Error {
   override readonly name = 'RejectedRequestError';
   readonly reason: RejectionReason;

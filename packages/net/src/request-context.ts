@@ -1,6 +1,6 @@
 /**
- * What a handler may know about the request in its hands and the connection it came by. It rejects to give out the
- * socket: a handler answers by returning, delays the next request with `throttle` and learns of a hang-up by `onClose`.
+ * A handler's view of its request and connection. The socket is deliberately not exposed: a handler responds by
+ * returning a value, delays the next request with `throttle`, and detects a disconnect with `onClose`.
  */
 import type { Millis } from '@tidelog/core';
 import type { InboundLogin } from './sasl/inbound-login.ts';
@@ -10,51 +10,51 @@ export interface RequestContext {
   readonly apiVersion: number;
   readonly correlationId: number;
   readonly clientId: string | null;
-  /** Unique for the life of the process; a later connection has a higher one. */
+  /** Unique within the process and increasing: a later connection has a higher ID. */
   readonly connectionId: number;
   /** The listener's name, as in `listeners` (`PLAINTEXT`, `CONTROLLER`). */
   readonly listenerName: string;
-  /** Kafka's form: `User:alice`, `User:ANONYMOUS`. */
+  /** The authenticated principal in Kafka's format, for example `User:alice`. */
   readonly principal: string;
-  /** The client has logged in with a delegation token, for which nobody gets further ones. */
+  /** True if the client authenticated with a delegation token. Such a client cannot obtain further tokens. */
   readonly isByToken: boolean;
-  /** For the requests of a login: there is one where the listener asks for it. */
+  /** The connection's SASL authenticator, used by the SASL handlers. Undefined if the listener does not use SASL. */
   readonly login?: InboundLogin | undefined;
   readonly remoteAddress: string;
-  /** When the frame was complete, on the monotonic clock. */
+  /** The monotonic time at which the request was fully received. */
   readonly receivedAt: Millis;
-  /** The listener is for brokers and controllers (`inter.broker.listener.name`, `controller.listener.names`). */
+  /** True on inter-node listeners (`inter.broker.listener.name`, `controller.listener.names`). */
   readonly isPrivileged: boolean;
-  /** The connection is gone: an answer would be dropped. */
+  /** True if the connection has closed, in which case the response is discarded. */
   readonly closed: boolean;
-  /** Calls back once if the connection closes before this request is answered; at once when it has closed already. */
+  /** Calls `callback` once if the connection closes before the response, or immediately if it is already closed. */
   onClose(callback: () => void): void;
   /**
-   * Calls back once when the last byte of the response has left: its memory may change then. Never when the connection
-   * closes before, since nobody can tell what of it is still on its way.
+   * Calls `callback` once after the last byte of the response has been written, when its buffers can be reused. It is
+   * never called if the connection closes first, because the kernel may still be reading those buffers.
    */
   onSent(callback: () => void): void;
   /**
-   * Calls back once when the connection closes, even long after this request was answered; at once when it has closed.
-   * For state that lives with a connection: register once for each connection, not with every request.
+   * Calls `callback` once when the connection closes, even after this request has completed, or immediately if it is
+   * already closed. Use it for per-connection state, and register it once per connection, not once per request.
    */
   onDisconnect(callback: () => void): void;
   /**
-   * Sets aside that much for the response of this request, in place of what it had set aside before, and gives how much
-   * of it may be had: less when clients leave many responses unread. A handler that makes large responses stays within
-   * it as far as progress allows; what is set aside is given back when the request is answered.
+   * Reserves memory for this request's response, replacing any earlier reservation. Returns the number of bytes
+   * granted, which is less than requested if clients have many unread responses. A handler should exceed the grant only
+   * as far as necessary to make progress. The reservation is released when the request completes.
    */
   reserveResponse(bytes: number): number;
   /**
-   * Does long work of this request in steps, with everybody else's turns in between. Until it is done no further
-   * request of the connection is started, not even a pipelined one: what has to happen in order may happen here.
+   * Runs long work in time slices, yielding to the event loop between them. No later request on this connection starts
+   * until the work is done, even a pipelined one, so the steps may do work that must happen in request order.
    */
   inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result>;
   /**
-   * The client has to be silent for so long, and its response tells it: no further request of the connection is started
-   * until then. Responses are not held back (KIP-219).
+   * Throttles the client. The response is sent immediately and carries the throttle time (KIP-219), and no later
+   * request on this connection starts until that time has passed.
    */
   throttle(delayMs: Millis): void;
-  /** The request is part of how nodes work together: no quota is for the time that it takes. */
+  /** Exempts this request from the request quota. Used for inter-node requests. */
   exemptFromQuotas(): void;
 }

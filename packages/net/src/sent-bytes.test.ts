@@ -1,4 +1,4 @@
-/** The memory of a response is used again when it has left, and not a moment before. */
+/** Tests that a response buffer is released for reuse only after it has been completely written. */
 import { Chunks } from '@tidelog/core';
 import { Fetch } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
@@ -9,10 +9,10 @@ import { requestFrame, sleep, startListener, until } from './testing/wire.ts';
 let listener: KafkaListener | undefined;
 afterEach(() => listener?.stop({ graceMs: 0 }));
 
-/** More than the kernel takes for a client that does not read. */
+/** Larger than the kernel's socket buffers, so the write cannot complete while the client is not reading. */
 const bytes = 24 << 20;
 
-/** Answers with all of one buffer, and spoils it as soon as it may change. */
+/** Responds with one large buffer and overwrites it as soon as `onSent` fires. */
 const reusing = handler(Fetch, [4, 4], (told: string[], _request, context) => {
   const records = Buffer.alloc(bytes, 'r');
   context.onSent(() => {
@@ -31,7 +31,7 @@ async function start(told: string[]) {
   return started;
 }
 
-test('what a slow client has not taken yet is not overwritten', async () => {
+test('onSent does not fire until a slow client has read the response', async () => {
   const told: string[] = [];
   const { connect } = await start(told);
   const client = connect();
@@ -46,7 +46,7 @@ test('what a slow client has not taken yet is not overwritten', async () => {
   await until(() => told.length === 1);
 });
 
-test('nobody is told that bytes have left when the connection closed before', async () => {
+test('onSent does not fire if the connection closes before the response is written', async () => {
   const told: string[] = [];
   const { connect } = await start(told);
   const client = connect();

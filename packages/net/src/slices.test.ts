@@ -11,7 +11,7 @@ afterEach(async () => {
   for (const listener of running.splice(0)) await listener.stop({ graceMs: 0 });
 });
 
-/** A clock that only work moves: two milliseconds, half a slice, for every step. */
+/** A manual clock. Each step of work advances it by 2 ms, which is half a time slice. */
 let now = 0;
 const manual = { ...world, clock: { monotonic: () => now, wall: () => now } };
 
@@ -24,7 +24,7 @@ function* steps(name: string, count: number, log: string[]): Generator<void, str
   return name;
 }
 
-test('short work is done at once; long work is begun and then alternates with other long work', async () => {
+test('short work completes synchronously, and long work is interleaved with other long work', async () => {
   const slices = new Slices(manual);
   const log: string[] = [];
   expect(slices.run(steps('s', 1, log))).toBe('s');
@@ -35,7 +35,7 @@ test('short work is done at once; long work is begun and then alternates with ot
   expect(log).toEqual(['s1', 'a1', 'a2', 'b1', 'b2', 'a3', 'a4', 'b3', 'b4', 'a5']);
 });
 
-test('work that fails fails whoever asked for it, now or later, and nobody else', async () => {
+test('an error in the first or a later slice reaches only the caller of that work', async () => {
   const slices = new Slices(manual);
   function* failing(after: number): Generator<void, void> {
     yield* steps('x', after, []);
@@ -48,9 +48,9 @@ test('work that fails fails whoever asked for it, now or later, and nobody else'
   expect(await other).toBe('other');
 });
 
-test('what has waited goes on in the turn that ends its wait, and not behind a timer', async () => {
+test('work resumes as soon as its promise resolves, without waiting for a timer', async () => {
   const after = (): never => {
-    throw new Error('a timer takes a millisecond');
+    throw new Error('unexpected timer: it would add a millisecond of latency');
   };
   const slices = new Slices({ ...manual, timers: { ...world.timers, after } });
   function* waiting(): Generator<Promise<void> | undefined, string> {
@@ -62,7 +62,7 @@ test('what has waited goes on in the turn that ends its wait, and not behind a t
   expect(await slices.run(waiting())).toBe('done');
 });
 
-/** More than a slice. */
+/** Busy-waits for longer than one time slice. */
 function takeTime(): void {
   const end = world.clock.monotonic() + 5;
   while (world.clock.monotonic() < end);
@@ -71,7 +71,7 @@ function takeTime(): void {
 const brokerCount = 60;
 const made: number[] = [];
 
-/** Thirty kilobytes for each broker, of which each takes a slice to make. */
+/** A handler with a large response: 30 KB per broker entry, and each entry takes a full time slice to build. */
 const large = handler(
   Metadata,
   [12, 12],
@@ -95,7 +95,7 @@ async function serving(handlers: readonly BoundHandler[], unreadResponsesMaxByte
   return started;
 }
 
-test('while a large answer is made others are served, and only its bytes are kept', async () => {
+test('other clients are served while a large response is built lazily', async () => {
   const { connect } = await serving([bind(large, undefined)]);
   const [asking, neighbor] = [connect(), connect()];
   asking.send(requestFrame(Metadata, 12, { topics: [] }));
@@ -108,16 +108,16 @@ test('while a large answer is made others are served, and only its bytes are kep
   expect(made.length).toBe(brokerCount);
 });
 
-test('an answer larger than all that clients may leave unread is rejected, with a line that says so', async () => {
+test('a response larger than the response memory budget closes the connection with a warning', async () => {
   const { connect, log } = await serving([bind(large, undefined)], 1 << 20);
   const client = connect();
   client.send(requestFrame(Metadata, 12, { topics: [] }));
   await until(() => client.closed);
-  expect(log.complaints.at(-1)).toContain('ask for less at once');
+  expect(log.complaints.at(-1)).toContain('request less data at a time');
   expect(made.length).toBeLessThan(brokerCount);
 });
 
-test('no later request of a connection starts while one decides in steps, pipelined or not', async () => {
+test('a pipelined request does not start while an earlier one on its connection runs in steps', async () => {
   const log: string[] = [];
   const inSteps = handler(
     Produce,

@@ -1,17 +1,19 @@
 /**
- * Long work of requests in steps. Each is begun at once, and what is short is done then. The rest of what is long waits
- * for later turns of the loop, in which all that waits gets one slice together, one request after the other: however
- * many large requests are under way, everybody else comes to turn after a few milliseconds.
+ * Runs long request work cooperatively in time slices. New work gets its first slice immediately, so short work
+ * completes synchronously. Unfinished work joins a round-robin queue, which runs one slice per event loop iteration.
+ * However many large requests are in flight, other clients are served after a few milliseconds.
  */
 import type { Millis, World } from '@tidelog/core';
 
 const sliceMs: Millis = 4;
 
-/** Work that gives a result at its end. A promise that it yields is waited for; it must not reject. */
+/**
+ * Work split into steps, ending with a result. A yielded promise is awaited before the next step and must not reject.
+ */
 export type StepsTo<Result> = Iterator<unknown, Result, undefined>;
 
 interface Unfinished {
-  /** Does a slice; true when there is more to do, a promise when that has to wait. */
+  /** Runs one slice. Returns true if work remains, false if it is finished, or a promise that the work waits for. */
   advance(): boolean | Promise<unknown>;
 }
 
@@ -24,7 +26,7 @@ export class Slices {
     this.#world = world;
   }
 
-  /** What the steps come to: at once, or later. */
+  /** Runs the steps. Returns the result directly if they finish within the first slice, and otherwise a promise. */
   run<Result>(steps: StepsTo<Result>): Result | Promise<Result> {
     const first = this.#advance(steps);
     if (first !== undefined && !(first instanceof Promise)) return first.value;
@@ -45,7 +47,7 @@ export class Slices {
     });
   }
 
-  /** What has waited goes on like work that begins: in this turn, with a slice of its own. */
+  /** Resumes work as soon as `wait` resolves. Like new work, it gets a slice immediately instead of being queued. */
   async #goOnAfter(wait: Promise<unknown>, unfinished: Unfinished): Promise<void> {
     await wait;
     this.#goOn(unfinished);
@@ -62,7 +64,7 @@ export class Slices {
     this.#continueLater();
   }
 
-  /** Undefined when the slice ended before the work did, a promise when the work has to wait for it. */
+  /** Runs steps for one slice. Returns the final result, a promise to wait for, or undefined if the slice ran out. */
   #advance<Result>(steps: StepsTo<Result>): IteratorReturnResult<Result> | Promise<unknown> | undefined {
     const { clock } = this.#world;
     const until = clock.monotonic() + sliceMs;

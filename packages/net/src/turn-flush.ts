@@ -1,4 +1,4 @@
-/** Collects what has something to send and flushes all of it at the end of the turn: one gathering write for each. */
+/** Defers flushes to the end of the current event loop iteration, so that each connection does one vectored write. */
 import type { Timers } from '@tidelog/core';
 
 export interface Flushable {

@@ -1,6 +1,6 @@
 /**
- * The cluster's metadata in a test: a list of records, an image, and the one request of replication that the controller
- * answers with a decision (AlterPartition), with Kafka's epoch checks. Publishes to every broker at once unless held.
+ * A fake controller for broker tests. It keeps a list of metadata records and the resulting image, and handles
+ * AlterPartition with Kafka's epoch checks. Each commit is published to all brokers synchronously.
  */
 import {
   DirectoryId,
@@ -18,7 +18,7 @@ type AskedPartition = AlterRequest['topics'][number]['partitions'][number];
 
 export class TestController {
   image: MetadataImage = emptyMetadataImage;
-  /** While true, ISR changes are not answered. */
+  /** While true, the controller does not respond to ISR changes. */
   isDown = false;
   readonly #publishers: MetadataPublisher[] = [];
   #nextProducerId = 1000;
@@ -75,7 +75,7 @@ export class TestController {
     this.commit({ type: 'topic', name: topic.name, topicId: topic.topicId }, ...partitions);
   }
 
-  /** Another leader, with an ISR. */
+  /** Elects a new leader for the partition and optionally replaces its ISR. */
   elect(topicId: string, partitionId: number, { leader, isr }: { leader: number; isr?: readonly number[] }): void {
     this.commit({ type: 'partitionChange', topicId, partitionId, leader, ...(isr !== undefined && { isr }) });
   }
@@ -88,7 +88,10 @@ export class TestController {
     return { errorCode: ErrorCode.NONE, topics };
   }
 
-  /** A replica on a full disk leaves the ISR and the leadership, unless it is the last in sync. */
+  /**
+   * Removes a degraded replica, or one on a full disk, from the ISR and from leadership, unless it is the only
+   * candidate.
+   */
   assignReplicasToDirs(request: RequestOf<typeof AssignReplicasToDirs>): unknown {
     for (const { id, topics } of request.directories) {
       for (const { topicId, partitions } of topics) {

@@ -1,4 +1,4 @@
-/** The transaction coordinator's settings in tests of a broker. */
+/** Transaction coordinator configuration for broker tests. */
 import type { TransactionCoordinatorConfig } from '@tidelog/coordinator';
 
 export const transactionConfig: TransactionCoordinatorConfig = {

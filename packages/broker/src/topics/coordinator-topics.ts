@@ -1,6 +1,6 @@
 /**
- * How the coordinators' topics are created: partitions, replication and configs of `__consumer_offsets` and
- * `__transaction_state`, from `offsets.topic.*` and `transaction.state.log.*`; and who coordinates what.
+ * Partition counts, replication factors and topic configs used to create `__consumer_offsets` and
+ * `__transaction_state`. They come from `offsets.topic.*` and `transaction.state.log.*`.
  */
 import { offsetsTopic, transactionTopic } from '@tidelog/coordinator';
 import type { TopicSpec } from './topic-creation.ts';
@@ -22,7 +22,10 @@ export interface InternalTopicConfig {
   readonly transactionTopicSegmentBytes: number;
 }
 
-/** Never from a replica that is behind: a decided transaction must not be undecided. */
+/**
+ * Returns the spec of `__transaction_state`. Unclean leader election is disabled, because a lagging leader could lose a
+ * commit or abort decision.
+ */
 export function transactionTopicSpec(config: InternalTopicConfig): TopicSpec {
   return {
     name: transactionTopic,

@@ -4,7 +4,7 @@ import { ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { TopicCreation } from './topic-creation.ts';
 
-test('a topic that no image ever showed is asked for again once nobody waits for it any more', async () => {
+test('creation is requested again after all waiters timed out on a topic that never appeared', async () => {
   let asked = 0;
   const creation = new TopicCreation({
     world: createNodeWorld(),
@@ -28,7 +28,7 @@ test('a topic that no image ever showed is asked for again once nobody waits for
   expect(asked).toBe(2);
 });
 
-test('a slow controller has more time than those who wait: giving it up breaks the connection of others', async () => {
+test('the CreateTopics timeout outlasts the waiters, because a timeout closes the shared connection', async () => {
   const timeouts: (Millis | undefined)[] = [];
   const creation = new TopicCreation({
     world: createNodeWorld(),

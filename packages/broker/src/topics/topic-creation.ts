@@ -1,7 +1,9 @@
 /**
- * Topics that come into being because somebody asked for them: auto-created ones and the coordinators' internal ones.
- * Asks the controller once per topic however many wait, for all that are wanted in a turn together, and lets them wait
- * until this broker's image has it, so that the first answer a client gets already names a leader.
+ * Creates topics on demand: auto-created topics and the coordinators' internal topics.
+ *
+ * The broker requests each topic from the controller once, however many client requests wait for it, and batches the
+ * topics requested in one event loop iteration. Callers wait until the local metadata image contains the topic, so the
+ * first response to a client already names a leader.
  */
 import { RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -10,7 +12,7 @@ import { CreateTopics, ErrorCode, errorName } from '@tidelog/protocol';
 
 export interface TopicSpec {
   readonly name: string;
-  /** -1: num.partitions and default.replication.factor of the controller. */
+  /** -1 here and in `replicationFactor` selects the controller's num.partitions and default.replication.factor. */
   readonly numPartitions: number;
   readonly replicationFactor: number;
   readonly configs: readonly { readonly name: string; readonly value: string }[];
@@ -21,7 +23,7 @@ export interface TopicCreationDeps {
   readonly logger: Logger;
   readonly controller: ControllerChannel;
   readonly image: () => MetadataImage;
-  /** How long a request waits for a topic it caused to be created. */
+  /** How long a client request waits for the topic creation that it triggered. */
   readonly waitMs: Millis;
 }
 
@@ -33,18 +35,18 @@ interface Pending {
 }
 
 /**
- * How long a controller has. Nobody waits that long, but giving a request up closes its connection, and with it fail
- * the requests that clients have forwarded there: they would be sent, and carried out, a second time.
+ * Timeout of the CreateTopics request. It is much longer than any caller waits, because a timeout closes the controller
+ * connection. Forwarded client requests on that connection would then fail and be executed a second time on retry.
  */
 const timeoutMs: Millis = 30_000;
-/** What the controller is asked for in one request. */
+/** Maximum number of topics in one CreateTopics request. */
 const topicsPerRequest = 100;
 
 export class TopicCreation {
   readonly #deps: TopicCreationDeps;
   readonly #log: RateLimitedLog;
   readonly #pending = new Map<string, Pending>();
-  /** Of this turn. */
+  /** Topics requested during the current event loop iteration. */
   #wanted: TopicSpec[] = [];
 
   constructor(deps: TopicCreationDeps) {
@@ -52,13 +54,16 @@ export class TopicCreation {
     this.#log = new RateLimitedLog(deps.world, deps.logger);
   }
 
-  /** NONE when the image has the topic, UNKNOWN_TOPIC_OR_PARTITION while it has not, else what the controller said. */
+  /**
+   * Creates the topic if necessary. Resolves with NONE once the metadata image contains it, UNKNOWN_TOPIC_OR_PARTITION
+   * if it does not appear in time, or the controller's error.
+   */
   ensure(spec: TopicSpec): Promise<ErrorCode> {
     const { image, world, waitMs } = this.#deps;
     if (image().topics.get(spec.name) !== undefined) return Promise.resolve(ErrorCode.NONE);
     const pending = this.#pending.get(spec.name) ?? { waiters: new Set(), askedAt: -Infinity };
     this.#pending.set(spec.name, pending);
-    // There may be another controller by now.
+    // Repeat a request that is older than `waitMs`: the active controller may have changed.
     if (world.clock.monotonic() - pending.askedAt >= waitMs) {
       pending.askedAt = world.clock.monotonic();
       this.#wanted.push(spec);
@@ -67,7 +72,7 @@ export class TopicCreation {
     return this.#wait(spec.name, pending.waiters);
   }
 
-  /** Called when a new image is in use. */
+  /** Completes the waiters of topics that exist in the new metadata image. */
   onMetadata(image: MetadataImage): void {
     for (const name of this.#pending.keys()) {
       if (image.topics.get(name) !== undefined) this.#settle(name, ErrorCode.NONE);
@@ -83,7 +88,8 @@ export class TopicCreation {
       };
       const timer = world.timers.after(waitMs, () => {
         waiters.delete(waiter);
-        // A topic that was created and deleted in one image is never seen: whoever comes next asks again.
+        // A topic that is created and deleted within one metadata update never appears. Drop the entry so that the next
+        // caller sends a new request.
         if (waiters.size === 0 && this.#pending.get(name)?.waiters === waiters) this.#pending.delete(name);
         resolve(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       });
@@ -102,7 +108,7 @@ export class TopicCreation {
   }
 
   #onAnswer(name: string, error: ErrorCode): void {
-    // Created, now or earlier: the waiters go on when the image has it.
+    // If the topic exists on the controller, its waiters complete when it appears in the local image.
     const exists = error === ErrorCode.NONE || error === ErrorCode.TOPIC_ALREADY_EXISTS;
     if (!exists) this.#settle(name, error);
     else if (this.#deps.image().topics.get(name) !== undefined) this.#settle(name, ErrorCode.NONE);
@@ -116,12 +122,12 @@ export class TopicCreation {
       for (const { name, errorCode, errorMessage } of response.topics) {
         if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
         const fields = { topic: name, error: errorName(errorCode), reason: errorMessage };
-        this.#log.write('warn', 'rejected', fields, 'could not create a topic');
+        this.#log.write('warn', 'rejected', fields, 'failed to create topic: the controller rejected the request');
       }
       return new Map(response.topics.map(({ name, errorCode }) => [name, errorCode as ErrorCode]));
     } catch (error) {
       const fields = { topic: specs[0]?.name, topics: specs.length, err: error };
-      this.#log.write('warn', 'unreachable', fields, 'no controller to create a topic');
+      this.#log.write('warn', 'unreachable', fields, 'failed to create topic: the controller is unreachable');
       return new Map(specs.map(({ name }) => [name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]));
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Old clients send the messages of a mechanism without a request around them, just with their length, and want to be
- * answered the same way; a login that fails is not answered at all. Here they become requests like any other.
+ * Supports clients that use SaslHandshake v0. They exchange raw, length-prefixed SASL tokens without Kafka request
+ * headers, and get no response if authentication fails. This module converts between raw tokens and SaslAuthenticate.
  */
 import { Chunks } from '@tidelog/core';
 import { ErrorCode, RequestHeader, SaslAuthenticate } from '@tidelog/protocol';
@@ -17,7 +17,7 @@ export function requestOf(message: Chunks): Chunks {
   ]);
 }
 
-/** The response of a connection whose client sends bare messages. */
+/** Converts a SaslAuthenticate response to a raw token, or to nothing on failure. Other responses pass through. */
 export function bareAnswer({
   apiName,
   response,

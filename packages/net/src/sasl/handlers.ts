@@ -1,11 +1,11 @@
 /**
- * SaslHandshake v0-1 and SaslAuthenticate v0-2: the two requests of a login, on every listener (KIP-43, KIP-152). After
- * a handshake of v0 the mechanism's messages come bare, without the second one.
+ * Handles SaslHandshake v0-1 and SaslAuthenticate v0-2 on every listener (KIP-43, KIP-152). After a v0 handshake, the
+ * client sends raw SASL tokens instead of SaslAuthenticate requests.
  */
 import { ErrorCode, SaslAuthenticate, SaslHandshake } from '@tidelog/protocol';
 import { bind, handler, type BoundHandler } from '../handler.ts';
 
-const notAsked = 'This listener does not ask for SASL: leave it out of security.protocol';
+const notAsked = 'SASL is not enabled on this listener: set security.protocol to PLAINTEXT or SSL';
 
 const saslHandshake = handler(SaslHandshake, [0, 1], (_: undefined, { mechanism }, { login, apiVersion }) => {
   return login?.handshake(mechanism, apiVersion === 0) ?? { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] };

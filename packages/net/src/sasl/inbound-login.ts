@@ -1,7 +1,8 @@
 /**
- * The login of one connection at a listener that asks for it: what LoginState allows, by the exchange of the mechanism
- * that the client chose. A login that fails is answered late (connection.failed.authentication.delay.ms), so that
- * guessing takes time; the connection then ends. Until it has logged in a client has one small request at a time.
+ * Authenticates one connection on a SASL listener. SaslSession decides which requests are allowed, and the mechanism
+ * that the client chose evaluates its tokens. A failure response is delayed by
+ * connection.failed.authentication.delay.ms to slow down password guessing, and the connection is then closed. Until it
+ * has authenticated, a client is limited to one small request at a time.
  */
 import type { Chunks, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/core';
 import { ErrorCode, type ResponseInputOf, type SaslAuthenticate, type SaslHandshake } from '@tidelog/protocol';
@@ -15,11 +16,11 @@ import type { ServerExchange, ServerMechanism } from './mechanism.ts';
 import type { PendingLogin, PendingLogins } from './pending-logins.ts';
 
 export interface SaslOptions {
-  /** sasl.enabled.mechanisms, in the order in which they are offered. */
+  /** sasl.enabled.mechanisms, in the order in which they are advertised. */
   readonly mechanisms: readonly ServerMechanism[];
-  /** connections.max.reauth.ms; 0 is no limit. */
+  /** connections.max.reauth.ms for a mechanism; 0 means no limit. */
   readonly maxReauthMs: (mechanism: string) => Millis;
-  /** sasl.server.max.receive.size: the longest request before the login. */
+  /** sasl.server.max.receive.size: the maximum request size before authentication. */
   readonly maxReceiveBytes: number;
   /** connection.failed.authentication.delay.ms */
   readonly failedDelayMs: Millis;
@@ -33,9 +34,9 @@ export interface InboundLoginOptions {
   readonly log: RateLimitedLog;
   readonly metrics: NetworkMetrics;
   readonly peer: Peer;
-  /** Each time: the user stays the same, but may have gone over to a delegation token. */
+  /** Called after every successful authentication. The principal never changes, but `isTokenAuthenticated` may. */
   readonly onLoggedIn: (peer: Pick<Peer, 'principal' | 'isByToken'>) => void;
-  /** Answers what is in flight, then closes. */
+  /** Responds to the in-flight requests and then closes the connection. */
   readonly end: () => void;
   readonly close: () => void;
 }
@@ -44,13 +45,13 @@ type HandshakeResponse = ResponseInputOf<typeof SaslHandshake>;
 type AuthenticateResponse = ResponseInputOf<typeof SaslAuthenticate>;
 
 const noBytes = Buffer.alloc(0);
-/** Logs are read by people; nobody has a name of that length. */
+/** Client-supplied names are truncated to this length to keep log lines readable. */
 const loggedNameMaxLength = 100;
 
 export class InboundLogin implements PendingLogin {
   readonly #options: InboundLoginOptions;
   readonly #state: LoginState;
-  /** The last handshake was one of v0. */
+  /** True if the last SaslHandshake was v0, so tokens are exchanged without Kafka request headers. */
   isBare = false;
   #exchange: ServerExchange | undefined;
 
@@ -65,24 +66,26 @@ export class InboundLogin implements PendingLogin {
     return this.#options.peer.remoteAddress;
   }
 
-  /** Nobody has logged in yet. */
+  /** True until the client has authenticated for the first time. */
   get isPending(): boolean {
     return this.#state.principal === undefined;
   }
 
-  /** The request that the frame has. Throws when it must not be served. */
+  /**
+   * Returns the request frame to dispatch. Throws RejectedRequestError if the SASL state does not allow the request.
+   */
   admit(frame: Chunks, now: Millis): Chunks {
     const request = this.isBare && this.#exchange !== undefined ? requestOf(frame) : frame;
     if (this.#state.isOpen(now)) return request;
     const rejection =
       request.byteLength < 8
-        ? 'the client sends something that is no request'
+        ? 'the client sent a frame that is too short to be a request'
         : this.#state.rejectionOf(request.contiguous(0, 2).readInt16BE(0), now);
     if (rejection === undefined) return request;
     throw new RejectedRequestError('login', rejection);
   }
 
-  /** `isBare`: the messages of the mechanism come, and are answered, without a request around them. */
+  /** Handles SaslHandshake. If `usesRawTokens` is set (v0), the tokens that follow have no Kafka request headers. */
   handshake(name: string, isBare: boolean): HandshakeResponse {
     const { sasl, world } = this.#options;
     const errorCode = this.#state.onHandshake(name, world.clock.monotonic());
@@ -92,8 +95,10 @@ export class InboundLogin implements PendingLogin {
       this.isBare = isBare;
     } else if (this.#state.isOver) {
       const isUnknown = errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM;
-      const offered = `the client wants ${shown(name)}, and sasl.enabled.mechanisms has ${mechanisms.join(', ')}`;
-      this.#complain(isUnknown ? offered : 'the client begins another login before the first one has ended');
+      const offered = `the client requested mechanism ${shown(name)}, but sasl.enabled.mechanisms is ${mechanisms.join(', ')}`;
+      this.#complain(
+        isUnknown ? offered : 'unexpected SaslHandshake: an exchange is already in progress, or the mechanism changed',
+      );
       this.#options.end();
     }
     return { errorCode, mechanisms };
@@ -101,9 +106,9 @@ export class InboundLogin implements PendingLogin {
 
   async authenticate(message: Buffer): Promise<AuthenticateResponse> {
     if (!this.#state.onMessage() || this.#exchange === undefined) {
-      this.#complain('the client goes on with a login that it has not begun (SaslHandshake comes first)');
+      this.#complain('the client sent SaslAuthenticate without a preceding SaslHandshake');
       this.#options.end();
-      const errorMessage = 'SaslHandshake has to come first, and name a mechanism';
+      const errorMessage = 'SaslAuthenticate must be preceded by a SaslHandshake that selects a mechanism';
       return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage, authBytes: noBytes };
     }
     const step = await this.#exchange.respond(message);
@@ -112,13 +117,13 @@ export class InboundLogin implements PendingLogin {
     return step.kind === 'failed' ? this.#fail(step) : this.#succeed(step);
   }
 
-  /** The connection is gone. */
+  /** Stops tracking the connection as pending after it has closed. */
   onClosed(): void {
     this.#options.logins.remove(this);
   }
 
   dropLogin(reason: string): void {
-    this.#complain(`a connection without a login was closed (${reason})`);
+    this.#complain(`closed an unauthenticated connection (${reason})`);
     this.#options.close();
   }
 
@@ -141,7 +146,7 @@ export class InboundLogin implements PendingLogin {
     metrics.failedLogins.add(1, { listener: peer.listenerName });
     this.#complain(detail, { mechanism, ...(user !== undefined && { user: shown(user) }) });
     end();
-    const errorMessage = `The login by ${mechanism} was rejected: check the user and the password or token`;
+    const errorMessage = `Authentication failed with SASL mechanism ${mechanism}: check the user name and the password or token`;
     const answer = { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, authBytes: noBytes };
     return new Promise((resolve) => deadlines.after(sasl.failedDelayMs, () => resolve(answer)));
   }
@@ -149,7 +154,12 @@ export class InboundLogin implements PendingLogin {
   #complain(detail: string, fields: Readonly<Record<string, unknown>> = {}): void {
     const { log, peer } = this.#options;
     const { connectionId, listenerName, remoteAddress } = peer;
-    log.write('warn', 'login', { connectionId, listenerName, remoteAddress, ...fields }, `login rejected: ${detail}`);
+    log.write(
+      'warn',
+      'login',
+      { connectionId, listenerName, remoteAddress, ...fields },
+      `SASL authentication failed: ${detail}`,
+    );
   }
 }
 

@@ -9,19 +9,19 @@ export interface ServerAddress {
 export type LoginSteps = AsyncGenerator<Uint8Array, void, Buffer> | Generator<Uint8Array, void, Buffer>;
 
 export interface ClientMechanism {
-  /** As servers call it: `PLAIN`. */
+  /** The SASL mechanism name, for example `PLAIN`. */
   readonly name: string;
-  /** One login at that server. */
+  /** Starts an exchange with the server. The generator yields client tokens and receives the server's replies. */
   login(server: ServerAddress): LoginSteps;
 }
 
 export interface ServerMechanism {
-  /** As in sasl.enabled.mechanisms. */
+  /** The mechanism name, as listed in sasl.enabled.mechanisms. */
   readonly name: string;
   begin(): ServerExchange;
 }
 
 export interface ServerExchange {
-  /** A promise that it gives does not reject. */
+  /** Evaluates a client token. A failure is returned as a `failed` step; the promise never rejects. */
   respond(message: Buffer): ServerStep | Promise<ServerStep>;
 }

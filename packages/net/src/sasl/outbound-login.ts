@@ -1,4 +1,6 @@
-/** Logs in at a server over a link that has just been opened, or again before the session there ends (KIP-368). */
+/**
+ * The client side of SASL: authenticates a new connection, or re-authenticates before the session expires (KIP-368).
+ */
 import type { Millis } from '@tidelog/core';
 import {
   ErrorCode,
@@ -15,23 +17,31 @@ import type { ClientMechanism, LoginSteps, ServerAddress } from './mechanism.ts'
 export interface OutboundLogin {
   readonly mechanism: ClientMechanism;
   readonly server: ServerAddress;
-  /** Rejects with a NetworkError. */
+  /** Sends a request on the connection that is being authenticated. Rejects with a NetworkError. */
   readonly ask: <A extends Api>(api: A, request: RequestInputOf<A>) => Promise<ResponseOf<A>>;
 }
 
-/** How long the session lasts, 0 being for ever. Rejects with a NetworkError. */
+/** Runs the SASL exchange and returns the session lifetime (0 if unlimited). Rejects with a NetworkError. */
 export async function logIn({ mechanism, server, ask }: OutboundLogin): Promise<Millis> {
   const { errorCode, mechanisms } = await ask(SaslHandshake, { mechanism: mechanism.name });
   if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
-    throw rejected(server, errorCode, `it does not take ${mechanism.name}, but ${mechanisms.join(', ')}`);
+    throw rejected(
+      server,
+      errorCode,
+      `mechanism ${mechanism.name} is not enabled; the broker supports ${mechanisms.join(', ')}`,
+    );
   }
-  if (errorCode !== ErrorCode.NONE) throw rejected(server, errorCode, 'this listener does not ask for SASL');
+  if (errorCode !== ErrorCode.NONE) throw rejected(server, errorCode, 'SASL is not enabled on this listener');
   const steps = mechanism.login(server);
   let lifetimeMs = 0;
   for (let step = await next(server, steps); step.done !== true;) {
     const answer = await ask(SaslAuthenticate, { authBytes: Buffer.from(step.value) });
     if (answer.errorCode !== ErrorCode.NONE) {
-      throw rejected(server, answer.errorCode, answer.errorMessage ?? `the login by ${mechanism.name} failed`);
+      throw rejected(
+        server,
+        answer.errorCode,
+        answer.errorMessage ?? `the broker rejected the ${mechanism.name} credentials`,
+      );
     }
     lifetimeMs = answer.sessionLifetimeMs;
     step = await next(server, steps, answer.authBytes);
@@ -39,7 +49,9 @@ export async function logIn({ mechanism, server, ask }: OutboundLogin): Promise<
   return lifetimeMs;
 }
 
-/** What the mechanism does not like about an answer makes the server one that is not to be trusted. */
+/**
+ * Advances the mechanism by one step. If it rejects the server's token, the server is untrusted and the exchange fails.
+ */
 async function next(
   server: ServerAddress,
   steps: LoginSteps,
@@ -60,7 +72,7 @@ async function next(
 function rejected({ host, port }: ServerAddress, errorCode: number, detail: string): NetworkError {
   return new NetworkError(
     'login',
-    `no login at ${host}:${port}: ${detail}`,
+    `SASL authentication with ${host}:${port} failed: ${detail}`,
     new ProtocolError(errorCode as ErrorCode, detail),
   );
 }

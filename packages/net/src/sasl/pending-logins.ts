@@ -1,13 +1,13 @@
 /**
- * Connections that have not logged in yet: how many there may be, of one address and in all, and for how long. Beyond
- * that the one that came first goes. Who has a password is through in milliseconds, and loses nothing by it; whoever
- * opens connections and says nothing loses those.
+ * Limits the connections that have not authenticated yet: their total number, their number per IP address, and their
+ * age. When a count is exceeded, the oldest connection is closed. A legitimate client authenticates within
+ * milliseconds, so this mainly affects clients that connect and then stay silent.
  */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
 
 export interface PendingLogin {
   readonly remoteAddress: string;
-  dropLogin(reason: 'slow' | 'too many' | 'too many of its address'): void;
+  dropLogin(reason: 'slow' | 'too many' | 'too many from one address'): void;
 }
 
 export interface PendingLoginLimits {
@@ -19,7 +19,7 @@ export interface PendingLoginLimits {
 export class PendingLogins {
   readonly #limits: PendingLoginLimits;
   readonly #deadlines: Deadlines;
-  /** In the order in which they came. */
+  /** The pending connections and their timeouts, oldest first. */
   readonly #all = new Map<PendingLogin, Deadline>();
   readonly #byAddress = new Map<string, Set<PendingLogin>>();
 
@@ -31,14 +31,14 @@ export class PendingLogins {
   add(login: PendingLogin): void {
     const { pendingLoginsMax, pendingLoginsMaxPerIp, loginTimeoutMs } = this.#limits;
     const ofAddress = this.#byAddress.get(login.remoteAddress) ?? new Set();
-    if (ofAddress.size >= pendingLoginsMaxPerIp) this.#drop(ofAddress.keys(), 'too many of its address');
+    if (ofAddress.size >= pendingLoginsMaxPerIp) this.#drop(ofAddress.keys(), 'too many from one address');
     else if (this.#all.size >= pendingLoginsMax) this.#drop(this.#all.keys(), 'too many');
     this.#byAddress.set(login.remoteAddress, ofAddress.add(login));
     const deadline = this.#deadlines.after(loginTimeoutMs, () => login.dropLogin('slow'));
     this.#all.set(login, deadline);
   }
 
-  /** It has logged in, or is gone. */
+  /** Stops tracking a connection that has authenticated or closed. */
   remove(login: PendingLogin): void {
     this.#deadlines.cancel(this.#all.get(login));
     this.#all.delete(login);
@@ -47,7 +47,7 @@ export class PendingLogins {
     if (ofAddress?.size === 0) this.#byAddress.delete(login.remoteAddress);
   }
 
-  #drop(logins: Iterator<PendingLogin>, reason: 'too many' | 'too many of its address'): void {
+  #drop(logins: Iterator<PendingLogin>, reason: 'too many' | 'too many from one address'): void {
     const oldest = logins.next().value as PendingLogin | undefined;
     if (oldest === undefined) return;
     this.remove(oldest);

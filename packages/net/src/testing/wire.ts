@@ -1,6 +1,7 @@
 /**
- * For tests: a real listener with a few small handlers, and a raw client that sends bytes and collects frames. The
- * handlers use real APIs with simple shapes: Heartbeat answers at once or when told, Produce is pipelined.
+ * Test fixtures: a real listener with a few small handlers, and a raw client that sends bytes and collects frames. The
+ * handlers use real APIs with simple messages. Heartbeat responds immediately or when the test releases it, and Produce
+ * is pipelined.
  */
 import { createNodeWorld, noMetrics, type LogFields, type Logger, type Metrics, type Socket } from '@tidelog/core';
 import {
@@ -33,7 +34,7 @@ export class CollectedLog implements Logger {
   readonly warn = this.#collect('warn');
   readonly error = this.#collect('error');
 
-  /** Warnings and errors. */
+  /** The messages logged at warn or error level. */
   get complaints(): string[] {
     return this.lines.filter(({ level }) => level === 'warn' || level === 'error').map(({ message }) => message);
   }
@@ -43,15 +44,15 @@ export class CollectedLog implements Logger {
   }
 }
 
-/** Handlers whose calls a test sees and settles. */
+/** Request handlers whose calls a test can observe and complete. */
 export class Bench {
-  /** Groups of the heartbeats and transactional ids of the produces that were started, in order. */
+  /** The names of the started calls, in order: the group ID of a Heartbeat or the transactional ID of a Produce. */
   readonly started: string[] = [];
   readonly contexts: RequestContext[] = [];
   metadataAnswers = 0;
   readonly #settle = new Map<string, () => void>();
 
-  /** Lets the call of that name go on. */
+  /** Completes the waiting call with this name. */
   finish(name: string): void {
     this.#settle.get(name)?.();
   }
@@ -60,10 +61,10 @@ export class Bench {
     return [bind(heartbeat, this), bind(produce, this), bind(metadata, this)];
   }
 
-  /** Names that begin with `wait` wait for finish(), `boom` throws, `reject` rejects, `slow` throttles. */
+  /** Acts on the prefix of the call's name: `wait` blocks until finish(), `reject` rejects and `slow` throttles. */
   async serve(name: string, context: RequestContext): Promise<void> {
     if (name.startsWith('wait')) await new Promise<void>((resolve) => this.#settle.set(name, resolve));
-    if (name.startsWith('reject')) throw new Error('handler rejected');
+    if (name.startsWith('reject')) throw new Error('injected handler rejection');
     if (name.startsWith('slow')) context.throttle(500);
   }
 }
@@ -72,7 +73,7 @@ const heartbeat = handler(Heartbeat, [0, 4], (bench: Bench, request, context) =>
   const name = request.groupId;
   bench.started.push(name);
   bench.contexts.push(context);
-  if (name.startsWith('boom')) throw new Error('handler broke');
+  if (name.startsWith('boom')) throw new Error('injected handler failure');
   if (name.startsWith('bad')) return { errorCode: 1_000_000 };
   if (name.startsWith('now')) return { errorCode: name.length };
   return bench.serve(name, context).then(() => ({ errorCode: name.length }));
@@ -90,7 +91,7 @@ const produce = handler(
   { pipelined: true },
 );
 
-/** Answers with as many bytes as the name of its only topic asks for. */
+/** Responds with approximately the number of bytes given as the name of the first requested topic. */
 const metadata = handler(Metadata, [1, 1], (bench: Bench, request) => {
   bench.metadataAnswers++;
   const size = Number(request.topics?.[0]?.name ?? 0);
@@ -142,7 +143,7 @@ export async function startListener(
   return { bench, log, listener, connect: () => new RawClient(listener.port) };
 }
 
-/** A client that sends what it is told, right or wrong. */
+/** A client that sends arbitrary bytes, valid or not, and collects the response frames. */
 export class RawClient {
   readonly socket: Socket;
   readonly frames: Buffer[] = [];
@@ -190,7 +191,7 @@ export class RawClient {
     this.send(requestFrame(Metadata, 1, { topics: [{ name: String(size) }] }, correlationId));
   }
 
-  /** Correlation ids of the responses so far. */
+  /** The correlation IDs of the responses received so far. */
   get answered(): number[] {
     return this.frames.map((frame) => frame.readInt32BE(0));
   }
@@ -204,7 +205,7 @@ export class RawClient {
   }
 }
 
-/** A request as it goes over the wire, with its length in front. */
+/** Encodes a request frame, including its length prefix and header. */
 export function requestFrame<A extends Api>(
   api: A,
   version: number,
@@ -227,12 +228,12 @@ export function framed(body: Buffer): Buffer {
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => world.timers.after(ms, resolve));
 
-/** Waits until the condition holds; fails after twenty seconds, which a busy machine may need for what takes one. */
+/** Polls until the condition holds. The timeout is a generous 20 seconds to allow for a heavily loaded machine. */
 export async function until(condition: () => boolean, what = 'the condition'): Promise<void> {
   const deadline = world.clock.monotonic() + 20_000;
   for (let i = 0; world.clock.monotonic() < deadline; i++) {
     if (condition()) return;
     await sleep(i < 20 ? 1 : 5);
   }
-  throw new Error(`${what} did not come to hold in time`);
+  throw new Error(`timed out waiting for ${what}`);
 }

@@ -35,7 +35,7 @@ async function start(options: TlsOptions = server, limits: KafkaListenerOptions[
   return { ...running, ask };
 }
 
-test('a client is who its certificate says, and nobody where none is asked for', async () => {
+test('the principal comes from the client certificate, or is anonymous if none is requested', async () => {
   const { ask, listener } = await start();
   expect(await ask(client)).toBe('User:alice');
   await listener.stop();
@@ -48,11 +48,11 @@ const nameless: ConnectionOptions = { ca: testCa, ...testNode };
 const old: ConnectionOptions = { ...client, maxVersion: 'TLSv1.1', minVersion: 'TLSv1.1', ciphers: 'ALL@SECLEVEL=0' };
 
 test.each([
-  ['shows no certificate', server, { ca: testCa }, 'it shows no certificate, which ssl.client.auth demands'],
-  ['shows a foreign one', { ...server, ca: testNode.cert }, client, 'its certificate was signed by nobody whom'],
-  ['has a name without a rule', server, nameless, 'no rule of ssl.principal.mapping.rules has a name for'],
-  ['knows only old versions', server, old, 'it knows no version of TLS that ssl.enabled.protocols allows here'],
-])('a client that %s is turned away, and the log says why', async (_, options, mistaken, told) => {
+  ['sends no certificate', server, { ca: testCa }, 'sent no certificate, but ssl.client.auth requires one'],
+  ['has an untrusted certificate', { ...server, ca: testNode.cert }, client, 'is not signed by a trusted CA'],
+  ['matches no principal mapping rule', server, nameless, 'no rule in ssl.principal.mapping.rules matches'],
+  ['supports only old TLS versions', server, old, 'supports none of the TLS versions in ssl.enabled.protocols'],
+])('a client that %s is rejected, and the reason is logged', async (_, options, mistaken, told) => {
   const { ask, listener, log } = await start(options);
   await expect(ask(mistaken)).rejects.toThrow();
   await until(() => log.lines.some(({ level }) => level === 'warn'));
@@ -61,7 +61,7 @@ test.each([
   await listener.stop();
 });
 
-test('of those who never end their handshake the first are closed, and others get in', async () => {
+test('the oldest stalled handshake is closed to admit a new client', async () => {
   const { ask, connect, listener } = await start(server, { pendingLoginsMaxPerIp: 3 });
   const silent = Array.from({ length: 3 }, () => connect());
   await until(() => listener.connectionCount === 3);
@@ -72,18 +72,18 @@ test('of those who never end their handshake the first are closed, and others ge
   await until(() => silent.every(({ closed }) => closed));
 });
 
-test('plaintext on a port with TLS is closed, and told as what it is', async () => {
+test('a plaintext connection to a TLS port is closed, and both sides report the likely cause', async () => {
   const { ask, connect, listener, log } = await start();
   const plaintext = connect();
   plaintext.apiVersions(3, 1);
   await until(() => plaintext.closed && log.lines.some(({ level }) => level === 'warn'));
-  expect(log.lines.find(({ level }) => level === 'warn')?.message).toContain('it speaks plaintext, and this port TLS');
+  expect(log.lines.find(({ level }) => level === 'warn')?.message).toContain('the client sent plaintext to a TLS port');
   expect(plaintext.frames).toEqual([]);
-  await expect(ask()).rejects.toThrow('closed the connection at once: it may ask for TLS');
+  await expect(ask()).rejects.toThrow('closed the connection immediately: the listener may require TLS');
   await listener.stop();
 });
 
-test('a client that names no host (no SNI), or another one, gets in', async () => {
+test('a client can connect without SNI or with an unknown server name', async () => {
   const { ask, listener } = await start();
   const checkServerIdentity = (): undefined => undefined;
   for (const servername of ['', 'elsewhere.example']) {
@@ -92,18 +92,18 @@ test('a client that names no host (no SNI), or another one, gets in', async () =
   await listener.stop();
 });
 
-test('a handshake that stops half-way is given up in time', async () => {
+test('an incomplete handshake times out', async () => {
   const { ask, connect, listener, log } = await start({ ...server, handshakeTimeout: 200 });
   const half = connect();
-  // The head of a ClientHello that has 512 bytes, and a few of them.
+  // The first few bytes of a 512-byte ClientHello.
   half.send(Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, 0xfc, 0x03, 0x03]));
   await until(() => half.closed && log.complaints.length > 0);
-  expect(log.complaints[0]).toContain('it began no handshake, or did not end it in time');
+  expect(log.complaints[0]).toContain('did not complete the handshake in time');
   expect(await ask(client)).toBe('User:alice');
   await listener.stop();
 });
 
-test('nobody negotiates anew within a connection (CVE-2011-1473)', async () => {
+test('TLS renegotiation is rejected (CVE-2011-1473)', async () => {
   const { ask, listener, log } = await start();
   const stream = connectTls({ ...client, host: '127.0.0.1', port: listener.port, maxVersion: 'TLSv1.2' });
   await once(stream, 'secureConnect');
@@ -113,16 +113,16 @@ test('nobody negotiates anew within a connection (CVE-2011-1473)', async () => {
   });
   expect(await outcome).toBe('rejected');
   await until(() => listener.connectionCount === 0);
-  expect(log.complaints).toEqual(['connection closed: it wants another TLS handshake on the same connection']);
+  expect(log.complaints).toEqual(['connection closed: the client attempted TLS renegotiation, which is not allowed']);
   expect(await ask(client)).toBe('User:alice');
   stream.destroy();
   await listener.stop();
 });
 
-test('above the rate of connections a handshake has to wait, and who goes away meanwhile is forgotten', async () => {
+test('a handshake above the connection rate is delayed, and a client that disconnects is released', async () => {
   const { ask, connect, listener } = await start(server, { maxConnectionCreationRate: 5 });
   const before = world.clock.monotonic();
-  // One second's worth may come at once, and the first of the next.
+  // The limiter allows a burst of one second's worth of connections (5), plus one.
   const hasty = Array.from({ length: 6 }, () => connect());
   await until(() => listener.connectionCount === 6);
   const gone = connect();

@@ -1,15 +1,15 @@
 /**
- * What comes before the frames of a connection: with TLS its handshake, which may say who the peer is. Handshakes are
- * bounded in time and number, like logins: they belong to strangers. One that fails closes its connection, and the log
- * says what the client probably did wrong.
+ * The transport handshake that precedes the first frame of a connection. With TLS, the handshake may also authenticate
+ * the peer. Pending handshakes are limited in number and duration, like pending SASL authentications. A failed
+ * handshake closes the connection and logs the likely cause.
  */
 import type { ListenOptions, RateLimitedLog, Socket, TlsPeer } from '@tidelog/core';
 import type { PendingLogins } from '../sasl/pending-logins.ts';
 import { handshakeAdvice, type HandshakeAdvice } from './core/handshake-advice.ts';
 
 /**
- * Turns an accepted socket into one that carries the frames of a known peer. Called in the accepting turn; `done` gets
- * the peer's principal, or undefined when the peer was rejected and its socket destroyed.
+ * Performs the transport handshake on an accepted socket. It must be called in the event loop iteration that accepted
+ * the socket. `done` receives the peer's principal, or undefined if the peer was rejected and its socket destroyed.
  */
 export type SecureStep = (socket: Socket, done: (principal: string | undefined) => void) => void;
 
@@ -18,9 +18,9 @@ export const anonymous = 'User:ANONYMOUS';
 export const plaintext: SecureStep = (_, done) => done(anonymous);
 
 export interface ListenerTls {
-  /** The server's certificate, and whom it trusts. */
+  /** The server's certificate and key, and its trusted CAs. */
   readonly options: NonNullable<ListenOptions['tls']>;
-  /** Kafka's form, `User:alice`; undefined where no user goes by such a certificate. */
+  /** Maps a client certificate to a principal such as `User:alice`. Returns undefined if no mapping rule matches. */
   readonly principalOf: (certificate: NonNullable<TlsPeer['certificate']>) => string | undefined;
 }
 
@@ -31,11 +31,11 @@ export interface TlsStepOptions {
   readonly log: RateLimitedLog;
 }
 
-/** Why a handshake was not waited for any longer. */
+/** Log messages for each reason to abort a pending handshake. */
 const dropped = {
-  slow: 'its handshake took too long',
-  'too many': 'too many others are in the middle of their handshake',
-  'too many of its address': 'too many of its address are in the middle of their handshake',
+  slow: 'the handshake timed out',
+  'too many': 'too many handshakes are pending',
+  'too many from one address': 'too many handshakes from this IP address are pending',
 };
 
 export function tlsStep({ tls, listenerName, logins, log }: TlsStepOptions): SecureStep {
@@ -47,17 +47,14 @@ export function tlsStep({ tls, listenerName, logins, log }: TlsStepOptions): Sec
     };
     const reject = (kind: string, why: string): void => {
       const fields = { listener: listenerName, remoteAddress };
-      log.write('warn', `tls-${kind}`, fields, `a client could not connect: ${why}`);
+      log.write('warn', `tls-${kind}`, fields, `TLS handshake failed: ${why}`);
     };
     const open = (peer: TlsPeer | undefined): void => {
       logins.remove(pending);
       const certificate = peer?.certificate;
       const principal = certificate === undefined ? anonymous : tls.principalOf(certificate);
       if (principal !== undefined) return done(principal);
-      reject(
-        'name',
-        `no rule of ssl.principal.mapping.rules has a name for ${certificate?.subject.replaceAll('\n', ',')}`,
-      );
+      reject('name', `no rule in ssl.principal.mapping.rules matches ${certificate?.subject.replaceAll('\n', ',')}`);
       socket.destroy();
     };
     logins.add(pending);

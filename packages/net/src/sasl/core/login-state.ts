@@ -1,31 +1,34 @@
 /**
- * How far one connection is with its login (KIP-152), and what it may ask meanwhile: ApiVersions and the login itself.
- * Who is logged in may log in again on the same connection (KIP-368), as the same user and by the same mechanism, and
- * has to when the session ends.
+ * The SASL state machine of one inbound connection (KIP-152). Until the client has authenticated, it may send only
+ * ApiVersions and SASL requests. An authenticated client may re-authenticate with the same principal and mechanism
+ * (KIP-368), and must do so when its session expires.
  *
- *   nobody ─handshake─▶ exchanging ─succeeded─▶ logged in ─handshake─▶ exchanging ─▶ ...
- *                           └─────── failed ───▶ over
+ *    initial ─handshake─▶ exchanging ─succeeded─▶ authenticated ─handshake─▶ exchanging ─▶ ...
+ *                             └─────── failed ───▶ failed
  */
 import type { Millis } from '@tidelog/core';
 import { ApiVersions, ErrorCode, SaslAuthenticate, SaslHandshake } from '@tidelog/protocol';
 
 export interface LoginRules {
-  /** In the order in which they are offered. */
+  /** The enabled mechanisms, in the order in which they are advertised. */
   readonly mechanisms: readonly string[];
-  /** connections.max.reauth.ms; 0 is no limit. */
+  /** connections.max.reauth.ms for a mechanism; 0 means no limit. */
   readonly maxReauthMs: (mechanism: string) => Millis;
 }
 
 export interface Login {
   readonly principal: string;
-  /** How long what the client showed is valid. */
+  /** The remaining lifetime of the client's credentials. Undefined if they do not expire. */
   readonly validMs?: Millis;
 }
 
 const loginApis: ReadonlySet<number> = new Set([SaslHandshake.key, SaslAuthenticate.key]);
-/** Versions asked for twice, a handshake, a few messages: nobody needs more. */
+/** Maximum number of requests before authentication. A client needs two ApiVersions, a handshake and a few tokens. */
 const requestsBeforeLogin = 20;
-/** Who logs in again so soon has misread how long the session lasts, unless half of it is over. */
+/**
+ * Minimum time before re-authentication, capped at half the session lifetime. A client that re-authenticates sooner has
+ * misread the lifetime.
+ */
 const loginAgainMinMs: Millis = 1000;
 
 export class LoginState {
@@ -35,7 +38,7 @@ export class LoginState {
   #isOver = false;
   #principal: string | undefined;
   #loggedInAt: Millis = 0;
-  /** When the session ends. */
+  /** The monotonic time at which the session expires. */
   #endsAt: Millis = Infinity;
   #requests = 0;
 
@@ -43,12 +46,12 @@ export class LoginState {
     this.#rules = rules;
   }
 
-  /** Undefined before the first login. */
+  /** The authenticated principal. Undefined until the first authentication succeeds. */
   get principal(): string | undefined {
     return this.#principal;
   }
 
-  /** The login has failed, and the connection has to end. */
+  /** True if authentication has failed. The connection must then be closed. */
   get isOver(): boolean {
     return this.#isOver;
   }
@@ -57,27 +60,27 @@ export class LoginState {
     return this.#mechanism;
   }
 
-  /** Whether every request is allowed at that time, which is so most of the time. */
+  /** Returns true if the client is authenticated and its session has not expired, so that any request is allowed. */
   isOpen(now: Millis): boolean {
     return this.#principal !== undefined && now < this.#endsAt && !this.#isOver;
   }
 
-  /** Why a request must not be served, for the operator; undefined when it may be. */
+  /** Returns the reason to reject a request, for the broker log, or undefined if the request is allowed. */
   rejectionOf(apiKey: number, now: Millis): string | undefined {
-    if (this.#isOver) return 'the client goes on after its login has failed';
+    if (this.#isOver) return 'the client sent a request after failed authentication';
     if (this.isOpen(now)) return undefined;
     if (this.#principal !== undefined) {
       if (loginApis.has(apiKey)) return undefined;
-      return 'the session has ended, and the client has not logged in again in time';
+      return 'the SASL session expired and the client did not re-authenticate in time';
     }
     if (++this.#requests > requestsBeforeLogin) {
-      return `the client has sent over ${requestsBeforeLogin} requests without logging in`;
+      return `the client sent over ${requestsBeforeLogin} requests without authenticating`;
     }
     if (loginApis.has(apiKey) || apiKey === ApiVersions.key) return undefined;
-    return 'the client has not logged in: its security.protocol has no SASL, and this listener asks for it';
+    return "the client has not authenticated: this listener requires SASL. Check the client's security.protocol";
   }
 
-  /** The client names a mechanism. */
+  /** Handles a SaslHandshake for the given mechanism and returns the error code for the response. */
   onHandshake(mechanism: string, now: Millis): ErrorCode {
     const isFirst = this.#principal === undefined;
     if (this.#isExchanging) return this.#end(ErrorCode.ILLEGAL_SASL_STATE);
@@ -90,21 +93,23 @@ export class LoginState {
     return ErrorCode.NONE;
   }
 
-  /** A message of the mechanism has come: whether it was expected. */
+  /** Handles a SASL token. Returns false, and fails the session, if no exchange is in progress. */
   onMessage(): boolean {
     if (!this.#isExchanging) this.#isOver = true;
     return this.#isExchanging;
   }
 
-  /** How long the session lasts, 0 being for ever; or why the login does not count. */
+  /**
+   * Completes an exchange. Returns the session lifetime (0 if unlimited), or the reason to reject the authentication.
+   */
   onSucceeded({ principal, validMs }: Login, now: Millis): Millis | string {
     if (this.#principal !== undefined && principal !== this.#principal) {
       this.#isOver = true;
-      return `the connection belongs to ${this.#principal} and cannot go over to ${principal}`;
+      return `cannot change the principal from ${this.#principal} to ${principal} during re-authentication`;
     }
     if (validMs !== undefined && validMs <= 0) {
       this.#isOver = true;
-      return 'what the client showed is not valid any more';
+      return "the client's credentials have expired";
     }
     this.#principal = principal;
     this.#isExchanging = false;

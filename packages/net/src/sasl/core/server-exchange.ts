@@ -1,23 +1,25 @@
-/** The server's side of a login, whatever its mechanism: a message comes in, and this is what follows from it. */
+/** The result of evaluating one SASL token on the server, for any mechanism. */
 export type ServerStep =
-  /** The client has to answer that. */
+  /** The exchange continues: the client must respond to this challenge. */
   | { readonly kind: 'challenge'; readonly bytes: Buffer }
   | {
       readonly kind: 'authenticated';
-      /** The last thing that the client is told. */
+      /** The server's final token for the client. */
       readonly bytes: Buffer;
-      /** Kafka's form: `User:alice`. */
+      /** The authenticated principal in Kafka's format, for example `User:alice`. */
       readonly principal: string;
-      /** By a delegation token, whose owner is the principal. */
+      /** True if the client used a delegation token. The principal is then the token's owner. */
       readonly isByToken?: boolean;
-      /** When what the client showed becomes invalid, in milliseconds since 1970. */
+      /** The expiry time of the client's credentials, in milliseconds since the Unix epoch. */
       readonly expiresAt?: number;
     }
   | {
       readonly kind: 'failed';
-      /** For the operator. The client is told nothing that would help to guess. */
+      /**
+       * The reason, for the broker log only. The client gets a generic error that does not help to guess credentials.
+       */
       readonly detail: string;
-      /** As whom the client wanted to log in, as far as it said so. */
+      /** The user name that the client claimed, if it sent one. */
       readonly user?: string;
     };
 

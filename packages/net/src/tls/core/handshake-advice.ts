@@ -1,7 +1,7 @@
-/** What the client of a handshake that failed probably did wrong, by the code that Node or OpenSSL gives for it. */
+/** The likely cause of a failed TLS handshake, derived from the Node.js or OpenSSL error code. */
 
 export interface HandshakeAdvice {
-  /** Short, for telling one mistake from another. */
+  /** A short identifier of the cause, used as the key for log rate limiting. */
   readonly kind: string;
   readonly text: string;
 }
@@ -10,51 +10,59 @@ const advice: readonly (HandshakeAdvice & { readonly codes: RegExp })[] = [
   {
     kind: 'plaintext',
     codes: /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/,
-    text: 'it speaks plaintext, and this port TLS (security.protocol of the client?)',
+    text: "the client sent plaintext to a TLS port. Check the client's security.protocol",
   },
-  { kind: 'http', codes: /HTTP_REQUEST/, text: 'it speaks HTTP, and this port the Kafka protocol over TLS' },
+  {
+    kind: 'http',
+    codes: /HTTP_REQUEST/,
+    text: 'the client sent HTTP to a port that expects the Kafka protocol over TLS',
+  },
   {
     kind: 'slow',
     codes: /HANDSHAKE_TIMEOUT/,
-    text: 'it began no handshake, or did not end it in time; does it speak plaintext?',
+    text: 'the client did not complete the handshake in time; it may be using plaintext',
   },
   {
     kind: 'version',
     codes: /UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/,
-    text: 'it knows no version of TLS that ssl.enabled.protocols allows here',
+    text: 'the client supports none of the TLS versions in ssl.enabled.protocols',
   },
   {
     kind: 'cipher',
     codes: /NO_SHARED|NO_SUITABLE/,
-    text: "it has nothing in common with ssl.cipher.suites and this node's kind of key",
+    text: "the client supports no cipher suite that matches ssl.cipher.suites and this node's key type",
   },
   {
     kind: 'nameless',
     codes: /DID_NOT_RETURN_A_CERTIFICATE/,
-    text: 'it shows no certificate, which ssl.client.auth demands (ssl.keystore.location of the client?)',
+    text: "the client sent no certificate, but ssl.client.auth requires one. Check the client's ssl.keystore.location",
   },
   {
     kind: 'distrusts',
     codes: /ALERT_(UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE|CERTIFICATE_EXPIRED)/,
     text:
-      "it does not trust this node's certificate, or looks for another name in it " +
-      '(ssl.truststore.location of the client, advertised.listeners?)',
+      "the client does not trust this node's certificate or expects another host name. Check the client's " +
+      "ssl.truststore.location and this node's advertised.listeners",
   },
-  { kind: 'again', codes: /RENEGOTIATION/, text: 'it wants another TLS handshake on the same connection' },
-  { kind: 'expired', codes: /^CERT_HAS_EXPIRED/, text: 'its certificate has expired' },
-  { kind: 'early', codes: /^CERT_NOT_YET_VALID/, text: 'its certificate is not valid yet; do the clocks agree?' },
+  { kind: 'again', codes: /RENEGOTIATION/, text: 'the client attempted TLS renegotiation, which is not allowed' },
+  { kind: 'expired', codes: /^CERT_HAS_EXPIRED/, text: 'the client certificate has expired' },
+  {
+    kind: 'early',
+    codes: /^CERT_NOT_YET_VALID/,
+    text: 'the client certificate is not valid yet. Check the clocks of both hosts',
+  },
   {
     kind: 'foreign',
     codes: /^(SELF_SIGNED|DEPTH_ZERO|UNABLE_TO)/,
-    text: 'its certificate was signed by nobody whom this listener trusts (ssl.truststore.location here?)',
+    text: "the client certificate is not signed by a trusted CA. Check this listener's ssl.truststore.location",
   },
   {
     kind: 'left',
     codes: /^ECONNRESET/,
-    text: "it left in the middle of the handshake; it may not trust this node's certificate",
+    text: "the client disconnected during the handshake; it may not trust this node's certificate",
   },
 ];
 
 export function handshakeAdvice(code: string): HandshakeAdvice {
-  return advice.find(({ codes }) => codes.test(code)) ?? { kind: 'other', text: `the handshake failed (${code})` };
+  return advice.find(({ codes }) => codes.test(code)) ?? { kind: 'other', text: `unexpected error ${code}` };
 }
