@@ -1,4 +1,4 @@
-/** What an operator can set about a broker, under Kafka's names in camel case. Times are milliseconds. */
+/** The broker's static settings, named after Kafka's configuration keys. Durations are in milliseconds. */
 import type { GroupCoordinatorConfig, TransactionCoordinatorConfig } from '@tidelog/coordinator';
 import type { Millis } from '@tidelog/core';
 import type { TokenSecret } from '@tidelog/security/sasl';
@@ -29,10 +29,10 @@ export interface BrokerConfig {
   readonly retentionCheckIntervalMs: Millis;
   /** producer.id.expiration.check.interval.ms */
   readonly producerIdExpirationCheckIntervalMs: Millis;
-  /** log.flush.offset.checkpoint.interval.ms and replica.high.watermark.checkpoint.interval.ms, the shorter one */
+  /** The smaller of log.flush.offset.checkpoint.interval.ms and replica.high.watermark.checkpoint.interval.ms. */
   readonly checkpointIntervalMs: Millis;
-  /** Made of delegation.token.secret.key; undefined where there is none, and no delegation tokens either. */
+  /** Derived from delegation.token.secret.key. Undefined if that is not set, which disables delegation tokens. */
   readonly tokenSecret: TokenSecret | undefined;
-  /** server.properties with its overrides, as texts. */
+  /** The unparsed static configuration: server.properties with its overrides applied. */
   readonly staticConfig: ReadonlyMap<string, string>;
 }

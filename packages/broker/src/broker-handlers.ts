@@ -1,6 +1,6 @@
 /**
- * Everything a broker listener serves, in one explicit list. ApiVersions is computed from it, so what is not here is
- * not advertised.
+ * The handler table of a broker listener. ApiVersions is derived from it, so an API that is not listed here is not
+ * advertised.
  */
 import type {
   GroupCoordinator,
@@ -106,7 +106,7 @@ function metadataHandlers(parts: BrokerParts): BoundHandler[] {
       topicCreation,
       pick,
       autoCreated: (name) => {
-        // Whoever asks for them first, the coordinators' topics are what they have to be.
+        // Internal topics are always created with their required configs, even if a Metadata request triggers it.
         const internal = [offsetsTopic, transactionTopic].find((topic) => topic.name === name);
         return internal ?? (config.autoCreateTopics ? plainTopic(name) : undefined);
       },

@@ -12,11 +12,11 @@ let lone: LoneBroker;
 
 afterEach(() => lone.stop());
 
-test('a heartbeat says how far the metadata is applied, not how far it is read', async () => {
+test('a heartbeat reports a metadata offset only after that offset is fully applied', async () => {
   const real = createNodeWorld();
   let lookMs = 0;
   let tookMs = 0;
-  // Every look at the clock takes time, so that the work on one delta takes many turns.
+  // Each clock read advances the time, so that applying one delta takes many time slices.
   const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + (tookMs += lookMs) };
   const world: World = { ...real, clock };
   lone = await LoneBroker.start(world);
@@ -32,18 +32,18 @@ test('a heartbeat says how far the metadata is applied, not how far it is read',
     return newPartition({ topicId, partitionId, replicas: [1] });
   });
   const offset = lone.commit({ type: 'topic', name: 'many', topicId }, ...partitions);
-  await until(() => heartbeats.at(-1)?.currentMetadataOffset === offset, 'a heartbeat that says so');
+  await until(() => heartbeats.at(-1)?.currentMetadataOffset === offset, 'a heartbeat with the new offset');
   expect(leads()).toBe(40);
   expect(whileAtWork.length).toBeGreaterThan(0);
   expect(Math.max(...whileAtWork)).toBeLessThan(offset);
 });
 
-test('what is set dynamically for the cleaner reaches the cleaner', async () => {
+test('a dynamic log cleaner config takes effect without a restart', async () => {
   lone = await LoneBroker.start();
   const log = lone.store.create({ topic: 't', topicId, partition: 0, config: compacted });
   const filled = await fill(log);
   await until(() => sizeOf(log) < filled, 'the log to be compacted');
-  // One segment after the other.
+  // Segments are compacted one at a time, so wait until the size stops changing.
   for (let before = filled; before !== sizeOf(log); await pause(100)) before = sizeOf(log);
   lone.commit(rate('1'));
   const filledAgain = await fill(log);
@@ -51,18 +51,18 @@ test('what is set dynamically for the cleaner reaches the cleaner', async () => 
   expect(sizeOf(log)).toBe(filledAgain);
 });
 
-test('the controller hears at once which directories are to get no new replicas', async () => {
+test('a change of cordoned.log.dirs is reported to the controller in a heartbeat', async () => {
   lone = await LoneBroker.start();
   const { heartbeats } = lone;
   expect(heartbeats.at(-1)?.cordonedLogDirs).toEqual([]);
   const configs = { resourceType: 4, resourceName: '1', name: 'cordoned.log.dirs' };
   lone.commit({ type: 'config', ...configs, value: '*' });
-  await until(() => heartbeats.at(-1)?.cordonedLogDirs?.length === 1, 'a heartbeat that says so');
+  await until(() => heartbeats.at(-1)?.cordonedLogDirs?.length === 1, 'a heartbeat with the cordoned directory');
   lone.commit({ type: 'config', ...configs, value: null });
-  await until(() => heartbeats.at(-1)?.cordonedLogDirs?.length === 0, 'a heartbeat that takes it back');
+  await until(() => heartbeats.at(-1)?.cordonedLogDirs?.length === 0, 'a heartbeat without cordoned directories');
 });
 
-test("a client that asks for a coordinator's topic before anybody needs it gets no plain one made", async () => {
+test('an internal topic that a Metadata request auto-creates is compacted', async () => {
   lone = await LoneBroker.start();
   const names = ['__consumer_offsets', '__transaction_state', 'plain'];
   await lone.request(Metadata, { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true });
@@ -78,7 +78,7 @@ test("a client that asks for a coordinator's topic before anybody needs it gets 
   ]);
 });
 
-test('whether transactions are verified can be changed while the broker runs', async () => {
+test('transaction.partition.verification.enable can be changed at runtime', async () => {
   lone = await LoneBroker.start();
   lone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   await until(() => lone.broker.replicas.get('t', 0)?.role === 'leader', 'the leader');
@@ -111,7 +111,7 @@ function sizeOf(log: PartitionLog): number {
   return log.segments().reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0);
 }
 
-/** Appends what compaction would leave little of; gives the log's size. */
+/** Appends many records with only two distinct keys and returns the size of the log. */
 async function fill(log: PartitionLog): Promise<number> {
   for (let i = 0; i < 20; i++) {
     const records = [{ key: Buffer.from(`k${i % 2}`), value: Buffer.from(`v${i}`), timestamp: Date.now() }];
@@ -119,13 +119,13 @@ async function fill(log: PartitionLog): Promise<number> {
     log.append(batch, { origin: 'client', leaderEpoch: 0, wallNow: Date.now() });
     await pause(1);
   }
-  // On a slow disk the last ones are on their way.
+  // On a slow disk, the last writes may still be pending.
   await log.flush();
   log.updateHighWatermark(log.logEndOffset);
   return sizeOf(log);
 }
 
-test('records for the id of a topic do not go to the next one of that name, made between two steps', async () => {
+test('a produce by topic ID fails if the topic is recreated while the request is processed', async () => {
   lone = await LoneBroker.start();
   const create = async (id: string): Promise<void> => {
     const partitions = [0, 1].map((partitionId) => newPartition({ topicId: id, partitionId, replicas: [1] }));

@@ -1,6 +1,6 @@
 /**
- * One broker: its replicas, its place in the cluster and the handlers that clients and other brokers reach. Follows the
- * metadata as a publisher; what it wants changed it asks the controller for, on the wire.
+ * The composition root of a broker: its replicas, coordinators, cluster membership and request handlers. The broker
+ * applies metadata as a MetadataPublisher and changes it only by sending requests to the controller.
  */
 import {
   minFreeSpaceOf,
@@ -50,26 +50,26 @@ export interface BrokerOptions {
   readonly clusterId: string;
   readonly config: BrokerConfig;
   readonly controller: ControllerChannel;
-  /** A link of its own, for requests that wait for commits. */
+  /** A separate controller connection for forwarded requests, which can block until their records are committed. */
   readonly forwardingController: ControllerChannel;
   readonly peers: PeerConnections;
-  /** Undefined while there is no controller, or nothing was read of it; left out: there is nobody else. */
+  /** Returns the controller's wall clock, or undefined if it is not known yet. If absent, clocks are not compared. */
   readonly controllerTime?: () => ControllerTime | undefined;
 }
 
-/** What is known of the broker only once its listeners are bound. */
+/** The part of the broker's identity that is known only after its listeners are bound. */
 export type BrokerStart = Omit<BrokerIdentity, 'nodeId' | 'clusterId'>;
 
-/** How long a request waits for a topic that it causes to be created. */
+/** How long a client request waits for the topic creation that it triggered. */
 const topicCreationWaitMs = 2000;
 
 export class Broker {
-  /** Resolves when the controller has unfenced this broker; rejects when it rejects it for good. */
+  /** Resolves when the controller unfences this broker. Rejects if registration fails with a non-retriable error. */
   readonly ready: Promise<void>;
   readonly replicas: Replicas;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
-  /** What groups are behind, for who watches. */
+  /** Computes the consumer lag of the groups that this broker coordinates, for monitoring. */
   readonly lags: GroupLags;
   readonly #retention: GroupRetention;
   readonly #producerIds: ProducerIds;
@@ -178,7 +178,7 @@ export class Broker {
     });
   }
 
-  /** Joins the cluster: follows the metadata, registers, and serves once it is unfenced. */
+  /** Subscribes to the metadata, registers with the controller and starts the periodic tasks. See `ready`. */
   start(start: BrokerStart): void {
     const { world, logger, store, loader, clusterId, config, controller } = this.#options;
     const identity = { ...start, nodeId: config.nodeId, clusterId };
@@ -201,7 +201,10 @@ export class Broker {
     this.#every('expire producers', config.producerIdExpirationCheckIntervalMs, () => store.expireProducers());
   }
 
-  /** Asks the controller to move leaderships away, then stops replicating. The logs are the owner's to close. */
+  /**
+   * Performs a controlled shutdown: waits for the controller to move leadership away, then stops replication and the
+   * coordinators. The caller must close the log store.
+   */
   async shutdown(): Promise<void> {
     const lifecycle = this.#lifecycle;
     if (lifecycle !== undefined && lifecycle.state !== 'stopped' && lifecycle.state !== 'failed') {
@@ -221,22 +224,26 @@ export class Broker {
     await this.replicas.close();
   }
 
-  /** Another controller is active: it should hear of this broker soon. */
+  /** Notifies the broker of a new active controller, so that it sends a heartbeat immediately. */
   controllerChanged(): void {
     this.#lifecycle?.controllerChanged();
   }
 
-  /** The connection to the controller broke: it fences this broker unless it hears of it again. */
+  /** Notifies the broker that the controller connection was lost. It must send a heartbeat soon or it is fenced. */
   controllerLost(): void {
     this.#lifecycle?.controllerLost();
   }
 
-  /** Why the broker does not serve yet (or any more), or why no other one should stop now. */
+  /**
+   * Returns why the broker is not ready, or undefined if it is. A broker is not ready while it is not running, or while
+   * it is unsafe to stop another broker (see RestartReadiness).
+   */
   notReady(): string | undefined {
     if (this.state !== 'running') return `the broker is ${this.state}`;
     const { world, logger } = this.#options;
     const verdict = this.#comeback.look(() => this.#lateReplicas(), world.clock.monotonic());
-    if (verdict.kind === 'given up') logger.warn({}, `ready all the same, as nothing moves: ${verdict.reason}`);
+    if (verdict.kind === 'given up')
+      logger.warn({}, `reporting ready although replication has stalled: ${verdict.reason}`);
     return verdict.kind === 'coming back' ? verdict.reason : undefined;
   }
 
@@ -257,14 +264,14 @@ export class Broker {
       this.#gate.onBrokerChanged(brokerId);
     }
     this.#topicCreation.onMetadata(image);
-    // A heartbeat says how far the metadata is applied, not how far it is read: the controller takes the broker's word.
+    // Report the metadata offset only once it is fully applied, because the controller relies on that.
     this.replicas.whenSettled(() => this.#lifecycle?.onMetadata(image));
     const changed = [...delta.changes.configs.keys()];
     const isBrokers = changed.some((key) => resourceOfKey(key).resourceType === ConfigResourceType.BROKER);
     if (isBrokers) this.#configure(image);
   }
 
-  /** What is set for this broker, or for all. */
+  /** Applies the dynamic broker configs, both per-broker and cluster-wide. */
   #configure(image: MetadataImage): void {
     const { store } = this.#options;
     const effective = this.#effectiveConfig(image);
@@ -279,7 +286,7 @@ export class Broker {
     this.#options.logger.info({ state }, detail);
     this.replicas.join();
     if (state !== 'running') this.#comeback.away();
-    // By now the metadata is known, and with it how each log is to be cleaned up.
+    // Start the cleaner only now, because each log's cleanup policy comes from the metadata.
     if (state === 'running') this.#options.store.cleaner.start();
     if (state === 'running') this.#settle.resolve();
     if (state === 'failed') this.#settle.reject(new Error(detail));
@@ -289,7 +296,7 @@ export class Broker {
   async #checkRetention(): Promise<void> {
     const { store, controllerTime, config, peers } = this.#options;
     if (controllerTime !== undefined) {
-      // Before it runs, a broker may know only some of the others.
+      // Until the broker is running, its image may not list all other brokers.
       const image = this.state === 'running' ? this.replicas.image : undefined;
       const others = { nodeId: config.nodeId, image, peers, controller: controllerTime() };
       if (!(await judgeClock(store.aging, others)) || this.#closed) return;
@@ -301,7 +308,7 @@ export class Broker {
     const { store, logger } = this.#options;
     this.#lifecycle?.directoriesChanged();
     if (store.directories().every(({ offline }) => offline)) {
-      logger.error({}, 'every log directory is offline: this broker can serve nothing until it is restarted');
+      logger.error({}, 'all log directories are offline; this broker cannot serve any partition until it is restarted');
     }
   }
 
@@ -329,7 +336,7 @@ export class Broker {
     return effectiveBrokerConfig({ configs: image.configs, brokerId: nodeId, staticConfig });
   }
 
-  /** Runs a task again and again, the next time an interval after it has ended. */
+  /** Runs a task periodically, with `intervalMs` between the end of one run and the start of the next. */
   #every(what: string, intervalMs: number, run: () => Promise<void>): void {
     const { world, logger } = this.#options;
     const index = this.#timers.length;
@@ -340,7 +347,7 @@ export class Broker {
       try {
         await run();
       } catch (error) {
-        logger.error({ err: error }, `could not ${what}`);
+        logger.error({ err: error }, `failed to ${what}`);
       }
       if (!this.#closed) arm();
     };
@@ -348,7 +355,7 @@ export class Broker {
   }
 }
 
-/** Of the directories that have one. */
+/** Returns the IDs of the matching log directories, skipping unreadable directories whose ID is unknown. */
 function idsOf(store: LogStore, isMeant: (directory: DirectoryStatus) => boolean): Uuid[] {
   return store
     .directories()

@@ -1,6 +1,6 @@
 /**
- * The metadata image as a client on one listener sees it: which brokers it can reach, under which address, and which
- * replicas count as offline for it.
+ * Queries on the metadata image for one listener: which brokers a client can reach, at which addresses, and which
+ * replicas it sees as offline.
  */
 import type { BrokerImage, MetadataImage, PartitionImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
@@ -12,14 +12,14 @@ export interface NodeAddress {
   readonly rack: string | null;
 }
 
-/** The address of a broker on a listener; undefined when it has none there. */
+/** Returns the broker's address on a listener, or undefined if it has no such endpoint. */
 export function addressOf(broker: BrokerImage | undefined, listenerName: string): NodeAddress | undefined {
   const endpoint = broker?.endpoints.get(listenerName);
   if (broker === undefined || endpoint === undefined) return undefined;
   return { nodeId: broker.id, host: endpoint.host, port: endpoint.port, rack: broker.rack };
 }
 
-/** Brokers that are not fenced and can be reached on the listener. */
+/** Returns the unfenced brokers that have an endpoint on the listener. */
 export function reachableBrokers(image: MetadataImage, listenerName: string): NodeAddress[] {
   const addresses: NodeAddress[] = [];
   for (const broker of image.cluster.aliveBrokers()) {
@@ -29,7 +29,7 @@ export function reachableBrokers(image: MetadataImage, listenerName: string): No
   return addresses;
 }
 
-/** Whether clients on the listener can reach a broker now. */
+/** Returns true if the broker is registered, is unfenced and has an endpoint on the listener. */
 export function isReachable(image: MetadataImage, brokerId: number, listenerName: string): boolean {
   const broker = image.cluster.broker(brokerId);
   return broker !== undefined && !broker.fenced && broker.endpoints.has(listenerName);
@@ -39,7 +39,7 @@ export function offlineReplicas(image: MetadataImage, partition: PartitionImage,
   return partition.replicas.filter((id) => !isReachable(image, id, listenerName));
 }
 
-/** The partition's leader as that client may use it, and why there is none. */
+/** Returns the partition's leader for a client on the listener, or -1 and the reason if it is unavailable. */
 export function leaderFor(
   image: MetadataImage,
   partition: PartitionImage,
@@ -51,7 +51,9 @@ export function leaderFor(
   return { leaderId: partition.leader, missing: 'none' };
 }
 
-/** LISTENER_NOT_FOUND is told to those who know it; older clients hear LEADER_NOT_AVAILABLE. */
+/**
+ * Returns the error code for a missing leader. Older clients get LEADER_NOT_AVAILABLE instead of LISTENER_NOT_FOUND.
+ */
 export function leaderError(missing: 'none' | 'leader' | 'listener', knowsListenerNotFound: boolean): ErrorCode {
   if (missing === 'none') return ErrorCode.NONE;
   return missing === 'listener' && knowsListenerNotFound

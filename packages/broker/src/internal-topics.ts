@@ -1,4 +1,4 @@
-/** The topics that the cluster keeps for itself: clients read but do not write them. */
+/** Kafka's internal topics. Clients can read them but cannot produce to them. */
 const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state']);
 
 export const metadataTopic = '__cluster_metadata';
@@ -7,5 +7,5 @@ export function isInternalTopic(topic: string): boolean {
   return internalTopics.has(topic);
 }
 
-/** The client id with which Kafka's own tools may write to them. */
+/** The client ID with which Kafka's admin tools may produce to internal topics. */
 export const adminClientId = '__admin_client';

@@ -1,4 +1,6 @@
-/** Where the leader is now, for responses that say that it is not here (KIP-951). */
+/**
+ * The current leader, returned with NOT_LEADER_OR_FOLLOWER so that the client can skip a Metadata request (KIP-951).
+ */
 import type { MetadataImage } from '@tidelog/metadata';
 import { addressOf, type NodeAddress } from './cluster-view.ts';
 
@@ -7,7 +9,7 @@ export interface LeaderHint {
   readonly leaderEpoch: number;
 }
 
-/** Collects the leaders named in one response and the addresses that go with them. */
+/** Collects the leader hints of one response and the endpoints of those leaders. */
 export class LeaderHints {
   readonly #image: MetadataImage;
   readonly #listenerName: string;
@@ -18,7 +20,7 @@ export class LeaderHints {
     this.#listenerName = listenerName;
   }
 
-  /** The leader as the metadata has it; undefined when there is none to name. */
+  /** Returns the partition's current leader and records its endpoint. Returns undefined if there is no leader. */
   of(topic: string, partition: number): LeaderHint | undefined {
     const image = this.#image.topics.get(topic)?.partitions.get(partition);
     if (image === undefined || image.leader < 0) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Who may do what, asked of every API that a broker serves: without an ACL, with one that allows, with one that denies,
- * and with a prefix, for a client that has logged in and one that has not. An API that is not in the table fails.
+ * Tests the authorization of every broker API with no ACL, an ALLOW ACL, a DENY ACL and a prefixed ACL, for both an
+ * authenticated and an anonymous client. The test fails if an API is missing from the access table.
  */
 import { createNodeWorld, randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
 import { newPartition } from '@tidelog/metadata';
@@ -55,7 +55,7 @@ beforeAll(async () => {
 afterAll(() => lone.stop());
 
 const random = new SeededRandom(1);
-/** `orders` for all but the cluster, which has a name of its own. */
+/** Returns the resource name to use: `kafka-cluster` for the cluster and `orders` for every other type. */
 function nameOf(type: ResourceType): string {
   return type === 'CLUSTER' ? 'kafka-cluster' : orders.name;
 }
@@ -68,7 +68,7 @@ interface Grant {
   readonly pattern?: 'LITERAL' | 'PREFIXED';
 }
 
-/** From now on the principal has these ACLs and no others. */
+/** Replaces all ACLs with the given grants for the principal. */
 function grant(principal: string, grants: readonly Grant[]): void {
   if (granted.length > 0) lone.commit(...granted.map((id) => ({ type: 'removeAccessControlEntry', id }) as const));
   const acls = grants.flatMap(({ needs, permission = 'ALLOW', pattern = 'LITERAL' }) =>
@@ -93,13 +93,13 @@ async function ask({ api, request, version }: Access, principal: string, named =
   return JSON.stringify(answer, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value));
 }
 
-/** What an answer rejects, wherever it says so. */
+/** Returns the distinct authorization errors found anywhere in a serialized response. */
 function rejections(answer: string): string[] {
   const codes = [...answer.matchAll(/errorCode":(\d+)/gi)].map(([, code]) => errorName(Number(code)));
   return [...new Set(codes.filter((name) => name.endsWith('AUTHORIZATION_FAILED')))];
 }
 
-/** What the answer is to somebody who lacks that permission. */
+/** Asserts that the response denies access to the resource type, or omits the resource if it is hidden. */
 function expectRejected({ isHidden }: Access, type: ResourceType, answer: string): void {
   if (isHidden) expect(answer).not.toContain(`"${orders.name}"`);
   else expect(rejections(answer)).toEqual([`${type}_AUTHORIZATION_FAILED`]);
@@ -111,9 +111,9 @@ const cases = accessTable.flatMap((access) => {
   return principals.map((principal) => [access.api.name, access.version, needs, principal, access] as const);
 });
 
-test.each(cases)('%s v%i needs %s: %s', async (_, _version, _needs, principal, access) => {
+test.each(cases)('%s v%i requires %s (as %s)', async (_, _version, _needs, principal, access) => {
   const { needs, isHidden, isById } = access;
-  // One that was deleted on the way here is there again.
+  // Recreate the group, which an earlier test case may have deleted.
   const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: null }];
   const offsets = { groupId: orders.name, memberId: '', topics: [{ topicId: orders.topicId, partitions }] };
   if (isHidden) await lone.request(OffsetCommit, offsets, admin);
@@ -123,10 +123,10 @@ test.each(cases)('%s v%i needs %s: %s', async (_, _version, _needs, principal, a
   if (first !== undefined) {
     const answer = await ask(access, principal);
     expectRejected(access, first[1], answer);
-    // Nobody learns from a rejection what there is.
+    // A denial must not reveal whether the resource exists.
     const other = (await ask(access, principal, nothing)).replaceAll(nothing.name, orders.name);
     if (isById && first[1] === 'TOPIC') {
-      // As in Kafka an id is told to be unknown; the name that belongs to a known one is not told.
+      // As in Kafka, an unknown topic ID is reported as such, but the name of a known ID is not revealed.
       expect(other).toContain(`"errorCode":${ErrorCode.UNKNOWN_TOPIC_ID}`);
       expect(answer).not.toContain(orders.name);
     } else expect(other.replaceAll(nothing.topicId, orders.topicId)).toBe(answer);
@@ -143,7 +143,7 @@ test.each(cases)('%s v%i needs %s: %s', async (_, _version, _needs, principal, a
   }
 });
 
-/** Decided by the controller, which has a table of its own. */
+/** APIs that are forwarded to the controller, which has its own authorization tests. */
 const forwarded = new Set([
   'AddRaftVoter',
   'AlterConfigs',
@@ -167,21 +167,21 @@ const forwarded = new Set([
   'UpdateFeatures',
 ]);
 
-test('every API that a broker serves is in the table, or decided by the controller', () => {
-  // It goes by who has a token, and has a test of its own.
+test('every broker API is in the access table or is forwarded to the controller', () => {
+  // DescribeDelegationToken is authorized by token ownership and has its own test.
   const known = new Set([...accessTable.map(({ api }) => api.name), ...forwarded, 'DescribeDelegationToken']);
   const missing = lone.served.map(({ api }) => api.name).filter((name) => !known.has(name));
-  expect(missing, 'say in testing/access-table.ts what they need, or above that they are forwarded').toEqual([]);
+  expect(missing, 'add these APIs to testing/access-table.ts or to the forwarded list').toEqual([]);
 });
 
-test('the controller is told who asked', async () => {
+test('a forwarded request carries the principal of the client', async () => {
   await lone.request(UnregisterBroker, { brokerId: 2 }, { principal: 'User:CN=alice,O=acme:eu' });
   expect(lone.forwarded).toEqual([
     { apiKey: UnregisterBroker.key, principal: expect.stringContaining('CN=alice,O=acme:eu') },
   ]);
 });
 
-test('who may describe a group sees nothing of it while its topics are hidden from him', async () => {
+test('ConsumerGroupDescribe is denied without DESCRIBE permission on the subscribed topics', async () => {
   const groupId = 'orders-by-day';
   const member = { groupId, memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 10_000 };
   const joined = { ...member, subscribedTopicNames: [orders.name], topicPartitions: [] };
@@ -201,7 +201,7 @@ test('who may describe a group sees nothing of it while its topics are hidden fr
   expect(await ask()).toEqual([['NONE', 1]]);
 });
 
-test('who may describe a transaction sees of its topics those that he may describe', async () => {
+test('DescribeTransactions lists only the topics that the principal may describe', async () => {
   const transactionalId = 'orders-writer';
   const init = { transactionalId, transactionTimeoutMs: 10_000, producerId: -1, producerEpoch: -1 };
   const { producerId, producerEpoch } = await lone.request(InitProducerId, init, admin);
@@ -224,7 +224,7 @@ test('who may describe a transaction sees of its topics those that he may descri
   expect(await ask()).toEqual([['NONE', [orders.name]]]);
 });
 
-test('a broker may follow a partition when it may act for the cluster, and nobody else may', async () => {
+test('a follower fetch requires CLUSTER_ACTION and only then is exempt from quotas', async () => {
   const follow = { ...fetchRequest(orders), replicaState: { replicaId: 2, replicaEpoch: -1 } };
   let isExempt = false;
   const context = { principal: 'User:broker', exemptFromQuotas: () => void (isExempt = true) };
@@ -237,7 +237,7 @@ test('a broker may follow a partition when it may act for the cluster, and nobod
   expect(isExempt).toBe(true);
 });
 
-test('a transaction gets no partition of a topic that its producer may not write to', async () => {
+test('a partition is not added to a transaction if the producer lacks WRITE on the topic', async () => {
   const transactionalId = orders.name;
   const principal = 'User:alice';
   grant(principal, [{ needs: [['WRITE', 'TRANSACTIONAL_ID']] }]);
@@ -258,7 +258,7 @@ test('a transaction gets no partition of a topic that its producer may not write
   expect(transactionStates[0]?.topics).toEqual([]);
 });
 
-test('who only says that it is a follower gets no session, to which those of consumers would yield', async () => {
+test('an unauthorized follower gets no fetch session, so it cannot evict consumer sessions', async () => {
   const follow = { ...fetchRequest(orders), sessionEpoch: 0, replicaState: { replicaId: 2, replicaEpoch: -1 } };
   expect((await lone.request(Fetch, follow, { principal: 'User:stranger' })).sessionId).toBe(0);
   expect((await lone.request(Fetch, follow, admin)).sessionId).not.toBe(0);

@@ -19,7 +19,7 @@ import { describeTopicPartitions } from './metadata/describe-topic-partitions.ts
 import { metadata, type MetadataDeps } from './metadata/metadata.ts';
 
 const notAsked = -2_147_483_648;
-/** One bit each for WRITE (4) and DESCRIBE (8). */
+/** The bit field with WRITE (bit 4) and DESCRIBE (bit 8) set. */
 const writeAndDescribe = 0b1_0001_0000;
 
 const world = createNodeWorld();
@@ -32,10 +32,10 @@ function allow(...operations: Operation[]): Authorizer {
   return { allowsAll: false, authorize, authorizeAny: authorize };
 }
 
-/** The answers of a broker with this authorizer. */
+/** Returns a function that sends requests to the metadata handlers of a broker with this authorizer. */
 function brokerWith(authorizer: Authorizer, autoCreated: MetadataDeps['autoCreated'] = () => undefined) {
   const image = (): TestController['image'] => cluster.image;
-  const controller = { send: () => Promise.reject(new Error('nothing is to be created')) };
+  const controller = { send: () => Promise.reject(new Error('unexpected CreateTopics request')) };
   const topicCreation = new TopicCreation({ world, logger: silentLogger, controller, image, waitMs: 100 });
   const deps = { clusterId: 'c', image, authorizer, pick: () => 0, maxPartitions: 10 };
   const handlers: readonly BoundHandler[] = [
@@ -55,7 +55,7 @@ function brokerWith(authorizer: Authorizer, autoCreated: MetadataDeps['autoCreat
   };
 }
 
-test('Metadata says what may be done to topics and cluster when it is asked', async () => {
+test('Metadata returns the authorized operations for topics and the cluster only on request', async () => {
   const ask = brokerWith(allow('WRITE', 'DESCRIBE'));
   const asked = { topics: [{ name: 'events' }], allowAutoTopicCreation: false };
   const silent = await ask(Metadata, asked, 8);
@@ -63,12 +63,12 @@ test('Metadata says what may be done to topics and cluster when it is asked', as
   expect(silent.topics[0]?.topicAuthorizedOperations).toBe(notAsked);
   const include = { includeClusterAuthorizedOperations: true, includeTopicAuthorizedOperations: true };
   const telling = await ask(Metadata, { ...asked, ...include }, 8);
-  // There is no writing to a cluster.
+  // WRITE does not apply to the cluster resource, so only DESCRIBE is set.
   expect(telling.clusterAuthorizedOperations).toBe(0b1_0000_0000);
   expect(telling.topics[0]?.topicAuthorizedOperations).toBe(writeAndDescribe);
 });
 
-test('DescribeCluster tells nothing to who may not describe the cluster', async () => {
+test('DescribeCluster returns authorized operations only with DESCRIBE on the cluster', async () => {
   const include = { includeClusterAuthorizedOperations: true };
   const operationsOf = async (authorizer: Authorizer, request = include): Promise<number> =>
     (await brokerWith(authorizer)(DescribeCluster, request)).clusterAuthorizedOperations;
@@ -78,13 +78,13 @@ test('DescribeCluster tells nothing to who may not describe the cluster', async 
   expect(await operationsOf(allowAll, { includeClusterAuthorizedOperations: false })).toBe(notAsked);
 });
 
-test('DescribeTopicPartitions always says it, for there is nothing to ask with', async () => {
+test('DescribeTopicPartitions always returns the authorized operations', async () => {
   const ask = brokerWith(allow('WRITE', 'DESCRIBE'));
   const { topics } = await ask(DescribeTopicPartitions, { topics: [{ name: 'events' }], cursor: null });
   expect(topics[0]?.topicAuthorizedOperations).toBe(writeAndDescribe);
 });
 
-test('Metadata tells who may not make a topic so, and not that there will be none', async () => {
+test('Metadata returns TOPIC_AUTHORIZATION_FAILED if auto-creation lacks CREATE permission', async () => {
   const errorOf = async (authorizer: Authorizer, allowAutoTopicCreation = true): Promise<string> => {
     const ask = brokerWith(authorizer, (name) => ({ name, numPartitions: 1, replicationFactor: 1, configs: [] }));
     const { topics } = await ask(Metadata, { topics: [{ name: 'absent' }], allowAutoTopicCreation });

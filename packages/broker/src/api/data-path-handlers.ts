@@ -1,4 +1,4 @@
-/** The handlers through which records flow, bound to what they stand on; the broker adds them to its list. */
+/** Binds the data path handlers (Produce, Fetch, ListOffsets and related APIs) to their dependencies. */
 import type { ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
 import type { Metrics, World } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
@@ -55,7 +55,7 @@ function exposeSessions(metrics: Metrics, sessions: SessionCache): void {
   const gauges: readonly (readonly [name: string, help: string, read: () => number])[] = [
     ['numincrementalfetchsessions', 'Fetch sessions in the cache.', () => sessions.size],
     ['numincrementalfetchpartitionscached', 'Partitions in all fetch sessions.', () => sessions.partitions],
-    ['incrementalfetchsessionevictions', 'Fetch sessions that lost their slot.', () => sessions.evictions],
+    ['incrementalfetchsessionevictions', 'Fetch sessions evicted from the cache.', () => sessions.evictions],
   ];
   for (const [name, help, read] of gauges) {
     metrics.gaugeOf({ name: `kafka_server_fetchsessioncache_${name}`, help }, read);

@@ -1,4 +1,4 @@
-/** A request that names something ten thousand times gets the answer that one gets that names it once. */
+/** Tests that an item that is repeated ten thousand times in a request appears only once in the response. */
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { bind, type BoundHandler } from '@tidelog/net';
 import {
@@ -34,7 +34,7 @@ function ask<A extends Api>(bound: BoundHandler, api: A, request: RequestInputOf
   });
 }
 
-test('the producers and offsets of a partition', async () => {
+test('DescribeProducers and ListOffsets return a repeated partition once', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
   const broker = cluster.broker(1);
@@ -52,17 +52,17 @@ test('the producers and offsets of a partition', async () => {
       { name: 'events', partitions: [{ ...asked, partitionIndex: 1 }] },
     ],
   });
-  // Of a partition that is named with two times Kafka says INVALID_REQUEST, once.
+  // As in Kafka, a duplicate partition in ListOffsets gets a single INVALID_REQUEST entry.
   expect(offsets.topics[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.INVALID_REQUEST, 0]);
   await cluster.stop();
 });
 
-test('a topic, known or unknown, by name or by id', async () => {
+test('Metadata returns a repeated topic once per name or topic ID, whether or not it exists', async () => {
   const controller = new TestController();
   controller.registerBroker(1, 100);
   controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
   const image = (): TestController['image'] => controller.image;
-  const nobody = { send: () => Promise.reject(new Error('nothing is to be created')) };
+  const nobody = { send: () => Promise.reject(new Error('unexpected CreateTopics request')) };
   const bound = bind(metadata, {
     image,
     clusterId: 'cluster',
@@ -82,7 +82,7 @@ test('a topic, known or unknown, by name or by id', async () => {
   ]);
 });
 
-test('the configs of a broker, with all the keys that were asked for', async () => {
+test('DescribeConfigs returns a repeated resource once, with all of the requested keys', async () => {
   const image = (): TestController['image'] => new TestController().image;
   const bound = bind(describeConfigs, {
     clock: createNodeWorld().clock,

@@ -1,6 +1,6 @@
 /**
- * What a request names, taken once and in the order of first mention. A name costs a few bytes in a request and may
- * cost megabytes in its answer: one that is repeated ten thousand times is answered like one that stands there once.
+ * Removes duplicate items from a request, keeping the order of first occurrence. An item takes a few bytes in a request
+ * but can take megabytes in the response, so duplicates would allow an amplification attack.
  */
 export function namedOnce<T>(named: readonly T[], keyOf: (one: T) => unknown): readonly T[] {
   return firstOfEach(named, keyOf).once;
@@ -8,13 +8,13 @@ export function namedOnce<T>(named: readonly T[], keyOf: (one: T) => unknown): r
 
 export interface NamedPartitions<Partition> {
   readonly name: string;
-  /** Each once. */
+  /** The partitions, without duplicates. */
   readonly partitions: readonly Partition[];
-  /** Those that were named more than once. */
+  /** The partitions that appeared more than once in the request. */
   readonly repeated: ReadonlySet<Partition>;
 }
 
-/** The same for partitions: each topic once, with the partitions of all its mentions. */
+/** Merges duplicate topics in a request and removes their duplicate partitions. */
 export function partitionsOnce<Partition>(
   topics: readonly { readonly name: string; readonly partitions: readonly Partition[] }[],
   indexOf: (partition: Partition) => number,
@@ -31,7 +31,7 @@ export function partitionsOnce<Partition>(
   });
 }
 
-/** Each once, and of which of them there are more. */
+/** Returns the first item for each key, and the subset of those items whose key occurred more than once. */
 export function firstOfEach<T>(
   named: readonly T[],
   keyOf: (one: T) => unknown,

@@ -9,7 +9,7 @@ import { batchOf, valuesIn } from '../testing/records.ts';
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const value = 'x'.repeat(1000);
 let lone: LoneBroker;
-/** For how long connections were told to be silent, in the order of their requests. */
+/** The throttle times that were applied, in request order. */
 let waits: number[];
 const as = (clientId: string): Partial<RequestContext> => ({ clientId, throttle: (ms) => void waits.push(ms) });
 
@@ -42,7 +42,7 @@ async function fetch(clientId: string, replicaId = -1): Promise<number> {
   return records === undefined || records === null ? 0 : valuesIn(records).length;
 }
 
-test('a producer above its rate has to be silent, and its records are taken all the same', async () => {
+test('a producer above its byte rate quota is throttled, but its records are still appended', async () => {
   quota('writer', 'producer_byte_rate', 5000);
   for (const clientId of ['writer', 'writer', 'other']) await produce(clientId);
   expect(waits).toEqual([expect.closeTo(200, -2), expect.any(Number), 0]);
@@ -50,7 +50,7 @@ test('a producer above its rate has to be silent, and its records are taken all 
   expect(lone.broker.replicas.get('events', 0)?.logEndOffset).toBe(3);
 });
 
-test('a consumer with a rate reads little at once, also when it wants more, and is silent after it', async () => {
+test('a consumer with a quota gets small responses and is throttled, but a follower is not', async () => {
   for (let n = 0; n < 9; n++) await produce('other');
   waits = [];
   quota('reader', 'consumer_byte_rate', 8000);

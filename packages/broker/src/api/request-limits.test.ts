@@ -12,25 +12,25 @@ const tooMany = <T>(one: (i: number) => T): T[] => Array.from({ length: 500_001 
 const outcomeOf = (asked: Promise<unknown>): Promise<string> => asked.then(() => 'answered', String);
 const rejected = /RejectedRequestError: a request names 500001/;
 
-test('a fetch of more partitions than any broker has is rejected before each gets its objects', async () => {
+test('a Fetch request with too many partitions is rejected', async () => {
   const partitions = tooMany((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 }));
   const request = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: 'none', partitions }], forgottenTopicsData: [] };
   expect(await outcomeOf(lone.request(Fetch, request, { apiVersion: 4 }))).toMatch(rejected);
 });
 
-test('so is a produce request', async () => {
+test('a Produce request with too many partitions is rejected', async () => {
   const records = Chunks.of(Buffer.alloc(24));
   const topicData = [{ name: 'none', partitionData: tooMany((index) => ({ index, records })) }];
   const asked = lone.request(Produce, { acks: 1, timeoutMs: 1000, topicData }, { apiVersion: 9 });
   expect(await outcomeOf(asked)).toMatch(rejected);
 });
 
-test('a question for as many coordinators', async () => {
+test('a FindCoordinator request with too many keys is rejected', async () => {
   const coordinatorKeys = tooMany((i) => `group-${i}`);
   expect(await outcomeOf(lone.request(FindCoordinator, { keyType: 0, coordinatorKeys }))).toMatch(rejected);
 });
 
-test('and one for as many topics that would have to be created', async () => {
+test('a Metadata request that would create too many topics is rejected', async () => {
   const topics = tooMany((i) => ({ name: `topic-${i}` }));
   expect(await outcomeOf(lone.request(Metadata, { topics, allowAutoTopicCreation: true }))).toMatch(rejected);
 });

@@ -1,14 +1,17 @@
 /**
- * How many partitions, keys or topics a request may name. Each costs a few bytes there, hundreds while it is served,
- * also where it does not exist or is not allowed: one request of the largest size would take all of the heap.
+ * Limits the number of partitions, keys or topics in one request. An item takes a few bytes on the wire but hundreds on
+ * the heap, even if it is unknown or unauthorized, so one maximum-size request could exhaust the heap.
  */
 import { RejectedRequestError } from '@tidelog/net';
 
-/** Far more than a broker can hold. */
+/** The limit is far above the number of partitions that a broker can host. */
 export const namedMax = 500_000;
 
-/** Closes the connection: an answer would have to name them all. */
+/** Throws if `count` exceeds the limit. This closes the connection, as an error response would list every item. */
 export function checkRequestItemLimit(count: number, what: string): void {
   if (count <= namedMax) return;
-  throw new RejectedRequestError('size', `a request names ${count} ${what}, over ${namedMax}: ask for less at once`);
+  throw new RejectedRequestError(
+    'size',
+    `the request has ${count} ${what}, above the limit of ${namedMax}: split it into smaller requests`,
+  );
 }

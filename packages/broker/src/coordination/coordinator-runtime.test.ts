@@ -1,4 +1,4 @@
-/** The runtime with the group coordinator in it, over real logs and real replication. */
+/** Tests the coordinator runtime with the group coordinator, on real logs with real replication. */
 import {
   defaultGroupConfig,
   GroupCoordinator,
@@ -80,9 +80,9 @@ function createTopics(cluster: TestCluster, replicas: number[]): void {
 interface Commit {
   readonly groupId?: string;
   readonly metadata?: string;
-  /** The group of the input, where it is not the one that is asked for. */
+  /** The group ID to put in the input, if it should differ from the one that the request is routed by. */
   readonly inputGroup?: string;
-  /** In a transaction. */
+  /** If set, the commit is part of this producer's transaction. */
   readonly producer?: TransactionalProducer;
 }
 
@@ -191,7 +191,7 @@ async function subscribe(coordinator: GroupCoordinator, groupId: string, topics:
   return errorName(response.errorCode);
 }
 
-/** Until it is so; on a busy machine it takes seconds. */
+/** Polls until the result equals `wanted`. The timeout is generous to allow for a heavily loaded machine. */
 async function eventually<T>(ask: () => Promise<T>, wanted: T): Promise<void> {
   let last = await ask();
   for (const end = Date.now() + 20_000; Date.now() < end && last !== wanted;) {
@@ -201,7 +201,7 @@ async function eventually<T>(ask: () => Promise<T>, wanted: T): Promise<void> {
   expect(last).toBe(wanted);
 }
 
-test('a coordinator serves what it has loaded, and another takes over where it was', async () => {
+test('a coordinator serves requests after loading, and a new leader takes over its offsets', async () => {
   const cluster = await clusterOf(2);
   const first = coordinatorOn(cluster, cluster.broker(1));
   const second = coordinatorOn(cluster, cluster.broker(2));
@@ -217,7 +217,7 @@ test('a coordinator serves what it has loaded, and another takes over where it w
   expect(await commit(second, 7)).toBe('NONE');
 });
 
-test('everything that one turn decides is one append', async () => {
+test('all commits from one event loop iteration are written as one batch', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -230,11 +230,11 @@ test('everything that one turn decides is one append', async () => {
   expect(new Set(answers)).toEqual(new Set(['NONE']));
   expect(replica?.logEndOffset).toBe(before + 100);
   const read = await replica?.read({ offset: before, maxBytes: 1e6, minOneBatch: true, upTo: 'logEnd' });
-  if (read?.kind !== 'data') throw new Error('nothing to read');
+  if (read?.kind !== 'data') throw new Error('the read returned no data');
   expect(read.records.contiguous(57, 4).readInt32BE(0)).toBe(100);
 });
 
-test('a commit that is not replicated in time is answered, and is not seen before it is committed', async () => {
+test('a commit that is not replicated in time fails, but takes effect once it is replicated', async () => {
   const cluster = await clusterOf(2);
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
@@ -245,7 +245,7 @@ test('a commit that is not replicated in time is answered, and is not seen befor
   await eventually(() => fetch(coordinator), 2);
 });
 
-test('a commit that the log rejects never was', async () => {
+test('a commit that the log rejects is rolled back', async () => {
   const cluster = await clusterOf(2, 2);
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 500);
   createTopics(cluster, [1, 2]);
@@ -259,7 +259,7 @@ test('a commit that the log rejects never was', async () => {
   await eventually(isrSize, 1);
   expect(await late).toBe('COORDINATOR_NOT_AVAILABLE');
   expect(await commit(coordinator, 3)).toBe('COORDINATOR_NOT_AVAILABLE');
-  // The first one is in the log: it may yet be committed, and until then nobody is told what the offset is.
+  // Offset 2 is in the log and may still be committed. OffsetFetch fails until that is decided.
   expect(await fetch(coordinator)).toBe('COORDINATOR_NOT_AVAILABLE');
   cluster.heal(2, 1);
   await eventually(() => fetch(coordinator), 2);
@@ -267,7 +267,7 @@ test('a commit that the log rejects never was', async () => {
   expect(await fetch(coordinator)).toBe(4);
 });
 
-test('an input that breaks the core is its own failure, and the shard is loaded anew', async () => {
+test('an input that makes the core throw fails alone, and the shard is reloaded', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -277,7 +277,7 @@ test('an input that breaks the core is its own failure, and the shard is loaded 
   await eventually(() => fetch(coordinator), 1);
 });
 
-test('a group id that cannot be written again is rejected', async () => {
+test('a group ID that is too long to be re-encoded is rejected with INVALID_GROUP_ID', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -285,7 +285,7 @@ test('a group id that cannot be written again is rejected', async () => {
   expect(await commit(coordinator, 2, { groupId: '\u{fffd}'.repeat(20_000) })).toBe('INVALID_GROUP_ID');
 });
 
-test('a record that is too large for the log fails alone', async () => {
+test('a record that is too large for the log fails without affecting other commits', async () => {
   const cluster = await clusterOf(1, 1, { maxMessageBytes: 1000 });
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -296,7 +296,7 @@ test('a record that is too large for the log fails alone', async () => {
   expect(await fetch(coordinator)).toBe(4);
 });
 
-test('what is decided in one turn is written also where it is more than a segment holds', async () => {
+test('concurrent commits succeed even if their total size exceeds segment.bytes', async () => {
   const cluster = await clusterOf(1, 1, { segmentBytes: 1000 });
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -305,7 +305,7 @@ test('what is decided in one turn is written also where it is more than a segmen
   expect(await Promise.all(answers)).toEqual(['NONE', 'NONE', 'NONE']);
 });
 
-test('the late offsets of a transaction that is over are rejected alone', async () => {
+test('offsets for a transaction that is not open are rejected without affecting other commits', async () => {
   const cluster = await clusterOf(1);
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -319,7 +319,7 @@ test('the late offsets of a transaction that is over are rejected alone', async 
   expect([await fetch(coordinator), await fetch(coordinator, 'other')]).toEqual([2, 4]);
 });
 
-test('what a transaction has committed stays, although the log rejects a commit that came before its end', async () => {
+test('offsets from a committed transaction survive the rollback of an earlier rejected commit', async () => {
   const cluster = await clusterOf(2, 2);
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 500);
   createTopics(cluster, [1, 2]);
@@ -341,7 +341,7 @@ test('what a transaction has committed stays, although the log rejects a commit 
   expect(await fetch(coordinator, 'tx')).toBe(5);
 });
 
-test('an assignment that is too large for the log sends its group back to join, and no other', async () => {
+test('an assignment that is too large for the log makes only its own group rejoin', async () => {
   const cluster = await clusterOf(1, 1, { maxMessageBytes: 1000 });
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -357,7 +357,7 @@ test('an assignment that is too large for the log sends its group back to join, 
   expect(await sync(coordinator, { groupId: 'big', joined: again, assignment: Buffer.alloc(20) })).toBe('NONE');
 });
 
-test('a subscription that is too large for the log makes nobody a member', async () => {
+test('a subscription that is too large for the log does not create a member or a group', async () => {
   const cluster = await clusterOf(1, 1, { maxMessageBytes: 1000 });
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -369,7 +369,7 @@ test('a subscription that is too large for the log makes nobody a member', async
   expect(groups.map(({ groupId }) => groupId).sort()).toEqual(['g', 'small']);
 });
 
-test('what a new leader has loaded is told when it is committed, not before', async () => {
+test('a new leader does not return loaded offsets until they are committed', async () => {
   const cluster = await clusterOf(2, 1, { replicaLagTimeMaxMs: 60_000 });
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
@@ -384,7 +384,7 @@ test('what a new leader has loaded is told when it is committed, not before', as
   await eventually(() => fetch(coordinator), 2);
 });
 
-test('a shard that cannot be read is tried again, and until then its groups are not listed', async () => {
+test('a shard that fails to load is retried, and its groups are not listed until it loads', async () => {
   const cluster = await clusterOf(1);
   const first = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
@@ -400,7 +400,7 @@ test('a shard that cannot be read is tried again, and until then its groups are 
   await eventually(() => fetch(coordinator), 5);
 });
 
-test('the offsets of a transaction are not told before its marker is committed', async () => {
+test('transactional offsets are not visible until the commit marker is replicated', async () => {
   const cluster = await clusterOf(2, 1, { replicaLagTimeMaxMs: 60_000 });
   const groups = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
@@ -420,7 +420,7 @@ test('the offsets of a transaction are not told before its marker is committed',
   expect(await fetch(groups)).toBe(5);
 });
 
-test('a shard that is closed in the moment in which its log is read stays closed', async () => {
+test('a shard that is closed while it is loading stays closed', async () => {
   const cluster = await clusterOf(1);
   createTopics(cluster, [1]);
   const { world, replicas } = cluster.broker(1);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { pause } from '../testing/client.ts';
 import { TestController } from '../testing/test-controller.ts';
 
-/** Another broker, which speaks one version of the request; how often it was asked is counted. */
+/** A fake remote broker that supports one WriteTxnMarkers version and counts the requests it receives. */
 class Peer implements PeerConnections {
   asked = 0;
   onAsked: () => void = () => undefined;
@@ -32,7 +32,7 @@ class Peer implements PeerConnections {
 const world = createNodeWorld();
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTA';
 
-/** For partition 0 of `t`, which broker 1 leads. */
+/** Returns a MarkerWriter for a cluster in which broker 1 leads partition 0 of topic `t`. */
 function writerOf(
   peers: PeerConnections,
   here: MarkerWriterDeps['here'],
@@ -61,9 +61,12 @@ function jobOf({ isCancelled, onWritten }: Pick<MarkerJob, 'isCancelled' | 'onWr
   return { transactionalId: 'id', ending, partitions, isCommit: true, coordinatorEpoch: 3, isCancelled, onWritten };
 }
 
-/** Writes the marker of a transaction, and tells whether that counted once the broker had answered. */
+/** Writes a transaction marker and returns whether the write was reported as complete after the peer responded. */
 async function counts(peer: Peer, isCancelled: () => boolean): Promise<boolean> {
-  const writer = writerOf(peer, { nodeId: 2, markers: { write: () => [Promise.reject(new Error('led elsewhere'))] } });
+  const writer = writerOf(peer, {
+    nodeId: 2,
+    markers: { write: () => [Promise.reject(new Error('unexpected local write'))] },
+  });
   let isWritten = false;
   writer.write(jobOf({ isCancelled, onWritten: () => void (isWritten = true) }));
   while (peer.asked === 0) await pause(1);
@@ -72,18 +75,18 @@ async function counts(peer: Peer, isCancelled: () => boolean): Promise<boolean> 
   return isWritten;
 }
 
-test('an older broker is told in its own version (KAFKA-20322)', async () => {
+test('markers can be written to a broker that supports only WriteTxnMarkers v1 (KAFKA-20322)', async () => {
   expect(await counts(new Peer(1), () => false)).toBe(true);
 });
 
-test('an answer to a coordinator that was replaced does not count (KAFKA-16352, KAFKA-18137)', async () => {
+test('a response that arrives after the coordinator was replaced is ignored (KAFKA-16352, KAFKA-18137)', async () => {
   const peer = new Peer(2);
   let isOver = false;
   peer.onAsked = () => void (isOver = true);
   expect(await counts(peer, () => isOver)).toBe(false);
 });
 
-test("a partition that is led here gets its marker without the network, behind the producer's answer", async () => {
+test('a marker for a local partition is written without a request, after the EndTxn response', async () => {
   const seen: string[] = [];
   const peer = new Peer(2);
   await new Promise<void>((resolve) => {
@@ -92,7 +95,7 @@ test("a partition that is led here gets its marker without the network, behind t
       return [Promise.resolve<ErrorCode>(ErrorCode.NONE)];
     };
     const writer = writerOf(peer, { nodeId: 1, markers: { write } });
-    // As the coordinator does it: the decision is committed, its markers are asked for, and the answer is released.
+    // Mimic the coordinator: after the decision commits, it requests the markers and then releases the response.
     world.timers.endOfTurn(() => {
       writer.write(jobOf({ isCancelled: () => false, onWritten: resolve }));
       void Promise.resolve().then(() => world.timers.endOfTurn(() => seen.push('answer')));
@@ -102,7 +105,7 @@ test("a partition that is led here gets its marker without the network, behind t
   expect(peer.asked).toBe(0);
 });
 
-test('a marker follows a leader that has moved', async () => {
+test('a marker is sent to the new leader after a leader change', async () => {
   const controller = new TestController();
   const peer = new Peer(2);
   const write = (): Promise<ErrorCode>[] => {
@@ -114,7 +117,7 @@ test('a marker follows a leader that has moved', async () => {
   expect(peer.asked).toBe(1);
 });
 
-/** Broker 1 answers nothing. One marker is under way to it, and another waits behind that. */
+/** Sets up an unresponsive broker 1 with one marker in flight to it and a second one queued. */
 async function besideSilentBroker(clientVersion: 0 | 2) {
   const controller = new TestController();
   controller.registerBroker(1, 10);
@@ -135,14 +138,14 @@ test.each([
   { clientVersion: 2, fenced: true, does: 'close' },
   { clientVersion: 2, fenced: false, does: 'ApiVersions' },
   { clientVersion: 0, fenced: true, does: 'ApiVersions' },
-] as const)('a silent broker, fenced $fenced, with a marker of version $clientVersion: $does', async (row) => {
+] as const)('an unresponsive broker (fenced: $fenced, version $clientVersion) triggers $does', async (row) => {
   const { controller, writer, done } = await besideSilentBroker(row.clientVersion);
   controller.fence(1, row.fenced);
   writer.onBrokerChanged(1);
   expect(done).toEqual([row.does]);
 });
 
-test('markers that wait for a silent broker go to its successor when it is fenced', async () => {
+test('markers queued for an unresponsive broker go to the new leader when it is fenced', async () => {
   const { controller, writer, done, second } = await besideSilentBroker(0);
   controller.fence(1, true);
   controller.elect(topicId, 0, { leader: 2 });

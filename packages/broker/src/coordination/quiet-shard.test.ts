@@ -1,4 +1,4 @@
-/** A shard that writes nothing for a long time. */
+/** Tests a coordinator shard that writes no records for a long time. */
 import {
   defaultConsumerGroupTimings,
   defaultGroupConfig,
@@ -10,7 +10,7 @@ import { Deadlines, must, silentLogger } from '@tidelog/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { TestCluster } from '../testing/test-cluster.ts';
 
-test('groups that came and went without a record are not kept by the way back', async () => {
+test('the undo log does not retain groups that were created and removed without writing a record', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOA', replicas: [[1]] });
   const { world, replicas } = cluster.broker(1);
@@ -36,7 +36,7 @@ test('groups that came and went without a record are not kept by the way back', 
     await cluster.stop();
   });
   await shard.load();
-  // A join without protocols founds its group, and is rejected.
+  // A join without protocols creates the group in memory and is then rejected.
   const member = { memberId: '', groupInstanceId: null, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000 };
   const request = { groupId: 'g', ...member, protocolType: 'consumer', protocols: [], reason: null };
   const to = { id: 1, respond: (): void => undefined, fail: (): void => undefined };

@@ -12,12 +12,12 @@ const decision: Decision = {
   mayWait: false,
 };
 
-test('what may wait is written with what comes next, or when its time is over', async () => {
+test('deferrable records are written with the next regular write or when their delay expires', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   const { world, replicas } = cluster.broker(1);
   const replica = replicas.get('t', 0);
-  if (replica === undefined) throw new Error('there is no replica');
+  if (replica === undefined) throw new Error('the replica does not exist');
   const waits: (() => void)[] = [];
   const timers = {
     endOfTurn: (callback: () => void) => world.timers.endOfTurn(callback),
@@ -48,7 +48,7 @@ test('what may wait is written with what comes next, or when its time is over', 
   expect([replica.logEndOffset, waits.length]).toEqual([0, 1]);
   await committed();
   const read = await replica.read({ offset: 0, maxBytes: 1e6, minOneBatch: true, upTo: 'logEnd' });
-  // The records of the first batch.
+  // Byte 57 of the batch header holds the record count of the first batch.
   expect(read.kind === 'data' && read.records.contiguous(57, 4).readInt32BE(0)).toBe(3);
   waits[0]?.();
   writer.add({ ...decision, mayWait: true });

@@ -24,7 +24,7 @@ function topic(name: string, topicId: string, leader: number): AnyMetadataRecord
   return [{ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [leader] })];
 }
 
-/** Broker 1 coordinates and broker 2 leads `t`. Each reads the metadata by itself, and both have read `created`. */
+/** Starts broker 1 as the coordinator and broker 2 as the leader of `t`. Each has its own metadata image. */
 async function start(authorizer: Authorizer = allowAll) {
   coordinator = await LoneBroker.start(world, authorizer);
   const leader = new TestController();
@@ -41,7 +41,10 @@ async function start(authorizer: Authorizer = allowAll) {
     world,
     peers: { open: () => ({ send, close: () => undefined }) },
     image: () => leader.image,
-    here: { nodeId: 2, coordinator: { admit: () => Promise.reject(new Error('coordinated elsewhere')) } },
+    here: {
+      nodeId: 2,
+      coordinator: { admit: () => Promise.reject(new Error('unexpected call to the local coordinator')) },
+    },
     verifies: () => true,
     timeoutMs: 1000,
     retryMs: 0,
@@ -56,11 +59,11 @@ async function start(authorizer: Authorizer = allowAll) {
 test.each([
   { client: 'a newer', verifyOnly: false },
   { client: 'an older', verifyOnly: true },
-])('$client client waits until the coordinator has heard that a topic was created again', async ({ verifyOnly }) => {
+])('$client client must retry until the coordinator knows of a recreated topic', async ({ verifyOnly }) => {
   const { leader, admit } = await start();
   expect(await admit()).toBe('NONE');
   leader.commit(deleted, ...createdAgain);
-  // The coordinator would take the deletion, which it has yet to read, for the end of this topic, and write no marker.
+  // Otherwise the coordinator would later apply the old deletion to this partition and never write its marker.
   expect(await admit(verifyOnly)).toBe('COORDINATOR_NOT_AVAILABLE');
   coordinator.commit(deleted);
   expect(await admit(verifyOnly)).toBe('COORDINATOR_NOT_AVAILABLE');
@@ -68,13 +71,13 @@ test.each([
   expect(await admit(verifyOnly)).toBe('NONE');
 });
 
-test('a coordinator is asked about a topic once', async () => {
+test('the leader checks the topic ID with the coordinator only once', async () => {
   const { asked, admit } = await start();
   expect([await admit(), await admit()]).toEqual(['NONE', 'NONE']);
   expect(asked).toEqual(['Metadata', 'AddPartitionsToTxn', 'AddPartitionsToTxn']);
 });
 
-test('a leader need not be allowed to describe the topic', async () => {
+test('verification works even if the leader lacks DESCRIBE permission on the topic', async () => {
   const authorize: Authorizer['authorize'] = (_context, _operation, { type }) => type !== 'TOPIC';
   const { leader, admit } = await start({ ...allowAll, allowsAll: false, authorize });
   expect(await admit()).toBe('NONE');

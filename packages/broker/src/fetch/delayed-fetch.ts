@@ -1,13 +1,13 @@
 /**
- * A fetch that may have to wait for data. It looks once when it comes; if that is not enough it sleeps until one of
- * its partitions changes, its time is up, a newer request of its session hurries it or its connection closes. Several
- * changes in one turn make one look.
+ * A fetch that can wait for data, like Kafka's DelayedFetch. It reads its partitions once on arrival. If that yields
+ * too little, it waits until a partition changes, its max wait expires, a newer request of its session arrives, or its
+ * connection closes. All changes within one event loop iteration trigger a single read.
  *
- *   looking ──enough──▶ done
- *      │  ▲
- *   too little  woken
- *      ▼  │
- *   waiting ──time up, hurried──▶ (last look) ──▶ done
+ *    reading ──enough──▶ done
+ *       │  ▲
+ *    too little  woken
+ *       ▼  │
+ *    waiting ──expired or forced──▶ (final read) ──▶ done
  */
 import type { Deadline, Deadlines, Millis, World } from '@tidelog/core';
 import type { FetchPartition } from './fetch-partition.ts';
@@ -18,16 +18,16 @@ export interface DelayedFetchOptions {
   readonly world: World;
   readonly deadlines: Deadlines;
   readonly reader: PartitionReader;
-  /** The partitions to look at now. */
+  /** Returns the partitions to read in the next round. */
   readonly candidates: () => readonly FetchPartition[];
   readonly minBytes: number;
   readonly maxBytes: number;
-  /** Sets bytes aside for a look and gives how many it may read; RequestContext.reserveResponse. */
+  /** Reserves response memory for a read and returns the bytes granted (see RequestContext.reserveResponse). */
   readonly reserve: (bytes: number) => number;
   readonly maxWaitMs: Millis;
-  /** Whether news without data is enough, for followers where consumers read from followers (KIP-392). */
+  /** True if a new high watermark alone completes a follower's fetch, which follower reads need (KIP-392). */
   readonly answersForHighWatermark: boolean;
-  /** Called once, in the turn of the last look: nothing can change between the look and the response. */
+  /** Called once, synchronously after the final read, so that no state changes before the response is built. */
   readonly onDone: (result: RoundResult) => void;
   readonly onFailed: (cause: unknown) => void;
 }
@@ -50,7 +50,7 @@ export class DelayedFetch {
     return this.#finished;
   }
 
-  /** Calls back when it has answered. */
+  /** Registers a callback to run after the fetch has completed. */
   onFinished(callback: () => void): void {
     this.#followers.push(callback);
   }
@@ -61,7 +61,7 @@ export class DelayedFetch {
     this.#deadline = this.#options.deadlines.after(this.#options.maxWaitMs, () => this.#expire());
   }
 
-  /** A partition changed: looks again at the end of this turn. */
+  /** Schedules another read at the end of this event loop iteration. Called when a partition changes. */
   wake(): void {
     if (this.#finished || this.#wakePending) return;
     this.#wakePending = true;
@@ -73,7 +73,7 @@ export class DelayedFetch {
     this.hurry();
   }
 
-  /** Answers with what there is. */
+  /** Completes the fetch with the data that is available, without waiting for `minBytes`. */
   hurry(): void {
     if (this.#finished) return;
     this.#isLast = true;
@@ -116,8 +116,8 @@ export class DelayedFetch {
   }
 
   /**
-   * News that a follower is told without data: of the log start, so that deletions do not wait, and of what it may
-   * serve.
+   * Returns true if a follower must get a response even without records. A new log start offset is sent so that
+   * DeleteRecords can complete, and a new high watermark so that the follower can serve consumers.
    */
   #isTold({ partition, highWatermark, logStartOffset }: PartitionResult): boolean {
     if (!partition.isFollowers) return false;

@@ -16,12 +16,12 @@ function isToldAgain(isFollower: boolean, change: Partial<FetchPosition>): boole
   return partition.sentHighWatermark !== 5;
 }
 
-test('a follower that begins anew within its session is told the high watermark again', () => {
+test('the high watermark is resent to a follower that repeats its offset or has a new leader epoch', () => {
   expect(isToldAgain(true, {})).toBe(true);
   expect(isToldAgain(true, { fetchOffset: 6, currentLeaderEpoch: 1 })).toBe(true);
 });
 
-test('a follower that goes on, and a consumer, are not told what they know', () => {
+test('the high watermark is not resent to an advancing follower or to a consumer', () => {
   expect(isToldAgain(true, { fetchOffset: 6 })).toBe(false);
   expect(isToldAgain(false, {})).toBe(false);
 });

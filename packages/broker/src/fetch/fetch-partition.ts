@@ -1,16 +1,16 @@
 /**
- * One partition of a fetch, in a session or in a single request: where its reader stands and what it was told last.
+ * One partition of a fetch session or of a sessionless fetch: the client's position and the offsets last sent to it.
  *
- * It is *dirty* when reading it might give something to report, and clean when the last look found nothing and
- * nothing has happened since. Only dirty partitions are looked at, so an idle one costs nothing however often its
- * session fetches.
+ * A partition is *dirty* if reading it might produce something to report. It is clean only if the last read found
+ * nothing and nothing has changed since. An incremental fetch reads only dirty partitions, so an idle partition costs
+ * nothing however often its session fetches.
  */
 import type { Replica, ReplicaChange, ReplicaWatcher } from '../replication/replica.ts';
 
-/** Who reads it: told when a clean partition becomes dirty and when a waiting fetch should look again. */
+/** The session or request that contains a partition. It is notified when the partition becomes dirty or readable. */
 export interface FetchOwner {
   readonly isFollower: boolean;
-  /** Whether a follower's waiting fetch is answered for a new high watermark alone (KIP-392). */
+  /** True if a new high watermark alone wakes a follower's waiting fetch (KIP-392). */
   readonly wakesForHighWatermark: boolean;
   onDirty(partition: FetchPartition): void;
   wake(): void;
@@ -26,14 +26,14 @@ export interface FetchPosition {
 
 export class FetchPartition implements ReplicaWatcher {
   readonly topicId: string;
-  /** Empty until a fetch by id finds the topic. */
+  /** The topic name. In a fetch by topic ID, it is empty until the ID has been resolved. */
   topic: string;
   readonly partition: number;
   position: FetchPosition;
-  /** The position is as the newest request said; a follower's is reported to its leader once. */
+  /** True until the position from the latest request has been reported to the leader as follower progress. */
   isNews = true;
   dirty = true;
-  /** Counts what happened to it, so that a look knows whether it is still the newest one. */
+  /** Incremented on every change, so that the result of a read can be recognized as outdated. */
   changes = 0;
   sentHighWatermark = -1;
   sentLogStartOffset = -1;
@@ -63,7 +63,8 @@ export class FetchPartition implements ReplicaWatcher {
   move(position: FetchPosition): void {
     const { fetchOffset, currentLeaderEpoch } = this.position;
     const goesOn = position.fetchOffset > fetchOffset && position.currentLeaderEpoch === currentLeaderEpoch;
-    // A follower that begins anew has forgotten what it was told, and needs it to know that it has caught up.
+    // A follower that did not advance within the same epoch has reset its state for the partition. It needs the high
+    // watermark again to know that it has caught up.
     if (this.isFollowers && !goesOn) this.sentHighWatermark = -1;
     this.position = position;
     this.isNews = true;
@@ -71,7 +72,7 @@ export class FetchPartition implements ReplicaWatcher {
     this.changes++;
   }
 
-  /** Listens to the replica that it reads; to none when there is none (any more). */
+  /** Watches the given replica instead of the previous one. Pass undefined to stop watching. */
   attach(replica: Replica | undefined): void {
     if (replica === this.#replica) return;
     this.#replica?.unwatch(this);

@@ -1,6 +1,6 @@
 /**
- * The response of a fetch from the results of its last look. A full response names every partition, an incremental one
- * those with news; either way the session remembers what was said.
+ * Builds a Fetch response from the results of the final read. A full response lists every partition, and an incremental
+ * one only those that changed. In both cases the session records the offsets that were sent.
  */
 import { ErrorCode, type EncodeOf, type Fetch } from '@tidelog/protocol';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -46,7 +46,7 @@ export function buildFetchResponse(results: readonly PartitionResult[], context:
   return nodeEndpoints.length === 0 ? { sessionId, responses } : { sessionId, responses, nodeEndpoints };
 }
 
-/** After an error nothing that was said before counts. */
+/** Records the sent offsets in the session. After an error, the high watermark must be sent again. */
 function remember(result: PartitionResult, session: FetchSession): void {
   const { partition } = result;
   const isError = result.errorCode !== ErrorCode.NONE;

@@ -1,6 +1,6 @@
 /**
- * One look at the partitions of a fetch, in order, within its byte limits. Synchronous as long as everything is in
- * memory; a read that needs the disk makes the rest of the round wait for it.
+ * One pass over the partitions of a fetch, in order and within its byte limits. The pass is synchronous while all data
+ * is in memory. After a disk read, it continues asynchronously with the next partition.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { FetchPartition } from './fetch-partition.ts';
@@ -9,7 +9,7 @@ import type { PartitionReader, PartitionResult } from './partition-reader.ts';
 export interface RoundResult {
   readonly results: readonly PartitionResult[];
   readonly bytes: number;
-  /** An error, a diverging epoch, a better replica or old data: nobody waits for more data. */
+  /** True if the fetch must complete now, due to an error, a diverging epoch, a preferred replica or a disk read. */
   readonly isUrgent: boolean;
 }
 
@@ -65,7 +65,7 @@ function isUrgent(result: PartitionResult): boolean {
   );
 }
 
-/** Whether an incremental response has to mention the partition (KIP-227). */
+/** Returns true if an incremental response must include the partition (KIP-227). */
 export function hasNews(result: PartitionResult): boolean {
   const { partition } = result;
   return (

@@ -1,6 +1,9 @@
 /**
- * A fetch session (KIP-227): the partitions that a reader is interested in, so that requests name only what changed and
- * responses only what has news. A session belongs to an id and an epoch, not to a connection.
+ * An incremental fetch session (KIP-227). It caches the partitions that a client fetches, so that requests and
+ * responses list only those that changed. A session is identified by its ID and epoch and is not tied to a connection.
+ *
+ * At most one request of a session is being served at a time (`waiting`), and each incremental request must carry
+ * exactly `nextEpoch`.
  */
 import type { Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
@@ -32,12 +35,12 @@ export class FetchSession implements FetchOwner {
   readonly wakesForHighWatermark: boolean;
   readonly createdMs: Millis;
   lastUsedMs: Millis;
-  /** What the next incremental request must carry. */
+  /** The session epoch that the next incremental request must carry. */
   nextEpoch = 1;
-  /** The request of this session that waits. */
+  /** The request of this session that is currently reading or waiting for data. */
   waiting: DelayedFetch | undefined;
   readonly #partitions = new Map<string, FetchPartition>();
-  /** In the order in which they are read: who gave data goes to the end. */
+  /** The dirty partitions in read order. For fairness, a partition that returned data moves to the end. */
   readonly #dirty = new Set<FetchPartition>();
 
   constructor({ id, usesTopicIds, isFollower, wakesForHighWatermark, now }: SessionOptions) {
@@ -78,7 +81,7 @@ export class FetchSession implements FetchOwner {
     partition.attach(undefined);
   }
 
-  /** The partitions that may have something to report. */
+  /** Returns the dirty partitions, which are the only ones that can have something to report. */
   candidates(): FetchPartition[] {
     const candidates: FetchPartition[] = [];
     for (const partition of this.#dirty) {
@@ -88,12 +91,14 @@ export class FetchSession implements FetchOwner {
     return candidates;
   }
 
-  /** All of them, for the full response that a session begins with. */
+  /** Returns all partitions, for the full response that starts a session. */
   all(): FetchPartition[] {
     return [...this.#partitions.values()];
   }
 
-  /** After a response: a partition that gave data is read after the others next time. */
+  /**
+   * Updates the read order after a response: removes a clean partition, and moves one that returned data to the end.
+   */
   settle(partition: FetchPartition, hasGivenData: boolean): void {
     if (partition.dirty && !hasGivenData) return;
     this.#dirty.delete(partition);
@@ -115,7 +120,7 @@ export class FetchSession implements FetchOwner {
   }
 }
 
-/** By id where there is one; a fetch by name has none. */
+/** Returns the partition's key in a session, based on the topic ID if the request has one and otherwise on the name. */
 export function keyOf({ topic, topicId, partition }: FetchName): string {
   return topicId === '' ? `${topic}:${partition}` : `${topicId}:${partition}`;
 }

@@ -64,27 +64,27 @@ function partitionsOf(response: ResponseOf<typeof Fetch>): number[] {
   return response.responses.flatMap((topic) => topic.partitions.map((partition) => partition.partitionIndex));
 }
 
-test('a fetch waits for data and is woken by it, not by its time', async () => {
+test('a waiting fetch completes as soon as data arrives', async () => {
   const waiting = fetch(broker, { topicId, offset: 0, maxWaitMs: 3_600_000 });
   await produce(broker, { topicId, values: ['late'] });
   expect(valuesIn((await waiting).records)).toEqual(['0:late']);
 });
 
-test('a fetch that finds nothing answers at the end of its time', async () => {
+test('a fetch without data returns an empty response after max wait', async () => {
   const start = performance.now();
   const answer = await fetch(broker, { topicId, offset: 0, maxWaitMs: 60 });
   expect(performance.now() - start).toBeGreaterThan(50);
   expect([answer.errorCode, answer.records?.byteLength]).toEqual([ErrorCode.NONE, 0]);
 });
 
-test('min bytes are waited for over several appends', async () => {
+test('a fetch waits across several appends until min bytes are available', async () => {
   const size = batchOf(['0123456789']).byteLength;
   const waiting = fetch(broker, { topicId, offset: 0, maxWaitMs: 10_000, minBytes: size * 3 });
   for (let i = 0; i < 3; i++) await produce(broker, { topicId, values: ['0123456789'] });
   expect(valuesIn((await waiting).records)).toHaveLength(3);
 });
 
-test('a client that hangs up frees its waiting fetch', async () => {
+test('a client disconnect completes its waiting fetch and cancels the timer', async () => {
   const client = new AbortController();
   await until(() => broker.replicas.isSettled, 'the logs to be open');
   await until(() => broker.replicas.isSettled, 'the logs to be open');
@@ -94,13 +94,13 @@ test('a client that hangs up frees its waiting fetch', async () => {
   expect(broker.replicas.deadlines.size).toBe(0);
 });
 
-test('offsets outside the log are out of range; the end is not', async () => {
+test('an offset beyond the log end is out of range, but the log end offset is valid', async () => {
   await produce(broker, { topicId });
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.NONE);
   expect((await fetch(broker, { topicId, offset: 2 })).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
 });
 
-test('leader epochs and topic ids are checked', async () => {
+test('a fetch with a wrong leader epoch or an unknown topic ID fails', async () => {
   const errorOf = async (position: Partial<Asked>, id = topicId): Promise<number> =>
     (await fetch(broker, { topicId: id, offset: 0, position })).errorCode;
   expect(await errorOf({ currentLeaderEpoch: 0 })).toBe(ErrorCode.NONE);
@@ -110,7 +110,7 @@ test('leader epochs and topic ids are checked', async () => {
   expect(await errorOf({}, 'UUUUUUUUUUUUUUUUUUUUUQ')).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
 });
 
-test('a topic created again under its name has nothing of the old one', async () => {
+test('a recreated topic has none of the records of the deleted topic', async () => {
   await produce(broker, { topicId, values: ['old'] });
   cluster.controller.commit({ type: 'removeTopic', topicId });
   const newId = 'NNNNNNNNNNNNNNNNNNNNNQ';
@@ -120,7 +120,7 @@ test('a topic created again under its name has nothing of the old one', async ()
   expect([answer.highWatermark, valuesIn(answer.records)]).toEqual([0, []]);
 });
 
-test('the first batch may exceed the limits, later partitions get what is left', async () => {
+test('the first batch may exceed the size limits, and later partitions get only the remaining bytes', async () => {
   const big = 'x'.repeat(1000);
   for (const partition of [0, 1]) await produce(broker, { topicId, partition, values: [big] });
   const response = await ask({
@@ -135,7 +135,7 @@ test('the first batch may exceed the limits, later partitions get what is left',
   expect(sizes?.[1]).toBe(0);
 });
 
-test('an incremental fetch names only what changed', async () => {
+test('an incremental fetch response lists only the partitions that changed', async () => {
   const partitions = [0, 1, 2].map((partition) => ({ partition, fetchOffset: 0 }));
   const opened = await ask({ sessionEpoch: 0, partitions });
   expect(partitionsOf(opened)).toEqual([0, 1, 2]);
@@ -144,7 +144,7 @@ test('an incremental fetch names only what changed', async () => {
   expect(partitionsOf(await ask({ sessionId, sessionEpoch: 1 }))).toEqual([]);
   await produce(broker, { topicId, partition: 1 });
   expect(partitionsOf(await ask({ sessionId, sessionEpoch: 2 }))).toEqual([1]);
-  // Not told that the position moved: the data comes again.
+  // The request does not advance the fetch offset, so the same data is returned again.
   expect(partitionsOf(await ask({ sessionId, sessionEpoch: 3 }))).toEqual([1]);
   const moved = [{ partition: 1, fetchOffset: 1 }];
   expect(partitionsOf(await ask({ sessionId, sessionEpoch: 4, partitions: moved }))).toEqual([]);
@@ -158,7 +158,7 @@ test('a waiting incremental fetch wakes for any partition of its session', async
   expect(partitionsOf(await waiting)).toEqual([2]);
 });
 
-test('the next request of a session hurries the one that waits', async () => {
+test('the next request of a session completes the one that is waiting', async () => {
   const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
   const waiting = ask({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
   const next = ask({ sessionId, sessionEpoch: 2, partitions: [{ partition: 1, fetchOffset: 0 }] });
@@ -166,14 +166,14 @@ test('the next request of a session hurries the one that waits', async () => {
   expect(partitionsOf(await next)).toEqual([1]);
 });
 
-test('so does the one that ends the session: a consumer that closes waits for the answers to both', async () => {
+test('a request that closes a session completes the one that is waiting', async () => {
   const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
   const waiting = ask({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
   await ask({ sessionId, sessionEpoch: -1 });
   expect(partitionsOf(await waiting)).toEqual([]);
 });
 
-test('idle consumers, whose fetches always wait, do not keep a follower from getting a session', async () => {
+test('a follower can evict the session of an idle consumer even if it has a waiting fetch', async () => {
   const begin = { sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] };
   const ids: number[] = [];
   for (let id = (await ask(begin)).sessionId; id !== 0; id = (await ask(begin)).sessionId) ids.push(id);
@@ -189,7 +189,7 @@ test('idle consumers, whose fetches always wait, do not keep a follower from get
   expect((await ask({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
-test('sessions reject unknown ids and wrong epochs, and end when they are empty', async () => {
+test('an unknown session ID or a wrong epoch is rejected, and an empty session is closed', async () => {
   expect((await ask({ sessionId: 77, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
   const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
   expect((await ask({ sessionId, sessionEpoch: 5 })).errorCode).toBe(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
@@ -197,13 +197,13 @@ test('sessions reject unknown ids and wrong epochs, and end when they are empty'
   expect((await ask({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
-test('an error in a session is told until it is over', async () => {
+test('a partition error is repeated in incremental responses while it persists', async () => {
   const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 9 }] });
   const again = await ask({ sessionId, sessionEpoch: 1, maxWaitMs: 10_000 });
   expect(again.responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
 });
 
-test('a tail consumer is served from memory', async () => {
+test('a consumer at the log end is served without disk reads', async () => {
   for (let i = 0; i < 20; i++) {
     await produce(broker, { topicId, values: [`${i}`] });
     expect(valuesIn((await fetch(broker, { topicId, offset: i })).records)).toEqual([`${i}:${i}`]);
@@ -211,7 +211,7 @@ test('a tail consumer is served from memory', async () => {
   expect(broker.store.stats.fileReads).toBe(0);
 });
 
-test('of a session that has more than fits an answer, all partitions have their turn', async () => {
+test('partitions of a session are served round-robin when the data exceeds max bytes', async () => {
   const rounds = 3;
   for (const partition of [0, 1, 2]) {
     for (let i = 0; i < rounds; i++) await produce(broker, { topicId, partition, values: ['x'.repeat(1000)] });
@@ -234,23 +234,23 @@ test('of a session that has more than fits an answer, all partitions have their 
   expect(turns).toEqual([0, 1, 2, 0, 1, 2, 0, 1, 2]);
 });
 
-test('a consumer whose replica goes away while it is read is not told that its offset is out of range', async () => {
+test('a fetch returns NOT_LEADER_OR_FOLLOWER if its replica is removed during a disk read', async () => {
   await produce(broker, { topicId, values: ['x'.repeat(20_000)] });
   broker = await cluster.startBroker(1, await cluster.stopBroker(1));
-  await until(() => broker.replicas.isSettled, 'the logs are open');
+  await until(() => broker.replicas.isSettled, 'the logs to be open');
   const answer = fetch(broker, { topicId, offset: 0, position: { partitionMaxBytes: 100 } });
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: 2, replicas: [2], isr: [2] });
   expect((await answer).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
-test('a consumer does not go on with a session of a follower, whose bytes count for no client quota', async () => {
+test('a consumer cannot use the session of a follower to bypass client quotas', async () => {
   const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
   const request = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] };
   const { sessionId } = await broker.request(Fetch, { ...request, replicaState: { replicaId: 9, replicaEpoch: -1 } });
   expect((await ask({ sessionId, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
-test('a request that was held up in a connection which its follower has given up does not set it back', async () => {
+test('a delayed fetch from an old connection does not reset the progress of the follower', async () => {
   const pair = await TestCluster.start({ brokers: 2 });
   onTestFinished(() => pair.stop());
   await pair.stopBroker(2);
@@ -263,11 +263,11 @@ test('a request that was held up in a connection which its follower has given up
     return leader.request(Fetch, { replicaState, maxWaitMs: 0, minBytes: 1, topics }, { connectionId });
   };
   await follow({ fetchOffset: 1, connectionId: 8 });
-  await expect(follow({ fetchOffset: 0, connectionId: 7 })).rejects.toThrow('over a newer connection');
+  await expect(follow({ fetchOffset: 0, connectionId: 7 })).rejects.toThrow('a newer connection');
   expect(leader.replicas.get('events', 0)?.core.leader?.followers.get(2)?.logEndOffset).toBe(1);
 });
 
-test('requests of a session that come while one reads the disk are served one after the other', async () => {
+test('requests that arrive during a disk read of their session are served in order', async () => {
   await produce(broker, { topicId, values: ['x'.repeat(20_000)] });
   broker = await cluster.startBroker(1, await cluster.stopBroker(1));
   const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 1 }] });
@@ -279,14 +279,14 @@ test('requests of a session that come while one reads the disk are served one af
   expect(answers.map(partitionsOf)).toEqual([[0], [], []]);
 });
 
-test('a name longer than any topic has is not kept once for each partition', async () => {
+test('a topic name above the maximum length is rejected without creating a session', async () => {
   const topics = [{ topic: 'x'.repeat(250), partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] }];
   const request = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] };
   const answer = await broker.request(Fetch, request, { version: 12 });
   expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, sessionId: 0 });
 });
 
-test('a partition that has more than its limit counts as that limit, though whole batches do not fill it', async () => {
+test('a partition with more data than its limit counts as the full limit toward min bytes', async () => {
   const limit = batchOf(['0123456789']).byteLength * 2 + 10;
   const asked = { topicId, offset: 0, maxWaitMs: 3_600_000, minBytes: limit, position: { partitionMaxBytes: limit } };
   const waiting = fetch(broker, asked);

@@ -1,6 +1,7 @@
 /**
- * Fetch v4-18: reads for consumers and followers, in full or through sessions (KIP-227). A request that finds too
- * little waits without polling; the next request of its session, which may come while it waits, hurries it.
+ * Handles Fetch v4-18 for consumers and followers, with or without a fetch session (KIP-227). A request that finds less
+ * than min bytes waits without polling. Requests are pipelined, so the next request of a session can arrive during that
+ * wait. It completes the waiting request before it changes the session.
  */
 import type { World } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
@@ -28,7 +29,7 @@ export interface FetchDeps {
   readonly metrics: TopicMetrics;
   /** fetch.max.bytes */
   readonly fetchMaxBytes: number;
-  /** replica.selector.class is the rack-aware one (KIP-392). */
+  /** True if replica.selector.class is the rack-aware selector (KIP-392). */
   readonly rackAwareReads: boolean;
 }
 
@@ -36,7 +37,7 @@ type FetchRequest = RequestOf<typeof Fetch>;
 
 export const fetch = handler(Fetch, [4, 18], handleFetch, { pipelined: true });
 
-/** At the least, of who has a quota. */
+/** A consumer with a quota gets at most this fraction (1/n) of its per-second byte rate in one response. */
 const fetchesPerSecond = 4;
 const topicIdsSince = 13;
 const followerReadsSince = 11;
@@ -48,11 +49,11 @@ function handleFetch(
   context: RequestContext,
 ): FetchResponse | Promise<FetchResponse> {
   checkRequestItemLimit(partitionsIn(request), 'partitions to fetch or forget');
-  // Also of one that ends the session: a consumer that closes waits for the answer to both.
+  // Complete the waiting fetch even if this request closes the session: a closing consumer awaits both responses.
   const waiting = deps.sessions.get(request.sessionId)?.waiting;
   waiting?.hurry();
   if (waiting === undefined || waiting.isFinished) return serve(deps, request, context);
-  // A read of the request before is on the disk; its answer belongs before this one's changes.
+  // The previous request is still reading from disk. It must complete before this request changes the session.
   return new Promise<void>((resolve) => waiting.onFinished(resolve)).then(() => handleFetch(deps, request, context));
 }
 
@@ -70,7 +71,7 @@ function serve(
 ): FetchResponse | Promise<FetchResponse> {
   const reader = readerOf(deps, request, context);
   const isFollower = reader.replicaId >= 0;
-  // Whoever only says that it is one gets nothing, and that at its own expense.
+  // A client that claims to be a follower without CLUSTER_ACTION gets no data and no quota exemption.
   const isImpostor = isFollower && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
   if (isFollower && !isImpostor) admitFollower(deps, reader, context);
   const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : bytesAtOnce(deps, context));
@@ -85,12 +86,12 @@ function serve(
     deadlines: deps.replicas.deadlines,
     reader: new PartitionReader(deps, reader),
     candidates: () => (opened.kind === 'full' ? opened.partitions : opened.session.candidates()),
-    // What is read ends with a whole batch, so that it may be half of what it could be.
+    // Reads end on a batch boundary, so a response may fill only half of maxBytes. Never wait for more than that.
     minBytes: Math.min(request.minBytes, maxBytes / 2),
     maxBytes,
     reserve: (bytes) => context.reserveResponse(bytes),
     maxWaitMs: isEmpty(opened) ? 0 : request.maxWaitMs,
-    // Without a session nobody remembers what the follower was told: it would be told again and again.
+    // Without a session, the high watermark last sent is unknown, so every fetch would complete immediately.
     answersForHighWatermark: demand.wakesForHighWatermark && opened.session !== undefined,
     onDone: (result) => {
       response = finish(deps, opened, result, context);
@@ -108,19 +109,19 @@ function serve(
     resolve = onResponse;
     reject = onError;
   });
-  // Called at once when the connection has closed already.
+  // The callback runs immediately if the connection is already closed.
   context.onClose(() => delayed.hurry());
   return answer;
 }
 
 function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchReader, context: RequestContext): void {
   context.exemptFromQuotas();
-  // Ids that are made up are not remembered.
+  // Track only registered brokers, so that arbitrary replica IDs cannot grow the map.
   if (replicas.image.cluster.broker(replicaId) === undefined) return;
   followers.admit({ replicaId, connectionId: context.connectionId });
 }
 
-/** A consumer with a quota reads little by little, rather than much and then nothing for long. */
+/** Returns the response size limit under the consumer's quota. Small responses avoid long throttle pauses. */
 function bytesAtOnce({ quotas }: FetchDeps, context: RequestContext): number {
   return Math.ceil(quotas.quotaOf('consumer_byte_rate', context) / fetchesPerSecond);
 }
@@ -212,7 +213,7 @@ function demandOf(
   }
   const isFollower = reader.replicaId >= 0;
   const { sessionId } = request;
-  // No session for it: those of consumers would have to yield to that.
+  // An unauthorized follower gets no session, because follower sessions can evict consumer sessions.
   const sessionEpoch =
     isImpostor && request.sessionEpoch === SessionEpoch.BEGIN ? SessionEpoch.NONE : request.sessionEpoch;
   const wakesForHighWatermark = isFollower && deps.rackAwareReads;

@@ -1,19 +1,21 @@
 /**
- * Over which connection each follower fetches. A follower opens one only when it has given up the last, and a request
- * that was held up in that one may still arrive. It would set the follower's progress back, and in a session a follower
- * does not repeat where it stands (KIP-227): the replica would stay out of the ISR until the next append, and below
- * min.insync.replicas there is none.
+ * Tracks the newest connection of each follower and rejects fetches that arrive on older ones.
+ *
+ * A follower opens a new connection only after abandoning the previous one, but a delayed request may still arrive on
+ * the old one. That request would move the follower's recorded progress backward, and an incremental fetch does not
+ * repeat an unchanged offset (KIP-227). The replica would then stay out of the ISR until the next append, which never
+ * comes while the ISR is below min.insync.replicas.
  */
 import { RejectedRequestError } from '@tidelog/net';
 
 export class FollowerConnections {
   readonly #newest = new Map<number, number>();
 
-  /** Closes a connection that is older than the follower's newest. A follower that does use it opens another. */
+  /** Throws, closing the connection, if the follower has used a newer one. A follower that still uses it reconnects. */
   admit({ replicaId, connectionId }: { readonly replicaId: number; readonly connectionId: number }): void {
     const newest = this.#newest.get(replicaId) ?? -1;
     if (connectionId > newest) this.#newest.set(replicaId, connectionId);
     if (connectionId >= newest) return;
-    throw new RejectedRequestError('outdated', `broker ${replicaId} fetches over a newer connection by now`);
+    throw new RejectedRequestError('outdated', `stale fetch: broker ${replicaId} has since opened a newer connection`);
   }
 }

@@ -1,7 +1,8 @@
 /**
- * ListOffsets v1-11: offsets by timestamp, and by the names -1 latest, -2 earliest, -3 max timestamp, -4 earliest
- * local, -5 latest tiered, -6 earliest pending upload. Nothing is tiered here: local is all there is, and nothing waits
- * to be uploaded. Consumers see no further than the high watermark or the last stable offset; replicas see the end.
+ * Handles ListOffsets v1-11. It looks up offsets by timestamp or by a special value: -1 latest, -2 earliest, -3 max
+ * timestamp, -4 earliest local, -5 latest tiered, -6 earliest pending upload. Tidelog has no tiered storage, so all
+ * data is local. Consumers see offsets up to the high watermark or last stable offset, and replicas up to the log end
+ * offset.
  */
 import { DiskError } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
@@ -31,7 +32,7 @@ const earliestLocal = -4;
 const latestTiered = -5;
 const earliestPendingUpload = -6;
 
-/** The version from which each name may be used. */
+/** The first API version that supports each special timestamp. */
 const nameSince = new Map([
   [latest, 1],
   [earliest, 1],
@@ -52,7 +53,7 @@ async function handleListOffsets(
   const topics = await Promise.all(
     named.map(async ({ name, partitions, repeated }) => {
       const answers = partitions.map(async (asked) => {
-        // As Kafka does: two times may have been meant for it.
+        // As in Kafka, a duplicate partition is invalid, because its entries may have different timestamps.
         if (repeated.has(asked)) return failed(asked, ErrorCode.INVALID_REQUEST);
         return answer(deps, { topic: name, asked, request, context });
       });
@@ -86,11 +87,11 @@ async function answer(deps: ListOffsetsDeps, question: Question): Promise<Answer
   const { leaderEpoch } = replica;
   try {
     const result = await lookUp(replica, question);
-    // The log that was searched may be gone, or have another leader's history.
+    // Discard the result if the replica was closed or its epoch changed, as the log may have been truncated.
     const isOvertaken = replica.isClosed || replica.leaderEpoch !== leaderEpoch;
     return isOvertaken ? failed(asked, ErrorCode.NOT_LEADER_OR_FOLLOWER) : result;
   } catch (cause) {
-    // A batch that cannot be read is the log's fault here, not the client's.
+    // An unreadable batch is a storage error, not a client error.
     if (!(cause instanceof DiskError || cause instanceof ProtocolError)) throw cause;
     return failed(asked, ErrorCode.KAFKA_STORAGE_ERROR);
   }
@@ -130,7 +131,7 @@ async function lookUp(replica: Replica, { asked, request, context }: Question): 
   }
 }
 
-/** The epoch of the record at the log's start; the current one when the log is empty. */
+/** Returns the leader epoch of the first record in the log, or the current epoch if the log is empty. */
 function epochAtStart({ log, leaderEpoch }: Replica): number {
   const isEmpty = log === undefined || log.logStartOffset >= log.logEndOffset;
   return isEmpty || log.earliestEpoch < 0 ? leaderEpoch : log.earliestEpoch;

@@ -1,6 +1,6 @@
 /**
- * OffsetForLeaderEpoch v2-4: where a leader epoch ends in the leader's log, so that a reader finds out whether its
- * records are still there (KIP-101, KIP-320).
+ * Handles OffsetForLeaderEpoch v2-4. It returns the end offset of a leader epoch, which lets a follower or consumer
+ * detect log truncation (KIP-101, KIP-320).
  */
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, lazyList, OffsetForLeaderEpoch, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -19,7 +19,7 @@ type Answer = Response['topics'][number]['partitions'][number];
 
 export const offsetForLeaderEpoch = handler(OffsetForLeaderEpoch, [2, 4], handleOffsetForLeaderEpoch, { large: true });
 
-/** A consumer is -1; -2 is one that debugs and may ask followers too. */
+/** The replica ID of a debugging consumer, which may also query followers. A regular consumer uses -1. */
 const debugConsumer = -2;
 
 function handleOffsetForLeaderEpoch(

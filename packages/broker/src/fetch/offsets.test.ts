@@ -16,7 +16,9 @@ const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 let cluster: TestCluster;
 let broker: TestBroker;
 
-/** Offsets 0-1 at 1000 in epoch 0, offset 2 at 3000 and 3 at 2000 in epoch 1. */
+/**
+ * Writes offsets 0-1 (timestamp 1000) in epoch 0, then offsets 2 (timestamp 3000) and 3 (timestamp 2000) in epoch 1.
+ */
 beforeAll(async () => {
   cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
@@ -56,21 +58,21 @@ test.each([
   ['earliest local', -4, [none, 0, -1, 0]],
   ['latest tiered', -5, [none, -1, -1, -1]],
   ['earliest pending upload', -6, [none, -1, -1, -1]],
-  ['a time between', 1500, [none, 2, 3000, 1]],
-  ['a time before everything', 1, [none, 0, 1000, 0]],
-  ['a time after everything', 9999, [none, -1, -1, -1]],
+  ['a timestamp between two records', 1500, [none, 2, 3000, 1]],
+  ['a timestamp before the first record', 1, [none, 0, 1000, 0]],
+  ['a timestamp after the last record', 9999, [none, -1, -1, -1]],
 ] as const)('ListOffsets: %s', async (_, timestamp, expected) => {
   expect(await offsetOf({ timestamp })).toEqual(expected);
 });
 
-test('ListOffsets rejects names that its version does not know, and other epochs', async () => {
+test('ListOffsets rejects unsupported special timestamps, stale epochs and unknown partitions', async () => {
   expect((await offsetOf({ timestamp: -3 }, 6))[0]).toBe(ErrorCode.UNSUPPORTED_VERSION);
   expect((await offsetOf({ timestamp: -7 }))[0]).toBe(ErrorCode.UNSUPPORTED_VERSION);
   expect((await offsetOf({ currentLeaderEpoch: 0 }))[0]).toBe(ErrorCode.FENCED_LEADER_EPOCH);
   expect((await offsetOf({ partitionIndex: 5 }))[0]).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 });
 
-test('ListOffsets: a batch that cannot be read any more is a storage error of its partition alone', async () => {
+test('ListOffsets returns KAFKA_STORAGE_ERROR only for the partition with a corrupt batch', async () => {
   const id = 'DDDDDDDDDDDDDDDDDDDDDQ';
   cluster.controller.createTopic({ name: 'damaged', topicId: id, replicas: [[1]] });
   await produce(broker, { topicId: id, records: batchOf(['a'.repeat(100)], { codec: 'gzip' }) });
@@ -88,21 +90,21 @@ test.each([
   [0, [none, 0, 2]],
   [1, [none, 1, 4]],
   [2, [none, -1, -1]],
-] as const)('OffsetForLeaderEpoch: epoch %i', async (leaderEpoch, expected) => {
+] as const)('OffsetForLeaderEpoch looks up the end offset of epoch %i', async (leaderEpoch, expected) => {
   const topics = [{ topic: 'events', partitions: [{ partition: 0, leaderEpoch }] }];
   const response = await broker.request(OffsetForLeaderEpoch, { topics });
   const answer = response.topics[0]?.partitions[0];
   expect([answer?.errorCode, answer?.leaderEpoch, answer?.endOffset]).toEqual(expected);
 });
 
-test('DescribeProducers shows the producer and its last sequence', async () => {
+test('DescribeProducers returns the producer and its last sequence number', async () => {
   const response = await broker.request(DescribeProducers, { topics: [{ name: 'events', partitionIndexes: [0, 8] }] });
   const [known, unknown] = response.topics[0]?.partitions ?? [];
   expect(known?.activeProducers).toMatchObject([{ producerId: 7, producerEpoch: 2, lastSequence: 0 }]);
   expect(unknown?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 });
 
-test('DescribeProducers is answered by a follower too, from what it has replicated', async () => {
+test('a follower serves DescribeProducers from its replicated producer state', async () => {
   const pair = await TestCluster.start({ brokers: 2 });
   try {
     pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
@@ -116,7 +118,7 @@ test('DescribeProducers is answered by a follower too, from what it has replicat
   }
 });
 
-test('DescribeLogDirs shows sizes per partition, of all topics or of the ones asked for', async () => {
+test('DescribeLogDirs returns the sizes of all partitions or of the requested ones', async () => {
   const all = await broker.request(DescribeLogDirs, { topics: null });
   const directory = all.results[0];
   expect(directory?.logDir).toBe(broker.directory);
@@ -133,7 +135,7 @@ test('DescribeLogDirs shows sizes per partition, of all topics or of the ones as
   expect(one.results[0]?.topics[0]?.partitions.map((partition) => partition.partitionIndex)).toEqual([1]);
 });
 
-test('after an election the end is not known until the high watermark reaches the new epoch', async () => {
+test('the latest offset is unavailable until the high watermark reaches the new leader epoch', async () => {
   const pair = await TestCluster.start({ brokers: 2 });
   try {
     pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
@@ -151,14 +153,14 @@ test('after an election the end is not known until the high watermark reaches th
     expect(await errorOf(-1, 4)).toBe(ErrorCode.LEADER_NOT_AVAILABLE);
     expect(await errorOf(-2, 5)).toBe(ErrorCode.NONE);
     pair.heal(2, 1);
-    await until(() => leader.replicas.get('events', 0)?.highWatermark === 2, 'the follower');
+    await until(() => leader.replicas.get('events', 0)?.highWatermark === 2, 'the follower to catch up');
     expect(await errorOf(-1, 5)).toBe(ErrorCode.NONE);
   } finally {
     await pair.stop();
   }
 });
 
-test('ListOffsets: a search that the loss of the replica overtakes has no answer', async () => {
+test('ListOffsets returns NOT_LEADER_OR_FOLLOWER if the replica is removed during the search', async () => {
   const id = 'MMMMMMMMMMMMMMMMMMMMMQ';
   cluster.controller.createTopic({ name: 'moved', topicId: id, replicas: [[1]] });
   await produce(broker, { topicId: id, values: ['v'] });

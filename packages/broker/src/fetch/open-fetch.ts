@@ -1,9 +1,9 @@
 /**
- * From a fetch request to the partitions to be read, through sessions (KIP-227):
+ * Resolves a fetch request to the partitions to read, according to its session epoch (KIP-227):
  *
- *   epoch -1   all partitions, no session; ends the one that is named
- *   epoch  0   all partitions, begins a session if there is a slot; ends the one that is named
- *   epoch  n   what changed since request n-1 of the session
+ *    epoch -1   full fetch without a session; closes the given session, if any
+ *    epoch  0   full fetch that creates a session if the cache has space; closes the given session, if any
+ *    epoch  n   incremental fetch with the changes since request n-1 of the session
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, SessionEpoch } from '@tidelog/protocol';
@@ -32,12 +32,12 @@ export type OpenedFetch =
 
 const topicNameMaxLength = 249;
 
-/** A request has a name once, but the key of each of its partitions has it too. */
+/** Detects oversized topic names. A request contains a name once, but the key of every partition would repeat it. */
 function isOverlong({ topic }: FetchName): boolean {
   return topic.length > topicNameMaxLength;
 }
 
-/** `wake` is told of changes to the partitions of a fetch without a session. */
+/** Creates, continues or closes the request's session. `wake` is called on partition changes if there is no session. */
 export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis, wake: () => void): OpenedFetch {
   if (demand.partitions.some(isOverlong) || demand.forgotten.some(isOverlong)) {
     return { kind: 'rejected', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION };
@@ -64,7 +64,7 @@ export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis,
 
 function continueSession(cache: SessionCache, demand: FetchDemand, now: Millis): OpenedFetch {
   const session = cache.get(demand.sessionId);
-  // What is read in a follower's session counts for no client's quota.
+  // A consumer must not use a follower's session, because its reads are exempt from client quotas.
   if (session === undefined || session.isFollower !== demand.isFollower) {
     return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   }

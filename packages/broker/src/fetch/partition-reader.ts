@@ -1,6 +1,6 @@
 /**
- * Reads one partition for one fetch: every check of a partition, and the data. A result says what a response would;
- * whether there is a response yet is the fetch's business.
+ * Validates and reads one partition of a fetch. The result has all fields of a partition response. DelayedFetch decides
+ * whether to respond with it or to keep waiting.
  */
 import { Chunks, DiskError } from '@tidelog/core';
 import { LogOfflineError, type ReadOutcome } from '@tidelog/log';
@@ -11,31 +11,31 @@ import type { Replicas } from '../replication/replicas.ts';
 import type { FetchPartition } from './fetch-partition.ts';
 
 export interface FetchReader {
-  /** -1 and below: a consumer. */
+  /** The follower's broker ID. Negative for a consumer. */
   readonly replicaId: number;
   readonly replicaEpoch: number;
   readonly isReadCommitted: boolean;
-  /** The version lets consumers read from followers (v11). */
+  /** True if the request version allows a consumer to fetch from followers (v11 and later). */
   readonly mayReadFollowers: boolean;
   readonly clientRack: string;
-  /** Error of a topic that the principal may not read; NONE where it may. */
+  /** Returns NONE if the principal may read the topic, and otherwise the authorization error. */
   readonly authorize: (topic: string) => ErrorCode;
 }
 
 export interface PartitionResult {
   readonly partition: FetchPartition;
-  /** The partition's `changes` when it was read. */
+  /** The value of the partition's `changes` counter at the time of the read. */
   readonly seen: number;
   readonly errorCode: ErrorCode;
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
   readonly records: Chunks;
-  /** There is data, but the limits left no room for it. */
+  /** True if data is available but none was returned because of a size limit or a replication quota. */
   readonly isCutShort: boolean;
-  /** The records were read from a file: there is more than the memory of the newest, and reading twice is dear. */
+  /** True if the records came from disk rather than the tail cache. Repeating such a read is expensive. */
   readonly isFromDisk: boolean;
-  /** For whoever has sent the records: their memory may then be used for others. */
+  /** Releases the records' buffer for reuse. Call it after the records have been sent or discarded. */
   readonly release?: (() => void) | undefined;
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number };
   readonly preferredReadReplica?: number;
@@ -44,13 +44,13 @@ export interface PartitionResult {
 
 export interface ReadLimits {
   readonly maxBytes: number;
-  /** Nothing was read yet: one batch may exceed every limit. */
+  /** True if the response is still empty, in which case the first batch may exceed the size limits. */
   readonly minOneBatch: boolean;
 }
 
 export interface PartitionReaderDeps {
   readonly replicas: Replicas;
-  /** replica.selector.class is the rack-aware one. */
+  /** True if replica.selector.class is the rack-aware selector (KIP-392). */
   readonly rackAwareReads: boolean;
 }
 
@@ -93,20 +93,20 @@ export class PartitionReader {
     const { leaderEpoch } = replica;
     return outcome.then((late) => {
       if (!replica.isClosed && replica.leaderEpoch === leaderEpoch) return this.#finish(before, replica, late);
-      // What was checked holds no more: the log may be gone, or have another leader's history.
+      // The replica was closed or changed epoch during the read, so the data may be stale. Validate and read again.
       if (late.kind === 'data') late.release?.();
       return this.read(partition, limits);
     });
   }
 
-  /** What a result counts towards min bytes: its partition's limit where the next batch did not fit in that. */
+  /** Returns the bytes that a result counts toward min bytes: the partition limit if more data did not fit. */
   worthOf({ partition, records }: PartitionResult): number {
     const { replica, position } = partition;
     const hasMore = records.byteLength > 0 && endOffsetOf(records) < (replica?.endOf(this.#bound) ?? 0);
     return Math.max(records.byteLength, hasMore ? position.partitionMaxBytes : 0);
   }
 
-  /** The replica, or why there is none. A closed one (deleted, created again, moved) is looked up anew. */
+  /** Returns the replica or an error code. A closed replica (deleted, recreated or reassigned) is looked up again. */
   #locate(partition: FetchPartition): Replica | ErrorCode {
     const known = partition.replica;
     if (known !== undefined && !known.isClosed) return known;
@@ -121,7 +121,7 @@ export class PartitionReader {
       ? replicas.getById(partition.topicId, partition.partition)
       : replicas.get(partition.topic, partition.partition);
     if (replica === undefined) {
-      // Who may not read a topic does not hear either whether there is one.
+      // Check authorization first, so that an unauthorized client cannot learn whether the topic exists.
       const denied = this.#reader.authorize(partition.topic);
       return this.#give(partition, undefined, denied || replicas.errorOf(partition.topic, partition.partition));
     }
@@ -144,7 +144,9 @@ export class PartitionReader {
     return replica.core.checkFollower({ replicaId, replicaEpoch });
   }
 
-  /** Out of range, or parted from the reader's history (KIP-595); undefined when there is nothing to say. */
+  /**
+   * Returns a result if the fetch offset is out of range or the client's log has diverged (KIP-595), else undefined.
+   */
   #compareHistories(partition: FetchPartition, replica: Replica): PartitionResult | undefined {
     const { fetchOffset, lastFetchedEpoch } = partition.position;
     const { log } = replica;
@@ -173,7 +175,7 @@ export class PartitionReader {
     return replica.core.preferredReadReplica(this.#reader.clientRack, fetchOffset);
   }
 
-  /** leader.replication.throttled.rate holds back followers that are out of sync anyway. */
+  /** Returns true if leader.replication.throttled.rate is exceeded. Followers in the ISR are never throttled. */
   #isThrottled(replica: Replica): boolean {
     const { quotas } = this.#deps.replicas;
     if (!this.isFollower || !quotas.isThrottled('leader', replica.topic, replica.partition)) return false;
@@ -185,7 +187,7 @@ export class PartitionReader {
     return this.#reader.isReadCommitted ? 'lastStableOffset' : 'highWatermark';
   }
 
-  /** `before` says what held when the read began; a high watermark that rose since is reported with the next read. */
+  /** Combines the records with the offsets captured before the read. A newer high watermark goes in the next read. */
   #finish(before: PartitionResult, replica: Replica, outcome: ReadOutcome): PartitionResult {
     const { partition } = before;
     if (outcome.kind === 'outOfRange') return outOfRange(partition, replica);
@@ -204,7 +206,7 @@ export class PartitionReader {
     if (!this.#reader.isReadCommitted || this.isFollower) return result;
     if (result.records.byteLength === 0) return { ...result, abortedTransactions: [] };
     const { log } = replica;
-    // It went offline while the records were read: nobody can say any more which of them were aborted.
+    // The log went offline during the read, so the aborted transactions can no longer be determined.
     if (log === undefined) return failed(result.partition, ErrorCode.KAFKA_STORAGE_ERROR);
     try {
       const range = { from: result.partition.position.fetchOffset, to: replica.lastStableOffset };
@@ -219,7 +221,7 @@ export class PartitionReader {
   }
 }
 
-/** Behind the last batch, whole or cut: what begins there or later is not in the response. */
+/** Returns the offset after the last batch whose header is in `records`, even if that batch is incomplete. */
 function endOffsetOf(records: Chunks): number {
   let end = 0;
   for (let at = 0; ;) {

@@ -7,13 +7,13 @@ import { sessionEvictionMs, SessionCache } from './session-cache.ts';
 const consumer = { usesTopicIds: true, isFollower: false, wakesForHighWatermark: false };
 const follower = { ...consumer, isFollower: true };
 
-test('a full cache gives no session to a newcomer that is worth no more', () => {
+test('a full cache does not evict a recent session for a new one', () => {
   const cache = new SessionCache(1, new SeededRandom(1));
   expect(cache.create(5, { ...consumer, now: 0 })).toBeDefined();
   expect(cache.create(5, { ...consumer, now: 1 })).toBeUndefined();
 });
 
-test('an idle session yields to anybody', () => {
+test('an idle session can be evicted by any new session', () => {
   const cache = new SessionCache(1, new SeededRandom(1));
   const idle = cache.create(5, { ...follower, now: 0 });
   expect(cache.create(1, { ...consumer, now: sessionEvictionMs + 1 })).toBeDefined();
@@ -21,7 +21,7 @@ test('an idle session yields to anybody', () => {
   expect(cache.evictions).toBe(1);
 });
 
-test('a busy consumer yields to a follower once it had its time, a follower never to a consumer', () => {
+test('a follower can evict an active consumer session of the minimum age, but not the reverse', () => {
   const cache = new SessionCache(2, new SeededRandom(1));
   const sessions = [cache.create(0, { ...consumer, now: 0 }), cache.create(0, { ...follower, now: 0 })];
   const now = sessionEvictionMs + 1;
@@ -32,7 +32,7 @@ test('a busy consumer yields to a follower once it had its time, a follower neve
   expect(cache.get(sessions[1]?.id ?? 0)).toBe(sessions[1]);
 });
 
-/** Asks for partitions that do not exist. */
+/** Opens a fetch for partitions of a nonexistent topic. */
 function ask(cache: SessionCache, demand: Partial<FetchDemand>, ...numbers: number[]): OpenedFetch {
   const position = {
     fetchOffset: 0,
@@ -54,7 +54,7 @@ function ask(cache: SessionCache, demand: Partial<FetchDemand>, ...numbers: numb
   return openFetch(cache, whole, 0, () => undefined);
 }
 
-test('a session that is filled with too many partitions ends, and its client goes on without one', () => {
+test('a session that exceeds the partition limit is closed, and its client falls back to full fetches', () => {
   const cache = new SessionCache(10, new SeededRandom(1), { perSession: 3, total: 4 });
   const opened = ask(cache, {}, 1, 2);
   const sessionId = opened.kind === 'full' ? opened.session?.id : undefined;
@@ -65,14 +65,14 @@ test('a session that is filled with too many partitions ends, and its client goe
   expect(ask(cache, {}, 1, 2, 3, 4)).toMatchObject({ kind: 'full', session: undefined });
 });
 
-test('all sessions together hold so many partitions', () => {
+test('the total number of partitions across all sessions is limited', () => {
   const cache = new SessionCache(10, new SeededRandom(1), { perSession: 3, total: 4 });
   expect(ask(cache, {}, 1, 2, 3)).toMatchObject({ session: { size: 3 } });
   expect(ask(cache, {}, 1, 2)).toMatchObject({ kind: 'full', session: undefined });
   expect(ask(cache, {}, 1)).toMatchObject({ session: { size: 1 } });
 });
 
-test('sessions that were left behind do not hold all partitions for ever', () => {
+test('idle sessions are evicted when the total partition limit is reached', () => {
   const cache = new SessionCache(10, new SeededRandom(1), { perSession: 3, total: 4 });
   ask(cache, {}, 1, 2);
   ask(cache, {}, 1, 2);

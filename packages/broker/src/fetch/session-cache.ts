@@ -1,15 +1,16 @@
 /**
- * The fetch sessions of this broker, in bounded numbers of slots and of partitions (KIP-227): who
- * asks for more fetches without a session. A new session may take the place of one
- * that was idle for two minutes, or of a less valuable one that had its time: consumers yield to followers, smaller
- * sessions to larger ones.
+ * The broker's fetch session cache (KIP-227), bounded in both sessions and partitions. A client that does not fit
+ * fetches without a session.
+ *
+ * A new session can evict one that has been idle for two minutes, or one that is older than two minutes and has lower
+ * priority. Followers have priority over consumers, and larger sessions over smaller ones.
  */
 import type { Millis, Random } from '@tidelog/core';
 import { FetchSession, type SessionOptions } from './fetch-session.ts';
 
 export const sessionEvictionMs: Millis = 120_000;
 
-/** How many partitions there may be, named by clients: that they exist is nowhere said. */
+/** Limits on cached partitions. They are necessary because clients can list partitions that do not exist. */
 export interface SessionCacheLimits {
   readonly perSession: number;
   readonly total: number;
@@ -38,7 +39,7 @@ export class SessionCache {
     return this.#evictions;
   }
 
-  /** Partitions over all sessions. */
+  /** The total number of partitions in all sessions. */
   get partitions(): number {
     let sum = 0;
     for (const session of this.#sessions.values()) sum += session.size;
@@ -49,12 +50,12 @@ export class SessionCache {
     return this.#sessions.get(id);
   }
 
-  /** Whether there are more partitions in a session, or over all, than there may be. */
+  /** Returns true if the session, or the cache as a whole, exceeds its partition limit. */
   isOverfull(session: FetchSession): boolean {
     return session.size > this.#limits.perSession || this.partitions > this.#limits.total;
   }
 
-  /** A session for `size` partitions, or undefined when there is no slot for it. */
+  /** Creates a session for `size` partitions, evicting others if allowed. Returns undefined if there is no space. */
   create(size: number, options: Omit<SessionOptions, 'id'>): FetchSession | undefined {
     const { perSession, total } = this.#limits;
     if (size > perSession) return undefined;
@@ -77,7 +78,7 @@ export class SessionCache {
     const newcomer = { isFollower, size };
     let victim: FetchSession | undefined;
     for (const session of this.#sessions.values()) {
-      // An idle consumer nearly always has a fetch that waits: that must not keep a follower out.
+      // A waiting fetch protects a session, except a consumer's from a follower: idle consumers almost always have one.
       if (session.waiting !== undefined && (session.isFollower || !isFollower)) continue;
       const isStale = now - session.lastUsedMs > sessionEvictionMs;
       const isOutranked = now - session.createdMs > sessionEvictionMs && isWorthLess(session, newcomer);
@@ -85,7 +86,7 @@ export class SessionCache {
       if (victim === undefined || isWorthLess(session, victim)) victim = session;
     }
     victim?.waiting?.hurry();
-    // One that still reads the disk keeps its session. The follower asks again with its next fetch.
+    // A session with a disk read in progress is not evicted. The follower retries with its next fetch.
     if (victim === undefined || victim.waiting !== undefined) return false;
     this.remove(victim);
     this.#evictions++;

@@ -1,7 +1,7 @@
 /**
- * Hands a client's request on to the active controller inside an Envelope (KIP-590), so that the controller sees who
- * asked and from where, and hands the answer back. Retries while there is no controller, until the client's patience
- * (request.timeout.ms) ends. Rejects a request that is too large for the controller once it is in its envelope.
+ * Forwards a client's request to the active controller in an Envelope (KIP-590), which carries the client's principal
+ * and address, and returns the response. While no controller is available, it retries until request.timeout.ms expires.
+ * A request whose envelope would exceed the controller's size limit is rejected.
  */
 import { Chunks, type Logger, type Millis, type World } from '@tidelog/core';
 import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
@@ -24,12 +24,12 @@ export interface ForwardingDeps {
   readonly controller: ControllerChannel;
   /** request.timeout.ms */
   readonly timeoutMs: Millis;
-  /** socket.request.max.bytes of this broker, which is taken to be the controller's too. */
+  /** This broker's socket.request.max.bytes. The controller is assumed to have the same limit. */
   readonly maxBytes: number;
 }
 
 const retryMs = 50;
-/** More than the header of an envelope, the lengths of its fields and an address take. */
+/** An upper bound on the envelope's overhead: its header, length fields and client address. */
 const wrappingBytes = 128;
 
 export class ControllerForwarding {
@@ -39,7 +39,9 @@ export class ControllerForwarding {
     this.#deps = deps;
   }
 
-  /** The controller's response, or undefined when it rejects to take it or none could be had in time. */
+  /**
+   * Returns the controller's response, or undefined if the controller rejects the envelope or the request times out.
+   */
   async forward<A extends Api>(
     api: A,
     request: RequestOf<A>,
@@ -49,10 +51,10 @@ export class ControllerForwarding {
     const deadline = world.clock.monotonic() + timeoutMs;
     const envelope = seal(api, request, context);
     const bytes = envelope.requestData.length + envelope.requestPrincipal.length + wrappingBytes;
-    // The controller would close the connection at every attempt, and the requests of all clients go over that one.
+    // The controller would close the connection on every attempt, and all forwarded requests share that connection.
     if (bytes > maxBytes) {
-      const detail = `${api.name} has ${bytes} bytes when it is forwarded, over socket.request.max.bytes`;
-      throw new RejectedRequestError('size', `${detail}: ask for less at once`);
+      const detail = `the forwarded ${api.name} request of ${bytes} bytes exceeds socket.request.max.bytes`;
+      throw new RejectedRequestError('size', `${detail}: split it into smaller requests`);
     }
     for (;;) {
       const left = deadline - world.clock.monotonic();
@@ -60,7 +62,7 @@ export class ControllerForwarding {
       const answer = await this.#ask(envelope, left);
       if (answer === 'rejected') return undefined;
       if (answer !== undefined) return open(api, answer, context.apiVersion);
-      logger.debug({ api: api.name }, 'no active controller answered a forwarded request: trying again');
+      logger.debug({ api: api.name }, 'no active controller responded to a forwarded request; retrying');
       await new Promise<void>((resolve) => void world.timers.after(retryMs, resolve));
     }
   }
@@ -73,7 +75,7 @@ export class ControllerForwarding {
       this.#deps.logger.warn({ error: errorName(errorCode) }, 'the controller rejected a forwarded request');
       return 'rejected';
     } catch (error) {
-      this.#deps.logger.debug({ err: error }, 'a forwarded request got no answer');
+      this.#deps.logger.debug({ err: error }, 'failed to forward a request to the controller');
       return undefined;
     }
   }
@@ -107,7 +109,7 @@ function open<A extends Api>(api: A, bytes: Buffer, version: number): ResponseOf
   return api.response.decode(chunks, version, end) as ResponseOf<A>;
 }
 
-/** 4 or 16 bytes, as Java's InetAddress has them. */
+/** Encodes an IP address as 4 or 16 bytes, like Java's InetAddress.getAddress(). */
 function addressBytes(address: string): Buffer {
   const ipv4 = /(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address);
   if (ipv4 !== null) return Buffer.from(ipv4.slice(1).map(Number));

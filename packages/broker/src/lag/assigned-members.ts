@@ -1,4 +1,4 @@
-/** The members of a group of either protocol, with the partitions that they have now. */
+/** A member of a classic or consumer protocol group, with its currently assigned partitions. */
 import { assignmentIn, type Group } from '@tidelog/coordinator';
 import type { MetadataImage } from '@tidelog/metadata';
 
@@ -6,7 +6,7 @@ export interface AssignedMember {
   readonly memberId: string;
   readonly clientId: string;
   readonly clientHost: string;
-  /** By the name of the topic. */
+  /** The assigned partitions, by topic name. */
   readonly partitions: ReadonlyMap<string, readonly number[]>;
 }
 

@@ -10,7 +10,7 @@ let cluster: TestCluster;
 
 afterEach(() => cluster.stop());
 
-test('a coordinator knows the lag of partitions that it has no replica of, and asks each leader once', async () => {
+test('the coordinator computes the lag of remote partitions with one request per leader', async () => {
   cluster = await TestCluster.start({ brokers: 2 });
   cluster.controller.createTopic({ name: 't', topicId, replicas: [[1], [2], [2]] });
   for (const partition of [0, 1, 2]) {

@@ -1,21 +1,21 @@
 /**
- * What the groups that this broker coordinates are behind, in records and in time. Each group has one coordinator, so
- * over all brokers each group is told once. It is read off the coordinator's state when somebody looks, in steps.
+ * Computes consumer lag, in records and in time, for the groups that this broker coordinates. Each group has one
+ * coordinator, so it is reported exactly once in the cluster. The lag is computed on demand and in steps.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
 import type { Millis, TopicPartition } from '@tidelog/core';
 import { membersOf, type AssignedMember } from './assigned-members.ts';
 import { LogEnds, type LogEndsDeps } from './log-ends.ts';
 
-/** A partition that a group has committed an offset of. */
+/** The lag of a group on a partition for which it has committed an offset. */
 export interface PartitionLag extends TopicPartition {
   readonly groupId: string;
   readonly offset: number;
-  /** Records up to the high watermark; undefined while nobody knows where the log ends. */
+  /** Records between the committed offset and the high watermark. Undefined if the high watermark is unknown. */
   readonly lag: number | undefined;
-  /** For how long the first record that the group has not read has been there; 0 when it has read all. */
+  /** The age of the oldest record that the group has not consumed, or 0 if it has consumed everything. */
   readonly lagMs: Millis;
-  /** Who reads it now. */
+  /** The member that the partition is currently assigned to, if any. */
   readonly member: AssignedMember | undefined;
 }
 
@@ -23,11 +23,11 @@ export interface GroupLag {
   readonly groupId: string;
   readonly state: string;
   readonly protocolType: string;
-  /** The assignor, mostly. */
+  /** The group's protocol name, which for consumers is the assignor. */
   readonly protocol: string;
   readonly members: readonly AssignedMember[];
   readonly partitions: readonly PartitionLag[];
-  /** Offsets committed since this broker has coordinated it, those that it found in the log included. */
+  /** The number of offset commits since this broker became the coordinator, including those replayed on load. */
   readonly commits: number;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Where the logs end that consumers read, and for how long what is at an offset has been there. A replica here that
- * leads or is in sync knows it without asking; for the rest each leader is asked once, with ListOffsets. Nothing
- * happens unless somebody looks.
+ * Samples the high watermarks of consumed partitions and keeps their history for lag estimates. A local in-sync replica
+ * provides the value directly. For other partitions, ListOffsets requests are batched per leader. Sampling happens only
+ * on demand.
  */
 import type { Millis, World } from '@tidelog/core';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
@@ -19,11 +19,11 @@ export interface LogEndsDeps {
 
 interface Known {
   readonly history: LogEndHistory;
-  /** The last look that it was in. */
+  /** The last sampling round that included this partition. */
   look: number;
 }
 
-/** A scrape waits for this, so a broker that hangs must not hold it up for long. */
+/** Kept short because a metrics scrape waits for these requests, even if a broker is unresponsive. */
 const answerTimeoutMs: Millis = 1000;
 const partitionsPerStep = 256;
 const partitionsPerRequest = 1000;
@@ -32,7 +32,7 @@ const latest = -1;
 export class LogEnds {
   readonly #deps: LogEndsDeps;
   readonly #connections = new Map<number, PeerConnection>();
-  /** By topic id. Kept from look to look: made anew they would be most of what a scrape leaves to the collector. */
+  /** By topic ID and partition. Reused across rounds, because rebuilding it would be most of a scrape's garbage. */
   readonly #histories = new Map<string, Map<number, Known>>();
   #look = 0;
 
@@ -40,13 +40,16 @@ export class LogEnds {
     this.#deps = deps;
   }
 
-  /** Undefined for partitions that were not in the last look. */
+  /** Returns the partition's history, or undefined if the last sampling round did not include it. */
   of({ topic, partition }: TopicPartition): LogEndHistory | undefined {
     const topicId = this.#deps.replicas.image.topics.get(topic)?.id ?? '';
     return this.#histories.get(topicId)?.get(partition)?.history;
   }
 
-  /** Looks at all replicas here, also for whoever coordinates the groups next, and at these partitions elsewhere. */
+  /**
+   * Samples the given partitions and all local in-sync replicas. The latter provide history in case this broker becomes
+   * the coordinator of their groups.
+   */
   *look(read: Iterable<TopicPartition>): Generator<unknown, void, undefined> {
     const { replicas, world, nodeId } = this.#deps;
     const look = ++this.#look;
@@ -62,7 +65,7 @@ export class LogEnds {
       if (++steps % partitionsPerStep === 0) yield;
       const topic = replicas.image.topics.get(one.topic);
       if (topic === undefined || this.#isSeen(topic.id, one.partition, look)) continue;
-      // What nobody leads now ends where it did.
+      // Keep the history even if the partition has no leader; its last sample remains valid.
       this.#seen(topic.id, one.partition, look);
       const leader = topic.partitions.get(one.partition)?.leader ?? -1;
       if (leader < 0 || leader === nodeId) continue;

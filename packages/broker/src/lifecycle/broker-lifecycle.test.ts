@@ -39,7 +39,7 @@ function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { answer:
   });
 }
 
-test('a rejected registration is said once a second, and again when the reason is another', async () => {
+test('a rejected registration is logged at most once per second for each error code', async () => {
   const reasons: unknown[] = [];
   let errorCode: ErrorCode = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
   let registrations = 0;
@@ -56,12 +56,12 @@ test('a rejected registration is said once a second, and again when the reason i
   await until(() => registrations >= 5, 'some attempts');
   expect(reasons.length).toBeLessThanOrEqual(Math.ceil((performance.now() - before) / 1000));
   errorCode = ErrorCode.REQUEST_TIMED_OUT;
-  await until(() => reasons.at(-1) === 'REQUEST_TIMED_OUT', 'the other reason');
+  await until(() => reasons.at(-1) === 'REQUEST_TIMED_OUT', 'the second error to be logged');
   lifecycle.stop();
   expect(new Set(reasons)).toEqual(new Set(['DUPLICATE_BROKER_REGISTRATION', 'REQUEST_TIMED_OUT']));
 });
 
-test('a controller has half a session to answer a heartbeat, for giving it up breaks the connection', async () => {
+test('the heartbeat timeout is half of the session timeout', async () => {
   const timeouts: (Millis | undefined)[] = [];
   const lifecycle = lifecycleWith({
     world: createNodeWorld(),
@@ -79,7 +79,7 @@ test('a controller has half a session to answer a heartbeat, for giving it up br
   expect(timeouts[0]).toBe(2500);
 });
 
-test('after a standstill a broker leads again when the controller says that it has read what it lost', async () => {
+test('after a stall, a broker leads again only when a newer heartbeat confirms that it is caught up', async () => {
   const real = createNodeWorld();
   let stoodStillMs = 0;
   const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + stoodStillMs };
@@ -109,10 +109,10 @@ test('after a standstill a broker leads again when the controller says that it h
   expect(lifecycle.mayLead).toBe(false);
   isCaughtUp = false;
   waiting[1]?.();
-  await until(() => waiting.length === 3, 'another one');
+  await until(() => waiting.length === 3, 'a third heartbeat');
   expect(lifecycle.mayLead).toBe(false);
   isCaughtUp = true;
   waiting[2]?.();
-  await until(() => lifecycle.mayLead, 'its answer');
+  await until(() => lifecycle.mayLead, 'the broker to resume leadership');
   lifecycle.stop();
 });

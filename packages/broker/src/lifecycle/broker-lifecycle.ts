@@ -1,7 +1,7 @@
 /**
- * The shell around the lifecycle core: sends registrations and heartbeats to the active controller, feeds the answers
- * back and tells the rest of the broker where it stands. Rejects to go on when the controller rejects this broker for
- * good (another cluster, another live broker with this id).
+ * The I/O shell around LifecycleCore, and the counterpart of Kafka's BrokerLifecycleManager. It sends registrations and
+ * heartbeats to the active controller, feeds the responses to the core, and reports state changes to the broker. The
+ * broker fails if its registration is rejected with a non-retriable error, such as a wrong cluster ID.
  */
 import { Driver, RateLimitedLog, type Logger, type Millis, type Timer, type Uuid, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -24,7 +24,7 @@ export interface BrokerIdentity {
   readonly listeners: readonly { name: string; host: string; port: number; securityProtocol: number }[];
   readonly features: readonly { name: string; minSupportedVersion: number; maxSupportedVersion: number }[];
   readonly logDirs: readonly Uuid[];
-  /** The epoch found in `.kafka_cleanshutdown`; -1 after an unclean stop (KIP-966). */
+  /** The broker epoch from `.kafka_cleanshutdown`, or -1 after an unclean shutdown (KIP-966). */
   readonly previousBrokerEpoch: number;
 }
 
@@ -35,12 +35,12 @@ export interface LifecycleDeps {
   readonly identity: BrokerIdentity;
   readonly timings: LifecycleTimings;
   readonly offlineLogDirs: () => readonly Uuid[];
-  /** They get no new replicas: an operator said so, or their disks are nearly full. */
+  /** Returns the directories that must not get new replicas, because they are cordoned or nearly full. */
   readonly cordonedLogDirs: () => readonly Uuid[];
   readonly onChange: (state: LifecycleState, detail: string) => void;
 }
 
-/** A controller that fails over meanwhile is asked anew well before an operator worries. */
+/** Short enough that registration is retried promptly if the controller fails over during the request. */
 const registrationTimeoutMs = 5000;
 
 export class BrokerLifecycle {
@@ -72,7 +72,7 @@ export class BrokerLifecycle {
     return this.#core.brokerEpoch;
   }
 
-  /** False after a standstill of this process, until the controller has answered: others may lead by now. */
+  /** False after a process stall, until the controller confirms the broker. Other leaders may have been elected. */
   get mayLead(): boolean {
     return !this.#standstill.look(this.#now);
   }
@@ -94,7 +94,7 @@ export class BrokerLifecycle {
     this.#driver.submit({ kind: 'controllerLost' });
   }
 
-  /** One has failed, or is to get no new replicas: the controller should know soon. */
+  /** Triggers an immediate heartbeat after a log directory has failed or its cordon state has changed. */
   directoriesChanged(): void {
     this.#driver.submit({ kind: 'directoriesChanged' });
   }
@@ -117,7 +117,11 @@ export class BrokerLifecycle {
     const { world, logger } = this.#deps;
     this.#lookTimer = world.timers.after(this.#standstill.intervalMs, () => {
       if (!this.mayLead)
-        logger.warn({}, 'this process stood still: it leads nothing until the controller has answered');
+        logger.warn(
+          {},
+          'broker stalled for longer than broker.session.timeout.ms; suspending leadership until the controller ' +
+            'responds',
+        );
       this.#lookAgain();
     });
   }
@@ -155,7 +159,7 @@ export class BrokerLifecycle {
       this.#repeated.write(levelOf(errorCode), `registration ${error}`, { error, retriable }, detail);
       return { kind: 'registrationFailed', retriable, detail };
     } catch (error) {
-      logger.debug({ err: error }, 'no controller to register with yet');
+      logger.debug({ err: error }, 'failed to send the registration to the controller; retrying');
       return { kind: 'registrationFailed', retriable: true, detail: String(error) };
     }
   }
@@ -188,28 +192,27 @@ export class BrokerLifecycle {
         errorCode === ErrorCode.STALE_BROKER_EPOCH || errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED;
       return { kind: 'heartbeatFailed', mustRegister };
     } catch (error) {
-      logger.debug({ err: error }, 'a heartbeat got no answer');
+      logger.debug({ err: error }, 'failed to send a heartbeat to the controller');
       return { kind: 'heartbeatFailed', mustRegister: false };
     }
   }
 }
 
 /**
- * Giving a heartbeat up closes its connection, which the controller takes for a sign of death: a controller that is
- * slow gets as much time as leaves room for a second heartbeat in the session.
+ * Returns the heartbeat timeout. A timeout closes the connection, which the controller treats as a broker failure. The
+ * timeout is therefore as long as possible while leaving time for a second heartbeat within the session.
  */
 function heartbeatTimeoutMs({ heartbeatIntervalMs, sessionTimeoutMs }: LifecycleTimings): Millis {
   return Math.max(heartbeatIntervalMs, sessionTimeoutMs / 2);
 }
 
-/** That another node is the active controller now is how every election looks from here. */
-/** Rejections that are worth another try, and what to do about them. */
+/** Additional registration errors that are retried, with advice for the log message. */
 const hints: ReadonlyMap<number, string> = new Map([
-  // Another live incarnation of this id may be a former self whose session has not run out yet.
+  // The duplicate may be this broker's previous incarnation, whose session has not expired yet.
   [ErrorCode.DUPLICATE_BROKER_REGISTRATION, ''],
   [
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-    ". Add this broker's principal to super.users of the controllers, or allow it CLUSTER_ACTION on the cluster",
+    ". Add this broker's principal to super.users on the controllers, or grant it CLUSTER_ACTION on the cluster",
   ],
 ]);
 

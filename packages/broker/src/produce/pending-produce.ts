@@ -1,6 +1,6 @@
 /**
- * One produce request on its way: the partitions that still wait for their acks, and the promise of the rest. The
- * response's parts are filled in as they become known, so finishing costs nothing.
+ * Tracks the partitions of a produce request that are waiting for acks, like Kafka's DelayedProduce. Partition
+ * responses are filled in place as results arrive, so completing the request needs no further work.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
@@ -17,7 +17,9 @@ export interface PartitionResponse {
   currentLeader: { leaderId: number; leaderEpoch: number } | undefined;
 }
 
-/** Of bad records in one answer: each has eight bytes in the request, or two, and a sentence here. */
+/**
+ * Maximum record errors per response. A record takes as little as 2 to 8 request bytes, but its error is a sentence.
+ */
 const recordErrorsMax = 10_000;
 
 export class PendingProduce {
@@ -45,7 +47,7 @@ export class PendingProduce {
     };
   }
 
-  /** Those of a batch's bad records that the answer has room for: the first one in any case. */
+  /** Returns as many of a batch's record errors as the response limit allows, and always the first one. */
   toTell<T>(recordErrors: readonly T[]): readonly T[] {
     const told = recordErrors.slice(0, Math.max(1, recordErrorsMax - this.#recordErrors));
     this.#recordErrors += told.length;
@@ -63,7 +65,7 @@ export class PendingProduce {
     return this.#open === 0;
   }
 
-  /** Resolves when nobody waits any more, at the latest after so long. */
+  /** Resolves when all partitions have completed. After `timeoutMs`, the rest fail with REQUEST_TIMED_OUT. */
   wait(timeoutMs: Millis): Promise<void> {
     if (timeoutMs !== Infinity) this.#deadline = this.#deadlines.after(timeoutMs, () => this.#expire());
     return new Promise((resolve) => (this.#resolve = resolve));
@@ -98,7 +100,7 @@ export class PartitionWaiter implements AppendWaiter {
     this.withdraw();
   }
 
-  /** Nobody has to acknowledge anything: the append was rejected. */
+  /** Stops waiting without changing the response. Used when the append was rejected. */
   withdraw(): void {
     if (this.settled) return;
     this.settled = true;

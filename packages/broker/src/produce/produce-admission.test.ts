@@ -5,13 +5,15 @@ import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import { admitTransaction } from './produce-admission.ts';
 
-test('a batch that comes just before its leader is sent back, also where it comes alone', async () => {
+test('an unverified batch is rejected if the broker becomes leader between verification and append', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
   let isHere = false;
   const admission = admitTransaction({
-    gate: { admit: () => Promise.reject(new Error('there is nothing to ask')) } as unknown as TransactionVerifier,
+    gate: {
+      admit: () => Promise.reject(new Error('unexpected verification request')),
+    } as unknown as TransactionVerifier,
     transactionalId: 'id',
     produced: [{ name: 't', topicId: '', batches: [{ index: 0, records, header: readBatchHeader(records) }] }],
     apiVersion: 12,

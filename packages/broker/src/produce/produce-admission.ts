@@ -1,6 +1,7 @@
 /**
- * For a produce request of a transaction: asks the coordinator about the partitions in which it begins with this
- * request. The connection's next request waits for that too, so that the batches of a producer stay in order.
+ * Transaction verification for a produce request (KIP-890). For each partition in which the request starts the
+ * transaction, the leader checks with the coordinator first. The connection's next request waits for that check, so
+ * that a producer's batches stay in order.
  */
 import { admissionError, type TransactionVerifier } from '@tidelog/coordinator';
 import type { VerificationGuard } from '@tidelog/log';
@@ -11,9 +12,9 @@ import type { ProducedBatch, ProducedTopic } from './produced-topics.ts';
 type Records = ProducedBatch['records'];
 
 export interface ProduceAdmission {
-  /** Resolves when the coordinator has answered; undefined when it is not asked. */
+  /** Resolves when the coordinator has responded. Undefined if no request to the coordinator was necessary. */
   readonly done: Promise<void> | undefined;
-  /** What the log wants to see with these records; an error rejects them; undefined for partitions it is not about. */
+  /** Returns the verification guard to append the records with, an error to reject them with, or undefined if none. */
   of(records: Records): VerificationGuard | ErrorCode | undefined;
 }
 
@@ -26,17 +27,19 @@ export interface AdmissionRequest {
   readonly replicaOf: (topic: string, partition: number) => Replica | undefined;
 }
 
-/** From this version on the leader adds the partition, and the client does not (KIP-890). */
+/** From this Produce version, the leader adds the partition to the transaction instead of the client (KIP-890). */
 const addsSince = 12;
 const abortableSince = 11;
 
-/** Undefined when the transaction is open already in all partitions, or there is none. */
+/**
+ * Starts verification. Returns undefined if the request is not transactional or all partitions are already verified.
+ */
 export function admitTransaction(asked: AdmissionRequest): ProduceAdmission | undefined {
   const { gate, transactionalId, produced, apiVersion, nameOf, replicaOf } = asked;
   if (transactionalId === null) return undefined;
   const verifyOnly = apiVersion < addsSince;
   const guards = new Map<Records, VerificationGuard>();
-  /** Nobody was asked about these; this broker may lead them by the time that it is their turn. */
+  /** Batches that were not verified because this broker was not the leader. It may be by the time of the append. */
   const ledElsewhere = new Map<Records, () => Replica | undefined>();
   const topics: { name: string; partitions: number[] }[] = [];
   let producer = { producerId: -1, producerEpoch: -1 };

@@ -20,7 +20,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-test('what is produced is fetched, at the offsets that were answered', async () => {
+test('produced records can be fetched at the offsets in the produce response', async () => {
   const first = await produce(broker, { topicId, values: ['a', 'b'] });
   const second = await produce(broker, { topicId, values: ['c'], acks: 1 });
   expect([first.errorCode, first.baseOffset, first.logStartOffset]).toEqual([ErrorCode.NONE, 0, 0]);
@@ -32,7 +32,7 @@ test('what is produced is fetched, at the offsets that were answered', async () 
   expect(await listOffset(broker, 'events', -2)).toBe(0);
 });
 
-test('requests of one connection keep their order though each waits for its write', async () => {
+test('pipelined produce requests are appended in request order', async () => {
   const answers = await Promise.all(
     ['p', 'q', 'r'].map((value) => produce(broker, { topicId, partition: 1, values: [value] })),
   );
@@ -42,17 +42,17 @@ test('requests of one connection keep their order though each waits for its writ
 });
 
 test.each([
-  ['an unknown topic id', { topicId: unknownId }, ErrorCode.UNKNOWN_TOPIC_ID],
+  ['an unknown topic ID', { topicId: unknownId }, ErrorCode.UNKNOWN_TOPIC_ID],
   ['an unknown partition', { topicId, partition: 9 }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-  ['acks that do not exist', { topicId, acks: 2 }, ErrorCode.INVALID_REQUIRED_ACKS],
-  ['no records', { topicId, records: null }, ErrorCode.INVALID_RECORD],
-  ['a client in an internal topic', { topicId: 'OOOOOOOOOOOOOOOOOOOOOQ' }, ErrorCode.INVALID_TOPIC_EXCEPTION],
+  ['an invalid acks value', { topicId, acks: 2 }, ErrorCode.INVALID_REQUIRED_ACKS],
+  ['null records', { topicId, records: null }, ErrorCode.INVALID_RECORD],
+  ['an internal topic as its target', { topicId: 'OOOOOOOOOOOOOOOOOOOOOQ' }, ErrorCode.INVALID_TOPIC_EXCEPTION],
   [
-    'a transactional batch without an id',
+    'a transactional batch but no transactional ID',
     { topicId, records: batchOf(['t'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }) },
     ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   ],
-])('%s is rejected', async (_, options, error) => {
+])('a produce request with %s is rejected', async (_, options, error) => {
   const answer = await produce(broker, options);
   expect(answer.errorCode).toBe(error);
   expect(answer.baseOffset).toBe(-1);
@@ -63,7 +63,7 @@ test("Kafka's admin client may write to internal topics", async () => {
   expect(answer.errorCode).toBe(ErrorCode.NONE);
 });
 
-test('zstd needs version 7, two batches are rejected', async () => {
+test('zstd is rejected before Produce v7, and so are two batches for one partition', async () => {
   const topicData = (records: ReturnType<typeof batchOf>) => [
     { name: 'events', partitionData: [{ index: 0, records }] },
   ];
@@ -81,7 +81,7 @@ test('zstd needs version 7, two batches are rejected', async () => {
   expect(await errorOf(Chunks.join([batchOf(['1']), batchOf(['2'])]), 9)).toBe(ErrorCode.INVALID_RECORD);
 });
 
-test('with acks=0 nothing is answered, and a failure closes the connection', async () => {
+test('an acks=0 produce gets no response, and a failure closes the connection', async () => {
   const before = await listOffset(broker, 'events', -1);
   const send = (partition: number): Promise<unknown> =>
     broker.request(Produce, {
@@ -94,7 +94,7 @@ test('with acks=0 nothing is answered, and a failure closes the connection', asy
   await expect(send(9)).rejects.toThrow('UNKNOWN_TOPIC_OR_PARTITION');
 });
 
-test('an idempotent producer that repeats itself gets the first answer again', async () => {
+test('a retried idempotent batch gets its original offset, and a sequence gap is rejected', async () => {
   const ids = await broker.request(InitProducerId, { transactionalId: null, transactionTimeoutMs: 0 });
   expect(ids.producerEpoch).toBe(0);
   const batch = (baseSequence: number): ReturnType<typeof batchOf> =>
@@ -106,7 +106,7 @@ test('an idempotent producer that repeats itself gets the first answer again', a
   expect(gap.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
 });
 
-test('producer ids are never given twice, over many blocks', async () => {
+test('producer IDs are unique across ID blocks', async () => {
   const seen = new Set<number>();
   for (let i = 0; i < 35; i++) {
     const { producerId } = await broker.request(InitProducerId, { transactionalId: null, transactionTimeoutMs: 0 });
@@ -115,7 +115,7 @@ test('producer ids are never given twice, over many blocks', async () => {
   }
 });
 
-test('DeleteRecords moves the log start; further than the high watermark is out of range', async () => {
+test('DeleteRecords advances the log start offset, but not beyond the high watermark', async () => {
   const highWatermark = await listOffset(broker, 'events', -1);
   const remove = async (offset: number): Promise<readonly [number | undefined, number | undefined]> => {
     const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset }] }];
@@ -129,14 +129,14 @@ test('DeleteRecords moves the log start; further than the high watermark is out 
   expect(await listOffset(broker, 'events', -2)).toBe(highWatermark);
 });
 
-test('DeleteRecords takes nothing from coordinators, whatever their topics would allow', async () => {
+test('DeleteRecords rejects internal topics regardless of their cleanup policy', async () => {
   const partitions = [{ partitionIndex: 0, offset: -1 }];
   const request = { topics: [{ name: '__consumer_offsets', partitions }], timeoutMs: 1000 };
   const { topics } = await broker.request(DeleteRecords, request);
   expect(topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);
 });
 
-test('what one request has decompressed is bounded over all its batches; the next takes the others', async () => {
+test('the decompressed size is limited per request, and excess batches get a retriable error', async () => {
   const bomb = (): Chunks => batchOf(['\0'.repeat(20 << 20)], { codec: 'zstd' });
   const produceAll = async (batches: readonly Chunks[]): Promise<number[]> => {
     const partitionData = batches.map((records) => ({ index: 0, records }));
@@ -151,7 +151,7 @@ test('what one request has decompressed is bounded over all its batches; the nex
   expect(await produceAll(honest)).toEqual(honest.map(() => 0));
 });
 
-test('what comes behind a batch that waits for its transaction is rejected as that one was', async () => {
+test('a batch that follows a failed transaction verification gets the same retriable error', async () => {
   const stateId = 'SSSSSSSSSSSSSSSSSSSSSQ';
   cluster.controller.createTopic({ name: '__transaction_state', topicId: stateId, replicas: [[1]] });
   const transactionalId = 'late';
@@ -179,7 +179,7 @@ test('what comes behind a batch that waits for its transaction is rejected as th
   expect([await send(0), await send(1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
 });
 
-test('an answer names only so many bad records, and the first of each batch', async () => {
+test('record errors are limited per response, but each batch reports at least one', async () => {
   const late = Array.from({ length: 1000 }, () => ({ key: null, value: null, timestamp: 9_000_000_000_000 }));
   const records = Chunks.of(buildBatch({ baseOffset: 0, partitionLeaderEpoch: -1, records: late }));
   const topicData = [{ topicId, partitionData: Array.from({ length: 12 }, () => ({ index: 0, records })) }];

@@ -1,8 +1,12 @@
 /**
- * Produce v3-13: appends to the partitions that this broker leads. Two stages (KIP-98's order guarantee on one
- * connection): every append is decided in request order, before the next request is looked at; the response leaves when
- * the acks are had. Checks of the request are here, checks of the batch are the log's, acks and min.insync.replicas the
- * partition core's. Rejects transactional batches without a transactional id.
+ * Handles Produce v3-13, which appends to the partitions that this broker leads.
+ *
+ * A request has two stages. First, all of its appends are accepted or rejected before the connection's next request
+ * starts, which preserves the producer's order (KIP-98). Second, the response waits for the required acks, while later
+ * requests proceed.
+ *
+ * This module validates the request, for example that a transactional batch has a transactional ID. The log validates
+ * the batch, and PartitionCore enforces acks and min.insync.replicas.
  */
 import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks } from '@tidelog/core';
@@ -44,8 +48,8 @@ const topicIdsSince = 13;
 const leaderHintsSince = 10;
 
 /**
- * What the compressed batches of a request may become together, of which the first may be as large as any: so many
- * bytes in any case, and so many times their own size. Honest records shrink to a tenth, a bomb to a thirty thousandth.
+ * A request may decompress to a fixed allowance plus a multiple of its own size; the first batch is exempt from this
+ * total. Typical records compress about 10:1, and a decompression bomb about 30,000:1.
  */
 const decompressedBytesMin = 32 * 1024 * 1024;
 const decompressedGrowthMax = 32;
@@ -66,7 +70,7 @@ function handleProduce(
     const acknowledged = pending.wait(request.acks === -1 ? request.timeoutMs : Infinity);
     return acknowledged.then(() => respond(deps, topics, context));
   };
-  // Compressed batches take their time to be validated.
+  // Run in steps, because validating compressed batches can take long.
   const topics = context.inSteps(appendAll(deps, { pending, request, context, produced: producedTopics(request) }));
   return topics instanceof Promise ? topics.then(finish) : finish(topics);
 }
@@ -78,7 +82,7 @@ interface ProduceTurn {
   readonly context: RequestContext;
 }
 
-/** One partition with each step. */
+/** Appends the request's batches in order, one partition per step. */
 function* appendAll(
   deps: ProduceDeps,
   turn: ProduceTurn,
@@ -96,7 +100,7 @@ function* appendAll(
     for (const { index, records, header } of topic.batches) {
       const response = pending.add(index);
       if (error !== ErrorCode.NONE) reject(response, error);
-      // Deleted between two steps: the name may be another topic's by now.
+      // The topic may have been deleted between two steps, and its name may now belong to a new topic.
       else if (nameOf(deps, topic, context.apiVersion) === undefined) reject(response, ErrorCode.UNKNOWN_TOPIC_ID);
       else append(deps, { turn, response, topic: name ?? '', records, header, decompressed, admission });
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
@@ -115,7 +119,7 @@ function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceT
     transactionalId: request.transactionalId,
     produced,
     apiVersion,
-    // The coordinator hears only of topics that take the records: it has a marker written to each of them.
+    // Add only topics that the client may write to, because the coordinator writes a marker to each of them.
     nameOf: (topic) => {
       const name = nameOf(deps, topic, apiVersion);
       return name !== undefined && checkTopic(deps, name, context) === ErrorCode.NONE ? name : undefined;
@@ -136,7 +140,7 @@ interface TopicResponses {
   readonly partitionResponses: PartitionResponse[];
 }
 
-/** A failure with acks=0 has no response to go in: the closed connection tells it. */
+/** Throws if any partition failed. With acks=0, closing the connection is the only way to signal an error. */
 function closeOnFailure(topics: readonly TopicResponses[]): NoResponse {
   for (const { name, partitionResponses } of topics) {
     const failed = partitionResponses.find((response) => response.errorCode !== ErrorCode.NONE);
@@ -147,7 +151,7 @@ function closeOnFailure(topics: readonly TopicResponses[]): NoResponse {
   return noResponse;
 }
 
-/** What rejects every partition of a request. */
+/** Returns an error that applies to every partition of the request, or undefined if the request is valid. */
 function checkRequest(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ErrorCode | undefined {
   if (request.acks < -1 || request.acks > 1) return ErrorCode.INVALID_REQUIRED_ACKS;
   let producer: { readonly id: number; readonly epoch: number } | undefined;
@@ -231,8 +235,8 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
 function whyNotAdmitted(error: ErrorCode): string | undefined {
   if (error === ErrorCode.NOT_LEADER_OR_FOLLOWER) return undefined;
   return error === ErrorCode.NOT_ENOUGH_REPLICAS
-    ? "the transaction's coordinator cannot say yet whether this partition is in it: it is away, loading or busy"
-    : "the transaction's coordinator does not have this partition in it";
+    ? 'cannot verify that the partition is in the transaction: the coordinator is unavailable, loading or busy'
+    : 'the transaction coordinator did not confirm that the partition is in the transaction';
 }
 
 interface Problem {
@@ -240,14 +244,14 @@ interface Problem {
   readonly detail: string;
 }
 
-/** What a partition of a request must be: exactly one whole batch of magic 2, in a codec that the version may use. */
+/** Checks that the partition has exactly one complete batch with magic 2 and a codec that the API version allows. */
 function problemOf({ records, header }: PartitionAppend, version: number): Problem | undefined {
-  if (records === null || header === undefined) return invalid('there is no record batch');
-  if (header.magic !== 2) return invalid(`a record batch has magic ${header.magic}, 2 is needed`);
-  if (header.sizeInBytes > records.byteLength) return invalid('the record batch is cut off');
-  if (header.sizeInBytes < records.byteLength) return invalid('there is more than one record batch for a partition');
+  if (records === null || header === undefined) return invalid('the partition data contains no record batch');
+  if (header.magic !== 2) return invalid(`the record batch has magic ${header.magic}, but only magic 2 is supported`);
+  if (header.sizeInBytes > records.byteLength) return invalid('the record batch is truncated');
+  if (header.sizeInBytes < records.byteLength) return invalid('only one record batch per partition is allowed');
   if (header.codec === 'zstd' && version < zstdSince) {
-    return { error: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, detail: 'zstd needs Produce version 7 or newer' };
+    return { error: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, detail: 'zstd compression requires Produce v7 or later' };
   }
   return undefined;
 }

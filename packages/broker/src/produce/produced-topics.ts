@@ -1,4 +1,4 @@
-/** What a produce request brings, with the header of each partition's batch: read here, once, for all that need it. */
+/** The batches of a produce request. Each batch header is parsed once here and reused by all later stages. */
 import type { Chunks, Uuid } from '@tidelog/core';
 import { readBatchHeader, type BatchHeader, type Produce, type RequestOf } from '@tidelog/protocol';
 import { checkRequestItemLimit } from '../api/request-limits.ts';
@@ -6,7 +6,7 @@ import { checkRequestItemLimit } from '../api/request-limits.ts';
 export interface ProducedBatch {
   readonly index: number;
   readonly records: Chunks | null;
-  /** Not checked yet; undefined where the bytes are too few for one. */
+  /** The unvalidated batch header, or undefined if the data is too short to contain one. */
   readonly header: BatchHeader | undefined;
 }
 

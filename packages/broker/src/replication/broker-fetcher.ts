@@ -1,8 +1,9 @@
 /**
- * Does what a FetcherCore decides: sends its requests over one connection to one leader, applies what comes back to the
- * logs, and tells the core what became of it.
+ * The I/O shell around a FetcherCore, and the counterpart of Kafka's ReplicaFetcherThread. It sends the core's fetch
+ * requests to one leader over one connection, applies the responses to the local logs, and reports the results back to
+ * the core.
  *
- * Effects that arise while effects are performed are queued behind them.
+ * Effects are performed in order. An effect that is produced while others are being performed is queued after them.
  */
 import type { Deadline, Deadlines, Logger, Millis, World } from '@tidelog/core';
 import type { PeerConnection } from '@tidelog/net';
@@ -24,9 +25,9 @@ export interface BrokerFetcherDeps {
   readonly deadlines: Deadlines;
   readonly quotas: ReplicationQuotas;
   readonly topicMetrics: TopicMetrics;
-  /** A replica has all that is committed. */
+  /** Called when a follower has replicated everything below the leader's high watermark. */
   readonly onCaughtUp: (replica: Replica) => void;
-  /** A replica does not get what its leader has, because its disk is nearly full. */
+  /** Called when a follower cannot append fetched records because its disk is nearly full. */
   readonly onNoRoom: (replica: Replica) => void;
 }
 
@@ -114,13 +115,13 @@ export class BrokerFetcher {
       case 'noteSessionEnd': {
         const { reason, failures, delayMs } = effect;
         if (failures !== 1 && failures % 20 !== 0) return;
-        return logger.info({ leader: this.leaderId, reason, delayMs }, 'the fetch session with a leader starts again');
+        return logger.info({ leader: this.leaderId, reason, delayMs }, 'restarting the fetch session with the leader');
       }
       case 'noteFailure': {
         const { replica, detail, delayMs } = effect;
         const { topic, partition } = replica;
         const fields = { topic, partition, leader: this.leaderId, detail, delayMs };
-        return logger.debug(fields, 'a fetch failed; trying again');
+        return logger.debug(fields, 'replica fetch failed; retrying after a backoff');
       }
     }
   }
@@ -146,9 +147,10 @@ export class BrokerFetcher {
   #onResponse(sequence: number, response: ResponseOf<typeof Fetch>): void {
     const brokerEpoch = this.#deps.brokerEpoch();
     if (brokerEpoch <= this.#brokerEpoch) return this.tell({ type: 'answered', sequence, answer: answerOf(response) });
-    // The leader notes the epoch only for partitions that a request names, and lets none join with a former one.
+    // The broker epoch has changed. The leader records it only for partitions that a request lists, and keeps a replica
+    // with a stale epoch out of the ISR. Restart the session so that the next request lists every partition.
     this.#brokerEpoch = brokerEpoch;
-    this.tell({ type: 'unanswered', sequence, reason: 'this broker has registered anew' });
+    this.tell({ type: 'unanswered', sequence, reason: 'this broker re-registered with a new broker epoch' });
   }
 
   #positionsOf(followed: readonly FollowedPartition<Replica>[]): FetchTopics {

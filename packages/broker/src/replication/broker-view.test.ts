@@ -5,7 +5,7 @@ import { brokersOfPartition, brokerViewOf } from './broker-view.ts';
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const [good, failed] = ['GGGGGGGGGGGGGGGGGGGGGA', 'FFFFFFFFFFFFFFFFFFFFFA'];
 
-/** Broker 1 had two directories and has lost one; each holds a replica. */
+/** Returns an image in which broker 1 has two log directories with one replica each, and one directory has failed. */
 function imageAfterFailure(): MetadataImage {
   const delta = new MetadataDelta(emptyMetadataImage);
   const registration = { brokerEpoch: 1, endPoints: [], features: [], rack: null, cordonedLogDirs: [] };
@@ -19,7 +19,7 @@ function imageAfterFailure(): MetadataImage {
   return delta.apply({ offset: 1, epoch: 1 });
 }
 
-test('of a broker that has lost a directory only the replicas in the others are eligible', () => {
+test('after a log directory fails, only replicas in the other directories are eligible for the ISR', () => {
   const image = imageAfterFailure();
   const brokers = brokerViewOf(() => image);
   const isEligible = (partition: number): boolean =>

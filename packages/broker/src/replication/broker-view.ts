@@ -1,4 +1,4 @@
-/** The other brokers as a partition may see them: a window on the newest metadata image. */
+/** Returns a BrokerView that always reads the latest metadata image. */
 import { hasDirectory, type MetadataImage } from '@tidelog/metadata';
 import type { BrokerView } from './core/partition-events.ts';
 
@@ -12,8 +12,8 @@ export function brokerViewOf(image: () => MetadataImage): BrokerView {
 }
 
 /**
- * As one partition sees them: a follower whose directory has failed (KIP-858) fetches no more, and having had
- * everything does not make it eligible.
+ * Narrows a BrokerView to one partition. A follower whose log directory has failed (KIP-858) is not eligible for the
+ * ISR: it no longer fetches, even though it may still appear to be caught up.
  */
 export function brokersOfPartition(
   brokers: BrokerView,

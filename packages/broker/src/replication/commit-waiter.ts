@@ -1,4 +1,4 @@
-/** Waits for one append to be committed, up to a deadline, and turns the answer into a promise. */
+/** Exposes the outcome of one acks=all append as a promise, which resolves with REQUEST_TIMED_OUT at the deadline. */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { AppendWaiter } from './core/partition-events.ts';

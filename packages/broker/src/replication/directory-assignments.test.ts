@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { until } from '../testing/client.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 
-test('thousands of replicas are reported in parts, one after the other without a pause', async () => {
+test('thousands of directory assignments are sent in consecutive batches without a backoff', async () => {
   const world = createNodeWorld();
   const reported: number[][] = [];
   const controller: ControllerChannel = {
@@ -31,7 +31,7 @@ test('thousands of replicas are reported in parts, one after the other without a
   assignments.close();
 });
 
-test('an unfit replica is reported without a pause after the report before: it might join meanwhile', async () => {
+test('a degraded replica is reported without a backoff, so that it cannot join the ISR meanwhile', async () => {
   const world = createNodeWorld();
   const delaysMs: number[] = [];
   const after: typeof world.timers.after = (delayMs, task) => {

@@ -1,7 +1,7 @@
 /**
- * Tells the controller which log directory a replica is in when that is not the one the metadata names (KIP-858), so
- * that the loss of a directory costs the right partitions their leader. Reports are batched and sent until they are
- * taken.
+ * Reports a replica's log directory to the controller when it differs from the one in the metadata (KIP-858), so that a
+ * directory failure moves leadership for the right partitions. Assignments are batched and retried until the controller
+ * accepts them.
  */
 import type { Logger, Uuid, World } from '@tidelog/core';
 import { DirectoryId } from '@tidelog/metadata';
@@ -23,7 +23,7 @@ export interface DirectoryAssignmentsDeps {
 }
 
 const retryBackoffMs = 500;
-/** In one report: what the controller decides about them is one batch, and its other requests wait meanwhile. */
+/** Maximum assignments per request. The controller writes them as one batch, and its other requests wait meanwhile. */
 const assignmentsMax = 500;
 
 export class DirectoryAssignments {
@@ -67,7 +67,7 @@ export class DirectoryAssignments {
     if (failure === undefined) {
       for (const [key, sent] of batch) if (this.#waiting.get(key) === sent) this.#waiting.delete(key);
     } else {
-      this.#deps.logger.debug({ reason: failure, replicas: batch.length }, 'directory assignments were not taken yet');
+      this.#deps.logger.debug({ reason: failure, replicas: batch.length }, 'AssignReplicasToDirs failed; retrying');
     }
     if (this.#waiting.size === 0) return;
     const hasBadNews = [...this.#waiting.values()].some(({ directoryId }) => isBadNews(directoryId));
@@ -76,7 +76,11 @@ export class DirectoryAssignments {
   }
 }
 
-/** Until the controller hears it the replica may join the ISR, and so end a move that deletes the sound ones. */
+/**
+ * Returns true for the reserved directory IDs that mark a replica as degraded, full or lost. These reports are urgent:
+ * until the controller has them, the replica may join the ISR and complete a reassignment that deletes healthy
+ * replicas.
+ */
 export function isBadNews(directoryId: Uuid | undefined): boolean {
   return directoryId === DirectoryId.DEGRADED || directoryId === DirectoryId.FULL || directoryId === DirectoryId.LOST;
 }

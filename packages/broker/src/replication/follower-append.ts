@@ -1,6 +1,6 @@
 /**
- * One partition of a fetch response, applied to the follower's log: append, or repair first. Only whole batches of the
- * leader epoch that was asked for (or older ones) get in (KAFKA-18723).
+ * Applies one partition of a fetch response to the follower's log, either by appending or by truncating. Only complete
+ * batches whose leader epoch is not newer than the request's epoch are appended (KAFKA-18723).
  */
 import type { Chunks, Millis } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
@@ -25,11 +25,11 @@ export type FetchedResult =
   | { readonly kind: 'idle' }
   | { readonly kind: 'appended'; readonly lastOffset: number; readonly sizeInBytes: number }
   | { readonly kind: 'failed'; readonly detail: string }
-  /** The disk is too full for records of clients. */
+  /** The disk is too full to accept client records. */
   | { readonly kind: 'noRoom' }
   | { readonly kind: 'repairing'; readonly done: Promise<void> };
 
-/** Asks the leader, over the fetcher's connection. */
+/** Sends a ListOffsets request to the leader over the fetcher's connection. */
 export type AskLeader = (question: {
   readonly api: typeof ListOffsets;
   readonly request: EncodeOf<(typeof ListOffsets)['request']>;
@@ -48,7 +48,8 @@ export function applyFetched(
   if (data.divergingEpoch.epoch >= 0) {
     const offset = planTruncation(data.divergingEpoch, log);
     const options = { unless: () => followed.removed };
-    // The logs may have parted below the leader's start. A high watermark above it is from before an unclean election.
+    // If the truncation offset is the leader's log start offset, the logs may have diverged below it, so discard the
+    // whole log. A higher local high watermark proves nothing: it dates from before an unclean election.
     const isUnproven = offset === data.logStartOffset && offset !== log.highWatermark;
     const done = isUnproven ? log.truncateFullyAndStartAt(offset, options) : log.truncateTo(offset, options);
     return { kind: 'repairing', done };
@@ -70,17 +71,18 @@ export function applyFetched(
 }
 
 /**
- * Of a log that ends where the leader's starts. The leader has forgotten the epochs below, so it cannot object to
- * records that it never had: their producers would be remembered here, and their transactions stay open.
+ * Returns true if a log that ends at the leader's log start offset may have diverged below it. The leader has dropped
+ * the earlier epochs and cannot detect this. If the follower kept records that the leader never had, it would keep
+ * their producer state, and their transactions would stay open.
  */
 function mayHaveParted(log: PartitionLog, leaderEpoch: number, records: Chunks | undefined): boolean {
   if (log.highWatermark < log.nextOffset && log.latestEpoch < leaderEpoch) return true;
-  // Only an empty log takes a batch that begins below its end.
+  // Only an empty log can accept a batch whose base offset is below the log end offset.
   const first = records && readBatchHeader(records, 0);
   return first !== undefined && first.baseOffset < log.nextOffset && log.sizeInBytes > 0;
 }
 
-/** Without the tail that the size limit cut off; undefined when there is no whole batch. */
+/** Strips the partial batch that the fetch size limit may leave at the end. Returns undefined if nothing remains. */
 function wholeBatches(records: Chunks | null): Chunks | undefined {
   if (records === null || records.byteLength === 0) return undefined;
   let end = 0;
@@ -88,11 +90,12 @@ function wholeBatches(records: Chunks | null): Chunks | undefined {
   return end === 0 ? undefined : records.slice(0, end);
 }
 
-/** The follower's end is outside the leader's log. */
+/** Handles OFFSET_OUT_OF_RANGE: reads the leader's log start and end offsets and truncates the local log to match. */
 async function rejoin(followed: Followed, log: PartitionLog, ask: AskLeader): Promise<void> {
   const logEndOffset = await offsetOf(followed, latestTimestamp, ask);
   const logStartOffset = await offsetOf(followed, earliestTimestamp, ask);
-  // What was agreed with one leader is wrong under the next one, this replica among them.
+  // The leader's offsets are valid only for its epoch. Skip the truncation if leadership has changed since, because
+  // this replica may even be the new leader.
   const unless = (): boolean => followed.removed || followed.replica.log !== log;
   if (unless()) return;
   const plan = planOutOfRange({ leaderEpoch: followed.leaderEpoch, logStartOffset, logEndOffset }, log);
@@ -120,7 +123,9 @@ async function offsetOf(followed: Followed, timestamp: number, ask: AskLeader): 
   });
   const answer = response.topics[0]?.partitions[0];
   if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
-    throw new Error(`ListOffsets: ${errorName(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)}`);
+    throw new Error(
+      `ListOffsets request to the leader failed: ${errorName(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)}`,
+    );
   }
   return answer.offset;
 }

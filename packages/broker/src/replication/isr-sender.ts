@@ -1,7 +1,7 @@
 /**
- * Takes ISR proposals to the controller: all that wait go in one AlterPartition, one request at a time. A proposal is
- * kept until it is answered or its leadership is over; each partition has at most one (KIP-497), which its core sees
- * to.
+ * Sends ISR proposals to the controller, like Kafka's AlterPartitionManager. All queued proposals go into one
+ * AlterPartition request, and only one request is in flight. A proposal is retried until it gets a definitive response
+ * or its leader no longer waits for it. PartitionCore guarantees at most one pending proposal per partition (KIP-497).
  */
 import type { Counter, Logger, Metrics, Millis, World } from '@tidelog/core';
 import type { ControllerChannel } from '@tidelog/net';
@@ -34,8 +34,8 @@ export class IsrSender {
       return deps.metrics.counter({ name: `kafka_server_replicamanager_${name}_total`, help });
     };
     this.#counters = {
-      shrinks: counter('isrshrinks', 'ISR changes that took a replica out.'),
-      expands: counter('isrexpands', 'ISR changes that let a replica in.'),
+      shrinks: counter('isrshrinks', 'ISR changes that removed a replica.'),
+      expands: counter('isrexpands', 'ISR changes that added a replica.'),
       failed: counter('failedisrupdates', 'ISR changes that the controller rejected.'),
     };
   }
@@ -98,10 +98,7 @@ export class IsrSender {
   #onFailure(batch: ReadonlyMap<Replica, IsrProposal>, reason: string): void {
     this.#inFlight = false;
     if (this.#closed) return;
-    this.#deps.logger.warn(
-      { reason, partitions: batch.size },
-      'the controller did not take an ISR change; trying again',
-    );
+    this.#deps.logger.warn({ reason, partitions: batch.size }, 'AlterPartition request failed; retrying');
     for (const [replica, proposal] of batch) if (!this.#waiting.has(replica)) this.#waiting.set(replica, proposal);
     this.#retryLater();
   }
@@ -118,16 +115,16 @@ export class IsrSender {
   #logRejection(replica: Replica, proposal: IsrProposal, error: number): void {
     const { topic, partition } = replica;
     const isr = proposal.isr.map((member) => member.brokerId);
-    this.#deps.logger.info({ topic, partition, isr, error: errorName(error) }, 'an ISR change was rejected');
+    this.#deps.logger.info({ topic, partition, isr, error: errorName(error) }, 'the controller rejected an ISR change');
   }
 }
 
-/** The leadership that made it still waits for it. */
+/** Returns true if the proposal is still the pending one of the replica's current leader epoch. */
 function isCurrent(replica: Replica, proposal: IsrProposal): boolean {
   return replica.core.leader?.inSync.pending === proposal;
 }
 
-/** Answers that say something about the proposal itself. Anything else is asked again, after a pause. */
+/** Error codes that settle a proposal. After any other error, the proposal is retried with a backoff. */
 const verdicts: ReadonlySet<number> = new Set([
   ErrorCode.NONE,
   ErrorCode.INELIGIBLE_REPLICA,

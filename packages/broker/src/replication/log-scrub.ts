@@ -1,11 +1,11 @@
 /**
- * Reads once, slowly, what was on the disk when this process started: damage in what nobody reads is found while other
- * replicas are whole. About 10 MiB a second, so a terabyte takes a day.
+ * Verifies, once and in the background, the log data that existed at startup. This detects corruption in data that is
+ * never fetched while other replicas are still intact. It reads about 10 MiB/s, so a terabyte takes about a day.
  */
 import type { Millis, Timer, World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 
-/** Between two steps of a mebibyte. */
+/** The pause between two reads of 1 MiB. */
 const restMs: Millis = 100;
 
 export class LogScrub {

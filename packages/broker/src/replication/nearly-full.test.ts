@@ -23,7 +23,7 @@ async function start(brokers: number): Promise<void> {
   for (const id of replicas) cluster.broker(id).store.logDirs.setMinFreeSpace(['10%']);
 }
 
-/** Of 1000 bytes, of which 100 are to stay free; looked at as a heartbeat does. */
+/** Sets the free bytes of a 1000-byte disk (100 must stay free) and refreshes the status as a heartbeat would. */
 function setFree({ world, store }: TestBroker, free: number): void {
   world.disk.free = free;
   store.directories();
@@ -31,7 +31,7 @@ function setFree({ world, store }: TestBroker, free: number): void {
 
 const disk = (): string[] => lines.filter((line) => line.includes('disk'));
 
-test('a nearly full disk rejects producers with the reason, serves the rest, and goes on by itself', async () => {
+test('a nearly full disk rejects produce requests, serves other requests, and recovers automatically', async () => {
   await start(1);
   const broker = cluster.broker(1);
   await produce(broker, { topicId, values: ['before'] });
@@ -39,7 +39,8 @@ test('a nearly full disk rejects producers with the reason, serves the rest, and
   expect(await produce(broker, { topicId })).toMatchObject({
     errorCode: ErrorCode.KAFKA_STORAGE_ERROR,
     errorMessage:
-      'the disk of broker 1 is nearly full (log.min.free.space): it takes no records for events-0 until there is room',
+      'the disk of broker 1 is nearly full (log.min.free.space): writes to events-0 are rejected until space is ' +
+      'freed',
   });
   expect(valuesIn((await fetch(broker, { topicId, offset: 0 })).records)).toEqual(['0:before']);
   const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 1 }] }];
@@ -55,7 +56,7 @@ test('a nearly full disk rejects producers with the reason, serves the rest, and
   ]);
 });
 
-test('what the cluster itself writes finds room where producers do not', async () => {
+test('coordinator appends succeed on a nearly full disk', async () => {
   await start(1);
   const broker = cluster.broker(1);
   setFree(broker, 10);
@@ -63,7 +64,7 @@ test('what the cluster itself writes finds room where producers do not', async (
   expect(await broker.replicas.appendAndCommit(append).committed).toBe(ErrorCode.NONE);
 });
 
-test('a burst of writes does not fill the disk between two looks at it', async () => {
+test('a burst of writes cannot fill the disk between two periodic free space checks', async () => {
   await start(1);
   const broker = cluster.broker(1);
   setFree(broker, 500);
@@ -75,7 +76,7 @@ test('a burst of writes does not fill the disk between two looks at it', async (
   expect(answers).toEqual([0, 0, 0, ErrorCode.KAFKA_STORAGE_ERROR]);
 });
 
-test('a follower stays in sync on a nearly full disk, until half of what is kept free is gone', async () => {
+test('a follower stays in the ISR until free space drops below half of log.min.free.space', async () => {
   await start(2);
   const isr = (): readonly number[] => cluster.controller.image.topics.partition(topicId, 0)?.isr ?? [];
   setFree(cluster.broker(2), 60);
@@ -85,5 +86,5 @@ test('a follower stays in sync on a nearly full disk, until half of what is kept
   expect((await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 })).errorCode).toBe(ErrorCode.NONE);
   expect([isr(), cluster.broker(2).replicas.get('events', 0)?.logEndOffset]).toEqual([[1], 1]);
   setFree(cluster.broker(2), 75);
-  await until(() => isr().length === 2, 'the follower');
+  await until(() => isr().length === 2, 'the follower to join the ISR');
 });

@@ -30,7 +30,7 @@ export class ReplicaFacts implements ReplicaIdentity {
     this.#log = log;
   }
 
-  /** Undefined while its directory is offline. */
+  /** The replica's log, or undefined if the log or its directory is offline. */
   get log(): PartitionLog | undefined {
     return this.#log?.offline === undefined ? this.#log : undefined;
   }
@@ -67,33 +67,36 @@ export class ReplicaFacts implements ReplicaIdentity {
     return this.#log?.logEndOffset ?? -1;
   }
 
-  /** The end of what is accepted: where the next append goes. */
+  /** The offset of the next append. It is greater than `logEndOffset` while writes are pending. */
   get nextOffset(): number {
     return this.log?.nextOffset ?? this.logEndOffset;
   }
 
-  /** How far this replica may vouch for its records: what is written or, with flush.before.ack, synced as well. */
+  /**
+   * The offset below which this replica may acknowledge records: they are written and, with flush.before.ack, synced.
+   */
   get vouchedEndOffset(): number {
     const log = this.#log;
     return log?.config.flushBeforeAck === true ? Math.min(log.recoveryPoint, log.logEndOffset) : this.logEndOffset;
   }
 
   /**
-   * Whether the disk takes records of clients: a leader's while it is not nearly full, a follower's a little longer,
-   * so that replicas stay in sync where all disks fill up alike. What is left is for what the cluster itself writes.
+   * True if the disk has enough free space for client records (log.min.free.space). A follower keeps accepting them
+   * somewhat longer than a leader, so that replicas stay in sync when all disks fill at the same rate. The remaining
+   * space is reserved for internal topics.
    */
   get hasRoom(): boolean {
     const room = this.#log?.freeSpace ?? 'normal';
     return room === 'normal' || (room === 'low' && this.role !== 'leader') || isInternalTopic(this.topic);
   }
 
-  /** How far a reader may see: consumers the high watermark or last stable offset, replicas the log's end. */
+  /** Returns the offset that a read bound currently stands for. */
   endOf(bound: ReadBound): number {
     if (bound === 'logEnd') return this.logEndOffset;
     return bound === 'highWatermark' ? this.highWatermark : this.lastStableOffset;
   }
 
-  /** NONE, or why a request with this leader epoch (-1: none said) cannot be served here. */
+  /** Returns NONE if this replica can serve a request with the given leader epoch (-1 if absent), or else the error. */
   checkEpoch(currentLeaderEpoch: number, { leaderOnly }: { readonly leaderOnly: boolean }): ErrorCode {
     if (this.log === undefined) return ErrorCode.KAFKA_STORAGE_ERROR;
     const error = this.core.checkEpoch(currentLeaderEpoch);
@@ -101,17 +104,17 @@ export class ReplicaFacts implements ReplicaIdentity {
     return this.core.mayServe({ leaderOnly }) ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
-  /** Why an append with these acks is rejected, for the log and the console. */
+  /** Returns the error message for an append that was rejected with `error`. */
   explain(error: ErrorCode, acks: number): string {
     const name = `${this.topic}-${this.partition}`;
     if (error === ErrorCode.NOT_ENOUGH_REPLICAS) {
       const minimum = this.core.leader?.effectiveMinInsyncReplicas ?? 0;
       const count = this.inSyncReplicas.length;
-      return `acks=${acks} needs ${minimum} in-sync replicas of ${name} (min.insync.replicas), there are ${count}`;
+      return `acks=${acks} requires ${minimum} in-sync replicas of ${name} (min.insync.replicas), but the ISR has ${count}`;
     }
     if (error === ErrorCode.KAFKA_STORAGE_ERROR && !this.hasRoom) {
       const what = `the disk of broker ${this.localId} is nearly full (log.min.free.space)`;
-      return `${what}: it takes no records for ${name} until there is room`;
+      return `${what}: writes to ${name} are rejected until space is freed`;
     }
     return `${name}: ${errorName(error)}, leader is ${this.leaderId} in epoch ${this.leaderEpoch}`;
   }

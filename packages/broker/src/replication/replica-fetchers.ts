@@ -1,4 +1,4 @@
-/** The fetchers of this broker, one per broker that leads something it follows; opened and closed as that changes. */
+/** Manages one fetcher for each leader that this broker follows, like Kafka's ReplicaFetcherManager. */
 import type { PeerConnections } from '@tidelog/net';
 import { BrokerFetcher, type BrokerFetcherDeps } from './broker-fetcher.ts';
 import type { Replica } from './replica.ts';
@@ -32,7 +32,7 @@ export class ReplicaFetchers {
     this.#byReplica.delete(replica);
   }
 
-  /** Closes the connections that nothing is fetched over any more; called when a metadata delta was applied. */
+  /** Closes the fetchers that have no partitions left. Called after a metadata delta has been applied. */
   closeIdle(): void {
     for (const [leaderId, fetcher] of this.#byLeader) {
       if (fetcher.size > 0) continue;

@@ -32,7 +32,7 @@ async function open(options: { readonly unreadable?: boolean } = {}): Promise<Re
   const unreadableDirs = options.unreadable === true ? [{ path: `${root}/c`, error: 'EIO' }] : [];
   const config = { logDefaults: defaultLogConfig };
   store = await LogStore.open({ world, logger: silentLogger, logDirs, unreadableDirs, config });
-  // Of this opening: what an earlier one still has to say is nobody's.
+  // Use a new list for each open, so that late reports from a previous instance are ignored.
   const mine: string[] = [];
   reported = mine;
   const controller: ControllerChannel = {
@@ -82,7 +82,7 @@ async function reports(): Promise<string[]> {
   return reported;
 }
 
-/** Flips a bit of what the next start has to read, as if it was synced long ago. */
+/** Flips a bit in flushed data and removes the clean shutdown marker, so that the next start recovers the log. */
 async function damage(log: PartitionLog | undefined): Promise<void> {
   log?.append(batchOf(['value']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
   await log?.flush();
@@ -95,7 +95,7 @@ async function damage(log: PartitionLog | undefined): Promise<void> {
   world.disk.remove(`${path.slice(0, path.indexOf('/events-0'))}/.kafka_cleanshutdown`);
 }
 
-test('a new log goes where the controller wants it; otherwise the controller hears where it is', async () => {
+test('a new log is created in its assigned directory, or its directory is reported to the controller', async () => {
   const logs = await open();
   expect(place(logs, { directories: [second, gone] })?.directoryId).toBe(second);
   expect(await reports()).toEqual([]);
@@ -104,18 +104,18 @@ test('a new log goes where the controller wants it; otherwise the controller hea
   expect(await reports()).toEqual([first]);
 });
 
-test('no empty log is made for one that may be in a directory that cannot be read', async () => {
+test('no empty log is created if the existing log may be in an unreadable directory', async () => {
   const logs = await open({ unreadable: true });
   expect(place(logs, { directories: [gone, second] })).toBeUndefined();
   expect(place(logs)?.logEndOffset).toBe(0);
 });
 
-test('a log whose directory was taken out of the configuration is made anew', async () => {
+test('a log is recreated if its directory was removed from the configuration', async () => {
   const logs = await open();
   expect(place(logs, { directories: [gone, second] })?.logEndOffset).toBe(0);
 });
 
-test('a damaged log is kept aside and fetched again while others are in sync', async () => {
+test('a corrupt log is marked as stray and replaced with an empty one if other replicas are in sync', async () => {
   await damage(place(await open(), { directories: [first, second] }));
   const log = place(await open(), { directories: [first, second], isr: [2] });
   expect([log?.offline, log?.logEndOffset]).toEqual([undefined, 0]);
@@ -123,14 +123,14 @@ test('a damaged log is kept aside and fetched again while others are in sync', a
   expect(await reports()).toEqual([]);
 });
 
-test('the last replica in sync is not thrown away when its log is damaged, but told to be lost', async () => {
+test('the corrupt log of the last in-sync replica is kept and reported as lost', async () => {
   await damage(place(await open(), { directories: [first, second] }));
   const log = place(await open(), { directories: [first, second], isr: [1] });
   expect(log?.offline).toBeDefined();
   expect(await reports()).toEqual([DirectoryId.LOST]);
 });
 
-test('a damaged log that had to be kept makes way when others are in sync, without a restart', async () => {
+test('a corrupt log that was kept is replaced without a restart once other replicas are in sync', async () => {
   await damage(place(await open(), { directories: [first, second] }));
   const logs = await open();
   place(logs, { directories: [first, second], isr: [] });
@@ -141,7 +141,7 @@ test('a damaged log that had to be kept makes way when others are in sync, witho
   expect(logs.mustMakeWay(placed({ directories, isr: [2] }))).toBe(false);
 });
 
-test('logs that the cluster does not place here are set aside with their records', async () => {
+test('logs that are not assigned to this broker are renamed as strays instead of being deleted', async () => {
   const logs = await open();
   const path = place(logs)?.path;
   logs.setStraysAside(emptyMetadataImage);
@@ -157,7 +157,7 @@ test.each([
   [first, 'a', second, 'b'],
   [second, 'b', first, 'a'],
 ])(
-  'of a log in two directories the one where the controller has it is the replica',
+  'if a log exists in two directories, the one in the assigned directory is used',
   async (kept, name, old, oldName) => {
     const write = async (directory: string, values: readonly string[]): Promise<void> => {
       const log = place(await open(), { directories: [directory, DirectoryId.UNASSIGNED] });
@@ -175,13 +175,13 @@ test.each([
   },
 );
 
-test('a replica keeps its records when a stray of its name was found first, in another directory', async () => {
+test('a replica keeps its records when a stray with the same name was loaded from another directory', async () => {
   const log = place(await open(), { directories: [first, DirectoryId.UNASSIGNED] });
   log?.append(batchOf(['one', 'two']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
   await store?.close({ brokerEpoch: 1 });
   cpSync(`${root}/a`, `${root}/b`, { recursive: true });
   const logs = await open();
-  // Either directory may be open first: its log is the stray.
+  // Either directory may load first, and its log becomes the stray.
   const other = store?.get('events', 0)?.directoryId === first ? second : first;
   logs.setStraysAside(emptyMetadataImage);
   expect(place(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);

@@ -1,12 +1,12 @@
 /**
- * The logs under this broker's replicas: opens the one of a placed partition where the controller wants it, deletes,
- * and sets aside what the cluster does not place here. It never makes a new log where the old one may only be
- * out of reach: an empty log that takes part in elections is how committed records are lost.
+ * Manages the logs of this broker's replicas. It opens each log in its assigned directory, deletes removed logs, and
+ * marks unassigned ones as strays. It never creates a new log while the old one may just be inaccessible, because
+ * electing an empty replica loses committed records.
  *
- *   directory offline, or not even readable  ─▶ no log; the replica stays offline
- *   no room for a new log                    ─▶ no log yet; tried again until there is
- *   this log alone damaged, others in sync   ─▶ set aside, fetched again from the leader
- *   this log alone damaged, no other in sync ─▶ no log; the controller hears that the replica is lost (KIP-858)
+ *    directory offline or unreadable         ─▶ no log; the replica stays offline
+ *    no disk space or file descriptors       ─▶ no log yet; the caller retries
+ *    log corrupt, other replicas in sync     ─▶ marked as stray and replicated again from the leader
+ *    log corrupt, no other replica in sync   ─▶ log stays offline; the replica is reported as lost (KIP-858)
  */
 import { DiskError, zeroUuid, type Logger } from '@tidelog/core';
 import { LogOfflineError, type LogStore, type PartitionLog } from '@tidelog/log';
@@ -29,17 +29,17 @@ export interface ReplicaLogsDeps {
   readonly assignments: DirectoryAssignments;
 }
 
-/** What there is for a replica: undefined while it has to do without, 'noRoom' when another attempt may succeed. */
+/** The log, 'resourceExhausted' if a retry may succeed, or undefined if the replica must stay offline. */
 export type OpenedLog = PartitionLog | 'noRoom' | undefined;
 
 const reserved: ReadonlySet<string> = new Set(Object.values(DirectoryId));
-const howToRemove = 'its files are kept: look at them, then delete the directory by hand';
+const howToRemove = 'its files are kept: inspect them, then delete the directory manually';
 
 export class ReplicaLogs {
   readonly #deps: ReplicaLogsDeps;
   readonly #known = new Set<string>();
   readonly #offline = new Set<string>();
-  /** A configured directory could not be read: nobody knows its id, nor what is in it. */
+  /** True if a configured log directory was unreadable, so that its ID and contents are unknown. */
   readonly #hasUnreadable: boolean;
 
   constructor(deps: ReplicaLogsDeps) {
@@ -58,8 +58,9 @@ export class ReplicaLogs {
   }
 
   /**
-   * The log on disk, or a new one in the directory the controller chose. It hears where that is, which lets the replica
-   * join the ISR, unless that has to wait.
+   * Opens the existing log, or creates one in the assigned directory. If the log's directory differs from the assigned
+   * one, it is reported to the controller, which allows the replica to join the ISR. `mayJoin: false` skips that
+   * report.
    */
   open(placed: PlacedPartition, { mayJoin }: { readonly mayJoin: boolean }): OpenedLog {
     const { topic, topicId, partition, image, settings } = placed;
@@ -78,15 +79,18 @@ export class ReplicaLogs {
     } catch (cause) {
       const fields = { topic, partition, cause: String(cause) };
       if (isResourceExhausted(cause)) {
-        logger.debug(fields, 'there is no room for the log of a partition');
+        logger.debug(fields, 'cannot create the partition log: out of disk space or file descriptors');
         return 'noRoom';
       }
-      logger.error(fields, 'the log of a partition cannot be opened; it stays offline');
+      logger.error(fields, 'failed to open the partition log; the replica stays offline');
       return undefined;
     }
   }
 
-  /** Tells the controller when a log cannot be used although its directory can: another replica has to lead. */
+  /**
+   * Reports the replica as lost if its log is offline but its directory is not, so that another replica is elected.
+   * Returns true if it did.
+   */
   reportIfLost({ topic, topicId, partition }: Pick<PlacedPartition, 'topic' | 'topicId' | 'partition'>): boolean {
     const log = this.#deps.store.get(topic, partition);
     if (log?.offline === undefined || this.#offline.has(log.directoryId)) return false;
@@ -94,7 +98,7 @@ export class ReplicaLogs {
     return true;
   }
 
-  /** Whether a log that was too damaged to be opened, and was kept because no other had everything, can go by now. */
+  /** Returns true if a corrupt log that was kept as the last complete copy can now be replaced from other replicas. */
   mustMakeWay({ topic, partition, image }: PlacedPartition): boolean {
     if (this.#assignedTo(image) !== DirectoryId.LOST || !this.#othersHaveAll(image)) return false;
     const log = this.#deps.store.get(topic, partition);
@@ -104,17 +108,20 @@ export class ReplicaLogs {
   delete(topic: string, partition: number): void {
     this.#deps.store.delete(topic, partition).catch((cause: unknown) => {
       const fields = { topic, partition, cause: String(cause) };
-      this.#deps.logger.error(fields, 'the log of a partition could not be deleted');
+      this.#deps.logger.error(fields, 'failed to delete the partition log');
     });
   }
 
-  /** Logs of topics that were deleted, or moved away, while this broker was down. Kept, as Kafka does. */
+  /**
+   * Marks logs as strays if their partition was deleted or reassigned while this broker was down. As in Kafka, their
+   * files are kept.
+   */
   setStraysAside(image: MetadataImage): void {
     const { store, nodeId } = this.#deps;
     for (const log of Array.from(store.logs())) {
       const placed = image.topics.partition(log.topicId, log.partition);
       if (placed?.replicas.includes(nodeId) === true || log.topic === '__cluster_metadata') continue;
-      this.#setAside(log, 'the cluster does not place this log here');
+      this.#setAside(log, 'the partition is not assigned to this broker');
     }
   }
 
@@ -125,10 +132,10 @@ export class ReplicaLogs {
   #usableLog({ topic, topicId, partition, image }: PlacedPartition): PartitionLog | undefined {
     const log = this.#deps.store.get(topic, partition);
     if (log === undefined) return undefined;
-    if (log.topicId !== topicId) return this.#setAside(log, `the topic of this name has the id ${topicId}`);
+    if (log.topicId !== topicId) return this.#setAside(log, `the topic was recreated with ID ${topicId}`);
     const isDamaged = (log.offline ?? log.corruption) !== undefined && !this.#offline.has(log.directoryId);
     if (!isDamaged || !this.#othersHaveAll(image)) return log;
-    return this.#setAside(log, 'it is damaged and is fetched again from its leader');
+    return this.#setAside(log, 'the log is corrupt and will be replicated again from the leader');
   }
 
   #othersHaveAll({ isr, elr }: PartitionImage): boolean {
@@ -136,13 +143,14 @@ export class ReplicaLogs {
     return isr.length > 0 && !isr.includes(nodeId) && !elr.includes(nodeId);
   }
 
-  /** Of a log in several directories the replica is the one where the controller has it: the others are old. */
+  /** If the log exists in several directories, keeps the one in the assigned directory and marks the rest as strays. */
   #choose({ topic, topicId, partition }: PlacedPartition, assigned: string): void {
     const { store, logger } = this.#deps;
     const fields = { topic, topicId, partition, directoryId: assigned };
     store.resolveDuplicates(topic, partition, assigned).then(
-      (paths) => paths.forEach((path) => logger.warn({ ...fields, path }, `a second log is set aside; ${howToRemove}`)),
-      (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'a second log could not be set aside'),
+      (paths) =>
+        paths.forEach((path) => logger.warn({ ...fields, path }, `marked a duplicate log as stray; ${howToRemove}`)),
+      (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'failed to mark a duplicate log as stray'),
     );
   }
 
@@ -151,7 +159,7 @@ export class ReplicaLogs {
     const isKnown = this.#known.has(assigned);
     if (!isKnown && !reserved.has(assigned) && this.#hasUnreadable) {
       const fields = { topic, partition, directoryId: assigned };
-      this.#deps.logger.error(fields, 'a log is in no directory that can be read; its replica stays offline');
+      this.#deps.logger.error(fields, 'the log may be in an unreadable log directory; the replica stays offline');
       return undefined;
     }
     const where = isKnown ? { directory: assigned } : {};
@@ -162,14 +170,14 @@ export class ReplicaLogs {
     const { store, logger } = this.#deps;
     const fields = { topic, topicId, partition, reason };
     store.markStray(topic, partition).then(
-      (path) => logger.warn({ ...fields, path }, `a log is set aside as ${path ?? 'removed'}; ${howToRemove}`),
-      (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'a log could not be set aside'),
+      (path) => logger.warn({ ...fields, path }, `renamed a stray log to ${path ?? 'removed'}; ${howToRemove}`),
+      (cause: unknown) => logger.error({ ...fields, cause: String(cause) }, 'failed to mark a log as stray'),
     );
     return undefined;
   }
 }
 
-/** Disk space, or descriptors, also for what stands in the way: what an operator, or retention, makes again. */
+/** Returns true for a transient failure, such as no disk space or file descriptors, that a later retry may not hit. */
 function isResourceExhausted(error: unknown): boolean {
   if (error instanceof LogOfflineError && error.isTransient) return true;
   const cause = error instanceof LogOfflineError ? error.cause : error;

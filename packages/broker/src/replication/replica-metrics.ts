@@ -1,6 +1,6 @@
 /**
- * Kafka's ReplicaManager gauges, read when somebody looks. There may be ten thousand replicas, so they are gone through
- * once for all gauges that are read at about the same time: a scrape takes several turns.
+ * Kafka's ReplicaManager gauges, computed on scrape. A broker can have ten thousand replicas and a scrape spans several
+ * event loop iterations, so one pass over the replicas is cached briefly and shared by all gauges.
  */
 import type { Metrics, Timers } from '@tidelog/core';
 import type { Replica } from './replica.ts';
@@ -29,16 +29,28 @@ export function exposeReplicas(
   const gauges: readonly (readonly [name: string, help: string, read: () => number])[] = [
     ['partitioncount', 'Replicas on this broker.', () => replicas.size],
     ['leadercount', 'Partitions that this broker leads.', () => tally().leaders],
-    ['offlinereplicacount', 'Replicas whose log cannot be used.', () => tally().offline],
-    ['underreplicatedpartitions', 'Led partitions with replicas out of the ISR.', () => tally().underReplicated],
-    ['underminisrpartitioncount', 'Led partitions whose ISR is below min.insync.replicas.', () => tally().underMinIsr],
-    ['atminisrpartitioncount', 'Led partitions whose ISR is exactly min.insync.replicas.', () => tally().atMinIsr],
+    ['offlinereplicacount', 'Replicas on this broker whose log is offline.', () => tally().offline],
+    [
+      'underreplicatedpartitions',
+      'Partitions led by this broker that have replicas outside the ISR.',
+      () => tally().underReplicated,
+    ],
+    [
+      'underminisrpartitioncount',
+      'Partitions led by this broker whose ISR is smaller than min.insync.replicas.',
+      () => tally().underMinIsr,
+    ],
+    [
+      'atminisrpartitioncount',
+      'Partitions led by this broker whose ISR size equals min.insync.replicas.',
+      () => tally().atMinIsr,
+    ],
   ];
   for (const [name, help, read] of gauges) metrics.gaugeOf({ name: `kafka_server_replicamanager_${name}`, help }, read);
   metrics.gaugeOf(
     {
       name: 'kafka_server_replicafetchermanager_maxlag',
-      help: 'Committed records that the furthest of the replicas here does not have yet.',
+      help: "Largest lag of any follower on this broker behind the leader's high watermark, in records.",
       labels: ['clientId'],
     },
     () => [[{ clientId: 'Replica' }, tally().maxLag]],

@@ -1,4 +1,4 @@
-/** Replicas by topic id, which never changes its meaning; what a name means is the metadata's to say. */
+/** Indexes replicas by topic ID and partition. Names are not used as keys, because a topic can be recreated. */
 import type { Replica } from './replica.ts';
 
 export class ReplicaTable {

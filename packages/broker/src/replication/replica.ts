@@ -1,9 +1,10 @@
 /**
- * One partition's replica on this broker: the log and the partition core, wired. It turns what the log and the requests
- * do into inputs and performs the effects in order. It rejects to decide: whether, when and to whom an append is
- * acknowledged is the core's business, what an append may contain is the log's.
+ * One partition replica on this broker. It connects the log to the PartitionCore: it turns log events and requests into
+ * inputs, and performs the resulting effects. The core decides whether and when an append is acknowledged, and the log
+ * validates its contents.
  *
- * Effects that arise while effects are performed are queued behind them, so nobody ever sees a half-performed step.
+ * Effects are performed in order. An effect that is produced while others are being performed is queued after them, so
+ * the effects of two steps never interleave.
  */
 import type { Chunks, Clock } from '@tidelog/core';
 import type { AppendOutcome, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
@@ -20,29 +21,29 @@ import { SequenceGaps } from './core/sequence-gaps.ts';
 import { ReplicaFacts, type ReadBound, type ReplicaIdentity } from './replica-facts.ts';
 import type { TopicSettings } from './replication-deps.ts';
 
-/** 0: nobody waits; 1: written by the leader; -1: replicated to the in-sync replicas (below the high watermark). */
+/** 0: no acknowledgment. 1: after the leader's write. -1 (all): after the high watermark has passed the records. */
 export type Acks = 0 | 1 | -1;
 
 export interface ReplicaAppend {
   readonly acks: Acks;
   readonly origin: 'client' | 'coordinator';
-  /** When given, the append is rejected with NOT_LEADER_OR_FOLLOWER unless this is the replica's leader epoch. */
+  /** If set, the append is rejected with NOT_LEADER_OR_FOLLOWER unless this is the replica's current leader epoch. */
   readonly expectedLeaderEpoch?: number;
   readonly verificationGuard?: VerificationGuard | undefined;
   readonly transactionVersion?: number;
   readonly header?: BatchHeader | undefined;
   readonly decompressed?: Decompressed;
-  /** Told once when the acks are had, or cannot be had any more. Not called for acks 0 or a rejected append. */
+  /** Notified once, when the required acks arrive or the append fails. Not notified for acks=0 or a rejected append. */
   readonly waiter?: AppendWaiter | undefined;
 }
 
 /**
- * What changed about a replica: the end of what is written (followers may read it), of what is committed (consumers
- * may), or anything else: role, epoch, log start, offline, closed.
+ * What changed on a replica: the log end offset (visible to followers), the high watermark (visible to consumers), or
+ * any other state, such as its role, leader epoch or log start offset, or that it went offline or was closed.
  */
 export type ReplicaChange = 'logEnd' | 'highWatermark' | 'state';
 
-/** Hears of every change that a waiting read could wait for. Must be cheap and must not append. */
+/** Is notified of every change that can complete a delayed fetch. The callback must be cheap and must not append. */
 export interface ReplicaWatcher {
   onReplicaChanged(change: ReplicaChange): void;
 }
@@ -54,22 +55,22 @@ export interface ReplicaRead {
   readonly upTo: ReadBound;
 }
 
-/** What a replica asks of the broker around it. */
+/** The services and callbacks that the broker provides to a replica. */
 export interface ReplicaHost {
   readonly clock: Clock;
   onLeading(replica: Replica): void;
   onFollowing(replica: Replica, leaderId: number): void;
-  /** It leads and follows no more; `leaderEpoch` is of the leadership that ended, -1 when there was none. */
+  /** Called when the replica leaves its current role. `resignedEpoch` is the epoch that it led, or -1 if none. */
   onStopped(replica: Replica, resignedEpoch: number): void;
   onIsrProposed(replica: Replica, proposal: IsrProposal): void;
-  /** As a follower: everything below the offset is written and, where asked for, synced. */
+  /** Called on a follower when all records below `logEndOffset` are written and, with flush.before.ack, synced. */
   onReplicated(replica: Replica, logEndOffset: number): void;
   onLogFailed(replica: Replica, detail: string): void;
   onDamaged(replica: Replica): void;
 }
 
 export interface ReplicaOptions extends ReplicaIdentity {
-  /** Undefined when the directory it is assigned to is offline. */
+  /** Undefined if the log could not be opened, for example because its directory is offline. */
   readonly log: PartitionLog | undefined;
   readonly core: LeaderOptions;
   readonly host: ReplicaHost;
@@ -77,13 +78,13 @@ export interface ReplicaOptions extends ReplicaIdentity {
 
 export class Replica extends ReplicaFacts {
   readonly #host: ReplicaHost;
-  /** Made anew for every change: one may leave while all are told. No Set, since fetches come and go. */
+  /** Copy-on-write, because a watcher may unregister during a notification. Fetches are too short-lived for a Set. */
   #watchers: readonly ReplicaWatcher[] = [];
   readonly #gaps = new SequenceGaps();
   #effects: PartitionEffect[] = [];
   #performing = false;
   #ledEpoch = -1;
-  /** As a follower: the leader's high watermark, which counts once the records below it are written here. */
+  /** On a follower, the leader's high watermark. The local one follows it only as far as records are written. */
   #leaderHighWatermark = -1;
   #closed = false;
 
@@ -101,7 +102,7 @@ export class Replica extends ReplicaFacts {
     }
   }
 
-  /** News from the metadata log, with the settings that held then. */
+  /** Applies a partition change from the metadata log, with the topic settings that were in effect at that point. */
   assign(assignment: PartitionAssignment, { log: config, minInsyncReplicas }: TopicSettings): void {
     this.log?.reconfigure(config);
     const { logStartOffset, vouchedEndOffset: logEndOffset, highWatermark, nextOffset } = this;
@@ -115,17 +116,17 @@ export class Replica extends ReplicaFacts {
     this.#step({ type: 'configured', minInsyncReplicas });
   }
 
-  /** The decision is synchronous; the waiter hears when the acks are had. */
+  /** Appends as the leader. The records are accepted or rejected synchronously; the waiter is notified of the acks. */
   append(records: Chunks, options: ReplicaAppend): AppendOutcome {
     const outcome = this.#append(records, options);
     if (outcome.kind !== 'rejected') return outcome;
     const error = this.#gaps.judge(outcome.error, this.#host.clock.monotonic());
     return error === outcome.error
       ? outcome
-      : { ...outcome, error, detail: `${outcome.detail}; one before it was rejected` };
+      : { ...outcome, error, detail: `${outcome.detail}; an earlier batch was rejected with a retriable error` };
   }
 
-  /** A batch was rejected before it came here: those behind it are to hear the same. */
+  /** Records that a batch was rejected before `append`, so that the following batches get the same error. */
   onRejected(error: ErrorCode): void {
     this.#gaps.judge(error, this.#host.clock.monotonic());
   }
@@ -150,7 +151,7 @@ export class Replica extends ReplicaFacts {
   }
 
   /**
-   * Reads up to what the reader may see: consumers the high watermark or last stable offset, replicas the log's end.
+   * Reads records up to `upTo`: the high watermark or last stable offset for consumers, and the log end for followers.
    */
   read({ offset, maxBytes, minOneBatch, upTo }: ReplicaRead): ReadOutcome | Promise<ReadOutcome> {
     const log = this.log;
@@ -160,7 +161,7 @@ export class Replica extends ReplicaFacts {
     return log.read({ offset, maxBytes, minOneBatch, upTo: this.endOf(upTo) });
   }
 
-  /** Hears of every change until unwatch. */
+  /** Notifies the watcher of every change until `unwatch` is called. */
   watch(watcher: ReplicaWatcher): void {
     this.#watchers = [...this.#watchers, watcher];
   }
@@ -169,18 +170,21 @@ export class Replica extends ReplicaFacts {
     this.#watchers = this.#watchers.filter((one) => one !== watcher);
   }
 
-  /** An input of the broker around: a follower's fetch, the controller's answer, brokers that changed, a tick. */
+  /** Passes an external event to the core, such as a follower fetch, an AlterPartition response or a timer tick. */
   tell(input: PartitionInput): void {
     this.#step(input);
   }
 
-  /** Retention or DeleteRecords moved the log start. */
+  /** Must be called after retention or DeleteRecords has advanced the log start offset. */
   onLogStartMoved(): void {
     this.#step({ type: 'logStartMoved', logStartOffset: this.logStartOffset });
     this.#notify('state');
   }
 
-  /** As a follower: what the leader said with the newest fetch. The high watermark never passes the own log's end. */
+  /**
+   * Adopts the high watermark and log start offset from the leader's latest fetch response. The follower's high
+   * watermark never exceeds its own log end offset.
+   */
   followLeader(leader: { readonly highWatermark: number; readonly logStartOffset: number }): void {
     this.#leaderHighWatermark = leader.highWatermark;
     this.#followHighWatermark();
@@ -189,12 +193,12 @@ export class Replica extends ReplicaFacts {
     if (leader.logStartOffset <= log.highWatermark) log.incrementLogStartOffset(leader.logStartOffset, 'leader');
   }
 
-  /** As a follower: committed records that it does not have yet. */
+  /** The number of committed records that this follower has not replicated yet. 0 on the leader. */
   get lag(): number {
     return this.core.role === 'leader' ? 0 : Math.max(0, this.#leaderHighWatermark - this.logEndOffset);
   }
 
-  /** Answers everybody who waits and leaves the log alone. */
+  /** Takes the replica offline and fails its pending requests. Does not close or delete the log. */
   close(): void {
     this.#closed = true;
     const leaderEpoch = this.core.leaderEpoch;
@@ -288,7 +292,7 @@ export class Replica extends ReplicaFacts {
     this.#stop();
     this.log?.assignEpoch(leaderEpoch, epochStartOffset);
     this.#ledEpoch = leaderEpoch;
-    // What a crash left in the page cache only is vouched for once it is synced.
+    // With flush.before.ack, records that a crash left only in the page cache must be synced before they are acked.
     if (this.vouchedEndOffset < this.logEndOffset) this.log?.sync();
     this.#host.onLeading(this);
   }

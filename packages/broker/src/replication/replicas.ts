@@ -1,7 +1,7 @@
 /**
- * All replicas of this broker. Follows the metadata: opens logs for partitions placed here, deletes the ones that
- * went away, promotes and demotes; a topic that is deleted and created again under its name is another topic (another
- * id) and shares nothing with the old one. It rejects to decide anything about a partition: that is PartitionCore's.
+ * Manages all replicas on this broker, like Kafka's ReplicaManager. It applies metadata changes: it opens logs for
+ * assigned partitions, deletes those of removed partitions, and passes on leadership changes. A recreated topic has a
+ * new topic ID and shares no state with its predecessor. All per-partition decisions are made by PartitionCore.
  */
 import type { CommittedAppend, LeadershipListener } from '@tidelog/coordinator';
 import { Deadlines, RateLimitedLog, type Millis, type Timer } from '@tidelog/core';
@@ -25,10 +25,10 @@ import { ReplicationQuotas } from './replication-quotas.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { UnfitReplicas } from './unfit-replicas.ts';
 
-/** Between two attempts to make the log of a replica while there is no room. */
+/** The delay before retrying to create a log after running out of disk space or file descriptors. */
 const openRetryMs: Millis = 1000;
 
-/** What is done of a review of all leaders before the loop may be given back. */
+/** The number of leader replicas that one task processes before the work queue may yield to the event loop. */
 const leadersPerTask = 64;
 
 export class Replicas {
@@ -51,7 +51,7 @@ export class Replicas {
   #image: MetadataImage = emptyMetadataImage;
   #joined = false;
   #reviewTimer: Timer | undefined;
-  /** Replicas for whose log there was no room. */
+  /** Replicas whose log could not be created for lack of disk space or file descriptors. */
   #waitingForRoom = new Set<Replica>();
   #roomTimer: Timer | undefined;
   #scrub: LogScrub | undefined;
@@ -89,17 +89,17 @@ export class Replicas {
     this.#scheduleReview();
   }
 
-  /** The metadata this broker's replicas stand on. */
+  /** The latest metadata image. It may still be in the process of being applied (see `isSettled`). */
   get image(): MetadataImage {
     return this.#image;
   }
 
-  /** Whether everything that the image says is done: logs opened and deleted, roles taken. */
+  /** True if the current image is fully applied: logs are opened or deleted, and all roles are assigned. */
   get isSettled(): boolean {
     return this.#work.isDone;
   }
 
-  /** Runs a task when everything that the image says by now is done: at once, or in a later turn. */
+  /** Runs a task once the current image is fully applied, which may be immediately. */
   whenSettled(task: () => void): void {
     this.#work.add(task);
     this.#work.go();
@@ -110,8 +110,8 @@ export class Replicas {
   }
 
   /**
-   * A name means the topic that the metadata gives it, also while the replica of a deleted one of that name is still
-   * here and the new one's is not yet.
+   * Returns the replica for a topic name. The name is resolved through the current image, so a replica of a deleted
+   * topic with the same name is never returned, even if it has not been removed yet.
    */
   get(topic: string, partition: number): Replica | undefined {
     const topicId = this.#image.topics.get(topic)?.id;
@@ -126,14 +126,15 @@ export class Replicas {
     return this.#table;
   }
 
-  /** Why a partition that has no replica here cannot be served. */
+  /** Returns the error code for a partition that has no replica on this broker. */
   errorOf(topic: string, partition: number): ErrorCode {
     const known = this.#image.topics.get(topic)?.partitions.has(partition) === true;
     return known ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
   /**
-   * Appends as the leader; `committed` resolves with NONE once every in-sync replica has the records. Never rejects.
+   * Appends as the leader with acks=all. `committed` resolves with NONE once the whole ISR has the records, or with an
+   * error code. It never rejects.
    */
   appendAndCommit(append: CommittedAppend): {
     readonly outcome: AppendOutcome;
@@ -143,7 +144,7 @@ export class Replicas {
     const replica = this.get(topic, partition);
     if (replica === undefined) {
       const error = this.errorOf(topic, partition);
-      const detail = `${topic}-${partition} is not on this broker`;
+      const detail = `${topic}-${partition} has no replica on this broker`;
       return { outcome: { kind: 'rejected', error, detail, recordErrors: [] }, committed: Promise.resolve(error) };
     }
     const waiter = new CommitWaiter(this.deadlines, timeoutMs);
@@ -157,8 +158,8 @@ export class Replicas {
   }
 
   /**
-   * A MetadataPublisher: applies what changed, deletions first. Nothing is opened, deleted or followed before the
-   * metadata holds this incarnation's registration: an older image may lack topics whose logs are here.
+   * Applies a metadata delta, deletions first. No log is opened, deleted or replicated until the image contains this
+   * broker's current registration, because an older image may lack topics that have logs here.
    */
   onMetadata(image: MetadataImage, delta: MetadataDelta): void {
     if (this.#closed) return;
@@ -178,7 +179,10 @@ export class Replicas {
     work.go();
   }
 
-  /** Begins, once the metadata holds this incarnation's registration. Also called when the registration is answered. */
+  /**
+   * Starts managing replicas if the image contains this broker's current registration. It is called after both metadata
+   * updates and lifecycle changes, because the record and the registration response can arrive in either order.
+   */
   join(): void {
     if (this.#joined || this.#closed) return;
     const { config, brokerEpoch } = this.#deps;
@@ -195,8 +199,8 @@ export class Replicas {
     topic: { readonly id: string; readonly name: string },
     partitions: Iterable<readonly [number, PartitionImage]>,
   ): void {
-    // What is done later is done by the metadata of now: a min.insync.replicas that was lowered since counts only with
-    // what was decided before it, maybe that another broker leads.
+    // The deferred tasks must use this image, not a later one. A later decrease of min.insync.replicas must not take
+    // effect before the changes that precede it in the metadata log, such as the election of another leader.
     const metadata = this.#image;
     let settings: TopicSettings | undefined;
     this.#work.addEach(partitions, ([partition, image]) => {
@@ -208,7 +212,7 @@ export class Replicas {
     });
   }
 
-  /** Answers everybody who waits and stops fetching. The logs are the store's to close. */
+  /** Fails all pending requests and stops fetching. The LogStore is responsible for closing the logs. */
   close(): Promise<void> {
     this.#closed = true;
     this.#reviewTimer?.cancel();
@@ -262,7 +266,7 @@ export class Replicas {
     return replica;
   }
 
-  /** Without a log a replica is offline for good, so another takes its place when there may be room. */
+  /** Schedules a retry. A Replica without a log stays offline, so the retry replaces it with a new instance. */
   #tryAgainLater(withoutLog: Replica): void {
     this.#waitingForRoom.add(withoutLog);
     this.unfit.onUnfit(withoutLog);
@@ -271,7 +275,10 @@ export class Replicas {
       const waiting = this.#waitingForRoom;
       this.#waitingForRoom = new Set();
       const fields = { partitions: waiting.size };
-      this.#deps.logger.warn(fields, 'there was no room to make the logs of partitions; trying again');
+      this.#deps.logger.warn(
+        fields,
+        'failed to create partition logs: out of disk space or file descriptors; retrying',
+      );
       for (const replica of waiting) {
         const { topicId, topic, partition } = replica;
         const image = this.#image.topics.partition(topicId, partition);
@@ -321,7 +328,7 @@ export class Replicas {
     this.#tellLeaders({ type: 'brokersChanged' });
   }
 
-  /** Every leader with followers, in parts: thousands at once would hold the loop. */
+  /** Queues an input for every leader replica that has followers, in batches so that the event loop is not blocked. */
   #tellLeaders(input: PartitionInput): void {
     const leaders = [...this.#table].filter((replica) => (replica.core.leader?.followers.size ?? 0) > 0);
     for (let from = 0; from < leaders.length; from += leadersPerTask) {
@@ -337,7 +344,7 @@ export class Replicas {
     }
   }
 
-  /** One timer for all: every leader with followers looks at its ISR each half of replica.lag.time.max.ms. */
+  /** Schedules the periodic ISR check of all leaders, on one timer, every half of replica.lag.time.max.ms. */
   #scheduleReview(): void {
     this.#reviewTimer = this.#deps.world.timers.after(this.#deps.config.replicaLagTimeMaxMs / 2, () => {
       this.#tellLeaders({ type: 'tick' });
@@ -360,8 +367,13 @@ export class Replicas {
       onReplicated: (replica, logEndOffset) => this.#fetchers.onReplicated(replica, logEndOffset),
       onLogFailed: (replica, detail) => {
         const { topic, partition } = replica;
-        // On a full disk each append of each log fails, and every fetch is an attempt.
-        this.#repeated.write('error', 'appendFailed', { topic, partition, detail }, 'appends to a log failed');
+        // Rate limited, because on a full disk every append and every replica fetch fails.
+        this.#repeated.write(
+          'error',
+          'appendFailed',
+          { topic, partition, detail },
+          'failed to append to the partition log',
+        );
         this.#fetchers.onLogFailed(replica);
         if (replica.log !== undefined) this.unfit.onUnfit(replica);
         this.#logs.reportIfLost(replica);

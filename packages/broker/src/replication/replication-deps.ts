@@ -1,11 +1,11 @@
-/** What replication is given by the broker: its settings, and its ways to the logs, the controller and its peers. */
+/** The configuration and dependencies of replication: the log store, the controller and the other brokers. */
 import type { Logger, Metrics, Millis, World } from '@tidelog/core';
 import type { LogConfig, LogStore } from '@tidelog/log';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import type { ReplicationRates } from './replication-quotas.ts';
 
-/** The settings of a topic as replication needs them, already resolved: topic over broker over default. */
+/** The effective settings of a topic. Topic configs override broker configs, which override the defaults. */
 export interface TopicSettings {
   readonly log: LogConfig;
   readonly minInsyncReplicas: number;
@@ -26,7 +26,7 @@ export interface ReplicationConfig {
   readonly replicaFetchResponseMaxBytes: number;
   /** replica.fetch.backoff.ms */
   readonly replicaFetchBackoffMs: Millis;
-  /** Whether replica.selector.class names the rack-aware selector (KIP-392). */
+  /** True if replica.selector.class is the rack-aware selector (KIP-392). */
   readonly rackAwareReads: boolean;
   /** replication.quota.window.num */
   readonly quotaWindows: number;
@@ -40,9 +40,9 @@ export interface ReplicasDeps {
   readonly metrics: Metrics;
   readonly store: LogStore;
   readonly config: ReplicationConfig;
-  /** The epoch this broker was registered with; -1 before. */
+  /** Returns this broker's current epoch, or -1 before it has registered. */
   readonly brokerEpoch: () => number;
-  /** Whether this broker can know what it leads (see StallDetector); yes when absent. */
+  /** Returns false while this broker must not act as a leader (see StallDetector). Defaults to always true. */
   readonly mayLead?: () => boolean;
   readonly controller: ControllerChannel;
   readonly peers: PeerConnections;

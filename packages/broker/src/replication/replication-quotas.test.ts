@@ -17,7 +17,7 @@ function endOf(nodeId: number): number {
   return cluster.broker(nodeId).replicas.get('events', 0)?.logEndOffset ?? -1;
 }
 
-/** Broker 2 is away while broker 1 takes records of 10 kB, and comes back with one byte a second allowed to a side. */
+/** Produces 10 kB records while broker 2 is down, then restarts it with `side` throttled to one byte per second. */
 async function start(side: 'leader' | 'follower', throttledReplicas: string): Promise<void> {
   const replication = { replicaFetchMaxBytes: 15_000, replicaFetchWaitMaxMs: 20, replicaFetchBackoffMs: 20 };
   cluster = await TestCluster.start({ brokers: 2, replication });
@@ -31,30 +31,33 @@ async function start(side: 'leader' | 'follower', throttledReplicas: string): Pr
 }
 
 test.each(['leader', 'follower'] as const)(
-  'a throttled replica that is behind is held back by its %s',
+  'a lagging replica is throttled by the %s replication quota',
   async (side) => {
     await start(side, '*');
     await until(() => endOf(2) > 0, 'the first records');
     await pause(300);
     expect(endOf(2)).toBeLessThan(records);
     configure(4, '', `${side}.replication.throttled.rate`, null);
-    await until(() => endOf(2) === records, 'the rest, once the quota is lifted');
+    await until(() => endOf(2) === records, 'the remaining records after the quota is removed');
   },
 );
 
 test.each([
   ['leader', '0:2,1:1'],
   ['follower', '0:1,1:2'],
-] as const)('replicas that the list of the %s does not name are not held back', async (side, list) => {
+] as const)('a replica that is not in %s.replication.throttled.replicas is not throttled', async (side, list) => {
   await start(side, list);
   await until(() => endOf(2) === records, 'all records');
 });
 
-test.each(['leader', 'follower'] as const)('a replica that is in sync is not held back by its %s', async (side) => {
+test.each(['leader', 'follower'] as const)('an in-sync replica is not throttled by the %s quota', async (side) => {
   await start(side, `0:${side === 'leader' ? 1 : 2}`);
   await until(() => endOf(2) > 0, 'the first records');
   configure(2, 'events', `${side}.replication.throttled.replicas`, null);
-  await until(() => cluster.controller.image.topics.partition(topicId, 0)?.isr.length === 2, 'the follower');
+  await until(
+    () => cluster.controller.image.topics.partition(topicId, 0)?.isr.length === 2,
+    'the follower to join the ISR',
+  );
   configure(2, 'events', `${side}.replication.throttled.replicas`, '*');
   for (let n = 0; n < 3; n++) {
     const answer = await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 });

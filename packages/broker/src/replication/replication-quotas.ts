@@ -1,8 +1,7 @@
 /**
- * Replication quotas (KIP-73): how many bytes a second of throttled replicas go out of this broker, which leads them,
- * and come into it, which follows them. Which replicas are throttled is a topic's config, how fast they may be a
- * broker's, and both follow the metadata. Its users hold back only
- * replicas that are behind.
+ * Replication quotas (KIP-73) limit the byte rate that this broker sends as a leader and receives as a follower for
+ * throttled replicas. Topic configs select the throttled replicas and broker configs set the rates; both are dynamic.
+ * Callers apply the throttle only to lagging replicas.
  */
 import { ConfigResourceType } from '@tidelog/config';
 import { WindowedRate, type Clock, type Millis } from '@tidelog/core';
@@ -29,7 +28,7 @@ const sides = ['leader', 'follower'] as const;
 export class ReplicationQuotas {
   readonly #options: ReplicationQuotasOptions;
   readonly #measured: Readonly<Record<ReplicationSide, WindowedRate>>;
-  /** By topic. */
+  /** The throttled partitions on this broker, by topic name. */
   readonly #throttled = { leader: new Map<string, Throttled>(), follower: new Map<string, Throttled>() };
   #bounds: ReplicationRates | undefined;
 
@@ -57,7 +56,7 @@ export class ReplicationQuotas {
     return this.#measured[side].perSecond(this.#options.clock.monotonic()) > (this.#bounds?.[side] ?? Infinity);
   }
 
-  /** Takes note of what went over the wire; only what is throttled counts. */
+  /** Records replicated bytes. Bytes of partitions that are not throttled are ignored. */
   record(side: ReplicationSide, { topic, partition }: { topic: string; partition: number }, bytes: number): void {
     if (!this.isThrottled(side, topic, partition)) return;
     this.#measured[side].record(bytes, this.#options.clock.monotonic());
@@ -73,7 +72,7 @@ export class ReplicationQuotas {
   }
 }
 
-/** From `partition:broker,...` those of this broker, or from `*` all. */
+/** Parses `partition:broker,...` or `*`, and returns this broker's throttled partitions, or undefined if none. */
 function throttledHere(text: string, nodeId: number): Throttled | undefined {
   if (text.trim() === '*') return 'all';
   const partitions = new Set<number>();

@@ -28,7 +28,7 @@ async function contentOf(nodeId: number): Promise<string[]> {
   return outcome?.kind === 'data' ? valuesIn(outcome.records) : [];
 }
 
-test('acks=all is answered when every in-sync replica has the records', async () => {
+test('an acks=all produce completes when every in-sync replica has the records', async () => {
   await start();
   const answer = await produce(cluster.broker(1), { topicId, values: ['a', 'b'] });
   expect([answer.errorCode, answer.baseOffset]).toEqual([ErrorCode.NONE, 0]);
@@ -36,17 +36,17 @@ test('acks=all is answered when every in-sync replica has the records', async ()
   expect(await contentOf(3)).toEqual(['0:a', '1:b']);
 });
 
-test('followers roll by segment.ms as the leader does where records have no timestamps', async () => {
+test('followers roll segments by segment.ms like the leader when records have no timestamps', async () => {
   await start({ log: { segmentMs: 1 } });
   const records = [{ key: null, value: Buffer.from('a'), timestamp: -1 }];
   await produce(cluster.broker(1), { topicId, records: batchOf([], { records }) });
   const due = Date.now() + 2;
-  await until(() => Date.now() > due, 'the segments are old enough');
+  await until(() => Date.now() > due, 'the segments to exceed segment.ms');
   await produce(cluster.broker(1), { topicId, records: batchOf([], { records }) });
   expect([1, 2, 3].map((id) => cluster.broker(id).replicas.get('events', 0)?.log?.segmentCount)).toEqual([2, 2, 2]);
 });
 
-test('the first acks=all of a new topic does not wait for a fetch that sleeps', async () => {
+test('the first acks=all produce to a new topic is not delayed by a waiting follower fetch', async () => {
   await start({ replication: { replicaFetchWaitMaxMs: 600_000 } });
   await produce(cluster.broker(1), { topicId });
   const other = 'SSSSSSSSSSSSSSSSSSSSSQ';
@@ -55,24 +55,26 @@ test('the first acks=all of a new topic does not wait for a fetch that sleeps', 
   expect((await produce(cluster.broker(1), { topicId: other })).errorCode).toBe(ErrorCode.NONE);
 });
 
-test('a partition that leaves the session and comes back in one request stays in it', async () => {
+test('a partition that is removed and re-added before the next fetch stays in the session', async () => {
   const everywhere = [1, 2, 3];
   await start({}, [everywhere, everywhere]);
   await produce(cluster.broker(1), { topicId });
-  // The same leader in a new epoch: followers give up the old position and take a new one in the same turn.
+  // Re-elect the same leader. Followers then remove and re-add the partition within one event loop iteration.
   cluster.controller.elect(topicId, 0, { leader: 1 });
   expect((await produce(cluster.broker(1), { topicId, timeoutMs: 2000 })).errorCode).toBe(ErrorCode.NONE);
   expect((await produce(cluster.broker(1), { topicId, timeoutMs: 2000 })).errorCode).toBe(ErrorCode.NONE);
 });
 
-test('with flush.before.ack an acknowledged record is synced on every replica', async () => {
+test('with flush.before.ack, an acknowledged record is synced on every replica', async () => {
   await start({ log: { flushBeforeAck: true } });
   await produce(cluster.broker(1), { topicId, values: ['durable'] });
   const recoveryPoints = [1, 2, 3].map((id) => cluster.broker(id).replicas.get('events', 0)?.log?.recoveryPoint);
   expect(recoveryPoints).toEqual([1, 1, 1]);
 });
 
-/** Restarts a broker after a crash; its syncs wait for the function that is returned, and nobody leads meanwhile. */
+/**
+ * Crashes and restarts a broker with the partition leaderless. Its syncs block until the returned function is called.
+ */
 async function crash(nodeId: number): Promise<() => void> {
   const before = await cluster.stopBroker(nodeId, { clean: false });
   before.world.disk.unlock(`${before.directory}/.lock`);
@@ -83,7 +85,7 @@ async function crash(nodeId: number): Promise<() => void> {
   return openGate;
 }
 
-test('with flush.before.ack a repeated batch that a crash left unsynced is acknowledged once synced', async () => {
+test('with flush.before.ack, a retried batch left unsynced by a crash is acked only after a sync', async () => {
   await start({ brokers: 1, log: { flushBeforeAck: true } }, [[1]]);
   const batch = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
   await produce(cluster.broker(1), { topicId, records: batchOf(['a'], batch) });
@@ -98,7 +100,7 @@ test('with flush.before.ack a repeated batch that a crash left unsynced is ackno
   expect(await repeated).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 });
 });
 
-test('with flush.before.ack a follower vouches for what a crash left unsynced once synced', async () => {
+test('with flush.before.ack, a crashed follower rejoins the ISR only after it has synced its log', async () => {
   await start({ brokers: 2, log: { flushBeforeAck: true } }, [[1, 2]]);
   await produce(cluster.broker(1), { topicId });
   const openGate = await crash(2);
@@ -106,29 +108,29 @@ test('with flush.before.ack a follower vouches for what a crash left unsynced on
   await pause(50);
   expect(isr()).toEqual([1]);
   openGate();
-  await until(() => isr().length === 2, 'the follower');
+  await until(() => isr().length === 2, 'the follower to join the ISR');
 });
 
-test('followers learn the high watermark and do not pass their own end', async () => {
+test('followers adopt the high watermark of the leader', async () => {
   await start();
   await produce(cluster.broker(1), { topicId, values: ['a'] });
   await produce(cluster.broker(1), { topicId, values: ['b'] });
   await until(() => cluster.broker(2).replicas.get('events', 0)?.highWatermark === 2, 'the high watermark');
 });
 
-/** Turns of the loop, however long they take. */
+/** Waits for `count` event loop iterations. */
 async function turns(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-test('an idle cluster sends no fetch before its waits end', async () => {
+test('an idle cluster sends no fetch requests until replica.fetch.wait.max.ms expires', async () => {
   await start(
     { replication: { replicaFetchWaitMaxMs: 600_000 } },
     Array.from({ length: 50 }, () => [1, 2, 3]),
   );
   const answer = await produce(cluster.broker(1), { topicId, partition: 7 });
   expect(answer.errorCode).toBe(ErrorCode.NONE);
-  // Both followers have the record. What is on its way arrives; then each has one request that waits at the leader.
+  // Both followers have the record. Let in-flight requests finish, until each follower has one waiting fetch.
   for (let before = -1; before !== cluster.fetches; await turns(100)) {
     before = cluster.fetches;
     expect(before).toBeLessThan(100);
@@ -138,20 +140,20 @@ test('an idle cluster sends no fetch before its waits end', async () => {
   expect(cluster.fetches).toBe(idle);
 });
 
-test('a follower that is cut off leaves the ISR and joins again when it has caught up', async () => {
+test('a disconnected follower leaves the ISR and rejoins after it has caught up', async () => {
   await start({ replication: { replicaLagTimeMaxMs: 200 } });
   await produce(cluster.broker(1), { topicId });
   cluster.cut(3, 1);
   const answer = await produce(cluster.broker(1), { topicId, values: ['without 3'] });
   expect(answer.errorCode).toBe(ErrorCode.NONE);
-  // A pause of this process takes others from the ISR too, for a moment.
-  await until(() => String(isr()) === '1,2', 'the ISR without 3');
+  // Poll, because a pause of the test process can briefly remove other followers from the ISR too.
+  await until(() => String(isr()) === '1,2', 'broker 3 to leave the ISR');
   cluster.heal(3, 1);
   await until(() => isr().length === 3, 'the ISR to grow');
   expect(await contentOf(3)).toEqual(await contentOf(1));
 });
 
-test('a follower that was added while its leader led leaves the ISR too when it is cut off', async () => {
+test('a follower that was added during the leader epoch leaves the ISR when it is disconnected', async () => {
   await start({ brokers: 2, replication: { replicaLagTimeMaxMs: 200 } }, [[1]]);
   await produce(cluster.broker(1), { topicId });
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 2] });
@@ -161,26 +163,26 @@ test('a follower that was added while its leader led leaves the ISR too when it 
   expect(isr()).toEqual([1]);
 });
 
-test('a review of many led partitions gives the loop back between its parts', async () => {
+test('an ISR check of many partitions yields to the event loop between batches', async () => {
   const many = Array.from({ length: 200 }, () => [1, 2]);
   await start({ brokers: 2 }, many);
   const { replicas, world } = cluster.broker(1);
-  await until(() => replicas.isSettled, 'the leaderships');
+  await until(() => replicas.isSettled, 'the replicas to become leaders');
   const told: number[] = [];
   for (const replica of replicas.all()) {
     replica.tell = ({ type }) => {
       if (type !== 'brokersChanged') return;
       told.push(replica.partition);
-      // All of them take much longer than a slice.
+      // At 0.5 ms each, 200 replicas take much longer than one time slice.
       for (const end = world.clock.monotonic() + 0.5; world.clock.monotonic() < end;);
     };
   }
   cluster.controller.fence(2, true);
   expect(told.length).toBeLessThan(200);
-  await until(() => told.length === 200, 'the rest');
+  await until(() => told.length === 200, 'the remaining replicas');
 });
 
-test('below min.insync.replicas acks=all is rejected and nothing new is committed', async () => {
+test('below min.insync.replicas, acks=all is rejected and the high watermark does not advance', async () => {
   await start({ minInsyncReplicas: 2, replication: { replicaLagTimeMaxMs: 500 } });
   await produce(cluster.broker(1), { topicId });
   cluster.cut(2, 1);
@@ -193,7 +195,7 @@ test('below min.insync.replicas acks=all is rejected and nothing new is committe
   expect(await listOffset(cluster.broker(1), 'events', -1)).toBe(1);
 });
 
-test('after a failover nothing acknowledged is missing, and the old leader drops what was not', async () => {
+test('a failover keeps acknowledged records, and the old leader truncates uncommitted ones', async () => {
   await start();
   await produce(cluster.broker(1), { topicId, values: ['kept'] });
   cluster.cut(2, 1);
@@ -209,7 +211,7 @@ test('after a failover nothing acknowledged is missing, and the old leader drops
   for (const id of [1, 2, 3]) expect(await contentOf(id)).toEqual(['0:kept', '1:new']);
 });
 
-test('a restarted follower goes on where it was; one without its disk fetches everything', async () => {
+test('a restarted follower resumes at its log end, and one with an empty disk replicates everything', async () => {
   await start();
   await produce(cluster.broker(1), { topicId, values: ['a'] });
   const stopped = await cluster.stopBroker(3);
@@ -225,7 +227,7 @@ test('a restarted follower goes on where it was; one without its disk fetches ev
   expect(await contentOf(2)).toEqual(['0:a', '1:b']);
 });
 
-test('a follower that is behind the log start begins there', async () => {
+test('an empty follower starts at the log start offset of the leader', async () => {
   await start();
   for (const value of ['a', 'b', 'c']) await produce(cluster.broker(1), { topicId, values: [value] });
   (await cluster.stopBroker(3)).removeFiles();
@@ -234,11 +236,11 @@ test('a follower that is behind the log start begins there', async () => {
   leader?.log?.incrementLogStartOffset(2, 'test');
   leader?.onLogStartMoved();
   await cluster.startBroker(3);
-  await until(() => isr().length === 3, 'the follower');
+  await until(() => isr().length === 3, 'the follower to join the ISR');
   expect(cluster.broker(3).replicas.get('events', 0)?.logStartOffset).toBe(2);
 });
 
-test('an ISR change survives a controller that is away', async () => {
+test('an ISR change is retried until the controller is available again', async () => {
   await start({ replication: { replicaLagTimeMaxMs: 100 } });
   await produce(cluster.broker(1), { topicId });
   cluster.controller.isDown = true;
@@ -248,10 +250,10 @@ test('an ISR change survives a controller that is away', async () => {
   expect(isr()).toEqual([1, 2, 3]);
   cluster.controller.isDown = false;
   expect((await waiting).errorCode).toBe(ErrorCode.NONE);
-  await until(() => String(isr()) === '1,2', 'the ISR without 3');
+  await until(() => String(isr()) === '1,2', 'broker 3 to leave the ISR');
 });
 
-test('a deleted topic is gone on every replica; a moved partition leaves its old broker', async () => {
+test('a broker deletes its replica when the partition is reassigned or the topic is deleted', async () => {
   await start();
   await produce(cluster.broker(1), { topicId });
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 2], isr: [1, 2] });
@@ -261,10 +263,10 @@ test('a deleted topic is gone on every replica; a moved partition leaves its old
   expect(cluster.broker(1).replicas.size).toBe(0);
 });
 
-test('nothing is acknowledged into a deleted topic while the broker is busy and a new one has its name', async () => {
+test('a produce to a recreated topic is not appended to the replica of the deleted topic', async () => {
   await start({ brokers: 1 }, [[1]]);
   const { replicas, world } = cluster.broker(1);
-  // Each election takes longer than a slice of the broker's work, so what comes later waits for another turn.
+  // Each election takes longer than a time slice, so later metadata changes are deferred.
   const onElected = (): void => {
     for (const end = world.clock.monotonic() + 12; world.clock.monotonic() < end;);
   };
@@ -280,7 +282,7 @@ test('nothing is acknowledged into a deleted topic while the broker is busy and 
   expect(await contentOf(1)).toEqual(['0:kept']);
 });
 
-test('a consumer in another rack is sent to the replica there and reads committed records from it', async () => {
+test('a consumer is redirected to the follower in its rack and reads committed records from it', async () => {
   await start({ replication: { rackAwareReads: true } });
   await produce(cluster.broker(1), { topicId, values: ['near'] });
   const hint = await fetch(cluster.broker(1), { topicId, offset: 0, rackId: 'rack-2' });
@@ -289,7 +291,7 @@ test('a consumer in another rack is sent to the replica there and reads committe
   expect(valuesIn(answer.records)).toEqual(['0:near']);
 });
 
-test('a follower without a session is not told of the same high watermark again and again', async () => {
+test('a sessionless follower fetch does not return early for an unchanged high watermark', async () => {
   await start({ replication: { rackAwareReads: true } });
   await produce(cluster.broker(1), { topicId });
   const startedAt = performance.now();
@@ -299,13 +301,13 @@ test('a follower without a session is not told of the same high watermark again 
   expect(performance.now() - startedAt).toBeGreaterThan(150);
 });
 
-test('an ISR change that is to be asked again does not take the place of a newer one', async () => {
+test('a retried ISR proposal does not overwrite a newer one', async () => {
   await start({ brokers: 2 }, [[1, 2]]);
   await produce(cluster.broker(1), { topicId });
   const { controller } = cluster;
   const change = { type: 'partitionChange', topicId, partitionId: 0, isr: [1] } as const;
   const decide = controller.alterPartition.bind(controller);
-  // A controller that was replaced answers, while the next one changes the partition.
+  // A deposed controller responds with NOT_CONTROLLER while its successor changes the partition.
   controller.alterPartition = () => {
     controller.alterPartition = decide;
     controller.commit(change);
@@ -317,7 +319,7 @@ test('an ISR change that is to be asked again does not take the place of a newer
   await until(() => isr().length === 2, 'the ISR to grow');
 });
 
-test('a follower that registers anew while it runs joins the ISR of an idle partition again', async () => {
+test('a running follower that gets a new broker epoch rejoins the ISR of an idle partition', async () => {
   await start({ brokers: 2 }, [[1, 2]]);
   await produce(cluster.broker(1), { topicId });
   cluster.controller.commit(

@@ -3,7 +3,7 @@ import { createNodeWorld } from '@tidelog/core';
 import { until } from '../testing/client.ts';
 import { SlicedWork } from './sliced-work.ts';
 
-test('little is done at once; much in order over several turns, and what comes later waits behind it', async () => {
+test('short work runs synchronously, and long work runs in order over several time slices', async () => {
   const world = createNodeWorld();
   const done: number[] = [];
   const work = new SlicedWork(world);
@@ -20,19 +20,19 @@ test('little is done at once; much in order over several turns, and what comes l
   expect(done.length).toBeLessThan(11);
   work.add(() => done.push(11));
   work.go();
-  await until(() => done.length === 12, 'the rest');
+  await until(() => done.length === 12, 'the remaining tasks');
   expect(done).toEqual(Array.from({ length: 12 }, (_, n) => n));
 });
 
-test('a task for each of many items is one piece of work, and one that fails is not done again', async () => {
+test('addEach continues with the next item after a task throws', async () => {
   const work = new SlicedWork(createNodeWorld());
   const done: number[] = [];
   work.addEach([1, 2, 3], (n) => {
     done.push(n);
-    if (n === 2) throw new Error('not this one');
+    if (n === 2) throw new Error('injected task failure');
   });
   work.add(() => done.push(4));
-  expect(() => work.go()).toThrow('not this one');
-  await until(() => work.isDone, 'the rest');
+  expect(() => work.go()).toThrow('injected task failure');
+  await until(() => work.isDone, 'the remaining tasks');
   expect(done).toEqual([1, 2, 3, 4]);
 });

@@ -1,6 +1,6 @@
 /**
- * Work that is done in order and in slices, so that a delta with thousands of partitions does not hold the loop: what
- * fits in one slice is done at once, the rest in later turns, and whatever is added meanwhile waits behind it.
+ * A FIFO work queue that runs in time slices, so that a metadata delta with thousands of partitions does not block the
+ * event loop. The first slice runs synchronously and the rest in later iterations. New tasks run after all queued ones.
  */
 import type { Millis, World } from '@tidelog/core';
 
@@ -8,7 +8,7 @@ const sliceMs: Millis = 10;
 
 export class SlicedWork {
   readonly #world: Pick<World, 'clock' | 'timers'>;
-  /** Each does one part of its work, and says whether there may be more. */
+  /** Each entry performs one step and returns true if it may have more. */
   #queue: (() => boolean)[] = [];
   #next = 0;
   #scheduled = false;
@@ -21,7 +21,7 @@ export class SlicedWork {
     this.addEach([task], (only) => only());
   }
 
-  /** The task for one item after the other; they are not looked at before their turn. */
+  /** Queues `task` for each item, in order. The iterable is consumed lazily. */
   addEach<T>(items: Iterable<T>, task: (item: T) => void): void {
     const left = items[Symbol.iterator]();
     this.#queue.push(() => {
@@ -32,12 +32,12 @@ export class SlicedWork {
     });
   }
 
-  /** Does what was added, now as far as the slice goes. */
+  /** Runs queued work for one time slice, unless a slice is already scheduled. */
   go(): void {
     if (!this.#scheduled) this.#slice();
   }
 
-  /** Whether all that was added is done. */
+  /** True if all queued work has completed. */
   get isDone(): boolean {
     return this.#next >= this.#queue.length;
   }

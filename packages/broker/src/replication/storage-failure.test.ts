@@ -19,7 +19,7 @@ async function start(brokers: number, options: Partial<ClusterOptions> = {}): Pr
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [replicas] });
 }
 
-test('a leader whose disk fails answers KAFKA_STORAGE_ERROR and acknowledges nothing unwritten', async () => {
+test('a leader with a failed disk returns KAFKA_STORAGE_ERROR and acknowledges no unwritten records', async () => {
   await start(1);
   const broker = cluster.broker(1);
   await produce(broker, { topicId, values: ['written'] });
@@ -31,19 +31,19 @@ test('a leader whose disk fails answers KAFKA_STORAGE_ERROR and acknowledges not
   expect(broker.replicas.get('events', 0)?.role).toBe('offline');
 });
 
-test('a full disk rejects appends and serves what is there; when there is room again it goes on', async () => {
+test('a full disk rejects appends, still serves reads, and recovers when space is freed', async () => {
   await start(1);
   const broker = cluster.broker(1);
   await produce(broker, { topicId, values: ['before'] });
   broker.world.disk.writeFault = 'ENOSPC';
-  expect((await produce(broker, { topicId, values: ['no room'] })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  expect((await produce(broker, { topicId, values: ['rejected'] })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   expect(valuesIn((await fetch(broker, { topicId, offset: 0 })).records)).toEqual(['0:before']);
   broker.world.disk.writeFault = undefined;
   const after = await produce(broker, { topicId, values: ['after'] });
   expect([after.errorCode, after.baseOffset]).toEqual([ErrorCode.NONE, 1]);
 });
 
-test('a partition for whose log there was no room works when there is', async () => {
+test('a partition whose log could not be created on a full disk recovers when space is freed', async () => {
   cluster = await TestCluster.start({ brokers: 1 });
   const broker = cluster.broker(1);
   broker.world.disk.writeFault = 'ENOSPC';
@@ -52,11 +52,11 @@ test('a partition for whose log there was no room works when there is', async ()
   await new Promise((resolve) => setTimeout(resolve, 1100));
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   broker.world.disk.writeFault = undefined;
-  await until(() => broker.replicas.get('events', 0)?.role === 'leader', 'the log');
+  await until(() => broker.replicas.get('events', 0)?.role === 'leader', 'the log to be created');
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.NONE);
 });
 
-test('a follower that has no room for a while catches up', async () => {
+test('a follower catches up after its disk was temporarily full', async () => {
   await start(2);
   await produce(cluster.broker(1), { topicId });
   cluster.broker(2).world.disk.writeFault = 'ENOSPC';
@@ -64,38 +64,38 @@ test('a follower that has no room for a while catches up', async () => {
   await new Promise((resolve) => setTimeout(resolve, 100));
   expect(cluster.broker(2).replicas.get('events', 0)?.logEndOffset).toBe(1);
   cluster.broker(2).world.disk.writeFault = undefined;
-  await until(() => cluster.broker(2).replicas.get('events', 0)?.logEndOffset === 2, 'the follower');
+  await until(() => cluster.broker(2).replicas.get('events', 0)?.logEndOffset === 2, 'the follower to catch up');
 });
 
 function isr(): readonly number[] {
   return cluster.controller.image.topics.partition(topicId, 0)?.isr ?? [];
 }
 
-test('a follower without room leaves the ISR at once and holds up nobody; with room it comes back', async () => {
+test('a follower with a full disk leaves the ISR immediately and rejoins when space is freed', async () => {
   await start(3, { minInsyncReplicas: 2 });
   await produce(cluster.broker(1), { topicId });
   cluster.broker(3).world.disk.writeFault = 'ENOSPC';
-  // replica.lag.time.max.ms is 30 seconds.
+  // The produce times out after 10 s, so it cannot succeed by waiting for replica.lag.time.max.ms (30 s).
   expect((await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 })).errorCode).toBe(ErrorCode.NONE);
   expect(isr()).toEqual([1, 2]);
   cluster.broker(3).world.disk.writeFault = undefined;
-  await until(() => isr().length === 3, 'the follower');
+  await until(() => isr().length === 3, 'the follower to join the ISR');
 });
 
-test('a follower without room says that it has lost nothing, and offers to lead when nobody is in sync', async () => {
+test('a follower with a full disk is reported as FULL and is elected when the ISR is empty', async () => {
   await start(2, { minInsyncReplicas: 2 });
   const { controller } = cluster;
   const directory = (): string | undefined => controller.image.topics.partition(topicId, 0)?.directories[1];
   await produce(cluster.broker(1), { topicId });
   cluster.broker(2).world.disk.writeFault = 'ENOSPC';
   await produce(cluster.broker(1), { topicId, acks: 1 });
-  await until(() => directory() === DirectoryId.FULL, 'the replica to be full');
+  await until(() => directory() === DirectoryId.FULL, 'the replica to be reported as FULL');
   const leaderless = { leader: -1, isr: [], eligibleLeaderReplicas: [2] };
   controller.commit({ type: 'partitionChange', topicId, partitionId: 0, ...leaderless });
   await until(() => isr().includes(2), 'the replica to lead');
 });
 
-test('a partition counts as under-replicated for as long as a follower has no room', async () => {
+test('a partition is under-replicated while the disk of a follower is full', async () => {
   await start(3, { minInsyncReplicas: 2 });
   const leader = cluster.broker(1);
   const count = (): unknown => leader.metrics.read('kafka_server_replicamanager_underreplicatedpartitions');
@@ -108,10 +108,10 @@ test('a partition counts as under-replicated for as long as a follower has no ro
   await until(() => count() === 0, 'the metric to fall');
 });
 
-test('a replica that is taken for unfit by an old report, which came late, says again where it is', async () => {
+test('a healthy replica reports its directory again after a stale report marked it as degraded', async () => {
   await start(3);
   await produce(cluster.broker(1), { topicId });
-  // What it says when it opens its log has come.
+  // Wait for the initial directory assignment to reach the controller.
   await pause(50);
   const topics = [{ topicId, partitions: [{ partitionIndex: 0 }] }];
   cluster.controller.assignReplicasToDirs({
@@ -121,10 +121,10 @@ test('a replica that is taken for unfit by an old report, which came late, says 
   });
   const directory = (): string | undefined => cluster.controller.image.topics.partition(topicId, 0)?.directories[2];
   expect(directory()).toBe(DirectoryId.DEGRADED);
-  await until(() => directory() !== DirectoryId.DEGRADED, 'the replica to be where it is');
+  await until(() => directory() !== DirectoryId.DEGRADED, 'the directory to be reported again');
 });
 
-test('a leader without room gives its leadership to a replica that has some', async () => {
+test('a leader with a full disk hands leadership to another in-sync replica', async () => {
   await start(3, { minInsyncReplicas: 2 });
   await produce(cluster.broker(1), { topicId, values: ['before'] });
   cluster.broker(1).world.disk.writeFault = 'ENOSPC';
@@ -133,10 +133,10 @@ test('a leader without room gives its leadership to a replica that has some', as
   expect((await produce(cluster.broker(2), { topicId, values: ['after'] })).errorCode).toBe(ErrorCode.NONE);
   expect(isr()).toEqual([2, 3]);
   cluster.broker(1).world.disk.writeFault = undefined;
-  await until(() => isr().length === 3, 'the former leader');
+  await until(() => isr().length === 3, 'the former leader to rejoin the ISR');
 });
 
-test('what is in the log is acknowledged though a later append finds no room', async () => {
+test('a written batch is acknowledged even if a later append fails on a full disk', async () => {
   await start(2);
   await produce(cluster.broker(1), { topicId, values: ['first'] });
   cluster.cut(2, 1);
@@ -151,7 +151,7 @@ test('what is in the log is acknowledged though a later append finds no room', a
   expect(await written).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 1 });
 });
 
-test('batches behind one that found no room are rejected as it was, and not for their sequence', async () => {
+test('a batch after a disk-full rejection gets the same error instead of a sequence error', async () => {
   await start(1);
   const broker = cluster.broker(1);
   const numbered = (baseSequence: number): Promise<{ readonly errorCode: number }> => {
@@ -166,7 +166,7 @@ test('batches behind one that found no room are rejected as it was, and not for 
   expect((await numbered(2)).errorCode).toBe(ErrorCode.NONE);
 });
 
-test('a follower that has no room says so once a second, and tries ever less often', async () => {
+test('a follower with a full disk logs at most one error per second and backs off exponentially', async () => {
   const errors: string[] = [];
   await start(2, { logger: { ...silentLogger, error: (_, message) => errors.push(message) } });
   await produce(cluster.broker(1), { topicId });
@@ -175,15 +175,15 @@ test('a follower that has no room says so once a second, and tries ever less oft
   const before = performance.now();
   await produce(cluster.broker(1), { topicId, acks: 1 });
   await pause(700);
-  expect(new Set(errors)).toEqual(new Set(['appends to a log failed']));
+  expect(new Set(errors)).toEqual(new Set(['failed to append to the partition log']));
   expect(errors.length).toBeLessThanOrEqual(Math.ceil((performance.now() - before) / 1000));
-  // After 20, 40, 80, 160 and 320 milliseconds; one every 20 would be 35.
+  // Retries follow after 20, 40, 80, 160 and 320 ms. A fixed 20 ms backoff would cause 35 fetches.
   expect(cluster.fetches - fetchesBefore).toBeLessThan(20);
   cluster.broker(2).world.disk.writeFault = undefined;
-  await until(() => cluster.broker(2).replicas.get('events', 0)?.logEndOffset === 2, 'the follower');
+  await until(() => cluster.broker(2).replicas.get('events', 0)?.logEndOffset === 2, 'the follower to catch up');
 });
 
-test('DeleteRecords is answered when the followers have deleted too', async () => {
+test('DeleteRecords completes after the followers have advanced their log start offsets', async () => {
   await start(2);
   for (const value of ['a', 'b', 'c']) await produce(cluster.broker(1), { topicId, values: [value] });
   const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
@@ -192,7 +192,7 @@ test('DeleteRecords is answered when the followers have deleted too', async () =
   expect(cluster.broker(2).replicas.get('events', 0)?.logStartOffset).toBe(2);
 });
 
-test('a log that cannot be read any more makes its replica offline', async () => {
+test('a read error takes the replica offline', async () => {
   await start(1);
   const broker = cluster.broker(1);
   await produce(broker, { topicId, values: ['a'] });
@@ -206,7 +206,7 @@ test('a log that cannot be read any more makes its replica offline', async () =>
   again.world.disk.readFault = undefined;
 });
 
-/** One byte of a record changes on the disk of a broker that does not run. */
+/** Overwrites one byte of a record in the log of a stopped broker. */
 function damage(broker: TestBroker, value: string): void {
   const { disk } = broker.world;
   const path = `${broker.directory}/events-0/00000000000000000000.log`;
@@ -214,7 +214,7 @@ function damage(broker: TestBroker, value: string): void {
   disk.open(path, 'write').write([Buffer.from('!')], position);
 }
 
-test('a leader with a damaged record serves it to nobody; another one leads, and it fetches all anew', async () => {
+test('a leader never serves a corrupt record, hands over leadership, and replicates the log again', async () => {
   await start(2, { log: { segmentBytes: 200 } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
@@ -224,13 +224,13 @@ test('a leader with a damaged record serves it to nobody; another one leads, and
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   await until(() => cluster.broker(2).replicas.get('events', 0)?.role === 'leader', 'another leader');
   expect(valuesIn((await fetch(cluster.broker(2), { topicId, offset: 1 })).records)[0]).toBe('1:second');
-  await until(() => isr().length === 2, 'the new replica');
+  await until(() => isr().length === 2, 'the replacement replica to join the ISR');
   expect(broker.replicas.get('events', 0)).toMatchObject({ logEndOffset: 3, role: 'follower' });
-  // What is damaged is kept beside it.
+  // The corrupt log is kept as a stray next to the new one.
   expect(broker.world.disk.list(broker.directory).filter((name) => name.startsWith('events-0'))).toHaveLength(2);
 });
 
-test('a damaged replica for whose new log there was no room joins when it has caught up, and not before', async () => {
+test('a corrupt replica that is replaced on a full disk joins the ISR only after it has caught up', async () => {
   await start(2, { log: { segmentBytes: 200 } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
@@ -240,39 +240,39 @@ test('a damaged replica for whose new log there was no room joins when it has ca
   broker.world.disk.writeFault = 'ENOSPC';
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   const replica = (): Replica | undefined => broker.replicas.get('events', 0);
-  await until(() => replica()?.log === undefined, 'the damaged log to be out of the way');
+  await until(() => replica()?.log === undefined, 'the corrupt log to be set aside');
   broker.world.disk.writeFault = undefined;
   await until(() => replica()?.log?.logEndOffset === 0, 'the new log');
   await pause(50);
   const directory = (): string | undefined => cluster.controller.image.topics.partition(topicId, 0)?.directories[0];
   expect(directory()).toBe(DirectoryId.DEGRADED);
   cluster.heal(1, 2);
-  await until(() => isr().length === 2, 'the new replica');
+  await until(() => isr().length === 2, 'the replacement replica to join the ISR');
   expect(replica()?.logEndOffset).toBe(3);
 });
 
-test('damage that nobody reads is found; a sole replica serves the rest', async () => {
+test('the background scrub finds corruption, and a sole replica keeps serving the intact records', async () => {
   const errors: string[] = [];
   await start(1, { logger: { ...silentLogger, error: (_, message) => errors.push(message) } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
   damage(stopped, 'second');
   const broker = await cluster.startBroker(1, stopped);
-  await until(() => errors.length > 0, 'the damage');
+  await until(() => errors.length > 0, 'the corruption to be logged');
   expect(errors[0]).toMatch(/events-0.*log is corrupt at byte \d+: the batch at offset 1 has an invalid CRC/);
   expect(valuesIn((await fetch(broker, { topicId, offset: 2 })).records)).toEqual(['2:third']);
   expect((await produce(broker, { topicId })).errorCode).toBe(ErrorCode.NONE);
 });
 
-// Seed 12011528.
-test('the last in-sync replica gives way to an eligible one that cannot get past its damage', async () => {
+// Regression test for simulation seed 12011528.
+test('a corrupt sole ISR member yields to an eligible replica that cannot fetch past the corruption', async () => {
   await start(2, { minInsyncReplicas: 2, log: { segmentBytes: 200 } });
   await produce(cluster.broker(1), { topicId, values: ['first'] });
   const behind = await cluster.stopBroker(2);
   for (const value of ['second', 'third']) await produce(cluster.broker(1), { topicId, values: [value], acks: 1 });
   const stopped = await cluster.stopBroker(1);
   damage(stopped, 'second');
-  // In a new epoch a follower has to get to its beginning before it joins.
+  // In the new leader epoch, the follower must reach the epoch start offset before it can join the ISR.
   const alone = { leader: 1, isr: [1], eligibleLeaderReplicas: [2] };
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, ...alone });
   await cluster.startBroker(1, stopped);

@@ -1,10 +1,12 @@
 /**
- * Replicas that others do better: their disk takes nothing more, or a file of theirs is damaged. The controller
- * hears of one as soon as it shows: it leaves the ISR, so that nobody waits for it, and another in-sync replica
- * leads where it did. The last one in sync stays, and serves what it has. A replica that has caught up again says
- * where it is, as after a start, and may join.
+ * Tracks replicas that are degraded because their disk is full or their log is corrupt, and reports them to the
+ * controller immediately. The controller removes such a replica from the ISR, so that producers do not wait for it, and
+ * elects another ISR member if it was the leader. The last ISR member stays and serves the data that it has.
  *
- *   fit ──a write failed, a checksum is wrong──▶ unfit ──has all that is committed──▶ fit
+ * Once the replica has caught up again, it reports its real log directory, as it does at startup, and may rejoin the
+ * ISR.
+ *
+ *    healthy ──write failure or CRC mismatch──▶ degraded ──reaches the high watermark──▶ healthy
  */
 import type { Clock, Millis } from '@tidelog/core';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
@@ -12,15 +14,15 @@ import { isBadNews, type DirectoryAssignments } from './directory-assignments.ts
 import type { Replica } from './replica.ts';
 import type { ReplicaIdentity } from './replica-facts.ts';
 
-/** A last in-sync replica that fails on is reported again: others may be in sync by then. */
+/** Minimum interval between reports. A replica that keeps failing is reported again, as the ISR may have grown. */
 const retellMs: Millis = 1000;
 
 export class UnfitReplicas {
   readonly #clock: Clock;
   readonly #assignments: DirectoryAssignments;
-  /** By topic id and partition: a replica that had no room for its log is made anew when there is. */
+  /** When each replica was last reported. Keyed by topic ID and partition, because a Replica can be recreated. */
   readonly #toldAt = new Map<string, Millis>();
-  /** Replicas that begin with nothing in the place of damaged ones. */
+  /** Replicas whose corrupt log was replaced with an empty one and that have not caught up yet. */
   readonly #anew = new Set<string>();
 
   constructor(clock: Clock, assignments: DirectoryAssignments) {
@@ -33,8 +35,8 @@ export class UnfitReplicas {
   }
 
   /**
-   * A follower cannot get past the damage, so it will never be in sync. If it has all that is committed, it had better
-   * lead: else nothing is committed ever again.
+   * Handles a follower fetch that failed on the leader's corrupt log. That follower can never join the ISR. If it is in
+   * the ELR, it has all committed records and should take over; otherwise the partition could never commit again.
    */
   onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
     const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
@@ -52,8 +54,9 @@ export class UnfitReplicas {
   }
 
   /**
-   * A damaged replica makes way for a new one, which fetches everything, as soon as the controller counts on others and
-   * not on it. Until then it is reported whenever that could be.
+   * Returns true if a corrupt replica can be replaced with an empty one. This is safe only after the controller has
+   * marked it as degraded and the ISR consists of other replicas. Until then, the replica is reported again on each
+   * partition change.
    */
   mustMakeWay(replica: Replica, { isr, replicas, directories }: PartitionImage): boolean {
     if (replica.log?.corruption === undefined) return false;
@@ -66,9 +69,13 @@ export class UnfitReplicas {
   }
 
   /**
-   * That a replica was unfit may reach the controller behind the news that it is fit again, over a connection that had
-   * been given up: then the metadata says so for ever, unless it is told once more. And a full one that is eligible
-   * has nobody to catch up with when there is no leader: it has all that is committed, so it had better lead.
+   * Reports the real directory of a healthy replica that the metadata marks as degraded, full or lost. This covers two
+   * cases:
+   *
+   * - A failure report on an abandoned connection reached the controller after the recovery report. Without another
+   *   report, the metadata would stay wrong permanently.
+   * - A replica with a full disk is in the ELR and the ISR is empty. It has no leader to catch up with, but it has all
+   *   committed records, so it should be elected.
    */
   onPlaced(replica: Replica, { replicas, directories, isr, elr }: PartitionImage): void {
     const { topicId, partition, localId } = replica;
@@ -79,15 +86,16 @@ export class UnfitReplicas {
     this.#assignments.report({ topicId, partition, directoryId: log.directoryId });
   }
 
-  /** It begins with nothing, now or when there is room for its log. */
+  /** Records that the replica's corrupt log is being replaced with an empty one. */
   onReplaced(replica: ReplicaIdentity): void {
     this.#toldAt.set(keyOf(replica), this.#clock.monotonic());
     this.#anew.add(keyOf(replica));
   }
 
   /**
-   * Whether a replica may say where it is as soon as it has a log. The leader still counts what a damaged one had, so
-   * the new one would be taken for in sync, and elected with nothing in it: it says so when it has caught up.
+   * Returns whether a replica may report its directory as soon as its log is open. A replacement must wait until it has
+   * caught up. The leader still has the corrupt replica's offsets, so it would add the empty replica to the ISR, from
+   * where it could be elected.
    */
   mayJoin(replica: ReplicaIdentity): boolean {
     return !this.#anew.has(keyOf(replica));

@@ -22,7 +22,7 @@ async function createAndFill(topicId: string): Promise<void> {
   for (let i = 0; i < 4; i++) await produce(cluster.broker(1), { topicId });
 }
 
-/** Where the log begins after a run. The group has read two records, and says so when `answered` resolves. */
+/** Runs retention and returns the log start offset. OffsetFetch returns offset 2 once `responseReady` resolves. */
 async function startAfterRun(answered: Promise<void>): Promise<number | undefined> {
   const { store, replicas } = cluster.broker(1);
   const partitions = [{ partitionIndex: 0, committedOffset: 2, errorCode: ErrorCode.NONE }];
@@ -39,18 +39,18 @@ async function startAfterRun(answered: Promise<void>): Promise<number | undefine
   return replicas.get('events', 0)?.logStartOffset;
 }
 
-test('what the group has read is deleted', async () => {
+test('retention deletes only the records that the group has consumed', async () => {
   cluster.controller.commit(waits);
   expect(await startAfterRun(Promise.resolve())).toBe(2);
 });
 
-test('a group that is named while a run is under way is waited for by that run', async () => {
+test('a group that is configured during a retention run is honored by that run', async () => {
   const start = startAfterRun(Promise.resolve());
   cluster.controller.commit(waits);
   expect(await start).toBe(0);
 });
 
-test('how far a group has read a deleted topic does not count for the next one of that name', async () => {
+test('the committed offset for a deleted topic does not apply to a recreated topic', async () => {
   const { promise, resolve } = Promise.withResolvers<void>();
   cluster.controller.commit(waits);
   const start = startAfterRun(promise);

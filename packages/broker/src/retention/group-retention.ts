@@ -1,8 +1,10 @@
 /**
- * Retention that waits for groups (`retention.waits.for.groups`): what they have yet to read outlives `retention.ms`
- * and `retention.bytes`, up to `retention.waits.max.bytes` in each partition. The leader decides: before each run it
- * asks the groups' coordinators how far they have read. Followers delete nothing for its age or size, only what their
- * leader has deleted, so that whoever leads next still has it. DeleteRecords and compaction wait for nobody.
+ * Implements `retention.waits.for.groups`. Records that the listed consumer groups have not consumed are kept beyond
+ * `retention.ms` and `retention.bytes`, up to `retention.waits.max.bytes` per partition.
+ *
+ * The leader decides: before each retention run, it fetches the groups' committed offsets from their coordinators.
+ * Followers do not apply time or size retention to these topics and only follow the leader's log start offset, so that
+ * the next leader still has the records. DeleteRecords and compaction ignore this setting.
  */
 import { coordinatorOf, offsetsTopic } from '@tidelog/coordinator';
 import type { LogFields, Logger, Metrics, Millis } from '@tidelog/core';
@@ -24,31 +26,31 @@ export interface GroupRetentionDeps {
   readonly store: LogStore;
   readonly replicas: Replicas;
   readonly peers: PeerConnections;
-  /** Undefined for a topic that waits for no group. */
+  /** Returns undefined for a topic without `retention.waits.for.groups`. */
   readonly settingsOf: (image: MetadataImage, topic: string) => WaitSettings | undefined;
 }
 
-/** What is kept of a topic for its groups alone. */
+/** The data of a topic that is retained only because groups have not consumed it. */
 interface Waiting {
   readonly bytes: number;
-  /** The group that holds back the most in one partition, and how much of the limit that is. */
+  /** The group that retains the most in a single partition. `share` is that amount as a fraction of the limit. */
   readonly groupId: string;
   readonly share: number;
 }
 
 const answerTimeoutMs: Millis = 5000;
-/** Of the limit: from here on somebody should look after the group. */
+/** The fraction of retention.waits.max.bytes at which a warning about the lagging group is logged. */
 const muchShare = 0.5;
-/** Names the group in the request with which its offsets are asked for by the names of topics. */
+/** The newest OffsetFetch version that identifies topics by name. */
 const offsetFetchVersion = 9;
 
 export class GroupRetention {
   readonly #deps: GroupRetentionDeps;
   readonly #connections = new Map<number, PeerConnection>();
   readonly #settings = new Map<string, WaitSettings | undefined>();
-  /** What the settings were read from. */
+  /** The metadata image that the cached settings were read from. */
   #image: MetadataImage | undefined;
-  /** By group, and then by topic id and partition: a name may be another topic's by the time that it is used. */
+  /** Committed offsets by group, then by topic ID and partition. IDs are used because a topic may be recreated. */
   #committed = new Map<string, ReadonlyMap<string, number>>();
   #waiting: ReadonlyMap<string, Waiting> = new Map();
   #unreadBytes = 0;
@@ -58,7 +60,7 @@ export class GroupRetention {
     deps.metrics.gaugeOf(
       {
         name: 'tidelog_retention_waiting_bytes',
-        help: 'Kept only because groups of retention.waits.for.groups have yet to read it.',
+        help: 'Bytes retained only because a group in retention.waits.for.groups has not consumed them.',
         labels: ['topic'],
       },
       () => Array.from(this.#waiting, ([topic, { bytes }]) => [{ topic }, bytes] as const),
@@ -66,7 +68,9 @@ export class GroupRetention {
     deps.metrics.counterOf(
       {
         name: 'tidelog_retention_unread_bytes_total',
-        help: 'Deleted though such groups had yet to read it, because of retention.waits.max.bytes.',
+        help:
+          'Bytes deleted before a group in retention.waits.for.groups consumed them, due to ' +
+          'retention.waits.max.bytes.',
       },
       () => this.#unreadBytes,
     );
@@ -79,7 +83,7 @@ export class GroupRetention {
     for (const [topic, { bytes, groupId, share }] of waiting) {
       if (share < muchShare || (this.#waiting.get(topic)?.share ?? 0) >= muchShare) continue;
       const fields = { topic, group: groupId, bytes };
-      this.#deps.logger.warn(fields, 'retention waits for a group that is far behind (retention.waits.for.groups)');
+      this.#deps.logger.warn(fields, 'retention is delayed by a lagging group (retention.waits.for.groups)');
     }
     this.#waiting = waiting;
   }
@@ -90,14 +94,15 @@ export class GroupRetention {
 
   #settingsOf(topic: string): WaitSettings | undefined {
     const { image } = this.#deps.replicas;
-    // A run takes its time, and a shorter retention that was set together with the groups holds at once.
+    // Reread the settings when the image changes. A shorter retention takes effect even during a run, so the groups
+    // that were configured with it must too.
     if (image !== this.#image) this.#settings.clear();
     this.#image = image;
     if (!this.#settings.has(topic)) this.#settings.set(topic, this.#deps.settingsOf(image, topic));
     return this.#settings.get(topic);
   }
 
-  /** The groups that partitions led here wait for, each with these partitions. */
+  /** Returns, for each group that retention waits for, the partitions led by this broker, by topic. */
   #readers(): Map<string, Map<string, number[]>> {
     const readers = new Map<string, Map<string, number[]>>();
     for (const { role, topic, partition } of this.#deps.replicas.all()) {
@@ -111,11 +116,11 @@ export class GroupRetention {
     return readers;
   }
 
-  /** Never rejects: a group whose offsets are not known is waited for. */
+  /** Fetches a group's committed offsets. Never rejects: on failure the offsets are unknown, so nothing is deleted. */
   async #ask(groupId: string, topics: ReadonlyMap<string, number[]>): Promise<[string, ReadonlyMap<string, number>]> {
     const committed = new Map<string, number>();
     const { image } = this.#deps.replicas;
-    // No group has ever committed anything.
+    // Without the offsets topic, no group has committed offsets.
     if (image.topics.get(offsetsTopic) === undefined) return [groupId, committed];
     const asked = Array.from(topics, ([name, partitionIndexes]) => ({ name, partitionIndexes }));
     try {
@@ -132,14 +137,14 @@ export class GroupRetention {
       }
     } catch (cause) {
       const fields = { group: groupId, reason: String(cause) };
-      this.#deps.logger.warn(fields, 'how far a group has read is not known: retention waits for it');
+      this.#deps.logger.warn(fields, "failed to fetch the group's committed offsets; retention keeps its records");
     }
     return [groupId, committed];
   }
 
   #coordinatorOf(groupId: string): PeerConnection {
     const brokerId = coordinatorOf(this.#deps.replicas.image, offsetsTopic, groupId);
-    if (brokerId === undefined) throw new Error('the group has no coordinator now');
+    if (brokerId === undefined) throw new Error('the group coordinator is not available');
     let connection = this.#connections.get(brokerId);
     if (connection === undefined) {
       connection = this.#deps.peers.open(brokerId, 'retention');
@@ -168,7 +173,7 @@ export class GroupRetention {
   #countUnread(fields: LogFields, bytes: number): void {
     if (bytes === 0) return;
     this.#unreadBytes += bytes;
-    const message = 'records are deleted that a group has yet to read: there are more than retention.waits.max.bytes';
+    const message = 'deleted records that a group has not consumed: retention.waits.max.bytes was exceeded';
     this.#deps.logger.warn({ ...fields, bytes }, message);
   }
 }
@@ -187,7 +192,7 @@ function addTo(waiting: Map<string, Waiting>, { topic, reader, maxBytes, bytes }
   waiting.set(topic, { bytes: (before?.bytes ?? 0) + bytes, groupId: most.groupId, share: most.share });
 }
 
-/** No two partitions have the same: a partition is a number. */
+/** Returns a unique key. It is unambiguous although topic IDs can contain hyphens, because the suffix is a number. */
 function keyOf(topicId: string, partition: number): string {
   return `${topicId}-${partition}`;
 }

@@ -1,7 +1,8 @@
 /**
- * Holds a broker's wall clock against those of the other nodes. The active controller says its time in the metadata
- * log. The brokers are asked only after a jump, or where nothing is remembered. Kafka's protocol has no request for the
- * time: they tell it in DescribeConfigs, under a key that is shown only when it is asked for by name.
+ * Checks this broker's wall clock against other nodes before time-based retention runs. The active controller publishes
+ * its time in the metadata log. Other brokers are queried only after a clock jump, or if no earlier reading is stored.
+ * The Kafka protocol has no request for the time, so brokers report it in DescribeConfigs, under a key that is returned
+ * only when requested by name.
  */
 import { ConfigResourceType } from '@tidelog/config';
 import type { Millis } from '@tidelog/core';
@@ -14,21 +15,21 @@ export const wallClockKey = 'wall.clock.ms';
 
 const timeoutMs: Millis = 2000;
 
-/** What a controller's wall clock said, in milliseconds since 1970; 0 and less: there was none before this node. */
+/** A controller's wall clock in milliseconds since the Unix epoch. 0 or less if no controller preceded this node. */
 export type ControllerTime =
   | { readonly saidBy: 'another node'; readonly nodeId: number; readonly time: Millis }
   | { readonly saidBy: 'earlier controller'; readonly time: Millis };
 
 export interface OtherNodes {
   readonly nodeId: number;
-  /** Undefined while it may lack brokers. */
+  /** Undefined while the image may not list all brokers yet. */
   readonly image: MetadataImage | undefined;
   readonly peers: PeerConnections;
-  /** Undefined while there is none, or nothing was read of it. */
+  /** Undefined while there is no controller or its time has not been read yet. */
   readonly controller: ControllerTime | undefined;
 }
 
-/** Resolves with whether there is a time to tell old records by: they can wait until there is. Never rejects. */
+/** Compares the clocks and resolves with true if time-based retention may run now. Never rejects. */
 export async function judgeClock(aging: LogStore['aging'], others: OtherNodes): Promise<boolean> {
   const { nodeId, image, peers, controller } = others;
   if (controller === undefined) return aging.isTrusted;
@@ -41,7 +42,8 @@ export async function judgeClock(aging: LogStore['aging'], others: OtherNodes): 
   if (controller.saidBy === 'another node')
     clocks.set(controller.nodeId, clocks.get(controller.nodeId) ?? controller.time);
   aging.compareAll([...clocks.values()]);
-  // Also where none has told: they may be too old for it, or not allow it, and the disk must not fill up for that.
+  // Proceed even if no broker reported its time. They may be too old or deny the request, and blocking retention for
+  // that reason would fill the disk.
   return true;
 }
 
@@ -54,7 +56,7 @@ async function clockOf(peers: PeerConnections, brokerId: number): Promise<Millis
     const value = results[0]?.configs[0]?.value;
     return typeof value === 'string' ? Number(value) : undefined;
   } catch {
-    // It is asked again before the next look for old records.
+    // The broker is queried again before the next retention run.
     return undefined;
   } finally {
     connection.close();

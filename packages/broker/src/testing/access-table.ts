@@ -1,6 +1,6 @@
 /**
- * What a client has to be allowed for each API of a broker listener: the measure of the test that asks all of them.
- * The resources of a request all have the same name, whatever they are.
+ * The ACLs that each broker API requires, used as the expected values in api/access.test.ts. All resources in a request
+ * share one name, whatever their type.
  */
 import {
   AddOffsetsToTxn,
@@ -54,12 +54,12 @@ export interface Named {
 export interface Access {
   readonly api: Api;
   readonly request: (named: Named) => unknown;
-  /** All of it is needed, in the order in which it is asked for. */
+  /** The required permissions, in the order in which the broker checks them. */
   readonly needs: readonly (readonly [Operation, ResourceType])[];
   readonly version: number;
-  /** Who is not allowed hears nothing of the resource, not even that it was rejected. */
+  /** True if an unauthorized resource is omitted from the response instead of getting an error. */
   readonly isHidden: boolean;
-  /** The topic is named by its id, which is no secret: that there is no such id is told. */
+  /** True if the request uses a topic ID. An unknown ID returns UNKNOWN_TOPIC_ID even to an unauthorized client. */
   readonly isById: boolean;
 }
 
@@ -81,7 +81,7 @@ function access<A extends Api>(
   return { api, needs: split, request, version, isHidden, isById };
 }
 
-/** Before topics had ids on the wire. */
+/** The last API versions that identify topics by name. */
 const byName = { produce: 12, fetch: 12, commit: 9, fetchOffsets: 9, commitInTransaction: 5 } as const;
 const producer = { producerId: 1, producerEpoch: 0 } as const;
 const member = { generationId: -1, memberId: '' } as const;
@@ -123,7 +123,7 @@ export const accessTable: readonly Access[] = [
   access(DescribeConfigs, ['DESCRIBE_CONFIGS TOPIC'], ({ name }) => configsOf(2, name)),
   access(DescribeConfigs, ['DESCRIBE_CONFIGS GROUP'], ({ name }) => configsOf(32, name)),
   access(DescribeConfigs, ['DESCRIBE_CONFIGS CLUSTER'], () => configsOf(4, '1')),
-  // Loggers are the one kind of resource that a broker alters without the controller.
+  // Broker loggers are the only config resource that a broker alters without the controller.
   access(DescribeConfigs, ['DESCRIBE_CONFIGS CLUSTER'], () => configsOf(8, '1')),
   access(IncrementalAlterConfigs, ['ALTER_CONFIGS CLUSTER'], () => ({
     resources: [{ resourceType: 8, resourceName: '1', configs: [{ name: 'root', configOperation: 0, value: 'INFO' }] }],

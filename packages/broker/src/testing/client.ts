@@ -1,4 +1,4 @@
-/** The requests of a simple client against a test broker. */
+/** Helpers that send simple client requests to a test broker. */
 import { Fetch, ListOffsets, Produce, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { createNodeWorld, type Chunks } from '@tidelog/core';
 import { batchOf } from './records.ts';
@@ -21,7 +21,7 @@ export async function produce(broker: TestBroker, options: ProduceOptions): Prom
   const topicData = [{ topicId, partitionData: [{ index: partition, records }] }];
   const response = await broker.request(Produce, { acks, timeoutMs, topicData }, options);
   const answer = response.responses[0]?.partitionResponses[0];
-  if (answer === undefined) throw new Error('no answer');
+  if (answer === undefined) throw new Error('the Produce response has no partition');
   return answer;
 }
 
@@ -54,7 +54,7 @@ export async function fetch(broker: TestBroker, options: FetchOptions): Promise<
     ...(closed !== undefined && { closed }),
   });
   const answer = response.responses[0]?.partitions[0];
-  if (answer === undefined) throw new Error(`no answer, error ${response.errorCode}`);
+  if (answer === undefined) throw new Error(`the Fetch response has no partition (error code ${response.errorCode})`);
   return answer;
 }
 
@@ -74,11 +74,11 @@ export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => timers.after(ms, resolve));
 }
 
-/** Waits until something holds, looking every few milliseconds, for as long as a busy machine may need. */
+/** Polls until the condition holds. The default timeout is generous to allow for a heavily loaded machine. */
 export async function until(holds: () => boolean, what: string, timeoutMs = 20_000): Promise<void> {
   const start = clock.monotonic();
   while (!holds()) {
-    if (clock.monotonic() - start > timeoutMs) throw new Error(`waited in vain: ${what}`);
+    if (clock.monotonic() - start > timeoutMs) throw new Error(`timed out waiting for ${what}`);
     await pause(2);
   }
 }

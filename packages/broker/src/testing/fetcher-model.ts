@@ -1,7 +1,7 @@
 /**
- * One follower's fetcher and its leader as a model: a real FetcherCore, logs that are numbers, and a leader that keeps
- * fetch sessions by Kafka's rules. A seed chooses what happens next; nothing else is random. What a request may never
- * say is checked where it leaves.
+ * A deterministic model of one fetcher and its leader. It runs a real FetcherCore against logs that are reduced to
+ * offsets and a leader that implements Kafka's fetch session rules. The seed is the only source of randomness. Every
+ * request is checked against the fetcher's invariants when it is sent.
  */
 import { assert, must, SeededRandom } from '@tidelog/core';
 import { FetcherCore } from '../replication/core/fetcher-core.ts';
@@ -36,7 +36,7 @@ class ModelFollower implements FollowedReplica {
   }
 }
 
-/** What the leader remembers of one partition of a session. */
+/** The leader's cached state for one partition of a fetch session. */
 interface Told {
   offset: number;
   highWatermark: number;
@@ -44,13 +44,13 @@ interface Told {
 
 interface Request {
   readonly plan: FetchPlan<ModelFollower>;
-  /** As the plan was when it left. */
+  /** The fetch offsets by partition, captured when the request was sent. */
   readonly offsets: ReadonlyMap<number, number>;
 }
 
 export class FetcherModel {
   readonly followers: readonly ModelFollower[];
-  /** Log ends at the leader, by partition. */
+  /** The leader's log end offsets, by partition. */
   readonly leaderEnds: number[];
   requests = 0;
   now = 0;
@@ -58,7 +58,7 @@ export class FetcherModel {
   readonly #core: FetcherCore<ModelFollower, Data>;
   #session: { readonly id: number; epoch: number; readonly partitions: Map<number, Told> } | undefined;
   #nextSessionId = 1;
-  /** Sent and not answered, oldest first: answers come in this order. */
+  /** The in-flight requests, oldest first. Responses are delivered in this order. */
   #underWay: Request[] = [];
   #turnEnds = 0;
   #isCalm = false;
@@ -91,7 +91,7 @@ export class FetcherModel {
     else this.#tell({ type: 'leaderChanged' });
   }
 
-  /** Nothing fails any more and everything arrives: so many times, whatever is under way comes to its end. */
+  /** Stops injecting failures and runs `rounds` rounds in which all pending work completes. */
   settle(rounds: number): void {
     this.#isCalm = true;
     for (let round = 0; round < rounds; round++) {
@@ -134,17 +134,18 @@ export class FetcherModel {
   #send(plan: FetchPlan<ModelFollower>): void {
     this.requests++;
     const named = new Set(plan.partitions.map(({ replica }) => replica.partition));
-    assert(this.#underWay.length < 2, 'a third request is under way');
+    assert(this.#underWay.length < 2, 'more than two fetch requests are in flight');
     for (const { replica, sentOffset } of plan.partitions) {
-      assert(replica.isFollowed, 'a partition is fetched that is not followed');
-      assert(sentOffset === replica.nextOffset, 'a fetch promises what is not written, or asks for what is here');
+      assert(replica.isFollowed, 'the request lists a partition that is not followed');
+      assert(sentOffset === replica.nextOffset, 'the fetch offset differs from the next offset of the local log');
     }
-    for (const { partition } of plan.forgotten) assert(!named.has(partition), 'a partition is named and forgotten');
+    for (const { partition } of plan.forgotten)
+      assert(!named.has(partition), 'the request both fetches and forgets a partition');
     const offsets = new Map(plan.partitions.map(({ replica, sentOffset }) => [replica.partition, sentOffset]));
     this.#underWay.push({ plan, offsets });
   }
 
-  /** The leader answers the oldest request, if it has something to say or has waited for long enough. */
+  /** Delivers the leader's response to the oldest in-flight request. */
   #answer(): void {
     const request = this.#underWay.shift();
     if (request === undefined) return;
@@ -173,7 +174,7 @@ export class FetcherModel {
     if (plan.sessionEpoch === 0) this.#session = { id: this.#nextSessionId++, epoch: 0, partitions: new Map() };
     const session = this.#session;
     if (session === undefined || (plan.sessionEpoch > 0 && session.id !== plan.sessionId)) return 'no such session';
-    assert(session.epoch === plan.sessionEpoch, 'the epochs of a session have a gap');
+    assert(session.epoch === plan.sessionEpoch, 'the fetch session epoch is not consecutive');
     session.epoch++;
     for (const [partition, offset] of offsets) session.partitions.set(partition, { offset, highWatermark: -1 });
     for (const { partition } of plan.forgotten) session.partitions.delete(partition);
@@ -184,7 +185,7 @@ export class FetcherModel {
     const { replica } = followed;
     const applied = (result: Applied): void => this.#tell({ type: 'applied', followed, result });
     const roll = this.#isCalm ? 99 : this.#random.below(30);
-    if (roll === 0) return applied({ kind: 'failed', detail: 'an error' });
+    if (roll === 0) return applied({ kind: 'failed', detail: 'injected failure' });
     if (roll === 1) {
       this.#repairs.push(followed);
       return applied({ kind: 'repairing' });
@@ -192,7 +193,7 @@ export class FetcherModel {
     if (records === 0) return applied({ kind: 'idle' });
     assert(
       replica.logEndOffset + records <= this.#endOf(replica),
-      'records are appended that the leader does not have',
+      'the follower appended records that the leader does not have',
     );
     replica.nextOffset = replica.logEndOffset + records;
     applied({ kind: 'appended', nextOffset: replica.nextOffset });
@@ -210,7 +211,7 @@ export class FetcherModel {
     if (follower.isFollowed) this.#tell({ type: 'appendsLost', replica: follower });
   }
 
-  /** The logs that were to be cut are. */
+  /** Completes the pending truncations. */
   #repair(): void {
     const repairs = this.#repairs;
     this.#repairs = [];
@@ -225,7 +226,7 @@ export class FetcherModel {
     }
   }
 
-  /** The leader leads in a new epoch, or another one does. */
+  /** Starts a new leader epoch, with either the same leader or a different one. */
   #reassign(follower: ModelFollower): void {
     follower.leaderEpoch++;
     const isLeft = follower.isFollowed && this.#random.below(2) === 0;
@@ -233,13 +234,13 @@ export class FetcherModel {
     this.#tell({ type: isLeft ? 'unfollowed' : 'followed', replica: follower });
   }
 
-  /** What was under way has reached the leader, or not. */
+  /** Fails all in-flight requests. The leader randomly keeps or loses its session. */
   #breakConnection(): void {
     const lost = this.#underWay;
     this.#underWay = [];
     for (const request of lost) {
       if (this.#random.below(2) === 0) this.#session = undefined;
-      this.#tell({ type: 'unanswered', sequence: request.plan.sequence, reason: 'the connection broke' });
+      this.#tell({ type: 'unanswered', sequence: request.plan.sequence, reason: 'the connection was lost' });
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * One whole Broker in a test process: a real store in a temporary directory, a real metadata loader, and a controller
- * that takes every registration and answers heartbeats as the test says.
+ * A complete single Broker for tests, with a real log store in a temporary directory and a real metadata loader. A fake
+ * controller accepts every registration and responds to heartbeats as the test specifies.
  */
 import { tmpdir } from 'node:os';
 import { defaultGroupConfig } from '@tidelog/coordinator';
@@ -30,7 +30,7 @@ import { transactionConfig } from './transactions.ts';
 type HeartbeatRequest = RequestInputOf<typeof BrokerHeartbeat>;
 type HeartbeatAnswer = Partial<ResponseOf<typeof BrokerHeartbeat>>;
 
-/** Whoever asks on behalf of a broker: there is only this one. */
+/** The principal of inter-broker requests, which loop back to this broker. */
 const peer = { principal: 'User:admin' };
 const nodeId = 1;
 const brokerEpoch = 0;
@@ -46,11 +46,11 @@ export class LoneBroker {
   readonly broker: Broker;
   readonly store: LogStore;
   readonly heartbeats: HeartbeatRequest[] = [];
-  /** What the controller was asked on behalf of clients; it rejects all of it. */
+  /** The client requests that were forwarded to the controller. The fake controller rejects all of them. */
   readonly forwarded: { readonly apiKey: number; readonly principal: string }[] = [];
-  /** Topics that the controller was asked to make; it makes none. */
+  /** The topics that the broker requested with CreateTopics. The fake controller does not create them. */
   readonly wanted: RequestInputOf<typeof CreateTopics>['topics'][number][] = [];
-  /** What the controller says to a heartbeat. */
+  /** Produces the controller's response to a heartbeat. */
   answer: (request: HeartbeatRequest) => HeartbeatAnswer = () => ({ isCaughtUp: true, isFenced: false });
   readonly #loader = new MetadataLoader({ logger: silentLogger });
   readonly #remove: () => void;
@@ -92,7 +92,7 @@ export class LoneBroker {
     return [...this.#handlers.values()];
   }
 
-  /** Resolves when it serves. */
+  /** Starts the broker and resolves when it is unfenced. */
   static async start(
     world: World = createNodeWorld(),
     authorizer: LoneBrokerParts['authorizer'] = allowAll,
@@ -128,7 +128,7 @@ export class LoneBroker {
     return lone;
   }
 
-  /** Commits records in one batch; gives the offset of the last one. */
+  /** Commits metadata records as one batch and returns the offset of the last one. */
   commit(...records: AnyMetadataRecord[]): number {
     const baseOffset = this.#nextOffset;
     this.#nextOffset += records.length;
@@ -143,14 +143,14 @@ export class LoneBroker {
     return lastOffset;
   }
 
-  /** Asks as a client that comes by a connection of its own. */
+  /** Sends a request directly to its handler, encoding and decoding it as on a client connection. */
   async request<A extends Api>(
     api: A,
     request: RequestInputOf<A>,
     { apiVersion = api.latestStable, ...context }: Partial<RequestContext> = {},
   ): Promise<ResponseOf<A>> {
     const handler = this.#handlers.get(api.key);
-    if (handler === undefined) throw new Error(`${api.name} is not served`);
+    if (handler === undefined) throw new Error(`the broker has no handler for ${api.name}`);
     const asked = api.request.decode(Chunks.of(api.request.encode(request, apiVersion).toBuffer()), apiVersion);
     const response = await handler.handle(asked as never, {
       apiVersion,

@@ -1,6 +1,6 @@
 /**
- * Drives one PartitionCore in tests and renders what it wants done as text:
- * `written, hw 10, NONE` is an acks=1 release, an advance of the high watermark to 10 and an acks=all release.
+ * Drives one PartitionCore in tests and renders its effects as text. For example, `written, hw 10, NONE` means that the
+ * write completed, the high watermark advanced to 10, and the append was acknowledged without an error.
  */
 import { must, unreachable } from '@tidelog/core';
 import { errorName, ErrorCode } from '@tidelog/protocol';
@@ -59,7 +59,7 @@ export class PartitionHarness {
     return out.map((effect) => this.#render(effect)).join(', ');
   }
 
-  /** Appends up to an offset: an acks=all (or 1) request parks, then the write is done. */
+  /** Simulates a produce up to `logEndOffset`: registers its waiter and then completes the write. */
   append(logEndOffset: number, { acks = -1 }: { readonly acks?: 1 | -1 } = {}): string {
     const waiter = { settled: false, onAcknowledged: () => undefined };
     const parked = this.step({ type: 'parked', requiredOffset: logEndOffset, acks, waiter });
@@ -84,24 +84,24 @@ export class PartitionHarness {
     return this.step({ type: 'assigned', assignment, minInsyncReplicas, log });
   }
 
-  /** A write fails: what was accepted above the offset is lost. */
+  /** Simulates a failed write that discards the accepted records from `nextOffset` on. */
   lose(nextOffset: number): string {
     return this.step({ type: 'appendsLost', nextOffset, error: ErrorCode.KAFKA_STORAGE_ERROR });
   }
 
-  /** An operator changes min.insync.replicas. */
+  /** Changes min.insync.replicas. */
   configure(minInsyncReplicas: number): string {
     this.#minInsyncReplicas = minInsyncReplicas;
     return this.step({ type: 'configured', minInsyncReplicas });
   }
 
-  /** The controller answers the newest proposal. */
+  /** Delivers the controller's AlterPartition response for the latest proposal. */
   answerIsr({ error = ErrorCode.NONE }: { readonly error?: number } = {}): string {
     const proposal = must(this.#proposal);
     return this.step({ type: 'isrAnswered', answer: { proposal, error, partitionEpoch: proposal.partitionEpoch + 1 } });
   }
 
-  /** The newest proposal is in the metadata log, and the leader has read of it. */
+  /** Delivers the latest proposal to the leader as a committed metadata change. */
   commitIsr(): string {
     const { isr, partitionEpoch, recovering } = must(this.#proposal);
     return this.assign({ isr: isr.map((member) => member.brokerId), partitionEpoch: partitionEpoch + 1, recovering });

@@ -1,7 +1,7 @@
 /**
- * One partition on several replicas as a model: real PartitionCores over logs that are lists, a controller that
- * decides by epochs and keeps eligible leader replicas (KIP-966), and metadata that reaches each replica late. A seed
- * chooses what happens next; nothing else is random.
+ * A deterministic model of one replicated partition. It runs real PartitionCores over in-memory logs, with a controller
+ * that checks epochs and tracks eligible leader replicas (KIP-966). Metadata reaches each replica with a delay. The
+ * seed is the only source of randomness.
  */
 import { must, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -19,7 +19,7 @@ interface Entry {
   readonly value: number;
 }
 
-/** A log as a list, with the epoch rules of LeaderEpochFileCache. */
+/** An in-memory log that follows the epoch rules of Kafka's LeaderEpochFileCache. */
 export class ModelLog {
   entries: Entry[] = [];
   highWatermark = 0;
@@ -35,16 +35,16 @@ export class ModelLog {
   endOffsetForEpoch(epoch: number): EpochEnd {
     if (epoch === this.latestEpoch) return { epoch, endOffset: this.logEndOffset };
     const newer = this.entries.findIndex((entry) => entry.epoch > epoch);
-    // Who leads begins its epoch at the end of its log, whether or not a record has come.
+    // A leader starts its epoch at its log end offset, even if no record has been appended in that epoch.
     const endOffset = newer === -1 ? this.logEndOffset : newer;
     return { epoch: this.entries[endOffset - 1]?.epoch ?? epoch, endOffset };
   }
 }
 
-/** The controller's truth at one moment. */
+/** A snapshot of the controller's state for the partition. */
 interface Decided extends PartitionAssignment {
   readonly minInsyncReplicas: number;
-  /** Left an ISR that was too small to commit anything, and may lead when nobody is left there. */
+  /** The ELR: replicas that left an ISR below min.insync.replicas. They can be elected if the ISR becomes empty. */
   readonly eligible: readonly number[];
 }
 
@@ -52,7 +52,7 @@ export class ModelReplica {
   readonly id: number;
   readonly log = new ModelLog();
   readonly core: PartitionCore;
-  /** What was decided and has not reached this replica. */
+  /** Metadata updates that this replica has not applied yet. */
   readonly inbox: Decided[] = [];
   readonly #model: PartitionModel;
 
@@ -98,7 +98,7 @@ export class ModelReplica {
     this.step({ type: 'appended', logEndOffset: this.log.logEndOffset });
   }
 
-  /** One fetch from the replica that this one takes for the leader. */
+  /** Performs one fetch from the leader in this replica's current metadata. */
   fetch(): void {
     const assignment = this.core.assignment;
     if (this.core.role !== 'follower' || assignment === undefined) return;
@@ -123,18 +123,18 @@ export class ModelReplica {
 export interface ModelOptions {
   readonly replicas: number;
   readonly minInsyncReplicas: number;
-  /** An operator changes min.insync.replicas now and then. */
+  /** If true, min.insync.replicas changes at random points. */
   readonly isReconfigured?: boolean;
 }
 
 export class PartitionModel {
   readonly random: SeededRandom;
   readonly replicas: readonly ModelReplica[];
-  /** By offset: what a producer was told is committed. */
+  /** The values that were acknowledged to producers, by offset. */
   readonly acknowledged = new Map<number, number>();
   readonly proposals: { readonly replica: ModelReplica; readonly proposal: IsrProposal }[] = [];
   now = 0;
-  /** The controller's truth. */
+  /** The controller's current state. */
   decided: Decided;
   readonly #isReconfigured: boolean;
   #nextValue = 1;
@@ -167,7 +167,7 @@ export class PartitionModel {
     else this.#elect();
   }
 
-  /** Everything arrives: metadata, answers and fetches, until nothing changes any more. */
+  /** Delivers metadata, controller responses and fetches for enough rounds to reach a steady state. */
   settle(): void {
     for (let round = 0; round < 60; round++) {
       this.now += 10;
@@ -180,7 +180,7 @@ export class PartitionModel {
     }
   }
 
-  /** The current leader fails, as the controller sees it: a member of the ISR, else an eligible replica takes over. */
+  /** Replaces the leader with another ISR member, or with an eligible leader replica if there is none. */
   #elect(): void {
     const { isr, eligible, leader, leaderEpoch, partitionEpoch } = this.decided;
     const others = isr.filter((id) => id !== leader);
@@ -198,7 +198,7 @@ export class PartitionModel {
     this.#publish({ ...this.decided, minInsyncReplicas, eligible });
   }
 
-  /** Who leaves an ISR that is too small to commit anything has all that is committed. */
+  /** Computes the ELR for a new ISR. Nothing commits below min.insync.replicas, so removed replicas stay eligible. */
   #changeIsr(isr: readonly number[]): Pick<Decided, 'isr' | 'eligible'> {
     if (isr.length >= this.decided.minInsyncReplicas) return { isr, eligible: [] };
     const before = new Set([...this.decided.eligible, ...this.decided.isr]);
@@ -218,7 +218,7 @@ export class PartitionModel {
       this.#publish({ ...this.decided, ...this.#changeIsr(isr), partitionEpoch: this.decided.partitionEpoch + 1 });
     }
     const { partitionEpoch } = this.decided;
-    // One in three answers is lost: then the metadata has to do.
+    // Drop a third of the successful responses, so that the leader has to rely on the metadata log.
     if (this.random.below(3) === 0 && error === ErrorCode.NONE) return;
     replica.step({ type: 'isrAnswered', answer: { proposal, error, partitionEpoch } });
   }

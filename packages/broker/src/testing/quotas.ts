@@ -1,7 +1,7 @@
 import { noMetrics, type Clock } from '@tidelog/core';
 import { ClientQuotas } from '@tidelog/security';
 
-/** As a broker has them that was told nothing about them; there are none until they follow some metadata. */
+/** Returns ClientQuotas with the default windows. No quota applies until it receives metadata. */
 export function quotasWith(clock: Clock): ClientQuotas {
   const windows = { windows: 11, windowMs: 1000 };
   return new ClientQuotas({ clock, metrics: noMetrics, windows, controllerWindows: windows });

@@ -1,4 +1,4 @@
-/** Metrics of which a test reads those that are read when somebody looks, as a scrape does. */
+/** A Metrics implementation that lets a test read the callback-based gauges and counters, as a scrape would. */
 import { must, noMetrics, type Metrics, type Reading } from '@tidelog/core';
 
 export interface ReadableMetrics extends Metrics {

@@ -1,4 +1,4 @@
-/** Record batches for tests, and what a fetch brought back. */
+/** Helpers to build record batches and to decode fetched records in tests. */
 import { Chunks } from '@tidelog/core';
 import { buildBatch, recordsOf, batchesOf, type BatchInput } from '@tidelog/protocol';
 
@@ -7,7 +7,7 @@ export function batchOf(values: readonly string[], options: Partial<BatchInput> 
   return Chunks.of(buildBatch({ baseOffset: 0, partitionLeaderEpoch: -1, records, ...options }));
 }
 
-/** The values of all whole batches, as `offset:value`. */
+/** Returns the records of all complete batches as `offset:value` strings. */
 export function valuesIn(records: Chunks | null): string[] {
   const values: string[] = [];
   for (const batch of batchesOf(records ?? Chunks.empty)) {

@@ -1,6 +1,6 @@
 /**
- * A broker's data path in a test process: a real LogStore in a temporary directory, real Replicas and the real
- * handlers. Requests go through their codecs, as on the wire.
+ * A broker's data path for tests: a real LogStore in a temporary directory, real Replicas and the real request
+ * handlers. Requests and responses are encoded and decoded as on the wire.
  */
 import { tmpdir } from 'node:os';
 import { PartitionMarkers, ProducerIds, TransactionCoordinator, TransactionVerifier } from '@tidelog/coordinator';
@@ -49,7 +49,7 @@ export interface TestBrokerOptions {
   readonly nodeId: number;
   readonly controller: ControllerChannel;
   readonly peers: PeerConnections;
-  /** Where an earlier incarnation kept its logs. */
+  /** The log directory of a previous incarnation, to simulate a restart. */
   readonly directory?: string;
   readonly log?: Partial<LogConfig>;
   readonly minInsyncReplicas?: number;
@@ -66,7 +66,7 @@ export class TestBroker {
   readonly directory: string;
   readonly store: LogStore;
   readonly replicas: Replicas;
-  /** Of its replicas and topics. */
+  /** The replica and topic metrics. */
   readonly metrics = readableMetrics();
   brokerEpoch: number;
   readonly #handlers: ReadonlyMap<number, BoundHandler>;
@@ -151,7 +151,7 @@ export class TestBroker {
     return new TestBroker(options, world, directory, store);
   }
 
-  /** Sends a request as a client would; rejects where the broker would close the connection. */
+  /** Sends a request as a client would. Rejects if the broker would close the connection. */
   async request<A extends Api>(
     api: A,
     request: RequestInputOf<A>,
@@ -159,7 +159,7 @@ export class TestBroker {
   ): Promise<ResponseOf<A>> {
     if (!isEarly && !this.replicas.isSettled) await this.#settled();
     const handler = this.#handlers.get(api.key);
-    if (handler === undefined) throw new Error(`${api.name} is not served`);
+    if (handler === undefined) throw new Error(`the broker has no handler for ${api.name}`);
     const decoded = api.request.decode(copyOf(api.request.encode(request, version)), version);
     const context = { ...this.#context(version, clientId, closed), connectionId };
     const response = await handler.handle(decoded as never, context);
@@ -176,7 +176,7 @@ export class TestBroker {
     this.world.disk.removeDirectory(this.directory);
   }
 
-  /** A client that comes while the broker still opens logs is told to come again; tests come when that is over. */
+  /** Waits until the metadata is fully applied, so that tests do not get retriable errors while logs are opening. */
   async #settled(): Promise<void> {
     while (!this.replicas.isSettled) await new Promise<void>((done) => void this.world.timers.after(1, done));
   }
@@ -205,7 +205,7 @@ export class TestBroker {
   }
 }
 
-/** At once when it has aborted already, as a connection that has closed tells. */
+/** Calls `callback` on abort, or immediately if already aborted, like the close callbacks of a connection. */
 function onAbort(signal: AbortSignal | undefined, callback: () => void): void {
   if (signal?.aborted === true) callback();
   else signal?.addEventListener('abort', callback);
@@ -214,13 +214,13 @@ function onAbort(signal: AbortSignal | undefined, callback: () => void): void {
 export interface RequestOptions extends Pick<ChannelSendOptions, 'version'> {
   readonly clientId?: string | null;
   readonly connectionId?: number;
-  /** Aborts when the client hangs up. */
+  /** Abort this signal to simulate a client disconnect. */
   readonly closed?: AbortSignal;
-  /** Comes while the broker may still be busy with what the metadata says. */
+  /** If true, the request is sent without waiting for the broker to finish applying the metadata. */
   readonly isEarly?: boolean;
 }
 
-/** Bytes of its own, as they come off a socket: a log writes into what it is given. */
+/** Copies the bytes, as a socket read would. This is necessary because the log modifies batches in place. */
 function copyOf(bytes: Chunks): Chunks {
   return (bytes.constructor as typeof Chunks).of(Buffer.concat(bytes.pieces));
 }

@@ -1,4 +1,4 @@
-/** Brokers that replicate from one another inside a test process, with links that can be cut. */
+/** An in-process cluster of test brokers that replicate from each other over links that a test can disconnect. */
 import type { ControllerChannel, PeerConnections } from '@tidelog/net';
 import { AllocateProducerIds, AlterPartition, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { TestBroker, type TestBrokerOptions } from './test-broker.ts';
@@ -13,7 +13,7 @@ export class TestCluster {
   readonly #brokers = new Map<number, TestBroker>();
   readonly #cut = new Set<string>();
   readonly #options: ClusterOptions;
-  /** Fetch requests that followers have sent. */
+  /** The number of inter-broker requests sent so far, which are mostly follower fetches. */
   fetches = 0;
 
   private constructor(options: ClusterOptions) {
@@ -52,11 +52,11 @@ export class TestCluster {
 
   broker(nodeId: number): TestBroker {
     const broker = this.#brokers.get(nodeId);
-    if (broker === undefined) throw new Error(`broker ${nodeId} does not run`);
+    if (broker === undefined) throw new Error(`broker ${nodeId} is not running`);
     return broker;
   }
 
-  /** Cuts or heals the link on which one broker fetches from another. */
+  /** Fails all requests from broker `from` to broker `to` until `reconnect` is called. */
   cut(from: number, to: number): void {
     this.#cut.add(`${from}>${to}`);
   }
@@ -73,7 +73,7 @@ export class TestCluster {
     return {
       send: async <A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> => {
         await Promise.resolve();
-        if (this.controller.isDown) throw new Error('no controller');
+        if (this.controller.isDown) throw new Error('the controller is down');
         const version = api.latestStable;
         const decoded = api.request.decode(api.request.encode(request, version), version);
         const answer =
@@ -95,10 +95,10 @@ export class TestCluster {
       version: number | undefined,
     ): Promise<ResponseOf<A>> => {
       await new Promise<void>((resolve) => this.broker(from).world.timers.endOfTurn(resolve));
-      if (this.#cut.has(`${from}>${to}`)) throw new Error('the link is cut');
+      if (this.#cut.has(`${from}>${to}`)) throw new Error('the link is disconnected');
       this.fetches++;
       const response = await this.broker(to).request(api, request, version === undefined ? {} : { version });
-      if (this.#cut.has(`${from}>${to}`)) throw new Error('the link is cut');
+      if (this.#cut.has(`${from}>${to}`)) throw new Error('the link is disconnected');
       return response;
     };
     return {

@@ -7,7 +7,7 @@ import { describeLoggers, withLoggers } from './broker-loggers.ts';
 
 type Request = RequestOf<typeof IncrementalAlterConfigs>;
 
-/** The controller's part, which takes everything. */
+/** A fake for the forwarding handler that accepts every resource. */
 const others: BoundHandler = bind(
   handler(IncrementalAlterConfigs, [0, 1], (_: undefined, { resources }) => ({
     throttleTimeMs: 0,
@@ -35,7 +35,7 @@ const levelOf = (logger: Logger): unknown => {
   return configs instanceof Map ? configs.get('root')?.value : undefined;
 };
 
-test('a broker logs as much as it is told to, and says how much that is', async () => {
+test('the root log level can be described and altered, and validateOnly leaves it unchanged', async () => {
   const logger: Logger = { ...silentLogger, level: 'info' };
   expect(levelOf(logger)).toBe('INFO');
   expect(await alter(logger, 'TRACE', { validateOnly: true })).toMatchObject({ errorCode: ErrorCode.NONE });
@@ -44,11 +44,11 @@ test('a broker logs as much as it is told to, and says how much that is', async 
   expect(levelOf(logger)).toBe('DEBUG');
 });
 
-test('loggers and levels that do not exist are rejected, and so is the level of another broker', async () => {
+test('unknown loggers, unknown levels and the loggers of another broker are rejected', async () => {
   const logger: Logger = { ...silentLogger, level: 'info' };
-  expect((await alter(logger, 'INFO', { name: 'kafka.server' }))?.errorMessage).toContain('There is no logger kafka');
-  expect((await alter(logger, 'LOUD'))?.errorMessage).toContain('LOUD is no level');
+  expect((await alter(logger, 'INFO', { name: 'kafka.server' }))?.errorMessage).toContain('Unknown logger kafka');
+  expect((await alter(logger, 'LOUD'))?.errorMessage).toContain('Invalid log level LOUD');
   expect((await alter(logger, 'toString'))?.errorCode).toBe(ErrorCode.INVALID_CONFIG);
-  expect((await alter(logger, 'DEBUG', { broker: '2' }))?.errorMessage).toContain('Ask broker 2 itself');
+  expect((await alter(logger, 'DEBUG', { broker: '2' }))?.errorMessage).toContain('Send this request to broker 2');
   expect(logger.level).toBe('info');
 });

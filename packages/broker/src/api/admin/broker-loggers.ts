@@ -1,6 +1,7 @@
 /**
- * Resources of type BROKER_LOGGER (KIP-412): how much a broker logs, changed while it runs and forgotten when it ends.
- * Tidelog has one logger, `root`. What a request says of other resources goes to the controller as ever.
+ * Handles BROKER_LOGGER config resources (KIP-412), which change the log level at runtime. The change is not persisted
+ * across restarts. Tidelog has a single logger, `root`. Other resources in the same request are forwarded to the
+ * controller.
  */
 import { ConfigResourceType, ConfigSource, type ConfigDefinition, type EffectiveConfigs } from '@tidelog/config';
 import type { Logger, LogLevel } from '@tidelog/core';
@@ -20,7 +21,7 @@ type Failure = readonly [ErrorCode, string];
 
 const root = 'root';
 const set = 0;
-/** Kafka's levels; what Tidelog has no level of its own for is the next one that says as much. */
+/** Maps Kafka's log levels to Tidelog's. TRACE and FATAL map to the nearest level that exists. */
 const levels: Readonly<Record<string, LogLevel>> = {
   TRACE: 'debug',
   DEBUG: 'debug',
@@ -39,18 +40,18 @@ const definition: ConfigDefinition = {
   update: 'per-broker',
   internal: false,
   sensitive: false,
-  documentation: `How much this broker logs: ${Object.keys(levels).join(', ')}.`,
+  documentation: `The log level of this broker: one of ${Object.keys(levels).join(', ')}.`,
   synonyms: [],
 };
 
-/** The levels as configs, or why they cannot be told. */
+/** Returns the log level as a config entry, or an error if `name` is not this broker's ID. */
 export function describeLoggers({ nodeId, logger }: BrokerLoggerDeps, name: string): EffectiveConfigs | Failure {
   if (name !== String(nodeId)) return otherBroker(name, nodeId);
   const value = logger.level?.toUpperCase() ?? null;
   return new Map([[root, { definition, value, source: ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG, synonyms: [] }]]);
 }
 
-/** IncrementalAlterConfigs: loggers here, all else by `others`. */
+/** Returns an IncrementalAlterConfigs handler that alters loggers locally and passes other resources to `others`. */
 export function withLoggers(deps: BrokerLoggerDeps, others: BoundHandler): BoundHandler {
   const served = handler(IncrementalAlterConfigs, [0, 1], async (_: undefined, request, context): Promise<Response> => {
     const isLogger = ({ resourceType }: Resource): boolean => resourceType === ConfigResourceType.BROKER_LOGGER;
@@ -78,16 +79,20 @@ function alter(
 ): Failure | readonly [0, null] {
   const { nodeId, logger, authorizer } = deps;
   if (!authorizer.allowsAll && !authorizer.authorize(context, 'ALTER_CONFIGS', clusterResource)) {
-    return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Not allowed to alter configs.'];
+    return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Altering broker loggers requires ALTER_CONFIGS on the cluster.'];
   }
   if (resource.resourceName !== String(nodeId)) return otherBroker(resource.resourceName, nodeId);
   const wanted: LogLevel[] = [];
   for (const { name, value, configOperation } of resource.configs) {
     const level = value !== null && Object.hasOwn(levels, value) ? levels[value] : undefined;
-    if (name !== root) return [ErrorCode.INVALID_CONFIG, `There is no logger ${name}: this broker has one, ${root}.`];
-    if (configOperation !== set) return [ErrorCode.INVALID_REQUEST, `The level of ${root} can only be set.`];
+    if (name !== root) return [ErrorCode.INVALID_CONFIG, `Unknown logger ${name}: the only logger is ${root}.`];
+    if (configOperation !== set)
+      return [ErrorCode.INVALID_REQUEST, `The ${root} logger supports only the SET operation.`];
     if (level === undefined) {
-      return [ErrorCode.INVALID_CONFIG, `${value} is no level: there are ${Object.keys(levels).join(', ')}.`];
+      return [
+        ErrorCode.INVALID_CONFIG,
+        `Invalid log level ${value}: expected one of ${Object.keys(levels).join(', ')}.`,
+      ];
     }
     wanted.push(level);
   }
@@ -97,5 +102,5 @@ function alter(
 }
 
 function otherBroker(name: string, nodeId: number): Failure {
-  return [ErrorCode.INVALID_REQUEST, `Ask broker ${name} itself: this is broker ${nodeId}.`];
+  return [ErrorCode.INVALID_REQUEST, `This is broker ${nodeId}. Send this request to broker ${name}.`];
 }

@@ -6,7 +6,7 @@ import { TestCluster } from '../../testing/test-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 
-test('the log start that was answered is where a leader finds it after a crash', async () => {
+test('the new log start offset is checkpointed before DeleteRecords responds', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
@@ -21,7 +21,7 @@ test('the log start that was answered is where a leader finds it after a crash',
 test.each([
   { where: 'between two batches', batches: [['a', 'b'], ['c']] },
   { where: 'within a batch', batches: [['a', 'b', 'c']] },
-])('a former leader keeps nothing of its own below a log start $where', async ({ batches }) => {
+])('a former leader drops diverged records below a log start offset $where', async ({ batches }) => {
   const cluster = await TestCluster.start({ brokers: 2 });
   onTestFinished(() => cluster.stop());
   cluster.cut(2, 1);
@@ -38,14 +38,14 @@ test.each([
   await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
   cluster.heal(1, 2);
   const log = cluster.broker(1).replicas.get('events', 0)?.log;
-  await until(() => log?.highWatermark === 3, 'the former leader');
+  await until(() => log?.highWatermark === 3, 'the former leader to catch up');
   expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
 });
 
 test.each([
-  { what: 'were never committed', isr: [1, 2] },
-  { what: 'an unclean election has lost', isr: [1] },
-])('a former leader forgets records that $what below the start of an empty log', async ({ isr }) => {
+  { what: 'uncommitted records', isr: [1, 2] },
+  { what: 'records lost in an unclean election', isr: [1] },
+])("a former leader drops $what when the new leader's log is empty", async ({ isr }) => {
   const cluster = await TestCluster.start({ brokers: 2 });
   onTestFinished(() => cluster.stop());
   cluster.cut(2, 1);
@@ -63,7 +63,7 @@ test.each([
   await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
   cluster.heal(1, 2);
   const log = cluster.broker(1).replicas.get('events', 0)?.log;
-  // From then on it may be in sync, and be elected.
-  await until(() => log?.logEndOffset === 2, 'the former leader');
+  // Once it reaches this offset, it can join the ISR and be elected.
+  await until(() => log?.logEndOffset === 2, 'the former leader to catch up');
   expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
 });

@@ -1,7 +1,7 @@
 /**
- * DeleteRecords v0-2: moves the log start up to an offset (-1: the high watermark) and answers when every live
- * replica has followed. Rejects the coordinators' topics, and those that are compacted only: there the newest record of
- * a key must stay.
+ * Handles DeleteRecords v0-2. It advances the log start offset to the given offset (-1 means the high watermark) and
+ * responds when every live replica has done the same. Internal topics are rejected, and so are compact-only topics,
+ * which must keep the latest record of each key.
  */
 import type { Deadline, Deadlines, Millis } from '@tidelog/core';
 import type { LogStore } from '@tidelog/log';
@@ -45,7 +45,8 @@ async function handleDeleteRecords(
   });
   const answered = await Promise.all(topics);
   const hasDeleted = answered.some(({ partitions }) => partitions.some((one) => one.errorCode === ErrorCode.NONE));
-  // Or a crash would bring the records back. A full disk does not fail it: this is how room is made.
+  // Checkpoint the log start offset, or a crash would restore the records. A full disk does not fail this call, because
+  // DeleteRecords is a way to free space.
   if (hasDeleted) await store.checkpoint();
   return { topics: answered };
 }
@@ -66,7 +67,7 @@ function deleteUpTo(
   const target = offset === -1 ? replica.highWatermark : offset;
   if (target < 0 || target > replica.highWatermark) return failed(partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   log.incrementLogStartOffset(target, 'DeleteRecords');
-  // Also when retention has been there before: the core hears of the log start here.
+  // Notify the core even if the offset did not move: it may not know of an earlier advance by retention.
   replica.onLogStartMoved();
   return new Promise((resolve) => {
     const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });

@@ -1,4 +1,6 @@
-/** DescribeAcls v1-3, from the metadata that this broker has. What changes ACLs goes to the controller. */
+/**
+ * Handles DescribeAcls v1-3 from the local metadata image. Requests that change ACLs are forwarded to the controller.
+ */
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
 import { DescribeAcls } from '@tidelog/protocol';

@@ -1,6 +1,6 @@
 /**
- * DescribeClientQuotas v0-1 (KIP-546): the quotas of the entities that a filter matches. A filter has one component for
- * each type of entity; a strict one matches only entities that have no other type.
+ * Handles DescribeClientQuotas v0-1 (KIP-546), which returns the quotas of the entities that match a filter. A filter
+ * has at most one component per entity type. A strict filter matches only entities that have no additional types.
  */
 import type { MetadataImage, QuotaEntity } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
@@ -22,13 +22,13 @@ export const describeClientQuotas = handler(
   [0, 1],
   ({ image, authorizer }: DescribeClientQuotasDeps, { components, strict }, context) => {
     if (!authorizer.authorize(context, 'DESCRIBE_CONFIGS', clusterResource)) {
-      const errorMessage = `${context.principal} is not allowed DESCRIBE_CONFIGS on the cluster.`;
+      const errorMessage = `${context.principal} does not have DESCRIBE_CONFIGS permission on the cluster.`;
       return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage, entries: null };
     }
     const rejection = rejectionOf(components);
     if (rejection !== undefined) return { ...rejection, entries: null };
     const entries = [];
-    // A strict filter without components asks for entities of no type, of which there are none.
+    // A strict filter without components matches nothing, because every entity has at least one type.
     for (const { entity, values } of image().clientQuotas.entities.values()) {
       if (strict && entity.length !== components.length) continue;
       if (!components.every((component) => matches(entity, component))) continue;
@@ -52,19 +52,23 @@ interface Rejection {
 function rejectionOf(components: readonly Component[]): Rejection | undefined {
   const types = new Set<string>();
   for (const { entityType, matchType, match } of components) {
-    if (entityType === '') return invalid('An entity type is empty.');
-    if (types.has(entityType)) return invalid(`The filter names the entity type ${entityType} more than once.`);
+    if (entityType === '') return invalid('The entity type must not be empty.');
+    if (types.has(entityType)) return invalid(`The filter contains entity type ${entityType} more than once.`);
     if (!entityTypes.has(entityType)) {
-      const errorMessage = `There is no entity type ${entityType}: there are ${[...entityTypes].join(', ')}.`;
+      const errorMessage = `Unknown entity type ${entityType}: expected one of ${[...entityTypes].join(', ')}.`;
       return { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage };
     }
     types.add(entityType);
     if (matchType < matchTypes.exact || matchType > matchTypes.any) return invalid(`Unknown match type ${matchType}.`);
     if ((matchType === matchTypes.exact) !== (match !== null)) {
-      return invalid(`The filter for ${entityType} needs a name to match exactly, and takes none otherwise.`);
+      return invalid(
+        `The ${entityType} filter must have a name for an exact match, and no name for other match types.`,
+      );
     }
   }
-  return types.has('ip') && types.size > 1 ? invalid('An ip goes with no other entity type.') : undefined;
+  return types.has('ip') && types.size > 1
+    ? invalid('The ip entity type cannot be combined with other types.')
+    : undefined;
 }
 
 function invalid(errorMessage: string): Rejection {

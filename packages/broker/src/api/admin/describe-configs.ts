@@ -1,6 +1,6 @@
 /**
- * DescribeConfigs v1-4: what a topic's, broker's, group's or client-metrics subscription's configs come to, where each
- * value is from and what else it could have been. Sensitive values are never shown.
+ * Handles DescribeConfigs v1-4 for topics, brokers, groups and client metrics subscriptions. It returns each effective
+ * value with its source and synonyms. Sensitive values are never returned.
  */
 import {
   ConfigResourceType,
@@ -24,7 +24,7 @@ import { describeLoggers, type BrokerLoggerDeps } from './broker-loggers.ts';
 export interface DescribeConfigsDeps extends BrokerLoggerDeps {
   readonly clock: Clock;
   readonly image: () => MetadataImage;
-  /** server.properties with its overrides, as texts. */
+  /** The unparsed static configuration: server.properties with its overrides applied. */
   readonly staticConfig: ReadonlyMap<string, string>;
 }
 
@@ -55,7 +55,7 @@ export const describeConfigs = handler(
   { large: true },
 );
 
-/** Each resource once, with the keys that any of its mentions asks for; null asks for all. */
+/** Merges duplicate resources and combines their requested keys. Null keys select all configs. */
 function resourcesOnce(resources: readonly Resource[]): readonly Resource[] {
   const keysOf = new Map<string, Set<string> | null>();
   const nameOf = ({ resourceType, resourceName }: Resource): string => `${resourceType}:${resourceName}`;
@@ -140,33 +140,38 @@ function lookUp(
     authorizer.allowsAll || authorizer.authorize(context, 'DESCRIBE_CONFIGS', clusterResource);
   switch (resourceType) {
     case ConfigResourceType.TOPIC:
-      if (!allowed('TOPIC')) return [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Not allowed to describe its configs.'];
-      if (!isLegalTopicName(resourceName)) return [ErrorCode.INVALID_TOPIC_EXCEPTION, 'This is not a topic name.'];
+      if (!allowed('TOPIC'))
+        return [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the topic is required.'];
+      if (!isLegalTopicName(resourceName)) return [ErrorCode.INVALID_TOPIC_EXCEPTION, 'The topic name is invalid.'];
       if (image.topics.get(resourceName) === undefined) {
-        return [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${resourceName}.`];
+        return [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${resourceName} does not exist.`];
       }
       return effectiveTopicConfig(configContext, resourceName);
     case ConfigResourceType.BROKER:
-      if (!allowedOnCluster()) return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Not allowed to describe configs.'];
+      if (!allowedOnCluster())
+        return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the cluster is required.'];
       if (resourceName === '') return clusterDefaults(effectiveBrokerConfig(configContext));
       if (resourceName === String(nodeId)) return effectiveBrokerConfig(configContext);
-      return [ErrorCode.INVALID_REQUEST, `Ask broker ${resourceName} itself: this is broker ${nodeId}.`];
+      return [ErrorCode.INVALID_REQUEST, `This is broker ${nodeId}. Send this request to broker ${resourceName}.`];
     case ConfigResourceType.BROKER_LOGGER:
-      if (!allowedOnCluster()) return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Not allowed to describe configs.'];
+      if (!allowedOnCluster())
+        return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the cluster is required.'];
       return describeLoggers(deps, resourceName);
     case ConfigResourceType.GROUP:
-      if (!allowed('GROUP')) return [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'Not allowed to describe its configs.'];
-      if (resourceName === '') return [ErrorCode.INVALID_REQUEST, 'A group has a name.'];
+      if (!allowed('GROUP'))
+        return [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the group is required.'];
+      if (resourceName === '') return [ErrorCode.INVALID_REQUEST, 'The group name must not be empty.'];
       return effectiveGroupConfig(configContext, resourceName);
     case ConfigResourceType.CLIENT_METRICS:
-      if (!allowedOnCluster()) return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Not allowed to describe configs.'];
+      if (!allowedOnCluster())
+        return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'DESCRIBE_CONFIGS on the cluster is required.'];
       return effectiveClientMetricsConfig(configContext, resourceName);
     default:
-      return [ErrorCode.INVALID_REQUEST, `Resources of type ${resourceType} have no configs here.`];
+      return [ErrorCode.INVALID_REQUEST, `Unsupported config resource type ${resourceType}.`];
   }
 }
 
-/** Of the default broker: only what was set for all of them. */
+/** Returns only the dynamic cluster-wide defaults, which is what an empty broker resource name selects. */
 function clusterDefaults(all: ReadonlyMap<string, EffectiveConfig>): ReadonlyMap<string, EffectiveConfig> {
   const out = new Map<string, EffectiveConfig>();
   for (const [name, config] of all) {

@@ -23,7 +23,7 @@ beforeAll(async () => {
       renewers: ['User:ron'],
       ...times,
     },
-    // DESCRIBE of one token, and DESCRIBE_TOKENS of one user.
+    // Grant DESCRIBE on one token, and DESCRIBE_TOKENS on one user.
     { ...allow, id: randomUuid(random), resourceType: 6, resourceName: 'a', principal: 'User:may', operation: 8 },
     {
       ...allow,
@@ -51,17 +51,17 @@ test.each([
   ['User:may', ['a']],
   ['User:sees', ['b']],
   ['User:stranger', []],
-])('%s sees %j', async (principal, seen) => {
+])('%s can describe the tokens %j', async (principal, seen) => {
   expect(await seenBy(principal)).toEqual(seen);
   expect(await seenBy(principal, ['alice'])).toEqual(seen.filter((one) => one === 'a'));
 });
 
-test("a request that names nobody asks for one's own tokens", async () => {
+test("an empty owner list returns the caller's own tokens", async () => {
   expect(await seenBy('User:alice', [])).toEqual(['a']);
   expect(await seenBy('User:may', [])).toEqual([]);
 });
 
-test('a token is no login for looking at tokens', async () => {
+test('a client that authenticated with a token cannot describe tokens', async () => {
   const byToken = { principal: 'User:alice', isByToken: true };
   const answer = await lone.request(DescribeDelegationToken, { owners: null }, byToken);
   expect(answer).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] });

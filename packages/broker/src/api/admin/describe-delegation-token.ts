@@ -1,6 +1,7 @@
 /**
- * DescribeDelegationToken v1-3 (KIP-48, KIP-373): to owners, requesters and renewers of a token, and to those who may
- * DESCRIBE it or DESCRIBE_TOKENS of its owner. The answer has all that it takes to log in with the token.
+ * Handles DescribeDelegationToken v1-3 (KIP-48, KIP-373). A token is visible to its owner, requester and renewers, and
+ * to principals with DESCRIBE on the token or DESCRIBE_TOKENS on its owner. The response includes the HMAC, which is
+ * sufficient to authenticate with the token.
  */
 import type { DelegationTokenImage, MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
@@ -11,7 +12,7 @@ import type { TokenSecret } from '@tidelog/security/sasl';
 export interface DescribeTokenDeps {
   readonly image: () => MetadataImage;
   readonly authorizer: Authorizer;
-  /** Undefined where delegation tokens are not used. */
+  /** Undefined if delegation tokens are disabled. */
   readonly tokenSecret: TokenSecret | undefined;
 }
 
@@ -21,7 +22,8 @@ export const describeDelegationToken = handler(
   ({ image, authorizer, tokenSecret }: DescribeTokenDeps, { owners }, context) => {
     if (!mayHandleTokens(context)) return { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] };
     if (tokenSecret === undefined) return { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokens: [] };
-    // Kafka's own tool means its user when it names nobody, and gets nothing from Kafka.
+    // An empty owner list selects the caller's tokens. That is what Kafka's CLI intends by it, although Kafka itself
+    // returns no tokens.
     const asked = owners && new Set(owners.length === 0 ? [context.principal] : owners.map(principalOf));
     const isAsked = (token: DelegationTokenImage): boolean =>
       asked === null || holders(token).some((one) => asked.has(one));

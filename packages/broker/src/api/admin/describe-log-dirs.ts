@@ -1,6 +1,4 @@
-/**
- * DescribeLogDirs v1-5: what each log directory of this broker holds, and whether it can be used (KIP-113, KIP-827).
- */
+/** Handles DescribeLogDirs v1-5: the partitions, size and status of each log directory (KIP-113, KIP-827). */
 import type { DirectoryStatus, LogStore } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeLogDirs, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -37,7 +35,7 @@ function handleDescribeLogDirs(deps: DescribeLogDirsDeps, request: Request, cont
     byDirectory.set(log.directoryId, topics);
     const partitions = topics.get(log.topic) ?? [];
     topics.set(log.topic, partitions);
-    // A leader's log is complete; a follower lacks what lies between its end and the high watermark it heard of.
+    // The lag is 0 on a leader. On a follower, it is the distance from the log end offset to the high watermark.
     const offsetLag = Math.max(0, log.highWatermark - log.logEndOffset);
     partitions.push({
       partitionIndex: log.partition,
@@ -66,7 +64,7 @@ function describe(directory: DirectoryStatus, topics: ReadonlyMap<string, Partit
   };
 }
 
-/** Null asks for everything. */
+/** Returns a predicate for the requested partitions. A null topic list selects all of them. */
 function wanted({ topics }: Request): (topic: string, partition: number) => boolean {
   if (topics === null) return () => true;
   const byTopic = new Map(topics.map(({ topic, partitions }) => [topic, new Set(partitions)]));

@@ -1,4 +1,4 @@
-/** DescribeUserScramCredentials v0 (KIP-554): which users can log in by SCRAM. Salts and keys stay in the cluster. */
+/** Handles DescribeUserScramCredentials v0 (KIP-554). It returns mechanisms and iterations, never salts or keys. */
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
 import { DescribeUserScramCredentials, ErrorCode } from '@tidelog/protocol';
@@ -16,7 +16,7 @@ interface Info {
 }
 
 const rejected = {
-  twice: { errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage: 'The user is named more than once.' },
+  twice: { errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage: 'The user appears more than once in the request.' },
   unknown: { errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage: 'The user has no SCRAM credentials.' },
 } as const;
 
@@ -25,7 +25,7 @@ export const describeUserScramCredentials = handler(
   [0, 0],
   ({ image, authorizer }: DescribeScramDeps, { users }, context) => {
     if (!authorizer.authorize(context, 'DESCRIBE', clusterResource)) {
-      const errorMessage = `${context.principal} is not allowed DESCRIBE on the cluster.`;
+      const errorMessage = `${context.principal} does not have DESCRIBE permission on the cluster.`;
       return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage, results: [] };
     }
     const known = new Map<string, Info[]>();

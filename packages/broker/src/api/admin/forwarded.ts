@@ -1,6 +1,6 @@
 /**
- * The requests that any broker takes and the active controller decides: each is forwarded in an Envelope, and answered
- * with REQUEST_TIMED_OUT, in its own response's shape, when no controller can be had.
+ * The APIs that a broker forwards to the active controller in an Envelope. If no controller responds in time, the
+ * broker builds a response of the API's own type with REQUEST_TIMED_OUT.
  */
 import { zeroUuid } from '@tidelog/core';
 import { bind, handler, type BoundHandler, type Reply, type VersionRange } from '@tidelog/net';
@@ -37,9 +37,9 @@ export interface ForwardedDeps extends BrokerLoggerDeps {
 }
 
 const errorCode = ErrorCode.REQUEST_TIMED_OUT;
-const errorMessage = 'No active controller answered in time: see "tidelog quorum describe", then try again.';
+const errorMessage = 'No active controller responded in time. Check "tidelog quorum describe" and retry.';
 
-/** Handlers for all forwarded APIs. */
+/** Returns the handlers of all forwarded APIs. */
 export function forwardedHandlers(deps: ForwardedDeps): BoundHandler[] {
   return [
     forwarded(deps, CreateTopics, [2, 7], ({ topics }) => ({
@@ -118,9 +118,9 @@ function forwarded<A extends Api>(
   failed: (request: RequestOf<A>) => Reply<A>,
 ): BoundHandler {
   const served = handler(api, versions, async ({ forwarding }: ForwardedDeps, request: RequestOf<A>, context) => {
-    // A decoded response has every field that its encoder takes.
+    // The cast is safe: a decoded response has every field that the encoder needs.
     const response = (await forwarding.forward(api, request, context)) as (Reply<A> & Throttled) | undefined;
-    // The controller has the quota of who makes and deletes partitions; the client's connection is here.
+    // The controller enforces the controller mutation quota, but this broker must mute the client's connection.
     context.throttle(response?.throttleTimeMs ?? 0);
     return response ?? failed(request);
   });

@@ -1,4 +1,4 @@
-/** ListConfigResources v0-1 (KIP-1142): the names of resources that have, or could have, dynamic configs. */
+/** Handles ListConfigResources v0-1 (KIP-1142), which lists the resources that can have dynamic configs. */
 import { ConfigResourceType } from '@tidelog/config';
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';

@@ -1,4 +1,4 @@
-/** ConsumerGroupDescribe v0-1 (KIP-848): epochs, members, assignments and targets. */
+/** Handles ConsumerGroupDescribe v0-1 (KIP-848): a group's epochs, members, and current and target assignments. */
 import type { DescribedConsumerGroup } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ConsumerGroupDescribe, ErrorCode, type RequestOf } from '@tidelog/protocol';
@@ -20,7 +20,7 @@ export const consumerGroupDescribe = handler(
           failed: (error) => failed(groupId, error),
         });
         if (!topicsOf(described).every((topic) => mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic }))) {
-          const errorMessage = 'The group has topics that you may not describe.';
+          const errorMessage = 'The group uses topics that the principal is not authorized to describe.';
           return { ...failed(groupId, ErrorCode.TOPIC_AUTHORIZATION_FAILED), errorMessage };
         }
         const operations = request.includeAuthorizedOperations
@@ -34,7 +34,7 @@ export const consumerGroupDescribe = handler(
   { large: true },
 );
 
-/** Those that the description names. */
+/** Returns all topics in the members' subscriptions and assignments. */
 function topicsOf({ members }: DescribedConsumerGroup): string[] {
   const topics = members.flatMap(({ subscribedTopicNames, assignment, targetAssignment }) => [
     ...subscribedTopicNames,

@@ -1,4 +1,6 @@
-/** ConsumerGroupHeartbeat v0-1 (KIP-848): joining, leaving, subscribing and being assigned, in one request. */
+/**
+ * Handles ConsumerGroupHeartbeat v0-1 (KIP-848), with which a member joins, subscribes, gets assignments and leaves.
+ */
 import { heartbeatError, type ConsumerHeartbeatResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ConsumerGroupHeartbeat, ErrorCode, type RequestOf } from '@tidelog/protocol';
@@ -31,7 +33,7 @@ export const consumerGroupHeartbeat = handler(
     const canDescribe = (topic: string): boolean =>
       mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
     const input = { type: 'consumerHeartbeat', request, apiVersion: context.apiVersion, canDescribe } as const;
-    // Randomness costs as much as all the rest of a steady heartbeat.
+    // Generate a member ID only when needed: a UUID costs as much as the rest of a steady-state heartbeat.
     const uuid = request.memberId === '' ? coordinator.newUuid() : '';
     return coordinator.call<ConsumerHeartbeatResponse>(groupId, {
       input: (to) => ({ ...input, client: clientOf(context), uuid, to }),

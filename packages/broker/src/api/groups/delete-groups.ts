@@ -1,4 +1,4 @@
-/** DeleteGroups v0-3: groups without members, and their offsets. */
+/** Handles DeleteGroups v0-3, which deletes empty groups and their committed offsets. */
 import { handler } from '@tidelog/net';
 import { DeleteGroups, ErrorCode, type RequestOf } from '@tidelog/protocol';
 import { mayOnGroup } from './group-authorization.ts';
@@ -25,7 +25,7 @@ export const deleteGroups = handler(
 );
 
 const reasons: ReadonlyMap<ErrorCode, string> = new Map([
-  [ErrorCode.NON_EMPTY_GROUP, 'The group has members. Stop them, or wait until their session has timed out.'],
-  [ErrorCode.GROUP_ID_NOT_FOUND, 'There is no group of this name.'],
-  [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'The principal needs DELETE on the group.'],
+  [ErrorCode.NON_EMPTY_GROUP, 'The group has active members. Stop them, or wait until their sessions time out.'],
+  [ErrorCode.GROUP_ID_NOT_FOUND, 'The group does not exist.'],
+  [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'DELETE permission on the group is required.'],
 ]);

@@ -1,4 +1,4 @@
-/** DescribeGroups v0-6: classic groups and their members. Until v5 a group that is not there is one that is Dead. */
+/** Handles DescribeGroups v0-6 for classic groups. Up to v5, a missing group is reported as Dead without an error. */
 import type { DescribedGroup } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { DescribeGroups, ErrorCode, type RequestOf } from '@tidelog/protocol';

@@ -1,4 +1,4 @@
-/** Permissions of group requests. */
+/** Authorization checks shared by the group APIs. */
 import type { AuthorizationContext, Authorizer, Operation, Purpose } from '@tidelog/security';
 
 interface OnGroup {

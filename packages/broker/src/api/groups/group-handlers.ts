@@ -1,4 +1,4 @@
-/** The handlers of groups and committed offsets, bound to the group coordinator; the broker adds them to its list. */
+/** Returns the handlers of the group and offset APIs, bound to the group coordinator. */
 import { bind, type BoundHandler } from '@tidelog/net';
 import { consumerGroupDescribe } from './consumer-group-describe.ts';
 import { consumerGroupHeartbeat } from './consumer-group-heartbeat.ts';

@@ -1,4 +1,4 @@
-/** Heartbeat v0-4: a classic member is alive, and hears of a rebalance. */
+/** Handles Heartbeat v0-4, which keeps a classic member's session alive and notifies it of a rebalance. */
 import { handler } from '@tidelog/net';
 import { ErrorCode, Heartbeat, type RequestOf } from '@tidelog/protocol';
 import { mayOnGroup } from './group-authorization.ts';
@@ -14,7 +14,7 @@ export const heartbeat = handler(
     }
     return coordinator.call<{ errorCode: ErrorCode }>(groupId, {
       input: (to) => ({ type: 'heartbeat', request, to }),
-      // A shard that is loading has nothing against the member: it beats again, and does not rejoin.
+      // Return NONE while the coordinator is loading, so that the member keeps heartbeating instead of rejoining.
       failed: (errorCode) => ({
         errorCode: errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : errorCode,
       }),

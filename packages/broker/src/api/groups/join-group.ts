@@ -1,6 +1,6 @@
 /**
- * JoinGroup v0-9: the response is held until the rebalance is through. New members first get an id from v4 on
- * (MEMBER_ID_REQUIRED).
+ * Handles JoinGroup v0-9. The response is delayed until the join phase of the rebalance completes. From v4, a new
+ * member first receives its ID with MEMBER_ID_REQUIRED.
  */
 import { joinError, type ClientIdentity, type JoinResponse } from '@tidelog/coordinator';
 import { handler, type RequestContext } from '@tidelog/net';
@@ -33,12 +33,12 @@ export const joinGroup = handler(
   },
 );
 
-/** Who the client says it is, and where it is, in Kafka's form. */
+/** Returns the client ID and host in the format that Kafka stores in group metadata. */
 export function clientOf({ clientId, remoteAddress }: RequestContext): ClientIdentity {
   return { clientId: clientId ?? '', clientHost: `/${remoteAddress}` };
 }
 
-/** Before v7 "no protocol" is an empty name. */
+/** Replaces a null protocol name with an empty string before v7, where the field is not nullable. */
 function fitted(response: JoinResponse, apiVersion: number): JoinResponse {
   return apiVersion >= nullableNameSince || response.protocolName !== null
     ? response

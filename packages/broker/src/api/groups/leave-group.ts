@@ -1,4 +1,4 @@
-/** LeaveGroup v0-5: one member, from v3 on several and by instance id too. */
+/** Handles LeaveGroup v0-5. From v3, a request can remove several members and identify them by group instance ID. */
 import type { LeaveResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, LeaveGroup, type RequestOf } from '@tidelog/protocol';

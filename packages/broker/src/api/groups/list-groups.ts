@@ -1,4 +1,4 @@
-/** ListGroups v0-5: the groups that this broker coordinates, by state (v4) and type (v5) in any letter case. */
+/** Handles ListGroups v0-5 for this coordinator's groups. State (v4) and type (v5) filters are case-insensitive. */
 import { handler } from '@tidelog/net';
 import { ListGroups, type RequestOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';

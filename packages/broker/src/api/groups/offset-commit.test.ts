@@ -1,4 +1,4 @@
-/** Commits that are within the protocol and far from what is usual. */
+/** Tests offset commits with valid but extreme values. */
 import { newPartition } from '@tidelog/metadata';
 import { errorName, isRetriable, OffsetCommit, OffsetFetch, type RequestInputOf } from '@tidelog/protocol';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -25,7 +25,7 @@ async function fetched(): Promise<{ errorCode: number; offset: number | undefine
   return { errorCode, offset: topics[0]?.partitions[0]?.committedOffset };
 }
 
-/** Answers with the names of the errors. */
+/** Commits offsets and returns the error name of each partition. */
 async function commit(
   request: Pick<RequestInputOf<typeof OffsetCommit>, 'retentionTimeMs' | 'topics'>,
 ): Promise<string[]> {
@@ -33,7 +33,7 @@ async function commit(
   return topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorName(errorCode)));
 }
 
-test('a retention of Long.MAX_VALUE keeps the offset, and does not break the shard', async () => {
+test('a retention time of Long.MAX_VALUE keeps the offset and does not break the coordinator', async () => {
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }] }];
   expect(await commit({ retentionTimeMs: Number.MAX_SAFE_INTEGER, topics })).toEqual(['NONE']);
   expect(await fetched()).toEqual({ errorCode: 0, offset: 5 });

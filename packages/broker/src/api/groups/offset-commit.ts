@@ -1,6 +1,6 @@
 /**
- * OffsetCommit v2-10: topics by name, from v10 on by id. Topics that do not exist, or that the principal may not read,
- * are rejected one by one; the rest is committed.
+ * Handles OffsetCommit v2-10. Topics are identified by name, or by ID from v10. Unknown and unauthorized topics fail
+ * individually, and the remaining offsets are committed.
  */
 import { commitFailure, type CommitResponse, type CommitTopic } from '@tidelog/coordinator';
 import { handler, type RequestContext } from '@tidelog/net';
@@ -43,7 +43,7 @@ interface OffsetTopicsCheck {
   readonly byId: boolean;
 }
 
-/** The topics that exist and may be read, resolved to names and ids; and the answer for the others. */
+/** Splits the request's topics into valid ones, resolved to name and ID, and error results for the rest. */
 export function checkOffsetTopics(
   { coordinator, authorizer }: GroupDeps,
   { request, context, byId }: OffsetTopicsCheck,

@@ -1,4 +1,4 @@
-/** OffsetDelete v0: forgets committed offsets of topics that the group does not read just now. */
+/** Handles OffsetDelete v0, which deletes committed offsets of topics that the group is not subscribed to. */
 import type { OffsetDeleteResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, OffsetDelete, type RequestOf } from '@tidelog/protocol';

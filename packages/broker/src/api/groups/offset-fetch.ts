@@ -1,6 +1,7 @@
 /**
- * OffsetFetch v1-10: one group, from v8 on several; topics by name, from v10 on by id; all topics where none are named
- * (null, from v2 on). v1 has no place for the group's error: its partitions carry it.
+ * Handles OffsetFetch v1-10. A null topic list selects all topics (from v2), a request can contain several groups (from
+ * v8), and topics are identified by ID (from v10). v1 has no group-level error field, so each partition carries the
+ * error.
  */
 import type { FetchGroup, FetchInput, FetchResponseGroup } from '@tidelog/coordinator';
 import { zeroUuid } from '@tidelog/core';
@@ -95,7 +96,7 @@ function resolveTopics(
   return { topics, rejected };
 }
 
-/** Of "all topics", those that the principal may not see are left out. */
+/** Removes the topics that the principal may not describe from a response for all topics. */
 function withoutHidden(
   { authorizer }: GroupDeps,
   response: FetchResponseGroup,

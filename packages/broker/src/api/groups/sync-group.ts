@@ -1,4 +1,4 @@
-/** SyncGroup v0-5: the leader hands in the assignment, everybody gets a part; held until that is committed. */
+/** Handles SyncGroup v0-5. The leader submits the assignment, and each member gets its part once that is committed. */
 import { syncError, type SyncResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, SyncGroup, type RequestOf } from '@tidelog/protocol';

@@ -1,4 +1,4 @@
-/** DescribeCluster v0-2 on a broker listener: the brokers as this listener's clients reach them. */
+/** Handles DescribeCluster v0-2 on a broker listener. It returns each broker's endpoint for that listener. */
 import type { MetadataImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
 import { DescribeCluster, ErrorCode } from '@tidelog/protocol';
@@ -22,7 +22,7 @@ export const describeCluster = handler(DescribeCluster, [0, 2], (deps: DescribeC
     return {
       ...empty,
       errorCode,
-      errorMessage: 'This is a broker listener: ask a controller listener for controllers.',
+      errorMessage: 'This is a broker listener. Send requests for controller endpoints to a controller listener.',
     };
   }
   const image = deps.image();

@@ -1,4 +1,6 @@
-/** DescribeTopicPartitions v0 (KIP-966): partitions with their eligible leader replicas, in pages by a cursor. */
+/**
+ * Handles DescribeTopicPartitions v0 (KIP-966): partitions and their eligible leader replicas, paginated by a cursor.
+ */
 import { zeroUuid } from '@tidelog/core';
 import type { MetadataImage, TopicImage } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
@@ -30,7 +32,7 @@ export const describeTopicPartitions = handler(
     for (const name of ordered) {
       const purpose = request.topics.length > 0 ? 'access' : 'filter';
       if (!deps.authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name }, purpose)) {
-        // Whoever asks for all topics does not hear of those hidden from it.
+        // A request for all topics silently omits the unauthorized ones.
         if (request.topics.length > 0) topics.push(failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
         continue;
       }

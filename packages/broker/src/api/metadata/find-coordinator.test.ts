@@ -12,17 +12,17 @@ const world = createNodeWorld();
 interface Asked {
   readonly version?: number;
   readonly keyType?: number;
-  /** The broker serves its partitions from this look on. */
+  /** The number of the poll from which the coordinator reports that it has loaded. */
   readonly servesFrom?: number;
 }
 
-/** Asks broker 1, which leads every partition of the topic. */
+/** Sends FindCoordinator to broker 1, which leads every partition of `__consumer_offsets`. */
 async function ask({ version = 6, keyType = 0, servesFrom = 1 }: Asked): Promise<ResponseOf<typeof FindCoordinator>> {
   const cluster = new TestController();
   cluster.registerBroker(1, 100);
   cluster.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', replicas: [[1], [1]] });
   const image = (): TestController['image'] => cluster.image;
-  const controller = { send: () => Promise.reject(new Error('nothing is to be created')) };
+  const controller = { send: () => Promise.reject(new Error('unexpected CreateTopics request')) };
   let looks = 0;
   const bound = bind(findCoordinator, {
     world,
@@ -51,19 +51,19 @@ async function find(servesFrom: number): Promise<unknown> {
   return (await ask({ servesFrom })).coordinators[0];
 }
 
-test('a coordinator on this broker that has loaded is found', async () => {
+test('FindCoordinator returns the local broker if its coordinator has loaded', async () => {
   expect(await find(1)).toMatchObject({ errorCode: ErrorCode.NONE, nodeId: 1, host: 'broker-1' });
 });
 
-test('one that has almost loaded is waited for', async () => {
+test('FindCoordinator waits briefly for a coordinator that is loading', async () => {
   expect(await find(4)).toMatchObject({ errorCode: ErrorCode.NONE, nodeId: 1 });
 });
 
-test('one that goes on loading is not available, so that nobody is sent to it yet', async () => {
+test('FindCoordinator returns COORDINATOR_NOT_AVAILABLE if loading takes too long', async () => {
   expect(await find(Infinity)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, nodeId: -1 });
 });
 
-test('a key of a kind that nobody coordinates here is rejected for good', async () => {
+test('FindCoordinator returns INVALID_REQUEST for an unsupported key type', async () => {
   const { coordinators } = await ask({ keyType: 2 });
   expect(coordinators).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }]);
 });

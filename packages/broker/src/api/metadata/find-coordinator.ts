@@ -1,8 +1,11 @@
 /**
- * FindCoordinator v0-6: the broker that leads the partition of the coordinator's topic to which a group id (type 0) or
- * a transactional id (type 1) hashes. A missing topic is created; the client retries on COORDINATOR_NOT_AVAILABLE. A
- * coordinator that is this broker and still loads is waited for, and then said not to be available: clients come again
- * for that, while some give up on COORDINATOR_LOAD_IN_PROGRESS in answer to what they would ask it next.
+ * Handles FindCoordinator v0-6. It returns the leader of the internal topic partition that a group ID (key type 0) or
+ * transactional ID (key type 1) hashes to. A missing internal topic is created, and the client retries on
+ * COORDINATOR_NOT_AVAILABLE.
+ *
+ * If this broker is the coordinator and is still loading, the handler waits briefly and then returns
+ * COORDINATOR_NOT_AVAILABLE. All clients retry that error, whereas some fail if their next request gets
+ * COORDINATOR_LOAD_IN_PROGRESS.
  */
 import { coordinatorPartition, type Millis, type World } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -19,21 +22,21 @@ export interface FindCoordinatorDeps {
   readonly image: () => MetadataImage;
   readonly authorizer: Authorizer;
   readonly topicCreation: TopicCreation;
-  /** By key type; a type that is absent has no coordinator on this cluster. */
+  /** The coordinators by key type. Key types that are absent are not supported. */
   readonly coordinators: ReadonlyMap<number, CoordinatorKind>;
 }
 
 export interface CoordinatorKind {
-  /** Where it keeps what it knows. */
+  /** The internal topic that stores the coordinator's state. */
   readonly topic: TopicSpec;
-  /** Whether this broker serves the keys of a partition of that topic now. */
+  /** Returns true if this broker has loaded the given partition of that topic and is its coordinator. */
   readonly serves: (partition: number) => boolean;
 }
 
 interface Sought {
   readonly key: string;
   readonly keyType: number;
-  /** Whether this broker serves a partition by now, asked once for all keys that fall into it. */
+  /** Waits briefly for the local coordinator to load a partition. Keys in the same partition share one wait. */
   readonly isServed: (partition: number) => Promise<boolean>;
 }
 
@@ -44,13 +47,13 @@ interface Found {
 }
 
 const groupType = 0;
-/** How long, and how often, a request looks whether its coordinator here has loaded. */
+/** How long a request waits for the local coordinator to load, and how often it polls. */
 const loadWaitMs: Millis = 1000;
 const loadLookMs: Millis = 5;
 
 export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: FindCoordinatorDeps, request, context) => {
   const keys = context.apiVersion >= 4 ? [...new Set(request.coordinatorKeys)] : [request.key];
-  checkRequestItemLimit(keys.length, 'keys of coordinators');
+  checkRequestItemLimit(keys.length, 'coordinator keys');
   const loading = new Map<number, Promise<boolean>>();
   const isServed = (partition: number): Promise<boolean> => {
     const known = loading.get(partition) ?? isServedHere(deps, request.keyType, partition);
@@ -74,7 +77,7 @@ async function find(
   context: RequestContext,
 ): Promise<Found> {
   const spec = deps.coordinators.get(keyType)?.topic;
-  if (spec === undefined) return failed(ErrorCode.INVALID_REQUEST, `No coordinator for keys of type ${keyType} here.`);
+  if (spec === undefined) return failed(ErrorCode.INVALID_REQUEST, `Unsupported coordinator key type ${keyType}.`);
   const resource = { type: keyType === groupType ? 'GROUP' : 'TRANSACTIONAL_ID', name: key } as const;
   if (!deps.authorizer.allowsAll && !deps.authorizer.authorize(context, 'DESCRIBE', resource)) {
     const isGroup = keyType === groupType;
@@ -85,16 +88,20 @@ async function find(
   const image = deps.image();
   const topic = image.topics.get(spec.name);
   if (topic === undefined) {
-    const hint = created === ErrorCode.INVALID_REPLICATION_FACTOR ? `: ${spec.name} needs more brokers` : '';
-    return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, `The coordinator's topic is not there yet${hint}.`);
+    const hint =
+      created === ErrorCode.INVALID_REPLICATION_FACTOR
+        ? ': its replication factor exceeds the number of available brokers'
+        : '';
+    return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, `The internal topic ${spec.name} does not exist yet${hint}.`);
   }
   const partitionId = coordinatorPartition(key, topic.partitions.size);
   const partition = topic.partitions.get(partitionId);
   const leader = partition && leaderFor(image, partition, context.listenerName);
   const node = leader && addressOf(image.cluster.broker(leader.leaderId), context.listenerName);
-  if (node === undefined) return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator has no leader just now.');
+  if (node === undefined)
+    return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator partition has no leader.');
   if (node.nodeId === deps.nodeId && !(await isServed(partitionId))) {
-    return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator loads what it knows.');
+    return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator is still loading.');
   }
   return { error: ErrorCode.NONE, message: null, node };
 }

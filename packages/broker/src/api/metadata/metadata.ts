@@ -1,6 +1,6 @@
 /**
- * Metadata v0-13: which brokers there are and who leads which partition. Creates missing topics when the client and
- * `auto.create.topics.enable` allow it, and waits a moment for them.
+ * Handles Metadata v0-13, which returns the brokers and the partition leaders. If both the client and
+ * `auto.create.topics.enable` allow it, the handler creates missing topics and waits briefly for them.
  */
 import { isLegalTopicName, zeroUuid } from '@tidelog/core';
 import type { MetadataImage, TopicImage } from '@tidelog/metadata';
@@ -25,9 +25,9 @@ export interface MetadataDeps {
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly topicCreation: TopicCreation;
-  /** The spec of a topic that may be created because it was asked for; undefined when it may not. */
+  /** Returns the spec with which to auto-create a topic, or undefined if it must not be auto-created. */
   readonly autoCreated: (name: string) => TopicSpec | undefined;
-  /** Random among the reachable brokers, as KRaft's brokers do: clients send admin requests there to be forwarded. */
+  /** Picks a random broker index to report as the controller, as KRaft does. That broker forwards admin requests. */
   readonly pick: (count: number) => number;
 }
 
@@ -61,7 +61,7 @@ async function answers(deps: MetadataDeps, request: Request, context: RequestCon
     const all = [...image.topics].filter((topic) => mayDescribe(deps, context, topic.name, 'filter'));
     return lazyList(all, (topic) => describe(image, topic, context));
   }
-  // Beside an id a name says nothing.
+  // If a topic has an ID, its name is ignored.
   const topics = namedOnce(request.topics, ({ name, topicId }) => (topicId === zeroUuid ? `:${name}` : topicId));
   const usesIds = topics.some((topic) => topic.topicId !== zeroUuid);
   const lacksName = topics.some((topic) => topic.name === null && topic.topicId === zeroUuid);
@@ -85,7 +85,7 @@ async function answers(deps: MetadataDeps, request: Request, context: RequestCon
   });
 }
 
-/** The topics with what the client may do to them. */
+/** Adds the client's authorized operations to each topic. */
 function withOperations(
   { authorizer }: MetadataDeps,
   topics: readonly TopicAnswer[],
@@ -98,7 +98,7 @@ function withOperations(
   });
 }
 
-/** What became of those topics that are missing and may be created for whoever names them. */
+/** Auto-creates the missing topics, where permitted, and returns the resulting error code by topic name. */
 async function createMissing(
   deps: MetadataDeps,
   topics: readonly { readonly name: string | null }[],
@@ -111,12 +111,12 @@ async function createMissing(
     const spec = deps.autoCreated(name);
     if (spec === undefined || !mayDescribe(deps, context, name)) continue;
     if (mayCreateTopic(deps, context, name)) missing.push(spec);
-    // A client would ask for an unknown topic again and again, until it gives up without knowing why.
+    // With UNKNOWN_TOPIC_OR_PARTITION, the client would retry until it times out and never learn the cause.
     else errors.set(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
   checkRequestItemLimit(missing.length, 'topics to create');
   await Promise.all(missing.map(async (spec) => errors.set(spec.name, await deps.topicCreation.ensure(spec))));
-  // It is this broker that asks the controller, so that nobody else can put it to the client's account.
+  // The controller sees this broker as the requester, so the client's mutation quota must be charged here.
   const made = missing.reduce((total, { name }) => total + (deps.image().topics.get(name)?.partitions.size ?? 0), 0);
   if (made > 0) context.throttle(deps.quotas.charge('controller_mutation_rate', context, made));
   return errors;

@@ -1,4 +1,4 @@
-/** A thousand names of topics that do not exist leave nothing behind: no series in the metrics, no flood in the log. */
+/** Tests that requests for a thousand nonexistent topics create no metric series and do not flood the log. */
 import { createNodeWorld, silentLogger, type Logger } from '@tidelog/core';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { ErrorCode, Fetch, Produce } from '@tidelog/protocol';
@@ -10,10 +10,10 @@ import { TopicCreation } from '../../topics/topic-creation.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const names = Array.from({ length: 1000 }, (_, i) => `unknown-${i}`);
-/** The last version in which topics have names. */
+/** The last Produce and Fetch version that identifies topics by name. */
 const byName = { version: 12 };
 
-test('produced to and fetched from, they take no places of the topic metrics and cause no warnings', async () => {
+test('Produce and Fetch for unknown topics create no topic metrics and log no warnings', async () => {
   const lines: string[] = [];
   const keep: Logger['warn'] = (_, message) => lines.push(message);
   const cluster = await TestCluster.start({ brokers: 1, logger: { ...silentLogger, warn: keep, error: keep } });
@@ -21,7 +21,7 @@ test('produced to and fetched from, they take no places of the topic metrics and
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
   const broker = cluster.broker(1);
   const read = (name: string): unknown => broker.metrics.read(`kafka_server_brokertopicmetrics_${name}_total`);
-  // After a scrape no place is given back until the topics change.
+  // Scrape first. After that, no metrics slot is freed until the topics change, so a leaked slot would show.
   expect(read('totalproducerequests')).toEqual([[{}, 0]]);
   const topicData = names.map((name) => ({ name, partitionData: [{ index: 0, records: batchOf(['x']) }] }));
   const produced = await broker.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, byName);
@@ -42,13 +42,13 @@ test('produced to and fetched from, they take no places of the topic metrics and
 });
 
 test.each([
-  ['rejects', 'could not create a topic'],
-  ['is away', 'no controller to create a topic'],
-])('to be created while the controller %s, they cause one warning', async (how, warning) => {
+  ['rejects', 'failed to create topic: the controller rejected the request'],
+  ['is unreachable', 'failed to create topic: the controller is unreachable'],
+])('auto-creating many topics logs a single warning if the controller %s', async (how, warning) => {
   const lines: string[] = [];
   const topics = names.map((name) => ({ name, errorCode: ErrorCode.POLICY_VIOLATION }));
   const creation = new TopicCreation({
-    // However slow the machine is, all of it happens in one second.
+    // Freeze the clock, so that everything falls into one rate limit window even on a slow machine.
     world: { ...createNodeWorld(), clock: { monotonic: () => 0, wall: () => 0 } },
     logger: { ...silentLogger, warn: (_, message) => lines.push(message) },
     controller: {

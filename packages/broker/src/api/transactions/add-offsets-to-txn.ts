@@ -1,4 +1,4 @@
-/** AddOffsetsToTxn v0-4: the partition that keeps a group's offsets becomes part of the transaction. */
+/** Handles AddOffsetsToTxn v0-4, which adds the group's `__consumer_offsets` partition to the transaction. */
 import { offsetsTopic } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { AddOffsetsToTxn, ErrorCode } from '@tidelog/protocol';

@@ -1,6 +1,7 @@
 /**
- * AddPartitionsToTxn v0-5. Until v3 clients add the partitions that they are about to write to. From v4 on only brokers
- * ask, for several transactions at once: they add, or have verified what a client added (KIP-890).
+ * Handles AddPartitionsToTxn v0-5. Up to v3, clients use it to add the partitions that they are about to write to. From
+ * v4, only brokers send it, batching several transactions, either to add partitions or to verify that the client added
+ * them (KIP-890).
  */
 import { handler, type RequestContext } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -40,7 +41,7 @@ export const addPartitionsToTxn = handler(
   },
 );
 
-/** All or nothing: where one partition cannot be added, the others are not attempted. */
+/** Adds a client's partitions atomically. If one is invalid, the others fail with OPERATION_NOT_ATTEMPTED. */
 async function addForClient(deps: TransactionDeps, request: Request, context: RequestContext): Promise<TopicResults> {
   const { authorizer, replicas, transactions } = deps;
   const { v3AndBelowTransactionalId: transactionalId, v3AndBelowTopics: topics } = request;
@@ -74,7 +75,7 @@ async function addForClient(deps: TransactionDeps, request: Request, context: Re
   return resultsOf(topics, () => knownError(error, context.apiVersion >= fencedSince));
 }
 
-/** PRODUCER_FENCED came later than the requests that may meet it (KIP-588). */
+/** Maps PRODUCER_FENCED to INVALID_PRODUCER_EPOCH for request versions that predate it (KIP-588). */
 export function knownError(error: ErrorCode, knowsFenced: boolean): ErrorCode {
   return error === ErrorCode.PRODUCER_FENCED && !knowsFenced ? ErrorCode.INVALID_PRODUCER_EPOCH : error;
 }

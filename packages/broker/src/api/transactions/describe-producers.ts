@@ -1,6 +1,6 @@
 /**
- * DescribeProducers v0: the producers of a partition (KIP-664), as any replica of it knows them. Who looks for
- * transactions that hang asks a broker for all it has.
+ * Handles DescribeProducers v0 (KIP-664), which lists the active producers of a partition. Followers respond too, so a
+ * tool that searches for hanging transactions can query all replicas on a broker.
  */
 import { handler, type RequestContext } from '@tidelog/net';
 import {

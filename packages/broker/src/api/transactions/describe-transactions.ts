@@ -1,4 +1,4 @@
-/** DescribeTransactions v0: transactional ids that this broker coordinates, and what they are doing (KIP-664). */
+/** Handles DescribeTransactions v0 (KIP-664): the state of transactional IDs that this broker coordinates. */
 import { handler } from '@tidelog/net';
 import { DescribeTransactions, ErrorCode, type ResponseInputOf } from '@tidelog/protocol';
 import { mayOnTopic } from '../groups/group-authorization.ts';
@@ -19,7 +19,7 @@ export const describeTransactions = handler(
         const found = await transactions.describe(transactionalId);
         if (typeof found === 'number') return failed(transactionalId, found);
         if (found === null) return failed(transactionalId, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
-        // Who may describe a transaction may not be one who is to know all topics.
+        // DESCRIBE on the transactional ID does not imply DESCRIBE on its topics, so filter them.
         const isSeen = (topic: string): boolean =>
           mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
         const seen = [...found.partitions].filter(([topic]) => isSeen(topic));

@@ -1,6 +1,7 @@
 /**
- * EndTxn v0-5: decides a transaction. The answer comes when the decision is committed; the markers follow by
- * themselves. From v5 on the producer goes on with the epoch, or the new id, that it is told (KIP-890).
+ * Handles EndTxn v0-5, which commits or aborts a transaction. The response is sent once the decision is committed to
+ * the transaction log; the markers are written asynchronously. From v5, the response carries the producer ID and epoch
+ * to use for the next transaction (KIP-890).
  */
 import { handler } from '@tidelog/net';
 import { EndTxn, ErrorCode } from '@tidelog/protocol';

@@ -1,6 +1,6 @@
 /**
- * InitProducerId v0-5: a fresh producer id with epoch 0 for idempotent producers (KIP-98, KIP-360); with a
- * transactional id what the transaction coordinator says.
+ * Handles InitProducerId v0-5. An idempotent producer gets a new producer ID with epoch 0 (KIP-98, KIP-360). A request
+ * with a transactional ID is passed to the transaction coordinator.
  */
 import type { ProducerIds, TransactionCoordinator } from '@tidelog/coordinator';
 import type { Millis } from '@tidelog/core';
@@ -22,7 +22,7 @@ export interface InitProducerIdDeps {
 export const initProducerId = handler(InitProducerId, [0, 5], handleInitProducerId);
 
 const fencedSince = 4;
-/** Long enough for a controller to fail over under a client's request.timeout.ms. */
+/** How long to wait for a producer ID block. It covers a controller failover but stays below request.timeout.ms. */
 const maxWaitMs: Millis = 5000;
 
 async function handleInitProducerId(
@@ -36,14 +36,14 @@ async function handleInitProducerId(
     authorizer.authorize(context, 'IDEMPOTENT_WRITE', clusterResource, 'filter') ||
     authorizer.authorizeAny(context, 'WRITE', 'TOPIC');
   if (!isAllowed) return failed(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
-  // Both or neither (KIP-360); an idempotent producer that names its old id gets a fresh one all the same.
+  // The ID and epoch must both be set or both be -1 (KIP-360). An idempotent producer gets a new ID either way.
   if ((request.producerId === -1) !== (request.producerEpoch === -1)) return failed(ErrorCode.INVALID_REQUEST);
   const producerId = await producerIds.generate(maxWaitMs);
   if (producerId === undefined) return failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
 }
 
-/** Fences the producer that had the transactional id before, and ends what it left open. */
+/** Fences the previous producer with this transactional ID and ends its open transaction. */
 async function initTransactional(
   { transactions, authorizer }: InitProducerIdDeps,
   request: Request,

@@ -1,4 +1,4 @@
-/** ListTransactions v0-2: the transactional ids that this broker coordinates, by state, producer, age and pattern. */
+/** Handles ListTransactions v0-2 for this coordinator, filtered by state, producer ID, duration and ID pattern. */
 import { compilePattern, transactionStatuses, type TransactionStatus } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, ListTransactions, type ResponseInputOf } from '@tidelog/protocol';

@@ -1,4 +1,4 @@
-/** Permissions of requests about transactions. */
+/** The authorization check shared by the transaction APIs. */
 import type { AuthorizationContext, Authorizer, Operation, Purpose } from '@tidelog/security';
 
 interface OnTransaction {

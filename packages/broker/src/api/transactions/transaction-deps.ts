@@ -18,7 +18,7 @@ export interface TransactionDeps {
   readonly markers: PartitionMarkers;
   readonly replicas: Replicas;
   readonly topicCreation: TopicCreation;
-  /** __consumer_offsets, in case that nobody has used a group yet. */
+  /** The spec for creating `__consumer_offsets` if no group has caused its creation yet. */
   readonly offsetsTopic: TopicSpec;
   readonly authorizer: Authorizer;
 }

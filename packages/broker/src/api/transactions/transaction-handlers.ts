@@ -1,4 +1,4 @@
-/** The handlers of transactions, bound to the coordinator and the logs; the broker adds them to its list. */
+/** Returns the handlers of the transaction APIs, bound to their dependencies. */
 import { bind, type BoundHandler } from '@tidelog/net';
 import { addOffsetsToTxn } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxn } from './add-partitions-to-txn.ts';

@@ -1,4 +1,6 @@
-/** A zombie of a group commits no offsets in a transaction, although its producer is not fenced (KIP-447). */
+/**
+ * Tests that a zombie group member cannot commit transactional offsets even if its producer is not fenced (KIP-447).
+ */
 import { newPartition } from '@tidelog/metadata';
 import {
   AddOffsetsToTxn,
@@ -45,7 +47,7 @@ beforeEach(async () => {
 
 afterEach(() => lone.stop());
 
-/** Asks until the coordinator is there. */
+/** Retries the request until the coordinator is available, and asserts that it succeeds. */
 async function served<T extends { readonly errorCode: number }>(ask: () => Promise<T>): Promise<T> {
   let answer = await ask();
   for (; isRetriable(answer.errorCode); answer = await ask()) await pause(1);
@@ -58,7 +60,7 @@ interface Member {
   readonly generationIdOrMemberEpoch: number;
 }
 
-/** Answers with the name of the error. */
+/** Sends TxnOffsetCommit for one partition and returns the error name. */
 async function commit(
   member: Member,
   { name, offset, apiVersion }: { name: Topic; offset: number; apiVersion: number },
@@ -69,7 +71,7 @@ async function commit(
   return errorName(response.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
 }
 
-/** Commits the transaction: this is the offset of the topic then. */
+/** Commits the transaction and asserts the resulting committed offset of the topic. */
 async function expectInTheEnd(name: Topic, committedOffset: number): Promise<void> {
   expect(await lone.request(EndTxn, { ...producer, committed: true })).toMatchObject({ errorCode: ErrorCode.NONE });
   const groups = [{ groupId, topics: [{ topicId: topicIds[name], partitionIndexes: [0] }] }];
@@ -78,17 +80,17 @@ async function expectInTheEnd(name: Topic, committedOffset: number): Promise<voi
   await expect.poll(fetched, { timeout: 20_000, interval: 2 }).toMatchObject({ errorCode: 0, committedOffset });
 }
 
-/** The only member of a classic group joins, or joins again, which makes a new generation. */
+/** Joins or rejoins a classic group as its only member, which starts a new generation. */
 async function join(knownAs = ''): Promise<Member> {
   const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
   const request = { groupId, memberId: knownAs, sessionTimeoutMs: 60_000, protocolType: 'other', protocols };
-  // The last version in which the first request is enough.
+  // JoinGroup v3 is the last version without the MEMBER_ID_REQUIRED round trip.
   const { memberId, generationId } = await served(() => lone.request(JoinGroup, request, { apiVersion: 3 }));
   await lone.request(SyncGroup, { groupId, memberId, generationId, assignments: [] });
   return { memberId, generationIdOrMemberEpoch: generationId };
 }
 
-/** The only member of a group of the consumer protocol subscribes, and is given its partitions in a new epoch. */
+/** Subscribes the only member of a consumer protocol group, which gets its partitions in a new member epoch. */
 async function subscribe(subscribedTopicNames: Topic[], before?: Member): Promise<Member> {
   const member = { groupId, memberId: 'm', memberEpoch: before?.generationIdOrMemberEpoch ?? 0 };
   const joining = before === undefined && { rebalanceTimeoutMs: 60_000, topicPartitions: [] };
@@ -98,7 +100,7 @@ async function subscribe(subscribedTopicNames: Topic[], before?: Member): Promis
   return { memberId: 'm', generationIdOrMemberEpoch: memberEpoch };
 }
 
-test.each([3, 5, 6])('v%i: a classic member commits only in the present generation', async (apiVersion) => {
+test.each([3, 5, 6])('v%i: a classic member can commit only in the current generation', async (apiVersion) => {
   const former = await join();
   const present = await join(former.memberId);
   const at = { name: 'kept', apiVersion } as const;
@@ -112,7 +114,7 @@ test.each([
   [3, 'ILLEGAL_GENERATION'],
   [5, 'ILLEGAL_GENERATION'],
   [6, 'STALE_MEMBER_EPOCH'],
-])('v%i: a member epoch in which the partition was not its own is rejected with %s', async (apiVersion, rejection) => {
+])('v%i: a member epoch in which the partition was not assigned fails with %s', async (apiVersion, rejection) => {
   const former = await subscribe(['kept']);
   const present = await subscribe(['kept', 'gained'], former);
   const future = { ...present, generationIdOrMemberEpoch: present.generationIdOrMemberEpoch + 1 };
@@ -123,14 +125,14 @@ test.each([
   await expectInTheEnd('gained', 5);
 });
 
-test('a member whose epoch is behind commits a partition that was its own already', async () => {
+test('a member with a stale epoch can commit a partition that it already owned in that epoch', async () => {
   const former = await subscribe(['kept']);
   await subscribe(['kept', 'gained'], former);
   expect(await commit(former, { name: 'kept', offset: 5, apiVersion: 6 })).toBe('NONE');
   await expectInTheEnd('kept', 5);
 });
 
-test('a topic that was created again gets no offsets of the deleted one (KIP-1319)', async () => {
+test('a commit with the ID of a deleted topic does not apply to the recreated topic (KIP-1319)', async () => {
   const [name, topicId] = ['kept', 'NNNNNNNNNNNNNNNNNNNNNQ'] as const;
   lone.commit({ type: 'removeTopic', topicId: topicIds[name] });
   lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));

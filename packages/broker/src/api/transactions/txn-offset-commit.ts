@@ -1,6 +1,7 @@
 /**
- * TxnOffsetCommit v0-6: offsets that count when the transaction is committed. From v5 on the group becomes part of the
- * transaction here; before, the client has added it and that is verified (KIP-890).
+ * Handles TxnOffsetCommit v0-6. The offsets take effect when the transaction commits. From v5, the broker adds the
+ * group's offsets partition to the transaction. In older versions the client adds it and the broker verifies that
+ * (KIP-890).
  */
 import { admissionError, commitFailure, offsetsTopic, type CommitResponse } from '@tidelog/coordinator';
 import type { Millis } from '@tidelog/core';
@@ -65,8 +66,8 @@ export const txnOffsetCommit = handler(
 );
 
 /**
- * Who was sent here comes early when the group's partition has just been made or has just moved. Some clients take
- * NOT_COORDINATOR for an end here, so this waits a moment for what is about to be.
+ * Waits briefly for the group coordinator to load. A request can arrive early if the offsets partition was just created
+ * or moved, and some clients treat NOT_COORDINATOR as fatal for this API.
  */
 async function untilServed({ world, groups }: TransactionDeps, groupId: string): Promise<void> {
   for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadLookMs) {
@@ -76,7 +77,10 @@ async function untilServed({ world, groups }: TransactionDeps, groupId: string):
   }
 }
 
-/** As for a batch of a producer: the log takes offsets of a transaction only with the guard that was checked. */
+/**
+ * Adds the offsets partition to the transaction, or verifies it, as for a transactional produce. Returns the
+ * verification guard that the log requires for the append.
+ */
 async function admit(
   { gate, groups, replicas }: TransactionDeps,
   { transactionalId, groupId, producerId, producerEpoch }: Request,
@@ -94,11 +98,11 @@ async function admit(
   const error = await gate.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
   if (error === ErrorCode.NONE) return { error, verificationGuard };
   const known = admissionError(error, { knowsAbortable: apiVersion >= abortableSince });
-  // What a producer of records is told with NOT_ENOUGH_REPLICAS, one of offsets hears as this.
+  // Produce reports an unavailable transaction coordinator as NOT_ENOUGH_REPLICAS. This API has its own code for it.
   return { error: known === ErrorCode.NOT_ENOUGH_REPLICAS ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : known };
 }
 
-/** Older clients know no member epochs. */
+/** Maps STALE_MEMBER_EPOCH and GROUP_ID_NOT_FOUND to ILLEGAL_GENERATION for clients that do not expect them. */
 function olderCodes(partition: CommitResponse['topics'][number]['partitions'][number]): typeof partition {
   const { errorCode } = partition;
   const isNewer = errorCode === ErrorCode.STALE_MEMBER_EPOCH || errorCode === ErrorCode.GROUP_ID_NOT_FOUND;

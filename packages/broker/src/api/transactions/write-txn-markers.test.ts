@@ -26,12 +26,12 @@ async function begin(transactionalId: string): Promise<ResponseOf<typeof InitPro
   const begun = { transactionalId, transactionTimeoutMs: 60_000 };
   const ask = async (): Promise<ResponseOf<typeof InitProducerId>> => await lone.request(InitProducerId, begun);
   let producer = await ask();
-  // Until its coordinator is there.
+  // Retry until the transaction coordinator has loaded.
   for (; producer.errorCode !== ErrorCode.NONE; producer = await ask()) await pause(1);
   return producer;
 }
 
-test('a marker is answered when the offsets of its transaction count (KAFKA-17507)', async () => {
+test('WriteTxnMarkers responds only after the transactional offsets are visible (KAFKA-17507)', async () => {
   lone = await LoneBroker.start();
   lone.commit(
     ...topic('t', topicId),
@@ -57,7 +57,7 @@ test('a marker is answered when the offsets of its transaction count (KAFKA-1750
   expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.NONE, committedOffset: 8 }]);
 });
 
-test('a transaction takes no partition that its coordinator has not heard of: it would get no marker', async () => {
+test('a partition that the coordinator does not know yet cannot be added to a transaction', async () => {
   lone = await LoneBroker.start();
   lone.commit(...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'));
   const { producerId, producerEpoch } = await begin('id');
@@ -72,7 +72,7 @@ test('a transaction takes no partition that its coordinator has not heard of: it
   expect(await add()).toBe(ErrorCode.NONE);
 });
 
-test('a transaction that was begun by a newer request and ended by an older one does not hang', async () => {
+test('a transaction that starts with KIP-890 requests and ends with EndTxn v4 does not hang', async () => {
   lone = await LoneBroker.start();
   lone.commit(
     ...topic('t', topicId),
@@ -86,6 +86,6 @@ test('a transaction that was begun by a newer request and ended by an older one 
   const end = async (): Promise<number> =>
     (await lone.request(EndTxn, { ...producer, committed: true }, { apiVersion: 4 })).errorCode;
   expect(await end()).toBe(ErrorCode.NONE);
-  // CONCURRENT_TRANSACTIONS until its markers are written.
+  // A repeated EndTxn returns CONCURRENT_TRANSACTIONS until the markers are written.
   await expect.poll(end, { timeout: 10_000 }).toBe(ErrorCode.NONE);
 });

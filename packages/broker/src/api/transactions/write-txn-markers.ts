@@ -1,4 +1,4 @@
-/** WriteTxnMarkers v1-2, from coordinators on other brokers: ends transactions in the partitions that are led here. */
+/** Handles WriteTxnMarkers v1-2 from remote coordinators: appends commit or abort markers to locally led partitions. */
 import { handler } from '@tidelog/net';
 import { ErrorCode, WriteTxnMarkers, type RequestOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
@@ -7,7 +7,7 @@ import type { TransactionDeps } from './transaction-deps.ts';
 type Marker = RequestOf<typeof WriteTxnMarkers>['markers'][number];
 
 export const writeTxnMarkers = handler(WriteTxnMarkers, [1, 2], async (deps: TransactionDeps, { markers }, context) => {
-  // An operator may end a transaction that hangs.
+  // ALTER on the cluster is also accepted, so that an operator can abort a hanging transaction.
   const isAllowed =
     deps.authorizer.authorize(context, 'ALTER', clusterResource, 'filter') ||
     deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LogEndHistory } from './log-end-history.ts';
 
-test('a record is as old as the look that found the log past it, evenly between two looks', () => {
+test('the age of a record is interpolated linearly between two samples', () => {
   const history = new LogEndHistory();
   history.observe(100, 0);
   history.observe(100, 10_000);
@@ -10,11 +10,11 @@ test('a record is as old as the look that found the log past it, evenly between 
   expect(history.ageOf(199, 20_000)).toBe(0);
   expect(history.ageOf(149, 20_000)).toBe(5000);
   expect(history.ageOf(100, 30_000)).toBe(19_900);
-  // From before the first look: at least so old.
+  // For a record written before the first sample, the age is a lower bound.
   expect(history.ageOf(3, 30_000)).toBe(30_000);
 });
 
-test('a log that was cut forgets what was cut off', () => {
+test('samples beyond the end of a truncated log are discarded', () => {
   const history = new LogEndHistory();
   history.observe(100, 0);
   history.observe(200, 1000);
@@ -24,7 +24,7 @@ test('a log that was cut forgets what was cut off', () => {
   expect(history.ageOf(149, 3000)).toBe(1000);
 });
 
-test('a few looks reach back for weeks', () => {
+test('a bounded number of samples gives accurate ages over weeks', () => {
   const history = new LogEndHistory();
   const looks = (14 * 86_400) / 5;
   for (let i = 1; i <= looks; i++) history.observe(i * 1000, i * 5000);

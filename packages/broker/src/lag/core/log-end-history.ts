@@ -1,15 +1,15 @@
 /**
- * When a log has grown past an offset, from looks at its end now and then: so old is what a consumer has yet to read.
- * Between two looks that found different ends the log is taken to have grown evenly. Of what is long ago fewer looks
- * are kept, so that a few dozen reach back for weeks.
+ * Estimates when each offset was written from periodic samples of the log's end offset. This gives consumer lag in
+ * time. Between two samples with different offsets, the log is assumed to have grown linearly. Older samples are
+ * thinned out, so a few dozen cover weeks.
  *
- *   end ▲                 ┌───── the newest plateau: looks that found the same end
- *       │           . · ´
- *       │    ┌─────´
- *       │ · ´
- *       └──────────────────────▶ time
+ *    end ▲                 ┌───── the newest plateau: samples with the same end offset
+ *        │           . · ´
+ *        │    ┌─────´
+ *        │ · ´
+ *        └──────────────────────▶ time
  *
- * What was written before the first look counts as written then: it is at least as old.
+ * Records from before the first sample are dated to that sample, so their age is a lower bound.
  */
 import type { Millis } from '@tidelog/core';
 
@@ -22,7 +22,7 @@ interface Plateau {
 const maxPlateaus = 64;
 
 export class LogEndHistory {
-  /** Ascending by end and by time. */
+  /** Sorted in ascending order of both end offset and time. */
   #plateaus: Plateau[] = [];
 
   get end(): number {
@@ -30,7 +30,7 @@ export class LogEndHistory {
   }
 
   observe(end: number, now: Millis): void {
-    // A log that was cut, or a replica that knows less than the one that was asked before.
+    // The end offset can decrease after a truncation, or if this sample comes from a replica that lags.
     while (this.end > end) this.#plateaus.pop();
     const last = this.#plateaus.at(-1);
     if (last?.end === end) {
@@ -42,7 +42,7 @@ export class LogEndHistory {
     this.#plateaus = this.#plateaus.filter((_, i) => i % 2 === 0 || i > maxPlateaus / 2);
   }
 
-  /** For how long the record at an offset has been there; 0 when the log has not come to it. */
+  /** Returns the estimated age of the record at `offset`, or 0 if the log has not reached that offset. */
   ageOf(offset: number, now: Millis): Millis {
     if (offset >= this.end) return 0;
     const next = this.#plateaus.findIndex(({ end }) => end > offset);

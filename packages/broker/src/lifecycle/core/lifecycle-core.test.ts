@@ -31,20 +31,20 @@ function running(): LifecycleCore {
   return core;
 }
 
-test('the first heartbeat goes out in the turn in which the registration is seen, the next after the interval', () => {
+test('the first heartbeat is sent once the registration is applied, and the next after the interval', () => {
   const core = running();
   expect(core.nextDeadline()).toBe(2007);
   expect(run(core, { kind: 'ticked' }, 2006)).toEqual([]);
   expect(run(core, { kind: 'ticked' }, 2007)).toEqual(['sendHeartbeat']);
 });
 
-test('no heartbeat before the registration was seen: it could not unfence', () => {
+test('no heartbeat is sent before the metadata contains the registration', () => {
   const core = started();
   expect(run(core, { kind: 'metadataApplied', offset: 3, brokerEpoch: -1 }, 6)).toEqual([]);
   expect(core.nextDeadline()).toBe(Infinity);
 });
 
-test('metadata may outrun the answer to the registration', () => {
+test('the registration record may arrive before the registration response', () => {
   const core = new LifecycleCore({
     heartbeatIntervalMs: 2000,
     sessionTimeoutMs: 9000,
@@ -57,14 +57,14 @@ test('metadata may outrun the answer to the registration', () => {
   expect(run(core, { kind: 'registered', brokerEpoch: 7 }, 2)).toEqual(['fenced', 'sendHeartbeat']);
 });
 
-test('a broker that stays fenced asks again soon', () => {
+test('a broker that stays fenced sends the next heartbeat after the retry delay', () => {
   const core = started();
   run(core, { kind: 'metadataApplied', offset: 7, brokerEpoch: 7 }, 6);
   expect(run(core, answered({ isFenced: true }), 10)).toEqual([]);
   expect(core.nextDeadline()).toBe(60);
 });
 
-test('a broker that was fenced, or has not read what it lost, asks again soon', () => {
+test('a running broker that is fenced or not caught up sends the next heartbeat after the retry delay', () => {
   for (const answer of [{ isFenced: true }, { isCaughtUp: false }]) {
     const core = running();
     run(core, { kind: 'ticked' }, 2007);
@@ -73,14 +73,14 @@ test('a broker that was fenced, or has not read what it lost, asks again soon', 
   }
 });
 
-test('a stale epoch makes it register anew', () => {
+test('a stale broker epoch makes the broker register again', () => {
   const core = running();
   run(core, { kind: 'ticked' }, 2007);
   expect(run(core, { kind: 'heartbeatFailed', mustRegister: true }, 2010)).toEqual(['registering']);
   expect(run(core, { kind: 'ticked' }, 2060)).toEqual(['sendRegistration']);
 });
 
-test('a registration rejected for good ends it', () => {
+test('a non-retriable registration error moves the broker to the failed state', () => {
   const core = new LifecycleCore({
     heartbeatIntervalMs: 2000,
     sessionTimeoutMs: 9000,
@@ -93,7 +93,7 @@ test('a registration rejected for good ends it', () => {
   expect(core.nextDeadline()).toBe(Infinity);
 });
 
-test('it leaves when the controller lets go, or when its time is up', () => {
+test('a controlled shutdown ends when the controller approves it or when it times out', () => {
   const granted = running();
   expect(run(granted, { kind: 'shutdownRequested' }, 100)).toEqual(['leaving', 'sendHeartbeat']);
   expect(run(granted, answered({ shouldShutDown: true }), 110)).toEqual(['stopped']);
@@ -103,7 +103,7 @@ test('it leaves when the controller lets go, or when its time is up', () => {
   expect(run(ignored, { kind: 'ticked' }, 10_100)).toEqual(['stopped']);
 });
 
-test('it does not wait long for a controller that answers nobody', () => {
+test('a controlled shutdown uses a shorter timeout if the controller is unreachable', () => {
   const core = running();
   run(core, { kind: 'shutdownRequested' }, 100);
   run(core, { kind: 'heartbeatFailed', mustRegister: false }, 200);
@@ -112,18 +112,18 @@ test('it does not wait long for a controller that answers nobody', () => {
   expect(run(core, { kind: 'ticked' }, 1200)).toEqual(['stopped']);
 });
 
-test('a controller whose connection broke hears of the broker at once', () => {
+test('a heartbeat is sent immediately when the controller connection is lost', () => {
   const core = running();
   expect(run(core, { kind: 'controllerLost' }, 500)).toEqual(['sendHeartbeat']);
   expect(run(core, { kind: 'controllerLost' }, 501)).toEqual([]);
 });
 
-test('a new controller hears of the broker at once', () => {
+test('a heartbeat is sent immediately when the active controller changes', () => {
   const core = running();
   expect(run(core, { kind: 'controllerChanged' }, 500)).toEqual(['sendHeartbeat']);
 });
 
-test('a directory that fails while a heartbeat is under way is told of as soon as that is answered', () => {
+test('a directory failure during a heartbeat is reported right after the response', () => {
   const core = running();
   expect(run(core, { kind: 'ticked' }, 2007)).toEqual(['sendHeartbeat']);
   expect(run(core, { kind: 'directoriesChanged' }, 2008)).toEqual([]);

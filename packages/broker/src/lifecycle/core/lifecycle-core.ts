@@ -1,22 +1,22 @@
 /**
- * Decides when a broker registers, sends heartbeats and may serve or leave.
+ * The broker lifecycle state machine. It decides when to register, when to send heartbeats and when to stop.
  *
- *   starting ──register──▶ registering ──registered──▶ fenced ──heartbeat says unfenced──▶ running
- *                              ▲  │ rejected for good ─▶ failed        ▲                       │ shutdownRequested
- *                              └──┴──────── stale epoch ──────────────┴───────────────────────┤
- *                                                                                             ▼
- *                                                     stopped ◀──shouldShutDown── leaving (heartbeats: wantShutDown)
+ *    starting ──register──▶ registering ──registered──▶ fenced ──unfenced by heartbeat───▶ running
+ *                               ▲  │ fatal error ─▶ failed             ▲                       │ shutdownRequested
+ *                               └──┴──────── stale epoch ──────────────┴───────────────────────┤
+ *                                                                                              ▼
+ *                                                      stopped ◀──shouldShutDown── leaving (heartbeats: wantShutDown)
  *
- * A heartbeat goes out as soon as it can change something (the broker has caught up with its own registration, or wants
- * to leave), not only every broker.heartbeat.interval.ms: a cold start waits for nothing. One request is in flight at a
- * time. Clock: monotonic.
+ * Heartbeats are sent every broker.heartbeat.interval.ms, and immediately whenever one can change the state: when the
+ * broker has applied its own registration or wants to shut down. A cold start therefore never waits for the interval.
+ * At most one request is in flight. All times are monotonic.
  */
 import type { Core, Millis } from '@tidelog/core';
 
 export type LifecycleState = 'starting' | 'registering' | 'fenced' | 'running' | 'leaving' | 'stopped' | 'failed';
 
 export interface HeartbeatAnswer {
-  /** The broker knows by its metadata what it leads and what not. */
+  /** True if the broker's metadata is recent enough for it to know which partitions it leads. */
   readonly isCaughtUp: boolean;
   readonly isFenced: boolean;
   readonly shouldShutDown: boolean;
@@ -26,14 +26,14 @@ export type LifecycleInput =
   | { readonly kind: 'started' }
   | { readonly kind: 'registered'; readonly brokerEpoch: number }
   | { readonly kind: 'registrationFailed'; readonly retriable: boolean; readonly detail: string }
-  /** The image contains everything up to this offset, and this broker registered with that epoch (-1: not at all). */
+  /** The metadata is applied up to `offset`. `brokerEpoch` is this broker's epoch in it, or -1 if unregistered. */
   | { readonly kind: 'metadataApplied'; readonly offset: number; readonly brokerEpoch: number }
   | ({ readonly kind: 'heartbeatAnswered' } & HeartbeatAnswer)
   | { readonly kind: 'heartbeatFailed'; readonly mustRegister: boolean }
   | { readonly kind: 'directoriesChanged' }
-  /** There is another active controller, which must hear of this broker soon. */
+  /** The active controller has changed and needs a heartbeat soon. */
   | { readonly kind: 'controllerChanged' }
-  /** The connection to the controller broke: until it hears of this broker again it takes it for dead. */
+  /** The controller connection was lost. The controller considers the broker failed until the next heartbeat. */
   | { readonly kind: 'controllerLost' }
   | { readonly kind: 'shutdownRequested' }
   | { readonly kind: 'ticked' };
@@ -47,11 +47,11 @@ export interface LifecycleTimings {
   readonly heartbeatIntervalMs: Millis;
   /** broker.session.timeout.ms */
   readonly sessionTimeoutMs: Millis;
-  /** Between attempts to register or to become unfenced. */
+  /** The delay between attempts to register or to become unfenced. */
   readonly retryMs: Millis;
-  /** How long leaving may take before the broker stops without the controller's leave. */
+  /** How long a controlled shutdown may take before the broker stops without the controller's approval. */
   readonly shutdownTimeoutMs: Millis;
-  /** The same while no controller answers at all, as when the whole cluster is being stopped. */
+  /** The shorter shutdown timeout that applies while no controller responds, as during a full cluster shutdown. */
   readonly shutdownWithoutControllerMs: Millis;
 }
 
@@ -74,7 +74,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
     return this.#state;
   }
 
-  /** The epoch of the current registration; -1 before it. */
+  /** The epoch of the current registration, or -1 if the broker is not registered. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
   }
@@ -86,7 +86,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   step(input: LifecycleInput, now: Millis, out: LifecycleEffect[]): void {
     if (this.#state === 'stopped' || this.#state === 'failed') return;
     this.#take(input, now, out);
-    if (now >= this.#leaveUntil) this.#become('stopped', 'the controller did not let go of this broker in time', out);
+    if (now >= this.#leaveUntil) this.#become('stopped', 'controlled shutdown timed out', out);
     else if (!this.#inFlight && now >= this.#nextSendAt) this.#send(out);
   }
 
@@ -113,12 +113,12 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
         if (this.#brokerEpoch >= 0) this.#nextSendAt = now;
         return;
       case 'controllerChanged':
-        // What is in flight went to the former controller, which may never answer.
+        // Do not wait for the in-flight request: it went to the previous controller, which may never respond.
         this.#inFlight = false;
         if (this.#state !== 'starting') this.#nextSendAt = now;
         return;
       case 'controllerLost':
-        // What was in flight has failed, and is tried again anyway.
+        // An in-flight request fails with the connection and is retried anyway.
         if (this.#state !== 'starting' && !this.#inFlight) this.#nextSendAt = now;
         return;
       case 'shutdownRequested':
@@ -131,7 +131,7 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   #onRegistered(brokerEpoch: number, now: Millis, out: LifecycleEffect[]): void {
     this.#inFlight = false;
     this.#brokerEpoch = brokerEpoch;
-    // The next heartbeat waits for the image to contain the registration: before that it could not unfence.
+    // Delay the first heartbeat until the image contains the registration. An earlier one cannot unfence the broker.
     this.#nextSendAt = this.#epochInImage === brokerEpoch ? now : Infinity;
     if (this.#state === 'registering') this.#become('fenced', `registered with epoch ${brokerEpoch}`, out);
   }
@@ -150,12 +150,12 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
   ): void {
     this.#inFlight = false;
     const settled = this.#state !== 'leaving' && isCaughtUp && !isFenced;
-    // What happened while this one was under way may have asked for the next one already.
+    // Keep an earlier deadline: an event during this heartbeat may already have requested the next one.
     const afterMs = settled ? this.#timings.heartbeatIntervalMs : this.#timings.retryMs;
     this.#nextSendAt = Math.min(this.#nextSendAt, now + afterMs);
     if (this.#state === 'leaving') {
       this.#leaveUntil = this.#leaveSince + this.#timings.shutdownTimeoutMs;
-      if (shouldShutDown) this.#become('stopped', 'the controller let go of this broker', out);
+      if (shouldShutDown) this.#become('stopped', 'controlled shutdown completed', out);
       return;
     }
     if (this.#state === 'fenced' && !isFenced) this.#become('running', 'unfenced', out);
@@ -171,13 +171,13 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
     }
     if (!mustRegister) return;
     this.#brokerEpoch = -1;
-    this.#become('registering', 'the controller does not know this registration (any more)', out);
+    this.#become('registering', 'the controller does not recognize this broker epoch; registering again', out);
   }
 
   #onShutdownRequested(now: Millis, out: LifecycleEffect[]): void {
-    if (this.#brokerEpoch < 0) return this.#become('stopped', 'never registered', out);
+    if (this.#brokerEpoch < 0) return this.#become('stopped', 'stopped before registration completed', out);
     if (this.#state === 'leaving') return;
-    this.#become('leaving', 'asking the controller to move leaderships away', out);
+    this.#become('leaving', 'starting controlled shutdown: waiting for the controller to move leadership', out);
     this.#leaveSince = now;
     this.#leaveUntil = now + this.#timings.shutdownTimeoutMs;
     this.#nextSendAt = now;

@@ -27,32 +27,32 @@ function lateOn1(place: Place, minInsyncReplicas = 2): number {
   return lateReplicas(imageOf([place]), holder).length;
 }
 
-test('a replica is late while its partition can spare no other one', () => {
+test('an out-of-sync replica blocks readiness while its ISR is at or below min.insync.replicas', () => {
   expect(lateOn1({ replicas: [1, 2, 3], isr: [2, 3] })).toBe(1);
   expect(lateOn1({ replicas: [1, 2, 3], isr: [2, 3] }, 1)).toBe(0);
   expect(lateOn1({ replicas: [1, 2], isr: [2] }, 1)).toBe(1);
   expect(lateOn1({ replicas: [1, 2], isr: [2] }, 3)).toBe(1);
 });
 
-test('what this broker cannot mend by waiting does not count', () => {
-  expect(lateOn1({ replicas: [1, 2, 3], isr: [1] }), 'the others are out').toBe(0);
-  expect(lateOn1({ replicas: [2, 3], isr: [2] }), 'it has no replica').toBe(0);
-  expect(lateOn1({ replicas: [1, 2, 3], isr: [2], leader: -1 }), 'nobody leads').toBe(0);
-  expect(lateOn1({ replicas: [1, 2, 3], isr: [2, 3], adding: [1] }), 'it is being added').toBe(0);
-  expect(lateOn1({ replicas: [1, 2, 3], isr: [2, 3], hasLog: false }), 'its disk has failed').toBe(0);
+test('a replica does not block readiness if waiting cannot help', () => {
+  expect(lateOn1({ replicas: [1, 2, 3], isr: [1] }), 'only other replicas are out of sync').toBe(0);
+  expect(lateOn1({ replicas: [2, 3], isr: [2] }), 'the broker has no replica').toBe(0);
+  expect(lateOn1({ replicas: [1, 2, 3], isr: [2], leader: -1 }), 'the partition has no leader').toBe(0);
+  expect(lateOn1({ replicas: [1, 2, 3], isr: [2, 3], adding: [1] }), 'the replica is being added').toBe(0);
+  expect(lateOn1({ replicas: [1, 2, 3], isr: [2, 3], hasLog: false }), 'the log directory has failed').toBe(0);
 });
 
 const late = (logEndOffset: number): LateReplica[] => [
   { name: 'orders-3', inSync: 2, minInsyncReplicas: 2, logEndOffset },
 ];
 
-test('it is back when nothing is late, and stays that until it was away', () => {
+test('a broker becomes ready when no replica lags, and stays ready until it is reset', () => {
   const comeback = new RestartReadiness();
   expect(comeback.look(() => late(5), 1000)).toEqual({
     kind: 'coming back',
     reason:
-      'no other broker should stop now: this one is still catching up with ' +
-      'orders-3 (2 in sync, min.insync.replicas is 2)',
+      'do not stop another broker yet: this broker is still catching up on orders-3 (2 in sync, ' +
+      'min.insync.replicas is 2)',
   });
   expect(comeback.look(() => [], 2000).kind).toBe('back');
   expect(comeback.look(() => late(9), 3000).kind).toBe('back');
@@ -60,7 +60,7 @@ test('it is back when nothing is late, and stays that until it was away', () => 
   expect(comeback.look(() => late(9), 4000).kind).toBe('coming back');
 });
 
-test('it waits as long as something moves, and a minute more', () => {
+test('a broker becomes ready after one minute without replication progress', () => {
   const comeback = new RestartReadiness();
   for (let now = 0; now <= 600_000; now += 50_000) expect(comeback.look(() => late(now), now).kind).toBe('coming back');
   expect(comeback.look(() => late(600_000), 659_999).kind).toBe('coming back');

@@ -1,25 +1,25 @@
 /**
- * A broker that has come back, and whether the next one may go: who restarts brokers one after the other asks `/readyz`
- * for that. Not while a partition would be left with fewer replicas in sync than `min.insync.replicas` although this
- * broker's replica is only late.
+ * Decides whether a restarted broker is ready, so that a rolling restart that polls `/readyz` may stop the next broker.
+ * The broker is not ready while one of its replicas is still catching up and losing another ISR member would take that
+ * partition below `min.insync.replicas`.
  *
- *   serves again ──▶ coming back ──all that count are in sync──▶ back, until it has been away again
- *                         └────────nothing moves for a minute────▶ back: waiting helps nobody
+ *    running again ──▶ catching up ──all required replicas in sync──▶ ready, until the broker stops running
+ *                           └────────no progress for a minute───────▶ ready, because waiting does not help
  *
- * Once it is back, what happens to other brokers does not matter: they answer for themselves. Where waiting could not
- * help it never begins (no leader to catch up with, a disk that has failed, a replica that is only being added), so
- * that brokers which are started one after the other do not wait for those that come later.
+ * Once ready, the broker ignores failures of other brokers, which report their own readiness. It does not wait for a
+ * replica that has no leader, has a failed disk, or is being added by a reassignment. Brokers that are started
+ * sequentially therefore never wait for later ones.
  */
 import type { Millis } from '@tidelog/core';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 
-/** A replica of this broker that others need in sync. */
+/** A local replica that must rejoin the ISR before another broker can be stopped safely. */
 export interface LateReplica {
-  /** `orders-3` */
+  /** The topic and partition, for example `orders-3`. */
   readonly name: string;
   readonly inSync: number;
   readonly minInsyncReplicas: number;
-  /** How far its log is. */
+  /** The replica's log end offset, used to detect progress. */
   readonly logEndOffset: number;
 }
 
@@ -37,13 +37,13 @@ export class RestartReadiness {
   #progress = '';
   #movedAt: Millis = -Infinity;
 
-  /** The broker does not serve (yet, or any more). */
+  /** Resets the readiness. Called when the broker is not in the running state. */
   away(): void {
     this.#isBack = false;
     this.#progress = '';
   }
 
-  /** `late` is asked for only while it matters. */
+  /** Returns the current readiness. `findLagging` is not called once the broker is ready. */
   look(late: () => readonly LateReplica[], now: Millis): Verdict {
     if (this.#isBack) return back;
     const replicas = late();
@@ -62,17 +62,17 @@ function reasonOf(replicas: readonly LateReplica[]): string {
     return `${name} (${inSync} in sync, min.insync.replicas is ${minInsyncReplicas})`;
   });
   const others = replicas.length > shown ? ` and ${replicas.length - shown} more` : '';
-  return `no other broker should stop now: this one is still catching up with ${named.join(', ')}${others}`;
+  return `do not stop another broker yet: this broker is still catching up on ${named.join(', ')}${others}`;
 }
 
 export interface Holder {
   readonly nodeId: number;
   readonly minInsyncReplicas: (topic: string) => number;
-  /** Undefined where the disk of the replica has failed. */
+  /** Returns undefined if the replica's log directory has failed. */
   readonly logEndOffset: (topic: string, partition: number) => number | undefined;
 }
 
-/** Replicas of the broker without which a partition cannot spare another one. */
+/** Returns the broker's out-of-sync replicas whose partition cannot afford to lose another ISR member. */
 export function lateReplicas({ topics }: MetadataImage, holder: Holder): LateReplica[] {
   const late: LateReplica[] = [];
   for (const topic of topics) {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { StallDetector } from './stall-detector.ts';
 
-test('a process that goes on in time is in no doubt, however long no heartbeat is answered', () => {
+test('no stall is detected while checks run on time, even without heartbeat responses', () => {
   const standstill = new StallDetector(1000, 0);
   for (let now = 0; now < 60_000; now += 250) expect(standstill.look(now)).toBe(false);
 });
 
-test('after a standstill only the answer to a newer heartbeat counts', () => {
+test('only a heartbeat that was sent after the stall clears it', () => {
   const standstill = new StallDetector(1000, 0);
   standstill.look(250);
   expect(standstill.look(5000)).toBe(true);
@@ -16,7 +16,7 @@ test('after a standstill only the answer to a newer heartbeat counts', () => {
   expect(standstill.look(5010)).toBe(false);
 });
 
-test('a second standstill takes back what was confirmed before it', () => {
+test('a heartbeat that was sent between two stalls does not clear the second one', () => {
   const standstill = new StallDetector(1000, 0);
   standstill.look(5000);
   standstill.look(9000);

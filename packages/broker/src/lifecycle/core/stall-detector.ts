@@ -1,15 +1,17 @@
 /**
- * Whether this process has stood still (a pause, a long collection) for longer than its session with the controller
- * lasts. Others may lead by now what it leads by its own image, so it must not serve as a leader before the controller
- * has said, to a heartbeat that was sent afterwards, that it is alive and has read of what it lost. A silent controller
- * is no reason: without one nobody is elected either. Clock: monotonic.
+ * Detects that this process was paused, for example by a long garbage collection, for longer than its session timeout.
+ * The controller may have elected other leaders in the meantime. The broker therefore must not act as a leader until
+ * the response to a heartbeat sent after the stall confirms that it is unfenced and caught up.
+ *
+ * An unreachable controller does not count as a stall, because no leader can be elected without one. All times are
+ * monotonic.
  */
 import type { Millis } from '@tidelog/core';
 
 export class StallDetector {
   readonly #sessionTimeoutMs: Millis;
   #lastLook: Millis;
-  /** When the newest standstill was noticed, until it is over with. */
+  /** When the latest stall was detected. Undefined if there was none or the controller has confirmed the broker. */
   #noticedAt: Millis | undefined;
 
   constructor(sessionTimeoutMs: Millis, now: Millis) {
@@ -17,19 +19,19 @@ export class StallDetector {
     this.#lastLook = now;
   }
 
-  /** So often somebody has to look, whatever else happens. */
+  /** The interval at which the caller must call `check`, so that an idle period is not mistaken for a stall. */
   get intervalMs(): Millis {
     return this.#sessionTimeoutMs / 4;
   }
 
-  /** True while this broker cannot know whether it still leads. */
+  /** Records that the process is running. Returns true while the broker's leadership is in doubt after a stall. */
   look(now: Millis): boolean {
     if (now - this.#lastLook > this.#sessionTimeoutMs) this.#noticedAt = now;
     this.#lastLook = now;
     return this.#noticedAt !== undefined;
   }
 
-  /** The controller takes this broker for alive and caught up, and said so to a heartbeat of that time. */
+  /** Called when the response to the heartbeat sent at `sentAt` reports the broker as unfenced and caught up. */
   onConfirmed(sentAt: Millis): void {
     if (this.#noticedAt !== undefined && sentAt >= this.#noticedAt) this.#noticedAt = undefined;
   }

@@ -1,4 +1,4 @@
-/** What must hold over every history of one fetcher. Each seed is a history of its own; a failure names its seed. */
+/** Randomized invariant tests for FetcherCore. Each seed produces one execution, and a failure reports its seed. */
 import { expect, test } from 'vitest';
 import { FetcherModel } from '../../testing/fetcher-model.ts';
 import { FetcherCore } from './fetcher-core.ts';
@@ -7,7 +7,7 @@ import type { FollowedReplica } from './followed-partition.ts';
 
 const seeds = Array.from({ length: 200 }, (_, index) => index + 1);
 
-/** A history of so many steps, in which the model checks every request. */
+/** Runs 500 random steps and then lets the model settle. The model asserts its invariants on every request. */
 function play(seed: number): FetcherModel {
   const model = new FetcherModel(seed, 4);
   try {
@@ -19,7 +19,7 @@ function play(seed: number): FetcherModel {
   return model;
 }
 
-test('once nothing fails every follower gets everything', () => {
+test('every follower catches up once failures stop', () => {
   for (const seed of seeds) {
     const model = play(seed);
     const ends = model.followers.map(({ logEndOffset }) => logEndOffset);
@@ -28,7 +28,7 @@ test('once nothing fails every follower gets everything', () => {
   }
 });
 
-test('where nothing happens there is one request at a time', () => {
+test('an idle fetcher keeps only one request in flight', () => {
   for (const seed of seeds) {
     const model = play(seed);
     const before = model.requests;
@@ -37,7 +37,7 @@ test('where nothing happens there is one request at a time', () => {
   }
 });
 
-test('a session that ended is begun anew though its last request is answered after the pause only', () => {
+test('a failed session restarts even if its last response arrives after the backoff', () => {
   const core = new FetcherCore<FollowedReplica, FetchedData>({ backoffMaxMs: 1000, isThrottled: () => false });
   const offsets = { logStartOffset: 0, logEndOffset: 0, nextOffset: 0, vouchedEndOffset: 0 };
   const replicaOf = (partition: number): FollowedReplica => ({ topicId: 't', partition, leaderEpoch: 0, ...offsets });

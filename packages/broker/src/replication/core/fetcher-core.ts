@@ -1,13 +1,17 @@
 /**
- * Fetches all partitions that this broker follows from one leader in one incremental fetch session (KIP-227): a request
- * names only the partitions whose position changed, so an idle one costs nothing per turn.
+ * The follower's fetch state machine. It replicates all partitions that this broker follows from one leader in one
+ * incremental fetch session (KIP-227). A request lists only the partitions whose position changed, so idle partitions
+ * cost nothing.
  *
- *   session:  none ──full fetch──▶ epoch 1 ──▶ 2 ──▶ ...        any failure ──▶ a pause ──▶ none
+ *    session:  none ──full fetch──▶ epoch 1 ──▶ 2 ──▶ ...        any failure ──▶ backoff ──▶ none
  *
- * The next request leaves when everything that the last response brought is written (with flush.before.ack: synced),
- * for an offset in a request is a promise. A log that takes longer is taken out of the session until it is done. A
- * partition that becomes ready while a request waits at the leader is sent along at once in a second one: the leader
- * then answers the first.
+ * The leader treats a fetch offset as an acknowledgment of all records below it. The follower therefore must not send
+ * an offset before those records are written (and, with flush.before.ack, synced). The next request waits for the
+ * writes from the previous response. A partition whose write takes longer than `stragglerMs` leaves the session until
+ * the write completes, so that it does not delay the others.
+ *
+ * If a partition becomes ready while a request is waiting at the leader, the follower sends a second request
+ * immediately, which makes the leader complete the first. At most two requests are in flight.
  */
 import { DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
@@ -15,13 +19,13 @@ import type { Applied, FetchAnswer, FetchedData, FetcherEffect, FetcherInput } f
 import { FollowedPartition, type FollowedReplica } from './followed-partition.ts';
 
 export interface FetcherOptions<R> {
-  /** The longest pause after failures in a row. */
+  /** Upper bound of the exponential backoff after consecutive failures. */
   readonly backoffMaxMs: Millis;
-  /** Whether a log that is behind has to wait for its replication quota. */
+  /** Returns true if a lagging replica must wait for the follower replication quota. */
   readonly isThrottled: (replica: R) => boolean;
 }
 
-/** How long a response's slowest log may hold up the next request. */
+/** How long the slowest write from one response may delay the next request. */
 const stragglerMs: Millis = 20;
 const firstBackoffMs: Millis = 20;
 const maxInFlight = 2;
@@ -33,18 +37,18 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   readonly #options: FetcherOptions<R>;
   readonly #partitions = new Map<string, FollowedPartition<R>>();
   #changed = new Set<FollowedPartition<R>>();
-  /** Partitions that the leader's session has to let go of, by key; never one that the same request names. */
+  /** Partitions to remove from the leader's session. A request never both fetches and forgets a partition. */
   readonly #forgotten = new Map<string, R>();
   readonly #writing = new Set<FollowedPartition<R>>();
   readonly #backoffs = new DeadlineQueue<FollowedPartition<R>>();
   #sessionId = 0;
   #sessionEpoch = 0;
-  /** The leader had no slot for a session: every request names everything, and waits. */
+  /** True if the leader declined to create a session. Every request is then a full fetch that may wait for data. */
   #sessionRejected = false;
-  /** How many partitions the leader's session holds. */
+  /** The number of partitions in the leader's session. */
   #sessionSize = 0;
   #requests = 0;
-  /** Responses of requests up to this one belong to a session that was given up. */
+  /** Requests up to this sequence number belong to an abandoned session, and their responses are ignored. */
   #abandoned = 0;
   #inFlight = 0;
   #awaitsTurnEnd = false;
@@ -129,7 +133,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     const followed = this.#partitions.get(keyOf(replica));
     if (followed === undefined) return;
     this.#doneWriting(followed, out);
-    this.#backOff(followed, 'the replica could not be written', now, out);
+    this.#backOff(followed, 'writing to the local log failed', now, out);
   }
 
   #onTick(now: Millis, out: FetcherEffect<R, Data>[]): void {
@@ -151,8 +155,9 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     if (followed.removed) return;
     const { replica } = followed;
     if (replica.vouchedEndOffset < replica.nextOffset) {
-      // Found after a crash, made by a repair, or still being written for a former leader: it is waited for, and synced
-      // where that is asked for, because the offset of a fetch is a promise.
+      // The log has records that cannot be acknowledged yet: they were recovered after a crash, left by a truncation,
+      // or are still being written for a previous leader. The fetch offset would acknowledge them, so wait until they
+      // are written and, if required, synced.
       followed.state = 'writing';
       followed.writingUpTo = replica.nextOffset;
       if (replica.vouchedEndOffset < replica.logEndOffset) out.push({ type: 'sync', replica });
@@ -190,9 +195,11 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     const forgotten = isFull ? [] : [...this.#forgotten.values()];
     this.#changed = new Set();
     this.#forgotten.clear();
-    // A request about nothing would be answered at once, again and again. The next full one ends the old session.
+    // The leader responds to an empty request immediately, which would cause a busy loop. Send nothing; the next full
+    // fetch closes the old session.
     if (this.#sessionSize === 0) return void (this.#sessionEpoch = 0);
-    // A session that is being made cannot be hurried, so its first request does not wait.
+    // The request that creates a session must not wait at the leader: without a session ID, a second request could not
+    // complete it early.
     const mayWait = !isFull || this.#sessionRejected;
     const { sessionId, sessionEpoch } = { sessionId: this.#sessionId, sessionEpoch: this.#sessionEpoch };
     if (!isFull) this.#sessionEpoch = nextSessionEpoch(sessionEpoch);
@@ -200,12 +207,12 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     out.push({ type: 'fetch', plan: { sequence, sessionId, sessionEpoch, mayWait, partitions, forgotten } });
   }
 
-  /** A waiting request is overtaken only by news, and never while the session is being made. */
+  /** Returns true if a second request may be sent. This requires an established session and a changed partition. */
   #mayHurry(): boolean {
     return this.#inFlight < maxInFlight && this.#sessionEpoch > 0 && this.#changed.size > 0;
   }
 
-  /** The partitions that the request names; it is noted what the leader hears of them. */
+  /** Selects the partitions to list in a request, and records the offsets that are sent for them. */
   #choose(
     candidates: Iterable<FollowedPartition<R>>,
     request: { readonly isFull: boolean; readonly sequence: number; readonly now: Millis },
@@ -230,7 +237,10 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     return chosen;
   }
 
-  /** A request is over. One of a session that was given up says nothing, but may be what the next one waited for. */
+  /**
+   * Marks a request as completed and returns false if it belongs to an abandoned session. Its response is then ignored,
+   * but its completion may unblock the next request.
+   */
   #isCurrent(sequence: number, out: FetcherEffect<R, Data>[]): boolean {
     this.#inFlight--;
     if (sequence > this.#abandoned) return true;
@@ -248,7 +258,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     this.#failures = 0;
     for (const { topicId, partition, data } of answer.partitions) {
       const followed = this.#partitions.get(keyOf({ topicId, partition }));
-      // It may be an answer to a question that was asked again since, or about a position that has moved on.
+      // Ignore stale data: a later request has listed the partition again, or its position has changed.
       if (followed?.inSession !== true || followed.sentRequest > sequence || followed.state !== 'ready') continue;
       if (followed.replica.logEndOffset !== followed.sentOffset) {
         this.#changed.add(followed);
@@ -280,7 +290,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     }
   }
 
-  /** The session is gone, here or there: everything is told anew, after a pause that grows with failures in a row. */
+  /** Abandons the session. After an exponential backoff, a full fetch creates a new one. */
   #restartSession(reason: string, now: Millis, out: FetcherEffect<R, Data>[]): void {
     this.#sessionId = 0;
     this.#sessionEpoch = 0;

@@ -1,43 +1,43 @@
 /**
- * What happens to a fetcher (inputs, past tense) and what must be done about it (effects, imperatives). Effects are
- * performed in the order in which the core gives them.
+ * The inputs and effects of FetcherCore. An input reports an event, and an effect is a command for the shell. The shell
+ * must perform effects in the order in which the core emits them.
  */
 import type { Millis } from '@tidelog/core';
 import type { FollowedPartition, FollowedReplica } from './followed-partition.ts';
 
-/** What a response says about one partition; the core looks at nothing else in it. */
+/** The only part of a partition's fetch response that the core reads. */
 export interface FetchedData {
   readonly highWatermark: number;
 }
 
 export interface FetchAnswer<Data> {
-  /** NONE, or what ended the session. */
+  /** The name of the top-level error that ended the session, or undefined on success. */
   readonly failure: string | undefined;
-  /** 0: the leader keeps no session. */
+  /** 0 if the leader did not create a session. */
   readonly sessionId: number;
   readonly partitions: Iterable<{ readonly topicId: string; readonly partition: number; readonly data: Data }>;
 }
 
-/** What became of data that was to be applied to a log. */
+/** The result of applying one partition's fetch response to the local log. */
 export type Applied =
   | { readonly kind: 'idle' }
   | { readonly kind: 'appended'; readonly nextOffset: number }
   | { readonly kind: 'failed'; readonly detail: string }
-  /** The log is cut or begins anew: `repaired` tells when that is done. */
+  /** The log is being truncated, partly or fully. A `repaired` input follows when that completes. */
   | { readonly kind: 'repairing' };
 
 export type FetcherInput<R extends FollowedReplica, Data extends FetchedData> =
   | { readonly type: 'followed'; readonly replica: R }
   | { readonly type: 'unfollowed'; readonly replica: R }
-  /** Everything below the offset is written and, where asked for, synced. */
+  /** All records below `logEndOffset` are written and, with flush.before.ack, synced. */
   | { readonly type: 'replicated'; readonly replica: R; readonly logEndOffset: number }
-  /** What was accepted and not written is lost: the position is what the log says now. */
+  /** A write failed and discarded the pending appends. Fetching resumes from the current log end offset. */
   | { readonly type: 'appendsLost'; readonly replica: R }
   | { readonly type: 'answered'; readonly sequence: number; readonly answer: FetchAnswer<Data> }
   | { readonly type: 'unanswered'; readonly sequence: number; readonly reason: string }
   | { readonly type: 'applied'; readonly followed: FollowedPartition<R>; readonly result: Applied }
   | { readonly type: 'repaired'; readonly followed: FollowedPartition<R>; readonly failure?: string }
-  /** The leader may be reachable again, or elsewhere. */
+  /** The leader's broker registration changed, so it may be reachable again or have a new address. */
   | { readonly type: 'leaderChanged' }
   | { readonly type: 'turnEnded' }
   | { readonly type: 'tick' };
@@ -46,20 +46,20 @@ export interface FetchPlan<R extends FollowedReplica> {
   readonly sequence: number;
   readonly sessionId: number;
   readonly sessionEpoch: number;
-  /** Whether the leader may keep the request until there is something to say. */
+  /** True if the leader may delay the response until data is available. */
   readonly mayWait: boolean;
-  /** With their `sentOffset` and `sentLogStartOffset`. */
+  /** The partitions to list, at their `sentOffset` and `sentLogStartOffset`. */
   readonly partitions: readonly FollowedPartition<R>[];
   readonly forgotten: readonly R[];
 }
 
 export type FetcherEffect<R extends FollowedReplica, Data extends FetchedData> =
-  /** Step `turnEnded` at the end of this turn. */
+  /** Submit a `turnEnded` input at the end of the current event loop iteration. */
   | { readonly type: 'awaitTurnEnd' }
   | { readonly type: 'fetch'; readonly plan: FetchPlan<R> }
   | { readonly type: 'apply'; readonly followed: FollowedPartition<R>; readonly data: Data }
   | { readonly type: 'sync'; readonly replica: R }
-  /** It has all that is committed. */
+  /** The replica has reached the leader's high watermark. */
   | { readonly type: 'caughtUp'; readonly replica: R }
   | { readonly type: 'noteSessionEnd'; readonly reason: string; readonly failures: number; readonly delayMs: Millis }
   | { readonly type: 'noteFailure'; readonly replica: R; readonly detail: string; readonly delayMs: Millis };

@@ -1,9 +1,9 @@
 /**
- * A partition that this broker follows, as its fetcher sees it: where it stands and what the leader was last told.
+ * The fetcher's state for one followed partition, including the position that was last sent to the leader.
  *
- *   ready ──data──▶ writing ──written──▶ ready       (a log that stalls is left out of the session meanwhile)
- *     │ └─diverging, out of range─▶ repairing ─▶ ready
- *     └──error──▶ backingOff ──deadline──▶ ready
+ *    ready ──data──▶ writing ──written──▶ ready       (a slow write removes it from the session meanwhile)
+ *      │ └─diverging, out of range─▶ repairing ─▶ ready
+ *      └──error──▶ backingOff ──deadline──▶ ready
  */
 import type { DeadlineEntry } from '@tidelog/core';
 
@@ -11,20 +11,20 @@ export type FollowedState = 'ready' | 'writing' | 'repairing' | 'backingOff';
 
 export class FollowedPartition<R extends FollowedReplica> {
   readonly replica: R;
-  /** The leader epoch it is followed in; a newer one makes a new FollowedPartition. */
+  /** The leader epoch that is being followed. A new epoch gets a new FollowedPartition. */
   readonly leaderEpoch: number;
   state: FollowedState = 'ready';
-  /** Whether the leader's session holds it. */
+  /** True if the partition is in the leader's fetch session. */
   inSession = false;
-  /** What the leader was told last, and with which request. */
+  /** The fetch offset and log start offset that were last sent, and that request's sequence number; -1 if none. */
   sentOffset = -1;
   sentLogStartOffset = -1;
   sentRequest = -1;
-  /** As `writing`: the offset that ends it. */
+  /** In the `writing` state, the log end offset that must be reached before the partition is ready again. */
   writingUpTo = -1;
-  /** As the leader's newest answer has it; -1 before one. */
+  /** The high watermark in the leader's latest response, or -1 before the first response. */
   leaderHighWatermark = -1;
-  /** Failures in a row. */
+  /** The number of consecutive failures. */
   failures = 0;
   backoff: DeadlineEntry<FollowedPartition<R>> | undefined;
   removed = false;
@@ -34,29 +34,29 @@ export class FollowedPartition<R extends FollowedReplica> {
     this.leaderEpoch = replica.leaderEpoch;
   }
 
-  /** Whether it has all that is committed. */
+  /** True if the local log has reached the leader's high watermark. */
   get isCaughtUp(): boolean {
     return this.leaderHighWatermark >= 0 && this.replica.logEndOffset >= this.leaderHighWatermark;
   }
 
-  /** Whether what the leader knows is not the truth any more. */
+  /** True if the leader's session lacks the current position, so the next request must list this partition. */
   get hasNews(): boolean {
     if (!this.inSession) return true;
     return this.replica.logEndOffset !== this.sentOffset || this.replica.logStartOffset !== this.sentLogStartOffset;
   }
 }
 
-/** A follower as it is now. Only its fetcher has records appended or cut while it is followed. */
+/** A live view of a follower replica. While it is followed, only its fetcher appends to or truncates its log. */
 export interface FollowedReplica {
   readonly topicId: string;
   readonly partition: number;
-  /** Of the leader that it follows. */
+  /** The epoch of the leader that the replica follows. */
   readonly leaderEpoch: number;
   readonly logStartOffset: number;
-  /** The end of what is written. */
+  /** The offset after the last record that has been written. */
   readonly logEndOffset: number;
-  /** The end of what is accepted. */
+  /** The offset after the last record that has been accepted, including writes that are still pending. */
   readonly nextOffset: number;
-  /** How far a fetch may promise that the records are here. */
+  /** The highest offset that the replica may send as its fetch offset, which acknowledges all records below it. */
   readonly vouchedEndOffset: number;
 }

@@ -1,19 +1,19 @@
 /**
- * What a leader knows of one follower: how far it has fetched and when it last had everything.
+ * The leader's view of one follower: its log offsets and the last time it was caught up.
  *
- * A follower is caught up at a fetch that reaches the leader's log end, and, at any fetch that reaches what was the log
- * end at its previous one, as of that previous fetch. An idle follower sends nothing about a partition in which nothing
- * happens (KIP-227), so one that has everything counts as caught up until the leader's log grows.
+ * A follower is caught up as of now when its fetch offset reaches the leader's log end offset. It is caught up as of
+ * its previous fetch when its fetch offset reaches the log end offset that the leader had at that fetch. An incremental
+ * fetch omits idle partitions (KIP-227), so a fully replicated follower stays caught up until the leader's log grows.
  */
 import type { Millis } from '@tidelog/core';
 import type { FollowerFetch } from './partition-events.ts';
 
 export class FollowerProgress {
   readonly brokerId: number;
-  /** -1 until it has fetched in this leader epoch. */
+  /** The follower's latest fetch offset, or -1 until it has fetched in this leader epoch. */
   logEndOffset = -1;
   logStartOffset = -1;
-  /** As of its newest fetch; -1 when it did not say. */
+  /** The broker epoch in the follower's latest fetch, or -1 if it sent none. */
   brokerEpoch = -1;
   #lastCaughtUpMs: Millis;
   #lastFetchMs: Millis = -Infinity;
@@ -37,12 +37,12 @@ export class FollowerProgress {
     this.#lastFetchMs = now;
   }
 
-  /** The leader's log grows from `previousEnd`: who had everything was caught up until now. */
+  /** Called when the leader's log grows past `previousEnd`. A follower at that offset was caught up until now. */
   onLeaderAppended(previousEnd: number, now: Millis): void {
     if (this.logEndOffset >= previousEnd) this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, now);
   }
 
-  /** It fetches, or there is nothing to fetch. */
+  /** Returns true if the follower has fetched within `lagTimeMaxMs` or has nothing left to fetch. */
   isActive(leaderLogEndOffset: number, now: Millis, lagTimeMaxMs: Millis): boolean {
     return this.logEndOffset >= leaderLogEndOffset || now - this.#lastFetchMs <= lagTimeMaxMs;
   }

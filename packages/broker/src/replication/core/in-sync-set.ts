@@ -1,10 +1,11 @@
 /**
- * The in-sync replicas of a led partition: the committed set and, while one AlterPartition is on its way, the maximal
- * set, which holds every replica that may be a member whatever the controller answers (KIP-497). The high watermark
- * waits for all of the maximal set, so nothing is acknowledged that one of the possible next leaders lacks.
+ * The ISR of a partition that this broker leads. It consists of the committed ISR and the maximal ISR (KIP-497). While
+ * an AlterPartition request is pending, the maximal ISR contains every replica that could be a member, whichever way
+ * the controller decides. The high watermark must wait for the whole maximal ISR, so that every possible next leader
+ * has all acknowledged records.
  *
- *   committed --propose--> pending --accepted--> committed'
- *                              \---rejected----> committed
+ *    committed --propose--> pending --accepted--> committed'
+ *                               \---rejected----> committed
  */
 import { assert } from '@tidelog/core';
 import type { IsrProposal } from './partition-events.ts';
@@ -32,23 +33,20 @@ export class InSyncSet {
   }
 
   propose(proposal: IsrProposal): void {
-    assert(
-      this.#pending === undefined,
-      'a second AlterPartition for a partition is not sent before the first is answered',
-    );
+    assert(this.#pending === undefined, 'a partition must not have more than one pending AlterPartition proposal');
     this.#pending = proposal;
     const added = proposal.isr.map((member) => member.brokerId).filter((id) => !this.#committed.includes(id));
     this.#maximal = added.length === 0 ? this.#committed : [...this.#committed, ...added];
   }
 
-  /** The controller's word: ends what was pending. */
+  /** Adopts the ISR that the controller committed and clears the pending proposal. */
   commit(isr: readonly number[]): void {
     this.#committed = isr;
     this.#maximal = isr;
     this.#pending = undefined;
   }
 
-  /** The proposal was rejected for good: the committed set stands. */
+  /** Discards a proposal that definitely had no effect, and keeps the committed ISR. */
   revert(): void {
     this.commit(this.#committed);
   }

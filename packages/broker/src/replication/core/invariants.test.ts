@@ -1,6 +1,4 @@
-/**
- * What must hold over every history of one partition. Each seed is a history of its own; a failure names its seed.
- */
+/** Randomized invariant tests for replication. Each seed produces one execution, and a failure reports its seed. */
 import { modelSeeds } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { PartitionModel, type ModelReplica } from '../../testing/partition-model.ts';
@@ -8,48 +6,52 @@ import { PartitionModel, type ModelReplica } from '../../testing/partition-model
 const seeds = modelSeeds(50);
 const steps = 400;
 
-/** The replica that leads by the controller's word, once it knows. */
+/** Returns the leader that the controller elected, or undefined until that replica has applied the election. */
 function leaderOf(model: PartitionModel): ModelReplica | undefined {
   const leader = model.replica(model.decided.leader);
   return leader.core.role === 'leader' && leader.core.leaderEpoch === model.decided.leaderEpoch ? leader : undefined;
 }
 
-/** Acknowledged records are in the log of all who may lead next: the ISR (KIP-497) and the eligible (KIP-966). */
+/** Checks that every leader candidate, in the ISR (KIP-497) or the ELR (KIP-966), has all acknowledged records. */
 function checkAcknowledged(model: PartitionModel, seed: number): void {
   for (const id of [...model.decided.isr, ...model.decided.eligible]) {
     for (const [offset, value] of model.acknowledged) {
       const found = model.replica(id).log.entries[offset]?.value;
       if (found !== value) {
         throw new Error(
-          `seed ${seed}: replica ${id} may lead and has ${found} at ${offset}, ${value} was acknowledged`,
+          `seed ${seed}: leader candidate ${id} has ${found} at offset ${offset}, but ${value} was acknowledged`,
         );
       }
     }
   }
 }
 
-/** What two replicas take for committed is the same. */
+/** Checks that replicas have identical records below their high watermarks. */
 function checkAgreement(model: PartitionModel, seed: number): void {
   const [first, ...others] = model.replicas;
   for (const other of others) {
     const common = Math.min(first?.log.highWatermark ?? 0, other.log.highWatermark);
     for (let offset = 0; offset < common; offset++) {
       const values = [first?.log.entries[offset]?.value, other.log.entries[offset]?.value];
-      if (values[0] !== values[1]) throw new Error(`seed ${seed}: ${values.join(' and ')} are committed at ${offset}`);
+      if (values[0] !== values[1])
+        throw new Error(
+          `seed ${seed}: replicas committed different values at offset ${offset}: ${values.join(' and ')}`,
+        );
     }
   }
 }
 
-/** What is committed is on min.insync.replicas logs, so losing one fewer disk loses nothing (KIP-966). */
+/** Checks that committed records exist on at least min.insync.replicas replicas (KIP-966). */
 function checkCopies(model: PartitionModel, seed: number): void {
   for (const { core } of model.replicas) {
     const committed = core.leader?.highWatermark ?? 0;
     const copies = model.replicas.filter((replica) => replica.log.logEndOffset >= committed).length;
-    if (committed > 0 && copies < 2) throw new Error(`seed ${seed}: ${committed} is committed with ${copies} copies`);
+    if (committed > 0 && copies < 2)
+      throw new Error(`seed ${seed}: high watermark ${committed} is reached by only ${copies} replicas`);
   }
 }
 
-test('acknowledged records survive every failover, and committed ones are the same everywhere', () => {
+test('acknowledged records survive every failover, and all replicas agree on committed records', () => {
   let acknowledged = 0;
   let elections = 0;
   for (const seed of seeds) {
@@ -63,7 +65,7 @@ test('acknowledged records survive every failover, and committed ones are the sa
     acknowledged += model.acknowledged.size;
     elections += model.decided.leaderEpoch;
   }
-  // The histories have to be worth checking.
+  // Make sure that the executions contained enough writes and elections to be meaningful.
   expect(acknowledged).toBeGreaterThan(seeds.length * 5);
   expect(elections).toBeGreaterThan(seeds.length);
 });
@@ -82,7 +84,7 @@ test('acknowledged records survive every failover while min.insync.replicas is r
   expect(elections).toBeGreaterThan(seeds.length);
 });
 
-test('the high watermark of a leader never goes back', () => {
+test('the high watermark of a leader never decreases', () => {
   for (const seed of seeds) {
     const model = new PartitionModel(seed, { replicas: 3, minInsyncReplicas: 1 });
     const seen = new Map<number, number>();
@@ -99,7 +101,7 @@ test('the high watermark of a leader never goes back', () => {
   }
 });
 
-test('once everything arrives, all replicas are in sync and have the same log', () => {
+test('once all messages are delivered, all replicas are in the ISR and have identical logs', () => {
   for (const seed of seeds) {
     const model = new PartitionModel(seed, { replicas: 3, minInsyncReplicas: 2 });
     for (let step = 0; step < steps; step++) model.step();

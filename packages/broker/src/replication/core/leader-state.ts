@@ -1,13 +1,16 @@
 /**
- * A led partition: followers' progress, in-sync set, high watermark and who waits for it. One exists per leadership, so
- * nothing of an older epoch can leak into a newer one.
+ * The leader's state for one partition: follower progress, ISR, high watermark and pending acknowledgments. Each leader
+ * epoch gets a new instance, so follower progress from an older epoch cannot affect a newer one.
  *
- * High watermark (KIP-101, KIP-497, KIP-966): the least log end over the maximal ISR and over replicas that are about
- * to join it; it never goes back, and stands still while the committed ISR is smaller than min.insync.replicas.
+ * The high watermark (KIP-101, KIP-497, KIP-966) obeys these invariants:
+ * - It advances only to the smallest log end offset among the maximal ISR and the followers that are about to join it.
+ * - It never decreases.
+ * - It does not advance while the committed ISR is smaller than min.insync.replicas.
  *
- * Both numbers come from the metadata log alone, in its order. Who leaves an ISR that is too small by the newest
- * min.insync.replicas stays eligible to lead: a leader that took the answer to its proposal for the committed ISR, and
- * had not read of a raised min.insync.replicas yet, would acknowledge what such a replica lacks.
+ * The leader takes both the committed ISR and min.insync.replicas only from the metadata log, in log order, and never
+ * from an AlterPartition response. A replica that leaves the ISR stays eligible for election if the remaining ISR is
+ * below the controller's current min.insync.replicas. A leader that applied the response before it had read an earlier
+ * increase of min.insync.replicas would acknowledge records that this replica lacks.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -28,7 +31,9 @@ import type {
 export interface LeaderOptions {
   readonly localId: number;
   readonly localEpoch: () => number;
-  /** Whether a leadership of the local broker may be served on now. */
+  /**
+   * Returns false while this broker must not act as a leader, because it may have been replaced (see StallDetector).
+   */
   readonly mayLead: () => boolean;
   readonly brokers: BrokerView;
   readonly replicaLagTimeMaxMs: Millis;
@@ -37,13 +42,13 @@ export interface LeaderOptions {
 export interface LeaderContext {
   readonly options: LeaderOptions;
   readonly now: Millis;
-  /** Its own leadership in the epoch before, if it led then. */
+  /** This replica's state from the previous leader epoch, if it was the leader then too. */
   readonly previous: LeaderState | undefined;
 }
 
 export class LeaderState {
   readonly leaderEpoch: number;
-  /** Goes back only when records that were accepted before the leadership are lost. */
+  /** The first offset of this leader epoch. It decreases only if a write from before the election fails. */
   epochStartOffset: number;
   readonly inSync: InSyncSet;
   readonly followers = new Map<number, FollowerProgress>();
@@ -60,7 +65,7 @@ export class LeaderState {
   #deletes: { readonly offset: number; readonly waiter: LowWatermarkWaiter }[];
 
   constructor({ assignment, minInsyncReplicas, log }: Assigned, context: LeaderContext) {
-    // Who waited for this leader under its previous epoch still waits: the records are where they were.
+    // A re-elected leader keeps its pending requests, because their records are still at the same offsets.
     const { previous } = context;
     this.#writes = previous === undefined ? new ParkedAppends() : previous.#writes;
     this.#commits = previous === undefined ? new ParkedAppends() : previous.#commits;
@@ -79,13 +84,13 @@ export class LeaderState {
     this.#trackFollowers(assignment, context.now);
   }
 
-  /** The first step of a leadership. */
+  /** Runs the initial ISR check and completes the inherited requests that are already satisfied. */
   begin(now: Millis, out: PartitionEffect[]): void {
     this.reviewIsr(now, out);
     this.#release(out);
   }
 
-  /** The same leader with another ISR or other replicas. Older news than what is known is ignored. */
+  /** Applies an ISR or replica change within the same leader epoch. A stale partition epoch is ignored. */
   reassign({ assignment, minInsyncReplicas }: Assigned, now: Millis, out: PartitionEffect[]): void {
     this.#minInsyncReplicas = minInsyncReplicas;
     if (assignment.partitionEpoch <= this.partitionEpoch) return this.#advance(now, out);
@@ -105,12 +110,12 @@ export class LeaderState {
     this.#advance(now, out);
   }
 
-  /** min.insync.replicas, but never more than there are replicas. */
+  /** min.insync.replicas, capped at the replication factor. */
   get effectiveMinInsyncReplicas(): number {
     return Math.min(this.#minInsyncReplicas, this.#replicationFactor);
   }
 
-  /** Whether acks=all may be accepted now. */
+  /** True if the committed ISR is large enough to accept acks=all writes. */
   get hasEnoughReplicas(): boolean {
     return this.inSync.committed.length >= this.effectiveMinInsyncReplicas;
   }
@@ -122,7 +127,10 @@ export class LeaderState {
     if (this.#writes.size > 0) releaseUpTo(this.#writes, { offset: logEndOffset, error: ErrorCode.NONE }, out);
   }
 
-  /** What is in the log is replicated all the same; who waits for what is not may repeat it. */
+  /**
+   * Fails the requests whose records were lost in a failed write, so that producers can retry. Requests for records
+   * that are in the log keep waiting for replication.
+   */
   onAppendsLost(lost: { nextOffset: number; error: ErrorCode }, now: Millis, out: PartitionEffect[]): void {
     const { nextOffset, error } = lost;
     for (const queue of [this.#writes, this.#commits]) {
@@ -165,7 +173,8 @@ export class LeaderState {
     if (this.inSync.pending !== answer.proposal) return;
     switch (answer.error) {
       case ErrorCode.NONE:
-        // The metadata log brings the change, unless there was nothing to change.
+        // The new ISR takes effect when it arrives through the metadata log. An unchanged partition epoch means that
+        // the proposal changed nothing, so no metadata record will follow.
         if (answer.partitionEpoch === this.partitionEpoch) this.inSync.revert();
         return;
       case ErrorCode.INELIGIBLE_REPLICA:
@@ -179,14 +188,14 @@ export class LeaderState {
       case ErrorCode.UNKNOWN_TOPIC_ID:
       case ErrorCode.INVALID_REQUEST:
       case ErrorCode.NEW_LEADER_ELECTED:
-        // The metadata log will say what holds; until then the maximal set stays.
+        // The leader's state may be stale. Keep the maximal ISR until the metadata log delivers the current state.
         return;
       default:
         out.push({ type: 'alterIsr', proposal: answer.proposal });
     }
   }
 
-  /** Looks for members that lag, and for replicas that have caught up. */
+  /** Proposes to remove lagging followers from the ISR and to add followers that have caught up. */
   reviewIsr(now: Millis, out: PartitionEffect[]): void {
     this.#proposeRecovered(out);
     this.#proposeShrink(now, out);
@@ -195,7 +204,7 @@ export class LeaderState {
     this.#releaseDeletes(out);
   }
 
-  /** Nobody is answered by this leadership any more. */
+  /** Fails all pending appends and DeleteRecords requests with `error`. Called when the leadership ends. */
   releaseAll(error: ErrorCode, out: PartitionEffect[]): void {
     releaseUpTo(this.#writes, { offset: Infinity, error }, out);
     releaseUpTo(this.#commits, { offset: Infinity, error }, out);
@@ -259,7 +268,7 @@ export class LeaderState {
     if (joining.length > 0) this.#propose([...this.inSync.committed, ...joining], out);
   }
 
-  /** After an unclean election the leader's log is the truth at once (KIP-704). */
+  /** Reports recovery after an unclean election (KIP-704). No repair is needed: the leader's log is authoritative. */
   #proposeRecovered(out: PartitionEffect[]): void {
     if (this.#recovering && this.inSync.pending === undefined) this.#propose(this.inSync.committed, out);
   }
@@ -288,7 +297,7 @@ export class LeaderState {
     releaseUpTo(this.#commits, { offset: this.highWatermark, error }, out);
   }
 
-  /** The least log start of the replicas that live; -1 while one of them has not said. */
+  /** The smallest log start offset among the live replicas, or -1 until each of them has reported one. */
   get lowWatermark(): number {
     let low = this.logStartOffset;
     for (const follower of this.followers.values()) {

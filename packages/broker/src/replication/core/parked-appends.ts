@@ -1,7 +1,6 @@
 /**
- * Appends that wait for an offset to be passed, in the order of their offsets: a queue with a moving head. Settled
- * waiters (timed out) are dropped when they come to the head, so a partition that makes no progress holds at most what
- * came in during one request timeout.
+ * A queue of appends that wait for an offset to be reached, ordered by offset. Timed-out waiters are dropped when they
+ * reach the head, so a stalled partition holds at most the requests of one timeout period.
  */
 import type { AppendWaiter } from './partition-events.ts';
 
@@ -25,13 +24,13 @@ export class ParkedAppends {
       this.#queue.push({ requiredOffset, waiter });
       return;
     }
-    // A duplicate waits for an offset below the newest one.
+    // A retried (duplicate) batch waits for its original offset, which is lower than the last one in the queue.
     let at = this.#queue.length;
     while (at > this.#head && (this.#queue[at - 1] as Parked).requiredOffset > requiredOffset) at--;
     this.#queue.splice(at, 0, { requiredOffset, waiter });
   }
 
-  /** Takes out the next waiter whose offset is at or below `offset`. */
+  /** Removes and returns the next waiter whose required offset is at or below `offset`. */
   takeUpTo(offset: number): AppendWaiter | undefined {
     while (this.#head < this.#queue.length) {
       const first = this.#queue[this.#head] as Parked;
@@ -42,7 +41,7 @@ export class ParkedAppends {
     return undefined;
   }
 
-  /** Takes out every waiter whose offset is above `offset`, oldest first. */
+  /** Removes and returns all waiters whose required offset is above `offset`, in offset order. */
   takeAbove(offset: number): AppendWaiter[] {
     let from = this.#queue.length;
     while (from > this.#head && (this.#queue[from - 1] as Parked).requiredOffset > offset) from--;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '@tidelog/protocol';
 import { PartitionHarness } from '../../testing/partition-harness.ts';
 
-test('a single replica commits what it has written at once', () => {
+test('a single replica commits records as soon as they are written', () => {
   const harness = new PartitionHarness({ replicas: [1], isr: [1] });
   expect(harness.append(5)).toBe('written, hw 5, NONE');
   expect(harness.append(10, { acks: 1 })).toBe('written, hw 10, NONE');
@@ -18,7 +18,7 @@ test('the high watermark waits for every member of the ISR', () => {
   expect(harness.fetch(3, 10)).toBe('hw 10, NONE');
 });
 
-test('the high watermark never goes back when a follower restarts with less', () => {
+test('the high watermark does not decrease when a follower restarts with a shorter log', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2] });
   harness.append(10);
   expect(harness.fetch(2, 10)).toBe('hw 10, NONE');
@@ -26,7 +26,7 @@ test('the high watermark never goes back when a follower restarts with less', ()
   expect(harness.core.leader?.highWatermark).toBe(10);
 });
 
-test('the high watermark stands still while the ISR is below min.insync.replicas', () => {
+test('the high watermark does not advance while the ISR is below min.insync.replicas', () => {
   const harness = new PartitionHarness({ replicas: [1, 2, 3], isr: [1], minInsyncReplicas: 2 });
   expect(harness.core.checkAppend(-1)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
   expect(harness.core.checkAppend(1)).toBe(ErrorCode.NONE);
@@ -36,12 +36,12 @@ test('the high watermark stands still while the ISR is below min.insync.replicas
   expect(harness.commitIsr()).toBe('hw 10');
 });
 
-test('min.insync.replicas never asks for more than there are replicas', () => {
+test('min.insync.replicas is capped at the replication factor', () => {
   const harness = new PartitionHarness({ replicas: [1], isr: [1], minInsyncReplicas: 3 });
   expect(harness.core.checkAppend(-1)).toBe(ErrorCode.NONE);
 });
 
-test('a joining replica holds back the high watermark before the controller has agreed', () => {
+test('the high watermark waits for a joining replica before the controller commits the ISR expansion', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1] });
   harness.append(10);
   expect(harness.fetch(2, 10)).toBe('alter isr [1,2]');
@@ -51,7 +51,7 @@ test('a joining replica holds back the high watermark before the controller has 
   expect(harness.core.leader?.inSync.committed).toEqual([1, 2]);
 });
 
-test('a leaving replica holds back the high watermark until the controller has agreed', () => {
+test('the high watermark waits for a lagging replica until the controller commits the ISR shrink', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], lagMs: 1000 });
   harness.fetch(2, 0);
   harness.append(10);
@@ -61,13 +61,14 @@ test('a leaving replica holds back the high watermark until the controller has a
   expect(harness.commitIsr()).toBe('hw 10, NONE');
 });
 
-test('a change counts when the metadata says so, not when the controller answers', () => {
+test('an ISR change takes effect through the metadata log, not through the AlterPartition response', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], lagMs: 1000 });
   harness.fetch(2, 0);
   harness.append(10);
   harness.wait(1500);
   expect(harness.tick()).toBe('alter isr [1]');
-  // The controller has raised min.insync.replicas just before, so 2 stays eligible and must not lack what is committed.
+  // The controller raised min.insync.replicas just before the shrink. Replica 2 therefore stays an eligible leader
+  // replica and must have every committed record.
   expect(harness.answerIsr()).toBe('');
   expect(harness.configure(2)).toBe('');
   expect(harness.commitIsr()).toBe('');
@@ -75,7 +76,7 @@ test('a change counts when the metadata says so, not when the controller answers
   expect(harness.core.leader?.highWatermark).toBe(0);
 });
 
-test('a rejected change reverts to the committed ISR', () => {
+test('a rejected ISR change reverts to the committed ISR', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1] });
   harness.fetch(2, 0);
   expect(harness.core.leader?.inSync.maximal).toEqual([1, 2]);
@@ -84,7 +85,7 @@ test('a rejected change reverts to the committed ISR', () => {
   expect(harness.core.leader?.inSync.pending).toBeUndefined();
 });
 
-test('after a stale partition epoch the maximal ISR stays until the metadata speaks', () => {
+test('after INVALID_UPDATE_VERSION, the leader keeps the maximal ISR until the next metadata update', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1] });
   harness.fetch(2, 0);
   harness.answerIsr({ error: ErrorCode.INVALID_UPDATE_VERSION });
@@ -93,14 +94,14 @@ test('after a stale partition epoch the maximal ISR stays until the metadata spe
   expect(harness.core.leader?.inSync.pending?.partitionEpoch).toBe(7);
 });
 
-test('one change is in flight at a time', () => {
+test('only one ISR change is in flight at a time', () => {
   const harness = new PartitionHarness({ replicas: [1, 2, 3], isr: [1] });
   expect(harness.fetch(2, 0)).toBe('alter isr [1,2]');
   expect(harness.fetch(3, 0)).toBe('');
   expect(harness.commitIsr()).toBe('alter isr [1,2,3]');
 });
 
-test('an idle follower that has everything stays in the ISR', () => {
+test('a caught-up follower of an idle partition stays in the ISR', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], lagMs: 1000 });
   harness.fetch(2, 0);
   harness.wait(60_000);
@@ -112,7 +113,7 @@ test('an idle follower that has everything stays in the ISR', () => {
   expect(harness.tick()).toBe('alter isr [1]');
 });
 
-test('a fenced broker, or an older incarnation of one, does not join the ISR', () => {
+test('a fenced broker, or one with a stale broker epoch, does not join the ISR', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1] });
   harness.fenced.add(2);
   expect(harness.fetch(2, 0)).toBe('');
@@ -123,33 +124,33 @@ test('a fenced broker, or an older incarnation of one, does not join the ISR', (
   expect(harness.core.checkFollower({ replicaId: 2, replicaEpoch: 8 })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
-test('a follower joins only past the start of the leader epoch', () => {
+test('a follower joins the ISR only after it reaches the start offset of the leader epoch', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1], log: { logEndOffset: 50, highWatermark: 10 } });
   expect(harness.fetch(2, 40)).toBe('');
   expect(harness.fetch(2, 50)).toBe('alter isr [1,2]');
 });
 
-test('a deposed leader rejects everybody who waits, then follows', () => {
+test('a demoted leader fails its pending appends and then becomes a follower', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2] });
   harness.append(10);
   expect(harness.assign({ leader: 2, leaderEpoch: 6 })).toBe('NOT_LEADER_OR_FOLLOWER, follow 2 in 6');
   expect(harness.core.checkAppend(1)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
-test('a leader that is elected again keeps who waits', () => {
+test('a re-elected leader keeps its pending appends', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2] });
   harness.append(10);
   expect(harness.assign({ leaderEpoch: 6 })).toBe('lead 6 from 10');
   expect(harness.fetch(2, 10)).toBe('hw 10, NONE');
 });
 
-test('news of an older leader epoch changes nothing', () => {
+test('an assignment with an older leader epoch is ignored', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2] });
   expect(harness.assign({ leader: 2, leaderEpoch: 4 })).toBe('');
   expect(harness.core.role).toBe('leader');
 });
 
-test('a new leader does not know the committed end before its followers have reached its epoch', () => {
+test("a new leader's high watermark is not current until it reaches the epoch start offset", () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], log: { logEndOffset: 20, highWatermark: 15 } });
   expect(harness.core.knowsCommittedEnd).toBe(false);
   harness.fetch(2, 20);
@@ -164,13 +165,13 @@ test('requests are fenced by leader epoch', () => {
   expect(harness.core.checkEpoch(6)).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
 });
 
-test('an uncleanly elected leader marks the partition recovered before others join', () => {
+test('after an unclean election, the leader reports recovery before it expands the ISR', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1], recovering: true });
   expect(harness.fetch(2, 0)).toBe('');
   expect(harness.commitIsr()).toBe('alter isr [1,2]');
 });
 
-test('a failed log answers with KAFKA_STORAGE_ERROR and stays offline', () => {
+test('a log failure fails pending appends with KAFKA_STORAGE_ERROR, and the replica stays offline', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2] });
   harness.append(3);
   expect(harness.step({ type: 'logFailed' })).toBe('KAFKA_STORAGE_ERROR, offline');
@@ -178,7 +179,7 @@ test('a failed log answers with KAFKA_STORAGE_ERROR and stays offline', () => {
   expect(harness.core.role).toBe('offline');
 });
 
-test('DeleteRecords waits until every live replica has moved its log start', () => {
+test('DeleteRecords waits until every live replica has advanced its log start offset', () => {
   const harness = new PartitionHarness({ replicas: [1, 2, 3], isr: [1, 2, 3] });
   harness.append(10);
   harness.fetch(2, 10);
@@ -190,7 +191,7 @@ test('DeleteRecords waits until every live replica has moved its log start', () 
   expect(harness.step({ type: 'brokersChanged' })).toBe('deleted to 5');
 });
 
-test('a consumer is sent to the most caught-up replica in its rack', () => {
+test('the preferred read replica is the most caught-up replica in the rack of the consumer', () => {
   const harness = new PartitionHarness({ replicas: [1, 2, 3], isr: [1, 2, 3] });
   for (const [id, rack] of [
     [1, 'a'],
@@ -207,14 +208,14 @@ test('a consumer is sent to the most caught-up replica in its rack', () => {
   expect(harness.core.preferredReadReplica('', 2)).toBeUndefined();
 });
 
-test('a leadership begins behind what its log has accepted and not written yet', () => {
+test('a leader epoch starts after the records whose writes are still pending', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], log: { logEndOffset: 4, nextOffset: 7 } });
   expect(harness.core.leader?.epochStartOffset).toBe(7);
   expect(harness.core.leader?.logEndOffset).toBe(4);
   expect(harness.core.knowsCommittedEnd).toBe(false);
 });
 
-test('appends that could not be written are rejected; those before them, and the end of the log, stay known', () => {
+test('a failed write fails only the lost appends, and earlier appends are still acknowledged', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], log: { logEndOffset: 4, nextOffset: 7 } });
   harness.append(9);
   harness.step({
@@ -227,7 +228,7 @@ test('appends that could not be written are rejected; those before them, and the
   expect(harness.fetch(2, 9)).toBe('hw 9, NONE');
 });
 
-test('a leadership that began behind records which were then lost knows its end', () => {
+test('the epoch start offset is lowered when pending writes from before the election are lost', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], log: { logEndOffset: 4, nextOffset: 7 } });
   harness.lose(4);
   harness.fetch(2, 4);
@@ -235,7 +236,7 @@ test('a leadership that began behind records which were then lost knows its end'
   expect(harness.core.knowsCommittedEnd).toBe(true);
 });
 
-test('a leader that cannot know whether it still leads serves nobody', () => {
+test('a leader that may have been replaced rejects reads and writes', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2] });
   harness.mayLead = false;
   expect(harness.core.checkAppend(0)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);

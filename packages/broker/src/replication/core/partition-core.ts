@@ -1,15 +1,15 @@
 /**
- * One replica of one partition, as a state machine. It decides; the log, the followers' fetches, the controller and
- * the waiting requests are outside.
+ * The state machine of one partition replica, and the counterpart of Kafka's Partition. It makes all replication
+ * decisions and performs no I/O: the log, the followers and the controller are reached through inputs and effects.
  *
- *                assigned(leader = me, new epoch)
- *      ┌──────────────────────────────────────────────┐
- *   offline ──assigned(leader = other)──▶ follower ──▶ leader
- *      ▲                                     │  ◀──────┤ assigned(leader = other)
- *      └──────── assigned(leader = -1), logFailed ─────┘
+ *                 assigned(leader = self, new epoch)
+ *       ┌──────────────────────────────────────────────┐
+ *    offline ──assigned(leader = other)──▶ follower ──▶ leader
+ *       ▲                                     │  ◀──────┤ assigned(leader = other)
+ *       └──────── assigned(leader = -1), logFailed ─────┘
  *
- * Epochs only grow: news of an older leader epoch changes nothing. A demoted leader answers everybody who waits with
- * NOT_LEADER_OR_FOLLOWER before it does anything else.
+ * The leader epoch never decreases: an assignment with an older epoch is ignored. A demoted leader must fail all
+ * pending requests with NOT_LEADER_OR_FOLLOWER before it emits any other effect.
  */
 import { unreachable, type Core, type Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -45,7 +45,7 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
     return this.#assignment;
   }
 
-  /** The state of the leadership, while this replica leads. */
+  /** The leader state, or undefined if this replica is not the leader. */
   get leader(): LeaderState | undefined {
     return this.#leader;
   }
@@ -92,19 +92,21 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
     }
   }
 
-  /** NONE if a request with this leader epoch (-1: none said) may be served by the current one. */
+  /**
+   * Validates a request's leader epoch. Returns NONE if it is current or absent (-1), and otherwise the fencing error.
+   */
   checkEpoch(currentLeaderEpoch: number): ErrorCode {
     if (currentLeaderEpoch === -1 || currentLeaderEpoch === this.leaderEpoch) return ErrorCode.NONE;
     return currentLeaderEpoch < this.leaderEpoch ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;
   }
 
-  /** Whether readers may be served: `leaderOnly` as by a leader. */
+  /** Returns true if this replica may serve a read. A follower may do so only if `leaderOnly` is false. */
   mayServe({ leaderOnly }: { readonly leaderOnly: boolean }): boolean {
     if (this.#role === 'leader') return this.#options.mayLead();
     return this.#role === 'follower' && !leaderOnly;
   }
 
-  /** NONE if the acks can be had as things stand. */
+  /** Returns NONE if this replica can accept an append with the given acks, and otherwise the error. */
   checkAppend(acks: number): ErrorCode {
     if (this.#failed) return ErrorCode.KAFKA_STORAGE_ERROR;
     if (this.#leader === undefined || !this.#options.mayLead()) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -112,7 +114,7 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
     return ErrorCode.NONE;
   }
 
-  /** NONE if the fetch comes from a replica of this partition in its current incarnation (KIP-903). */
+  /** Returns NONE if the fetch comes from an assigned replica and its broker epoch is not stale (KIP-903). */
   checkFollower(fetch: Pick<FollowerFetch, 'replicaId' | 'replicaEpoch'>): ErrorCode {
     const follower = this.#leader?.followers.get(fetch.replicaId);
     if (follower === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -120,12 +122,15 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
     return isStale ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
   }
 
-  /** Until the high watermark reaches its epoch's start a new leader does not know what is committed (KIP-207). */
+  /**
+   * False on a new leader until its high watermark reaches the epoch start offset. Until then, the high watermark may
+   * be lower than the one that the previous leader reported (KIP-207).
+   */
   get knowsCommittedEnd(): boolean {
     return this.#leader === undefined || this.#leader.highWatermark >= this.#leader.epochStartOffset;
   }
 
-  /** Where a consumer in a rack should read instead, or undefined. */
+  /** Returns the follower that a consumer in `clientRack` should fetch from, or undefined for the leader (KIP-392). */
   preferredReadReplica(clientRack: string, fetchOffset: number): number | undefined {
     const leader = this.#leader;
     if (leader === undefined || clientRack === '') return undefined;

@@ -1,38 +1,41 @@
 /**
- * What happens to a partition's replica (inputs, past tense) and what must be done about it (effects, imperatives).
- * Effects are performed in the order in which the core gives them.
+ * The inputs and effects of PartitionCore. An input reports an event, and an effect is a command for the shell. The
+ * shell must perform effects in the order in which the core emits them.
  */
 import type { ErrorCode } from '@tidelog/protocol';
 
-/** The controller's word on a partition, as a metadata image has it. */
+/** The state of a partition as the controller committed it to the metadata log. */
 export interface PartitionAssignment {
-  /** -1: nobody leads. */
+  /** The leader's broker ID, or -1 if the partition has no leader. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** Elected uncleanly: the leader has yet to mark the partition recovered (KIP-704). */
+  /** True after an unclean election, until the leader reports the partition as recovered (KIP-704). */
   readonly recovering: boolean;
 }
 
-/** What the core may know of the other brokers. Reads the current metadata image. */
+/** The core's read-only view of the other brokers, backed by the current metadata image. */
 export interface BrokerView {
-  /** May join an ISR: registered, neither fenced nor shutting down, with the directory that its replica is in. */
+  /**
+   * Returns true if the broker may join the ISR: it is registered, not fenced or shutting down, and the replica's log
+   * directory is online.
+   */
   isEligible(brokerId: number): boolean;
   isAlive(brokerId: number): boolean;
-  /** The registered epoch; -1 when unknown. */
+  /** Returns the broker's registered epoch, or -1 if it is unknown. */
   epochOf(brokerId: number): number;
   rackOf(brokerId: number): string | undefined;
 }
 
-/** Somebody waits for an append. A settled waiter has given up. */
+/** A request that waits for its append to be acknowledged. `settled` is true once it has completed or timed out. */
 export interface AppendWaiter {
   readonly settled: boolean;
   onAcknowledged(error: ErrorCode): void;
 }
 
-/** Somebody waits until no live replica has records below an offset (DeleteRecords). */
+/** A DeleteRecords request that waits until every live replica's log start offset has reached its offset. */
 export interface LowWatermarkWaiter {
   readonly settled: boolean;
   onLowWatermark(error: ErrorCode, lowWatermark: number): void;
@@ -40,14 +43,14 @@ export interface LowWatermarkWaiter {
 
 export interface LogPosition {
   readonly logStartOffset: number;
-  /** Everything below is written and, where asked for, synced. */
+  /** All records below `logEndOffset` are written and, with flush.before.ack, synced. */
   readonly logEndOffset: number;
   readonly highWatermark: number;
-  /** Where the next append goes: above logEndOffset while records wait for the disk. */
+  /** The offset of the next append. It is greater than `logEndOffset` while writes are pending. */
   readonly nextOffset?: number;
 }
 
-/** An assignment and the min.insync.replicas that held when the controller decided it: neither counts by itself. */
+/** An assignment with the min.insync.replicas in effect when it was committed. The two must be applied together. */
 export interface Assigned {
   readonly assignment: PartitionAssignment;
   readonly minInsyncReplicas: number;
@@ -56,33 +59,33 @@ export interface Assigned {
 
 export type PartitionInput =
   | ({ readonly type: 'assigned' } & Assigned)
-  /** The log cannot be used any more. */
+  /** The log has gone offline permanently. */
   | { readonly type: 'logFailed' }
-  /** Accepted appends could not be written and are lost; the log goes on at `nextOffset`. */
+  /** A write failed and discarded accepted appends. The log continues at `nextOffset`. */
   | { readonly type: 'appendsLost'; readonly nextOffset: number; readonly error: ErrorCode }
-  /** Everything below is written and, where asked for, synced. */
+  /** All records below `logEndOffset` are written and, with flush.before.ack, synced. */
   | { readonly type: 'appended'; readonly logEndOffset: number }
-  /** An append was accepted: `requiredOffset` is one past its last record. */
+  /** An accepted append awaits acknowledgment. `requiredOffset` is the offset after its last record. */
   | { readonly type: 'parked'; readonly requiredOffset: number; readonly acks: 1 | -1; readonly waiter: AppendWaiter }
   | { readonly type: 'fetched'; readonly fetch: FollowerFetch }
   | { readonly type: 'logStartMoved'; readonly logStartOffset: number }
   | { readonly type: 'deleteParked'; readonly offset: number; readonly waiter: LowWatermarkWaiter }
   | { readonly type: 'isrAnswered'; readonly answer: IsrAnswer }
   | { readonly type: 'configured'; readonly minInsyncReplicas: number }
-  /** Registration, fencing or epochs of brokers changed. */
+  /** A broker's registration, fencing state or epoch changed. */
   | { readonly type: 'brokersChanged' }
   | { readonly type: 'tick' };
 
 export interface FollowerFetch {
   readonly replicaId: number;
-  /** -1 from a follower that does not say (KIP-903). */
+  /** The follower's broker epoch (KIP-903), or -1 if the request has none. */
   readonly replicaEpoch: number;
   readonly offset: number;
   readonly logStartOffset: number;
 }
 
 export interface IsrProposal {
-  /** The committed ISR that it would change. */
+  /** The committed ISR at the time of the proposal. */
   readonly before: readonly number[];
   readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[];
   readonly leaderEpoch: number;
@@ -90,16 +93,16 @@ export interface IsrProposal {
   readonly recovering: boolean;
 }
 
-/** What the controller said to a proposal. What becomes of the ISR is for the metadata log to say. */
+/** The controller's response to a proposal. The new ISR itself takes effect only through the metadata log. */
 export interface IsrAnswer {
   readonly proposal: IsrProposal;
-  /** As it came off the wire. */
+  /** The partition's error code from the AlterPartition response. */
   readonly error: number;
   readonly partitionEpoch: number;
 }
 
 export type PartitionEffect =
-  /** Write (epoch, log end) to the leader-epoch checkpoint before anything is appended. */
+  /** The shell must record the epoch and its start offset in the leader epoch checkpoint before any append. */
   | { readonly type: 'becomeLeader'; readonly leaderEpoch: number; readonly epochStartOffset: number }
   | { readonly type: 'becomeFollower'; readonly leaderId: number; readonly leaderEpoch: number }
   | { readonly type: 'goOffline' }

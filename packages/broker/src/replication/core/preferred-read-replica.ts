@@ -1,6 +1,7 @@
 /**
- * Which replica a consumer should read from (KIP-392, RackAwareReplicaSelector): the leader if it is in the consumer's
- * rack, else the most caught-up in-sync replica there whose log covers the offset, else the leader.
+ * Selects the replica that a consumer should read from, like Kafka's RackAwareReplicaSelector (KIP-392). The leader is
+ * preferred if it is in the consumer's rack. Otherwise the most caught-up ISR member in that rack whose log contains
+ * the fetch offset is selected. If there is none, the consumer stays on the leader.
  */
 export interface ReadCandidate {
   readonly brokerId: number;
@@ -13,11 +14,11 @@ export interface ReadPlace {
   readonly clientRack: string;
   readonly fetchOffset: number;
   readonly leader: ReadCandidate;
-  /** The other members of the ISR that are alive. */
+  /** The live ISR members other than the leader. */
   readonly others: readonly ReadCandidate[];
 }
 
-/** The broker to read from instead of the leader, or undefined for the leader. */
+/** Returns the ID of the follower to read from, or undefined if the consumer should read from the leader. */
 export function preferredReadReplica({ clientRack, fetchOffset, leader, others }: ReadPlace): number | undefined {
   if (clientRack === '' || leader.rack === clientRack) return undefined;
   let best: ReadCandidate | undefined;

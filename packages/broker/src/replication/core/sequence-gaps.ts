@@ -1,23 +1,23 @@
 /**
- * What a producer hears of a batch that comes with a gap in its sequence because one before it was rejected for now.
+ * Masks OUT_OF_ORDER_SEQUENCE_NUMBER when the sequence gap was probably caused by a retriable rejection.
  *
- * An idempotent producer has up to five batches under way. One is rejected (no room, too few in-sync replicas), and
- * by the time the next ones are looked at they could be had: OUT_OF_ORDER_SEQUENCE_NUMBER would be true. But
- * librdkafka raises its producer epoch then, for all partitions: what has timed out in another one and stands in its
- * log is appended a second time, under a sequence that nobody knows. So the batches behind a rejected one are rejected
- * as it was, and the producer repeats them in order.
+ * An idempotent producer has up to five batches in flight. If one is rejected for a transient reason (disk full, too
+ * few in-sync replicas) and the condition then clears, the following batches have a sequence gap.
+ * OUT_OF_ORDER_SEQUENCE_NUMBER would be accurate, but librdkafka reacts by bumping its producer epoch for all
+ * partitions. A batch that timed out on another partition but did reach the log is then appended again as a duplicate.
+ * So the following batches get the same error as the rejected one, and the producer retries them in order.
  */
 import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 
-/** How long batches that were sent before their producer heard of a rejection may be under way. */
+/** How long after a rejection the broker expects batches that the producer sent before it saw the error. */
 const underWayMs: Millis = 10_000;
 
 export class SequenceGaps {
   #error: ErrorCode = ErrorCode.NONE;
   #until: Millis = -Infinity;
 
-  /** The error to answer instead of that of a rejected batch. */
+  /** Records a batch's error and returns the error to report to the producer. */
   judge(error: ErrorCode, now: Millis): ErrorCode {
     if (error === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return now < this.#until ? this.#error : error;
     if (!rejectedForNow.has(error)) return error;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { planOutOfRange, planTruncation } from './truncation.ts';
 
-/** Epoch 1 from 0, epoch 3 from 10, epoch 5 from 20, end at 30. */
+/** A follower log with epoch 1 from offset 0, epoch 3 from offset 10, epoch 5 from offset 20, and log end offset 30. */
 const log = {
   logEndOffset: 30,
   highWatermark: 12,
@@ -14,28 +14,36 @@ const log = {
 };
 
 test.each([
-  ['the leader has less of a shared epoch', { epoch: 3, endOffset: 15 }, 15],
-  ['the leader has more of a shared epoch', { epoch: 3, endOffset: 25 }, 20],
-  ['an epoch that is unknown here: to the end of the one below', { epoch: 4, endOffset: 26 }, 20],
-  ['an epoch above all own ones: to what the leader has', { epoch: 9, endOffset: 17 }, 17],
-  ['an epoch before all own ones: to nothing', { epoch: 0, endOffset: 5 }, 0],
+  ["truncates to the leader's end of a shared epoch if that is lower", { epoch: 3, endOffset: 15 }, 15],
+  ['truncates to the local end of a shared epoch if that is lower', { epoch: 3, endOffset: 25 }, 20],
+  ['truncates to the end of the next lower epoch if the epoch is unknown locally', { epoch: 4, endOffset: 26 }, 20],
+  ["truncates to the leader's end offset if the epoch is newer than all local epochs", { epoch: 9, endOffset: 17 }, 17],
+  ['truncates the whole log if the epoch is older than all local epochs', { epoch: 0, endOffset: 5 }, 0],
 ])('%s', (_, diverging, offset) => {
   expect(planTruncation(diverging, log)).toBe(offset);
 });
 
-test('a leader that knows no epochs leaves the high watermark', () => {
+test('truncates to the high watermark if the leader reports no epoch', () => {
   expect(planTruncation({ epoch: -1, endOffset: -1 }, log)).toBe(12);
 });
 
 test.each([
-  ['the leader ends before', { logStartOffset: 0, logEndOffset: 20 }, { kind: 'truncate', offset: 20 }],
-  ['the leader begins behind', { logStartOffset: 40, logEndOffset: 50 }, { kind: 'restart', offset: 40 }],
-  ['both overlap', { logStartOffset: 5, logEndOffset: 50 }, { kind: 'continue', offset: 30 }],
+  [
+    'truncates if the leader has a shorter log',
+    { logStartOffset: 0, logEndOffset: 20 },
+    { kind: 'truncate', offset: 20 },
+  ],
+  [
+    'restarts the log if the leader starts after its end',
+    { logStartOffset: 40, logEndOffset: 50 },
+    { kind: 'restart', offset: 40 },
+  ],
+  ['continues if the logs overlap', { logStartOffset: 5, logEndOffset: 50 }, { kind: 'continue', offset: 30 }],
 ])('out of range: %s', (_, leader, plan) => {
   for (const leaderEpoch of [5, 6]) expect(planOutOfRange({ ...leader, leaderEpoch }, log)).toEqual(plan);
 });
 
-test('batches of an epoch that no leader has had yet are cut off, and not offered again and again', () => {
+test('batches with an epoch newer than the current leader epoch are truncated', () => {
   const leader = { leaderEpoch: 4, logStartOffset: 5, logEndOffset: 50 };
   expect(planOutOfRange(leader, log)).toEqual({ kind: 'truncate', offset: 20 });
 });

@@ -1,6 +1,7 @@
 /**
- * What a follower does when its log and its leader's have parted (KIP-101, KIP-279, KIP-595) or do not overlap. It
- * never truncates to a high watermark: only to where two logs provably have the same history.
+ * Decides how a follower truncates its log when it has diverged from the leader (KIP-101, KIP-279, KIP-595) or its
+ * fetch offset is out of range. The follower truncates to the point up to which leader epochs prove that both logs are
+ * identical. It falls back to the high watermark only if the leader reports no epoch.
  */
 export interface EpochEnd {
   readonly epoch: number;
@@ -10,22 +11,22 @@ export interface EpochEnd {
 export interface OwnLog {
   readonly logEndOffset: number;
   readonly highWatermark: number;
-  /** The end of the largest epoch at or below the given one; -1, -1 when there is none. */
+  /** Returns the largest epoch at or below the given one and its end offset, or -1 for both if there is none. */
   endOffsetForEpoch(epoch: number): EpochEnd;
 }
 
-/** Where to truncate to when the leader says that histories part after (epoch, endOffset). */
+/** Returns the offset to truncate to, given the diverging epoch and its end offset from the leader. */
 export function planTruncation(diverging: EpochEnd, log: OwnLog): number {
   if (diverging.epoch < 0 || diverging.endOffset < 0) return log.highWatermark;
   const own = log.endOffsetForEpoch(diverging.epoch);
-  // Every own epoch is younger than the leader's: the histories part before the first own record.
+  // The local log has no end offset for this epoch, so only the leader's end offset bounds the truncation.
   if (own.epoch < 0) return Math.min(diverging.endOffset, log.logEndOffset);
-  // Own floor epoch is older: drop the newer ones and ask again from there.
+  // The local log lacks this epoch. Truncate the newer epochs; the next fetch then checks the older one.
   if (own.epoch !== diverging.epoch) return Math.min(own.endOffset, log.logEndOffset);
   return Math.min(own.endOffset, diverging.endOffset, log.logEndOffset);
 }
 
-/** What the leader said about its log when the follower's offset was out of its range. */
+/** The leader's epoch and log offsets, obtained after a fetch failed with OFFSET_OUT_OF_RANGE. */
 export interface LeaderRange {
   readonly leaderEpoch: number;
   readonly logStartOffset: number;
@@ -33,16 +34,17 @@ export interface LeaderRange {
 }
 
 export type OutOfRangePlan =
-  /** The leader has less (an unclean election), or cannot have the last epoch: give up the rest. */
+  /** The leader's log is shorter (unclean election), or the local log ends in an epoch that the leader cannot have. */
   | { readonly kind: 'truncate'; readonly offset: number }
-  /** The leader's log begins after the follower's end: nothing of it is of use. */
+  /** The leader's log starts after the local log end offset. Discard the local log and restart at `offset`. */
   | { readonly kind: 'restart'; readonly offset: number }
   | { readonly kind: 'continue'; readonly offset: number };
 
 export function planOutOfRange(leader: LeaderRange, log: OwnLog): OutOfRangePlan {
   if (leader.logEndOffset < log.logEndOffset) return { kind: 'truncate', offset: leader.logEndOffset };
   if (leader.logStartOffset > log.logEndOffset) return { kind: 'restart', offset: leader.logStartOffset };
-  // No checksum covers the epoch of a batch. One that damage has raised above the leader's is out of range for ever.
+  // The batch CRC does not cover the leader epoch. If corruption raised an epoch above the leader's, every fetch would
+  // be out of range, so truncate those batches.
   const { endOffset } = log.endOffsetForEpoch(leader.leaderEpoch);
   if (endOffset >= 0 && endOffset < log.logEndOffset) return { kind: 'truncate', offset: endOffset };
   return { kind: 'continue', offset: log.logEndOffset };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { slowestReader } from './slowest-reader.ts';
 
-test('records are kept for the group that has read the least', () => {
+test('retention waits for the group with the lowest committed offset', () => {
   const committed = new Map([
     ['billing', 7],
     ['audit', 3],
@@ -12,7 +12,7 @@ test('records are kept for the group that has read the least', () => {
   expect(of()).toBeUndefined();
 });
 
-test('a group that has committed nothing, or of which nothing is known, may have to read everything', () => {
+test('a group with no committed offset, or an unknown one, retains the whole log', () => {
   expect(slowestReader(['new'], () => -1)).toEqual({ groupId: 'new', readUpTo: 0 });
   expect(slowestReader(['unknown'], () => undefined)).toEqual({ groupId: 'unknown', readUpTo: 0 });
 });

@@ -1,15 +1,17 @@
 /**
- * Of the groups that retention waits for, the one that a partition's records are kept for: who has read the least.
- * Nothing committed, and nothing known, both mean that the group may have to read all of it: a group that was deleted,
- * or whose offsets have expired, is waited for like one that has yet to begin.
+ * Finds the group with the lowest committed offset among those that retention waits for. A missing or unknown offset
+ * counts as 0, so a deleted group, or one with expired offsets, retains the whole log like a group that has not
+ * started.
  */
 export interface Reader {
   readonly groupId: string;
-  /** It has read everything below. */
+  /** The group has consumed all records below this offset. */
   readonly readUpTo: number;
 }
 
-/** `committed` answers the committed offset of a group, or undefined where it has none, or none is known. */
+/**
+ * Returns the slowest group. `committed` returns a group's committed offset, or undefined if it is missing or unknown.
+ */
 export function slowestReader(
   groups: readonly string[],
   committed: (groupId: string) => number | undefined,
