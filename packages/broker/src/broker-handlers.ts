@@ -49,7 +49,7 @@ export interface BrokerParts {
   readonly producerIds: ProducerIds;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
-  readonly gate: TransactionVerifier;
+  readonly verifier: TransactionVerifier;
   readonly markers: PartitionMarkers;
 }
 
@@ -65,7 +65,7 @@ export function brokerHandlers(parts: BrokerParts): BoundHandler[] {
 }
 
 function dataHandlers(parts: BrokerParts): BoundHandler[] {
-  const { world, metrics, replicas, authorizer, quotas, store, config, producerIds, transactions, gate } = parts;
+  const { world, metrics, replicas, authorizer, quotas, store, config, producerIds, transactions, verifier } = parts;
   const { nodeId, fetchMaxBytes, fetchSessionSlots } = config;
   return dataPathHandlers({
     world,
@@ -80,7 +80,7 @@ function dataHandlers(parts: BrokerParts): BoundHandler[] {
     fetchSessionSlots,
     rackAwareReads: config.replication.rackAwareReads,
     transactions,
-    gate,
+    verifier,
   });
 }
 

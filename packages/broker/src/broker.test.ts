@@ -4,34 +4,34 @@ import { newPartition, type AnyMetadataRecord } from '@tidelog/metadata';
 import { buildBatch, ErrorCode, Metadata, Produce } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { pause, until } from './testing/client.ts';
-import { LoneBroker } from './testing/lone-broker.ts';
 import { batchOf } from './testing/records.ts';
+import { StandaloneBroker } from './testing/standalone-broker.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let lone: LoneBroker;
+let standalone: StandaloneBroker;
 
-afterEach(() => lone.stop());
+afterEach(() => standalone.stop());
 
 test('a heartbeat reports a metadata offset only after that offset is fully applied', async () => {
   const real = createNodeWorld();
-  let lookMs = 0;
+  let clockStepMs = 0;
   let tookMs = 0;
   // Each clock read advances the time, so that applying one delta takes many time slices.
-  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + (tookMs += lookMs) };
+  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + (tookMs += clockStepMs) };
   const world: World = { ...real, clock };
-  lone = await LoneBroker.start(world);
-  const { heartbeats, broker } = lone;
+  standalone = await StandaloneBroker.start(world);
+  const { heartbeats, broker } = standalone;
   const whileAtWork: number[] = [];
   const leads = (): number => [...broker.replicas.all()].filter(({ role }) => role === 'leader').length;
-  lone.answer = ({ currentMetadataOffset }) => {
+  standalone.onHeartbeat = ({ currentMetadataOffset }) => {
     if (leads() < 40) whileAtWork.push(currentMetadataOffset);
     return {};
   };
-  lookMs = 6;
+  clockStepMs = 6;
   const partitions = Array.from({ length: 40 }, (_, partitionId) => {
     return newPartition({ topicId, partitionId, replicas: [1] });
   });
-  const offset = lone.commit({ type: 'topic', name: 'many', topicId }, ...partitions);
+  const offset = standalone.commit({ type: 'topic', name: 'many', topicId }, ...partitions);
   await until(() => heartbeats.at(-1)?.currentMetadataOffset === offset, 'a heartbeat with the new offset');
   expect(leads()).toBe(40);
   expect(whileAtWork.length).toBeGreaterThan(0);
@@ -39,34 +39,34 @@ test('a heartbeat reports a metadata offset only after that offset is fully appl
 });
 
 test('a dynamic log cleaner config takes effect without a restart', async () => {
-  lone = await LoneBroker.start();
-  const log = lone.store.create({ topic: 't', topicId, partition: 0, config: compacted });
+  standalone = await StandaloneBroker.start();
+  const log = standalone.store.create({ topic: 't', topicId, partition: 0, config: compacted });
   const filled = await fill(log);
   await until(() => sizeOf(log) < filled, 'the log to be compacted');
   // Segments are compacted one at a time, so wait until the size stops changing.
   for (let before = filled; before !== sizeOf(log); await pause(100)) before = sizeOf(log);
-  lone.commit(rate('1'));
+  standalone.commit(rate('1'));
   const filledAgain = await fill(log);
   await pause(200);
   expect(sizeOf(log)).toBe(filledAgain);
 });
 
 test('a change of cordoned.log.dirs is reported to the controller in a heartbeat', async () => {
-  lone = await LoneBroker.start();
-  const { heartbeats } = lone;
+  standalone = await StandaloneBroker.start();
+  const { heartbeats } = standalone;
   expect(heartbeats.at(-1)?.cordonedLogDirs).toEqual([]);
   const configs = { resourceType: 4, resourceName: '1', name: 'cordoned.log.dirs' };
-  lone.commit({ type: 'config', ...configs, value: '*' });
+  standalone.commit({ type: 'config', ...configs, value: '*' });
   await until(() => heartbeats.at(-1)?.cordonedLogDirs?.length === 1, 'a heartbeat with the cordoned directory');
-  lone.commit({ type: 'config', ...configs, value: null });
+  standalone.commit({ type: 'config', ...configs, value: null });
   await until(() => heartbeats.at(-1)?.cordonedLogDirs?.length === 0, 'a heartbeat without cordoned directories');
 });
 
 test('an internal topic that a Metadata request auto-creates is compacted', async () => {
-  lone = await LoneBroker.start();
+  standalone = await StandaloneBroker.start();
   const names = ['__consumer_offsets', '__transaction_state', 'plain'];
-  await lone.request(Metadata, { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true });
-  const policies = lone.wanted.map(({ name, configs }) => [
+  await standalone.request(Metadata, { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true });
+  const policies = standalone.requestedTopics.map(({ name, configs }) => [
     name,
     configs?.find((one) => one.name === 'cleanup.policy'),
   ]);
@@ -79,18 +79,18 @@ test('an internal topic that a Metadata request auto-creates is compacted', asyn
 });
 
 test('transaction.partition.verification.enable can be changed at runtime', async () => {
-  lone = await LoneBroker.start();
-  lone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
-  await until(() => lone.broker.replicas.get('t', 0)?.role === 'leader', 'the leader');
+  standalone = await StandaloneBroker.start();
+  standalone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  await until(() => standalone.broker.replicas.get('t', 0)?.role === 'leader', 'the leader');
   const set = (value: string | null): void => {
     const name = 'transaction.partition.verification.enable';
-    lone.commit({ type: 'config', resourceType: 4, resourceName: '', name, value });
+    standalone.commit({ type: 'config', resourceType: 4, resourceName: '', name, value });
   };
   const write = async (producerId: number): Promise<number | undefined> => {
     const producer = { producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true };
     const partitionData = [{ index: 0, records: batchOf(['x'], producer) }];
     const request = { transactionalId: 'id', acks: -1, timeoutMs: 5000, topicData: [{ name: 't', partitionData }] };
-    const { responses } = await lone.request(Produce, request, { apiVersion: 11 });
+    const { responses } = await standalone.request(Produce, request, { apiVersion: 11 });
     return responses[0]?.partitionResponses[0]?.errorCode;
   };
   expect(await write(1)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
@@ -126,20 +126,20 @@ async function fill(log: PartitionLog): Promise<number> {
 }
 
 test('a produce by topic ID fails if the topic is recreated while the request is processed', async () => {
-  lone = await LoneBroker.start();
+  standalone = await StandaloneBroker.start();
   const create = async (id: string): Promise<void> => {
     const partitions = [0, 1].map((partitionId) => newPartition({ topicId: id, partitionId, replicas: [1] }));
-    lone.commit({ type: 'topic', name: 'again', topicId: id }, ...partitions);
-    await until(() => lone.broker.replicas.isSettled, 'the logs to be open');
+    standalone.commit({ type: 'topic', name: 'again', topicId: id }, ...partitions);
+    await until(() => standalone.broker.replicas.isSettled, 'the logs to be open');
   };
   await create(topicId);
   const inSteps = async <Result>(steps: Iterator<unknown, Result>): Promise<Result> => {
     steps.next();
-    lone.commit({ type: 'removeTopic', topicId });
+    standalone.commit({ type: 'removeTopic', topicId });
     await create('UUUUUUUUUUUUUUUUUUUUUQ');
     for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
   };
   const topicData = [{ topicId, partitionData: [0, 1].map((index) => ({ index, records: batchOf(['old']) })) }];
-  const { responses } = await lone.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, { inSteps });
+  const { responses } = await standalone.request(Produce, { acks: 1, timeoutMs: 5000, topicData }, { inSteps });
   expect(responses[0]?.partitionResponses[1]?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
 });

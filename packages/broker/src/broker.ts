@@ -3,12 +3,12 @@
  * applies metadata as a MetadataPublisher and changes it only by sending requests to the controller.
  */
 import {
-  minFreeSpaceOf,
   cleanerConfigOf,
   ConfigResourceType,
   effectiveBrokerConfig,
   effectiveTopicConfig,
   logConfigOf,
+  minFreeSpaceOf,
   producerRulesOf,
   topicConfigValues,
   type EffectiveConfigs,
@@ -31,12 +31,12 @@ import { ControllerForwarding } from './forwarding/controller-forwarding.ts';
 import { GroupLags } from './lag/group-lag.ts';
 import { BrokerLifecycle, type BrokerIdentity } from './lifecycle/broker-lifecycle.ts';
 import type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
-import { lateReplicas, RestartReadiness, type LateReplica } from './lifecycle/core/restart-readiness.ts';
+import { laggingReplicas, RestartReadiness, type LaggingReplica } from './lifecycle/core/restart-readiness.ts';
 import { Replicas } from './replication/replicas.ts';
 import type { TopicSettings } from './replication/replication-deps.ts';
 import type { ReplicationRates } from './replication/replication-quotas.ts';
+import { checkClockSkew, type ControllerTime } from './retention/clock-skew.ts';
 import { GroupRetention, type WaitSettings } from './retention/group-retention.ts';
-import { judgeClock, type ControllerTime } from './retention/other-clocks.ts';
 import { TopicCreation } from './topics/topic-creation.ts';
 
 export interface BrokerOptions {
@@ -73,7 +73,7 @@ export class Broker {
   readonly lags: GroupLags;
   readonly #retention: GroupRetention;
   readonly #producerIds: ProducerIds;
-  readonly #gate: TransactionVerifier;
+  readonly #verifier: TransactionVerifier;
   readonly #markers: PartitionMarkers;
   readonly #options: BrokerOptions;
   readonly #topicCreation: TopicCreation;
@@ -81,7 +81,7 @@ export class Broker {
   readonly #timers: Timer[] = [];
   #lifecycle: BrokerLifecycle | undefined;
   #onStopped: (() => void) | undefined;
-  readonly #comeback = new RestartReadiness();
+  readonly #readiness = new RestartReadiness();
   #closed = false;
 
   constructor(options: BrokerOptions) {
@@ -139,7 +139,7 @@ export class Broker {
     const here = { nodeId, coordinator: this.transactions };
     const verifies = (): boolean => store.producerRules.transactionVerification;
     const image = (): MetadataImage => replicas.image;
-    this.#gate = new TransactionVerifier({ ...transactions, world, peers, timeoutMs, here, image, verifies });
+    this.#verifier = new TransactionVerifier({ ...transactions, world, peers, timeoutMs, here, image, verifies });
     this.#topicCreation = new TopicCreation({
       world,
       logger,
@@ -168,7 +168,7 @@ export class Broker {
       replicas: this.replicas,
       groups: this.groups,
       transactions: this.transactions,
-      gate: this.#gate,
+      verifier: this.#verifier,
       markers: this.#markers,
       producerIds: this.#producerIds,
       authorizer,
@@ -220,7 +220,7 @@ export class Broker {
     this.lags.close();
     this.#retention.close();
     this.transactions.close();
-    this.#gate.close();
+    this.#verifier.close();
     await this.replicas.close();
   }
 
@@ -241,15 +241,15 @@ export class Broker {
   notReady(): string | undefined {
     if (this.state !== 'running') return `the broker is ${this.state}`;
     const { world, logger } = this.#options;
-    const verdict = this.#comeback.look(() => this.#lateReplicas(), world.clock.monotonic());
-    if (verdict.kind === 'given up')
-      logger.warn({}, `reporting ready although replication has stalled: ${verdict.reason}`);
-    return verdict.kind === 'coming back' ? verdict.reason : undefined;
+    const readiness = this.#readiness.check(() => this.#laggingReplicas(), world.clock.monotonic());
+    if (readiness.kind === 'stalled')
+      logger.warn({}, `reporting ready although replication has stalled: ${readiness.reason}`);
+    return readiness.kind === 'catchingUp' ? readiness.reason : undefined;
   }
 
-  #lateReplicas(): readonly LateReplica[] {
+  #laggingReplicas(): readonly LaggingReplica[] {
     const { image } = this.replicas;
-    return lateReplicas(image, {
+    return laggingReplicas(image, {
       nodeId: this.#options.config.nodeId,
       minInsyncReplicas: (topic) => this.#settingsOf(image, topic).minInsyncReplicas,
       logEndOffset: (topic, partition) => this.replicas.get(topic, partition)?.log?.logEndOffset,
@@ -261,7 +261,7 @@ export class Broker {
     this.groups.onMetadata(image, delta);
     for (const brokerId of delta.changes.brokers.keys()) {
       this.transactions.onBrokerChanged(brokerId);
-      this.#gate.onBrokerChanged(brokerId);
+      this.#verifier.onBrokerChanged(brokerId);
     }
     this.#topicCreation.onMetadata(image);
     // Report the metadata offset only once it is fully applied, because the controller relies on that.
@@ -285,7 +285,7 @@ export class Broker {
   #onLifecycle(state: LifecycleState, detail: string): void {
     this.#options.logger.info({ state }, detail);
     this.replicas.join();
-    if (state !== 'running') this.#comeback.away();
+    if (state !== 'running') this.#readiness.reset();
     // Start the cleaner only now, because each log's cleanup policy comes from the metadata.
     if (state === 'running') this.#options.store.cleaner.start();
     if (state === 'running') this.#settle.resolve();
@@ -299,7 +299,7 @@ export class Broker {
       // Until the broker is running, its image may not list all other brokers.
       const image = this.state === 'running' ? this.replicas.image : undefined;
       const others = { nodeId: config.nodeId, image, peers, controller: controllerTime() };
-      if (!(await judgeClock(store.aging, others)) || this.#closed) return;
+      if (!(await checkClockSkew(store.aging, others)) || this.#closed) return;
     }
     await this.#retention.run();
   }

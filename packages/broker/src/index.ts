@@ -5,15 +5,16 @@ export type { AssignedMember } from './lag/assigned-members.ts';
 export type { GroupLag, PartitionLag } from './lag/group-lag.ts';
 export type { LifecycleState } from './lifecycle/core/lifecycle-core.ts';
 export type { AppendWaiter, LowWatermarkWaiter } from './replication/core/partition-events.ts';
-export type { ReadBound, ReplicaIdentity } from './replication/replica-facts.ts';
 export type {
   Acks,
+  ReadBound,
   Replica,
   ReplicaAppend,
   ReplicaChange,
+  ReplicaIdentity,
   ReplicaRead,
   ReplicaWatcher,
 } from './replication/replica.ts';
 export type { ReplicasDeps, ReplicationConfig, TopicSettings } from './replication/replication-deps.ts';
 export { Replicas } from './replication/replicas.ts';
-export type { ControllerTime } from './retention/other-clocks.ts';
+export type { ControllerTime } from './retention/clock-skew.ts';

@@ -80,7 +80,7 @@ export function asKafkaError(error: unknown): unknown {
     case 'connect':
     case 'closed':
       return new KafkaError('NETWORK_EXCEPTION', message, { cause: error });
-    case 'login': {
+    case 'authentication': {
       const errorCode = error.cause instanceof ProtocolError ? error.cause.code : ErrorCode.SASL_AUTHENTICATION_FAILED;
       return new KafkaError(nameOf(errorCode), message, { cause: error });
     }

@@ -31,14 +31,14 @@ export interface SaslOAuthOptions {
  */
 export interface CustomSaslMechanism {
   readonly mechanism: string;
-  readonly authenticate: ClientMechanism['login'];
+  readonly authenticate: ClientMechanism['authenticate'];
 }
 
 export type SaslOptions = SaslPasswordOptions | SaslOAuthOptions | CustomSaslMechanism;
 
 /** Throws INVALID_ARGUMENT when something is missing. */
 export function mechanismOf(sasl: SaslOptions, random: Random): ClientMechanism {
-  if ('authenticate' in sasl) return { name: sasl.mechanism, login: sasl.authenticate };
+  if ('authenticate' in sasl) return { name: sasl.mechanism, authenticate: sasl.authenticate };
   if ('token' in sasl) return bearerClient(async (broker) => tokenOf(await sasl.token(broker)));
   const { mechanism, username, password } = sasl;
   if (typeof username !== 'string' || username === '' || typeof password !== 'string') {

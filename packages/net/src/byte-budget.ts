@@ -17,17 +17,17 @@ export class ByteBudget {
     return this.#used;
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#used < this.limit;
   }
 
-  take(bytes: number): void {
+  acquire(bytes: number): void {
     this.#used += bytes;
   }
 
-  give(bytes: number): void {
+  release(bytes: number): void {
     this.#used -= bytes;
-    while (this.#waiting.size > 0 && this.hasRoom) {
+    while (this.#waiting.size > 0 && this.hasCapacity) {
       const [first] = this.#waiting;
       if (first === undefined) return;
       this.#waiting.delete(first);
@@ -36,11 +36,11 @@ export class ByteBudget {
   }
 
   /** Registers a callback that is called once, when capacity becomes available. */
-  await(callback: () => void): void {
+  waitForCapacity(callback: () => void): void {
     this.#waiting.add(callback);
   }
 
-  forget(callback: () => void): void {
+  cancelWait(callback: () => void): void {
     this.#waiting.delete(callback);
   }
 }

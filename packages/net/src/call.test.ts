@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Chunks, NodeClock } from '@tidelog/core';
 import { expect, it } from 'vitest';
-import { Call, type CallOwner, type Served } from './call.ts';
+import { Call, type CallOwner, type ApiRoute } from './call.ts';
 
 setFlagsFromString('--expose-gc');
 setFlagsFromString('--allow-natives-syntax');
@@ -11,10 +11,10 @@ const hasFastProperties = new Function('object', 'return %HasFastProperties(obje
 setFlagsFromString('--no-allow-natives-syntax');
 
 it('a Call keeps V8 fast properties even if the first instances were garbage collected', async () => {
-  const served = { clock: new NodeClock() } as Served;
+  const route = { clock: new NodeClock() } as ApiRoute;
   const owner = { peer: {} } as CallOwner;
   const open = (): Call => {
-    return new Call(served, { apiVersion: 1, correlationId: 1, clientId: '', bodyAt: 0 }, Chunks.empty, owner, 0.5);
+    return new Call(route, { apiVersion: 1, correlationId: 1, clientId: '', bodyAt: 0 }, Chunks.empty, owner, 0.5);
   };
   // V8 fixes the instance size of a class after the seventh instance.
   for (let i = 0; i < 6; i++) open();

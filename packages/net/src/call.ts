@@ -14,8 +14,8 @@ import type { Peer } from './peer.ts';
 import type { PipelinedCall } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
 import type { RequestContext } from './request-context.ts';
-import type { InboundLogin } from './sasl/inbound-login.ts';
-import type { Slices, StepsTo } from './slices.ts';
+import type { SaslServerAuthenticator } from './sasl/server-authenticator.ts';
+import type { StepsTo, TimeSlicer } from './time-slicer.ts';
 
 export type CallStage = 'decode' | 'handle' | 'encode';
 
@@ -26,7 +26,7 @@ export interface SharedByCalls {
     readonly responseBytes: ByteBudget;
   };
   /** Enforces request quotas. If absent, clients are not throttled for request time. */
-  readonly pace?: ClientThrottle | undefined;
+  readonly clientThrottle?: ClientThrottle | undefined;
 }
 
 /** The connection that a call belongs to. */
@@ -34,7 +34,7 @@ export interface CallOwner {
   readonly peer: Peer;
   readonly closed: boolean;
   /** Present only on listeners that require SASL. */
-  readonly login?: InboundLogin | undefined;
+  readonly authenticator?: SaslServerAuthenticator | undefined;
   /** If absent, no memory budget or quota applies. */
   readonly shared?: SharedByCalls;
   /** Mutes the connection: no further call starts for `delayMs`. */
@@ -51,11 +51,11 @@ export interface CallOwner {
 }
 
 /** The handler of one API, with its metrics and the services that its calls use. */
-export interface Served {
+export interface ApiRoute {
   readonly handler: BoundHandler;
   readonly meter: ApiMeter;
   /** Runs long work in time slices. */
-  readonly slices: Slices;
+  readonly slices: TimeSlicer;
   readonly clock: Clock;
 }
 
@@ -68,15 +68,15 @@ export interface CallHeader {
 }
 
 /** Minimum number of bytes by which a response that is being encoded grows its memory reservation. */
-const reservedAtOnce = 64 * 1024;
+const reservationStepBytes = 64 * 1024;
 /** Upper bound on the throttle time. Most clients drop a connection after 30 seconds without a response. */
-const throttledMaxMs: Millis = 20_000;
+const maxThrottleMs: Millis = 20_000;
 /** A response up to this size is allowed even if the response memory budget is exhausted. */
-const answerBytesMin = 1024 * 1024;
+const guaranteedResponseBytes = 1024 * 1024;
 
-/** One inbound request. Private fields are declared first so that V8 keeps instances in fast-properties mode. */
+/** One inbound request. Private fields come first to keep V8's fast properties (see docs/design/process.md). */
 export class Call implements RequestContext, PipelinedCall {
-  readonly #served: Served;
+  readonly #route: ApiRoute;
   readonly #header: CallHeader;
   readonly #owner: CallOwner;
   /** Measures handler time for the request quota. Undefined if no request quota applies. */
@@ -88,34 +88,34 @@ export class Call implements RequestContext, PipelinedCall {
   #closeCallbacks: (() => void)[] | undefined;
   readonly receivedAt: Millis;
   readonly frameBytes: number;
-  readonly login: InboundLogin | undefined;
+  readonly authenticator: SaslServerAuthenticator | undefined;
   throttleMs: Millis = 0;
   done = false;
-  isDeciding = false;
+  isInOrderedWork = false;
   /** Callbacks to run after the response has been written to the network. */
   sentCallbacks: (() => void)[] | undefined;
   /** The framed response. Empty if the request has no response (Produce with acks=0). */
   response: readonly Buffer[] = [];
 
-  constructor(served: Served, header: CallHeader, frame: Chunks, owner: CallOwner, receivedAt: Millis) {
-    this.#served = served;
+  constructor(route: ApiRoute, header: CallHeader, frame: Chunks, owner: CallOwner, receivedAt: Millis) {
+    this.#route = route;
     this.#header = header;
     this.#frame = frame;
     this.#owner = owner;
     this.frameBytes = frame.byteLength;
-    this.login = owner.login;
+    this.authenticator = owner.authenticator;
     // An unauthenticated client has no principal yet that a quota could be charged to.
-    const pace = owner.login?.isPending === true ? undefined : owner.shared?.pace;
-    this.#cost = pace?.isTimed === true ? new RequestCost(pace, served.clock) : undefined;
+    const clientThrottle = owner.authenticator?.isPending === true ? undefined : owner.shared?.clientThrottle;
+    this.#cost = clientThrottle?.hasRequestQuota === true ? new RequestCost(clientThrottle, route.clock) : undefined;
     this.receivedAt = receivedAt;
   }
 
   get apiName(): string {
-    return this.#served.handler.api.name;
+    return this.#route.handler.api.name;
   }
 
   get pipelined(): boolean {
-    return this.#served.handler.pipelined;
+    return this.#route.handler.pipelined;
   }
 
   get apiVersion(): number {
@@ -176,26 +176,26 @@ export class Call implements RequestContext, PipelinedCall {
     const responseBytes = shared?.budgets.responseBytes;
     if (responseBytes === undefined) return bytes;
     const before = this.#reservedBytes;
-    const room = responseBytes.limit - responseBytes.used + before;
-    this.#reservedBytes = closed || this.done ? 0 : Math.max(0, Math.min(bytes, room));
-    if (this.#reservedBytes > before) responseBytes.take(this.#reservedBytes - before);
-    else if (this.#reservedBytes < before) responseBytes.give(before - this.#reservedBytes);
+    const available = responseBytes.limit - responseBytes.used + before;
+    this.#reservedBytes = closed || this.done ? 0 : Math.max(0, Math.min(bytes, available));
+    if (this.#reservedBytes > before) responseBytes.acquire(this.#reservedBytes - before);
+    else if (this.#reservedBytes < before) responseBytes.release(before - this.#reservedBytes);
     return this.#reservedBytes;
   }
 
   inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result> {
-    const result = this.#served.slices.run(this.#cost?.ofSteps(steps) ?? steps);
+    const result = this.#route.slices.run(this.#cost?.timeSteps(steps) ?? steps);
     if (!(result instanceof Promise)) return result;
-    this.isDeciding = true;
+    this.isInOrderedWork = true;
     return result.finally(() => {
-      this.isDeciding = false;
+      this.isInOrderedWork = false;
       this.#owner.onCallAdvanced();
     });
   }
 
   throttle(delayMs: Millis): void {
     if (delayMs <= 0) return;
-    this.throttleMs = Math.min(Math.max(this.throttleMs, delayMs), throttledMaxMs);
+    this.throttleMs = Math.min(Math.max(this.throttleMs, delayMs), maxThrottleMs);
     this.#owner.mute?.(this.throttleMs);
   }
 
@@ -206,7 +206,7 @@ export class Call implements RequestContext, PipelinedCall {
   start(now: Millis): void {
     this.#startedAt = now;
     this.#cost?.begin();
-    const { api, handle } = this.#served.handler;
+    const { api, handle } = this.#route.handler;
     const frame = this.#frame as Chunks;
     this.#frame = undefined;
     let request: unknown;
@@ -224,13 +224,13 @@ export class Call implements RequestContext, PipelinedCall {
       return;
     }
     this.#cost?.end();
-    this.#returnedAt = this.#served.clock.monotonic();
+    this.#returnedAt = this.#route.clock.monotonic();
     if (!(reply instanceof Promise)) {
-      this.#answer(reply, this.#returnedAt);
+      this.#respond(reply, this.#returnedAt);
       return;
     }
     reply.then(
-      (value) => this.#answer(value, this.#served.clock.monotonic()),
+      (value) => this.#respond(value, this.#route.clock.monotonic()),
       (error: unknown) => this.#owner.onCallFailed(this, 'handle', error),
     );
   }
@@ -244,26 +244,26 @@ export class Call implements RequestContext, PipelinedCall {
     return callbacks;
   }
 
-  #answer(reply: unknown, answeredAt: Millis): void {
+  #respond(reply: unknown, respondedAt: Millis): void {
     if (this.#owner.closed) return;
     this.#closeCallbacks = undefined;
-    if ((reply as NoResponse) === noResponse) return this.#finish([], answeredAt);
+    if ((reply as NoResponse) === noResponse) return this.#finish([], respondedAt);
     this.throttle(this.#cost?.charge(this) ?? 0);
-    const { api, large = false } = this.#served.handler;
+    const { api, large = false } = this.#route.handler;
     // Report the throttle time in the response so that the client can back off by itself (KIP-219).
-    const told = this.throttleMs > 0 ? { ...(reply as object), throttleTimeMs: Math.ceil(this.throttleMs) } : reply;
+    const response = this.throttleMs > 0 ? { ...(reply as object), throttleTimeMs: Math.ceil(this.throttleMs) } : reply;
     let body: Chunks | Promise<Chunks>;
     try {
       body = large
-        ? this.#served.slices.run(this.#encodeInSteps(told))
-        : api.response.encode(told, this.#header.apiVersion);
+        ? this.#route.slices.run(this.#encodeInSteps(response))
+        : api.response.encode(response, this.#header.apiVersion);
     } catch (error) {
       this.#owner.onCallFailed(this, 'encode', error);
       return;
     }
-    if (!(body instanceof Promise)) return this.#finish(this.#framed(body), answeredAt);
+    if (!(body instanceof Promise)) return this.#finish(this.#framed(body), respondedAt);
     body.then(
-      (late) => this.#finish(this.#framed(late), answeredAt),
+      (encoded) => this.#finish(this.#framed(encoded), respondedAt),
       (error: unknown) => this.#owner.onCallFailed(this, 'encode', error),
     );
   }
@@ -273,14 +273,14 @@ export class Call implements RequestContext, PipelinedCall {
    * response memory budget is exhausted.
    */
   *#encodeInSteps(reply: unknown): Generator<void, Chunks> {
-    const encoding = this.#served.handler.api.response.encodeInSteps(reply, this.#header.apiVersion);
+    const encoding = this.#route.handler.api.response.encodeInSteps(reply, this.#header.apiVersion);
     for (;;) {
       const next = encoding.next();
       if (next.done === true) return next.value;
       const bytes = next.value;
-      const isTooLarge = bytes - this.#reservedBytes >= reservedAtOnce && this.reserveResponse(bytes) < bytes;
+      const isTooLarge = bytes - this.#reservedBytes >= reservationStepBytes && this.reserveResponse(bytes) < bytes;
       if (this.#owner.closed) return encoding.return(Chunks.empty).value as Chunks;
-      if (isTooLarge && bytes > answerBytesMin) {
+      if (isTooLarge && bytes > guaranteedResponseBytes) {
         encoding.return(Chunks.empty);
         const detail = `the ${this.apiName} response exceeds ${bytes} bytes and response memory is exhausted`;
         throw new RejectedRequestError('size', `${detail}: request less data at a time`);
@@ -289,18 +289,18 @@ export class Call implements RequestContext, PipelinedCall {
     }
   }
 
-  #finish(response: readonly Buffer[], answeredAt: Millis): void {
+  #finish(response: readonly Buffer[], respondedAt: Millis): void {
     if (this.#owner.closed) return;
     this.response = response;
     this.throttle(this.#cost?.charge(this) ?? 0);
-    this.#measure(answeredAt);
+    this.#measure(respondedAt);
     this.reserveResponse(0);
     this.done = true;
     this.#owner.onCallAdvanced();
   }
 
   #framed(body: Chunks): Buffer[] {
-    const { api } = this.#served.handler;
+    const { api } = this.#route.handler;
     const { apiVersion, correlationId } = this.#header;
     const headerBytes = api.responseHeaderVersion(apiVersion) === 0 ? 4 : 5;
     const head = Buffer.allocUnsafe(4 + headerBytes);
@@ -310,10 +310,10 @@ export class Call implements RequestContext, PipelinedCall {
     return [head, ...body.pieces];
   }
 
-  #measure(answeredAt: Millis): void {
+  #measure(respondedAt: Millis): void {
     let responseBytes = 0;
     for (const piece of this.response) responseBytes += piece.length;
-    this.#served.meter.answered({
+    this.#route.meter.record({
       version: this.apiVersion,
       throttleMs: this.throttleMs,
       requestBytes: this.frameBytes,
@@ -321,7 +321,7 @@ export class Call implements RequestContext, PipelinedCall {
       receivedAt: this.receivedAt,
       startedAt: this.#startedAt,
       returnedAt: this.#returnedAt,
-      answeredAt,
+      respondedAt,
     });
   }
 }

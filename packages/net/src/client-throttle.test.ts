@@ -4,7 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import type { ClientThrottle } from './client-throttle.ts';
 import { bind, handler } from './handler.ts';
 import type { KafkaListener } from './kafka-listener.ts';
-import { startListener, until, world, type Running } from './testing/wire.ts';
+import { startListener, until, world, type RunningListener } from './testing/wire.ts';
 
 const running: KafkaListener[] = [];
 afterEach(async () => {
@@ -12,22 +12,22 @@ afterEach(async () => {
 });
 
 /** A fake throttle that records the reported request times and throttles every client for `waitMs`. */
-class Pace implements ClientThrottle {
-  readonly isTimed = true;
+class FakeThrottle implements ClientThrottle {
+  readonly hasRequestQuota = true;
   readonly busy: [clientId: string | null, busyMs: Millis][] = [];
   exemptMs = 0;
   waitMs = 0;
 
-  requestWaitMs({ clientId }: { readonly clientId: string | null }, busyMs: Millis): Millis {
+  recordRequestTime({ clientId }: { readonly clientId: string | null }, busyMs: Millis): Millis {
     this.busy.push([clientId, busyMs]);
     return this.waitMs;
   }
 
-  noteExempt(busyMs: Millis): void {
+  recordExemptTime(busyMs: Millis): void {
     this.exemptMs += busyMs;
   }
 
-  connectionWaitMs(): Millis {
+  recordConnection(): Millis {
     return this.waitMs;
   }
 }
@@ -49,17 +49,17 @@ const heartbeat = handler(Heartbeat, [0, 4], (_: undefined, { generationId, memb
   return context.inSteps(steps);
 });
 
-async function start(pace: Pace): Promise<Running> {
-  const started = await startListener({ pace, handlers: [bind(heartbeat, undefined)] });
+async function start(clientThrottle: FakeThrottle): Promise<RunningListener> {
+  const started = await startListener({ clientThrottle, handlers: [bind(heartbeat, undefined)] });
   running.push(started.listener);
   return started;
 }
 
 test('a throttled client receives the throttle time, and its next request is delayed by it', async () => {
-  const pace = new Pace();
-  const { connect } = await start(pace);
+  const clientThrottle = new FakeThrottle();
+  const { connect } = await start(clientThrottle);
   const client = connect();
-  pace.waitMs = 300;
+  clientThrottle.waitMs = 300;
   const before = world.clock.monotonic();
   client.request(Heartbeat, 4, { groupId: 'g', generationId: 1, memberId: 'm' });
   client.request(Heartbeat, 4, { groupId: 'g', generationId: 1, memberId: 'm' });
@@ -67,30 +67,30 @@ test('a throttled client receives the throttle time, and its next request is del
   const [first] = client.frames;
   // throttle_time_ms follows the correlation ID and the header's empty tagged fields.
   expect(first?.readInt32BE(5)).toBe(300);
-  expect(pace.busy.length).toBe(1);
+  expect(clientThrottle.busy.length).toBe(1);
   await until(() => client.frames.length === 2);
   expect(world.clock.monotonic() - before).toBeGreaterThan(290);
 });
 
 test('the request quota counts every step of a request, and exempt time is recorded separately', async () => {
-  const pace = new Pace();
-  const { connect } = await start(pace);
+  const clientThrottle = new FakeThrottle();
+  const { connect } = await start(clientThrottle);
   const client = connect();
   client.request(Heartbeat, 4, { groupId: 'g', generationId: 3, memberId: 'twelve steps' });
   await until(() => client.frames.length === 1);
-  const [[clientId, busyMs] = ['', 0]] = pace.busy;
+  const [[clientId, busyMs] = ['', 0]] = clientThrottle.busy;
   expect(clientId).toBe('raw');
   expect(busyMs).toBeGreaterThan(35);
   client.request(Heartbeat, 4, { groupId: 'node', generationId: 3, memberId: 'm' });
   await until(() => client.frames.length === 2);
-  expect(pace.exemptMs).toBeGreaterThan(2);
-  expect(pace.busy.length).toBe(1);
+  expect(clientThrottle.exemptMs).toBeGreaterThan(2);
+  expect(clientThrottle.busy.length).toBe(1);
 });
 
 test('a new connection is delayed by the connection rate quota of its IP address', async () => {
-  const pace = new Pace();
-  const { connect } = await start(pace);
-  pace.waitMs = 200;
+  const clientThrottle = new FakeThrottle();
+  const { connect } = await start(clientThrottle);
+  clientThrottle.waitMs = 200;
   const before = world.clock.monotonic();
   const client = connect();
   client.request(Heartbeat, 4, { groupId: 'node', generationId: 0, memberId: '' });

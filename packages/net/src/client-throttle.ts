@@ -4,38 +4,38 @@
  * request quota is configured.
  */
 import type { Clock, Millis } from '@tidelog/core';
-import type { StepsTo } from './slices.ts';
+import type { StepsTo } from './time-slicer.ts';
 
 /** Identifies the client that a quota applies to. RequestContext satisfies this interface. */
-export interface PacedRequest {
+export interface ThrottledClient {
   readonly principal: string;
   readonly clientId: string | null;
 }
 
 export interface ClientThrottle {
   /** True if any request quota (request_percentage) is configured. */
-  readonly isTimed: boolean;
+  readonly hasRequestQuota: boolean;
   /** Records the event loop time that a request used and returns the client's throttle time. */
-  requestWaitMs(request: PacedRequest, busyMs: Millis): Millis;
+  recordRequestTime(request: ThrottledClient, busyMs: Millis): Millis;
   /** Records event loop time used by inter-node requests, which are exempt from quotas. */
-  noteExempt(busyMs: Millis): void;
+  recordExemptTime(busyMs: Millis): void;
   /**
    * Records a new connection and returns how long to delay it. The connection does not count toward the quota if the
    * delay would exceed `maxDelayMs`.
    */
-  connectionWaitMs(remoteAddress: string, patienceMs: Millis): Millis;
+  recordConnection(remoteAddress: string, maxDelayMs: Millis): Millis;
 }
 
 /** Measures the event loop time that one request uses, including work that runs in later time slices. */
 export class RequestCost {
-  readonly #pace: ClientThrottle;
+  readonly #clientThrottle: ClientThrottle;
   readonly #clock: Clock;
   #busyMs: Millis = 0;
   #busySince: Millis | undefined;
   #isExempt = false;
 
-  constructor(pace: ClientThrottle, clock: Clock) {
-    this.#pace = pace;
+  constructor(clientThrottle: ClientThrottle, clock: Clock) {
+    this.#clientThrottle = clientThrottle;
     this.#clock = clock;
   }
 
@@ -49,7 +49,7 @@ export class RequestCost {
   }
 
   /** Wraps `steps` so that each step is timed. A step inside an already timed section is not counted twice. */
-  ofSteps<Result>(steps: StepsTo<Result>): StepsTo<Result> {
+  timeSteps<Result>(steps: StepsTo<Result>): StepsTo<Result> {
     return {
       next: () => {
         if (this.#busySince !== undefined) return steps.next();
@@ -68,12 +68,12 @@ export class RequestCost {
   }
 
   /** Charges the time measured since the last call to the client's quota and returns the throttle time. */
-  charge(request: PacedRequest): Millis {
+  charge(request: ThrottledClient): Millis {
     const busyMs = this.#busyMs;
     this.#busyMs = 0;
     if (busyMs === 0) return 0;
-    if (!this.#isExempt) return this.#pace.requestWaitMs(request, busyMs);
-    this.#pace.noteExempt(busyMs);
+    if (!this.#isExempt) return this.#clientThrottle.recordRequestTime(request, busyMs);
+    this.#clientThrottle.recordExemptTime(busyMs);
     return 0;
   }
 }

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { ConnectionLimiter, type ConnectionLimits } from './connection-limiter.ts';
 import { defaultNetworkLimits } from './limits.ts';
 
-const gateOf = (limits: Partial<ConnectionLimits>, behind?: ConnectionLimiter): ConnectionLimiter =>
-  new ConnectionLimiter({ ...defaultNetworkLimits, ...limits }, behind);
+const limiterOf = (limits: Partial<ConnectionLimits>, parent?: ConnectionLimiter): ConnectionLimiter =>
+  new ConnectionLimiter({ ...defaultNetworkLimits, ...limits }, parent);
 const admitted = { kind: 'admitted', delayMs: 0 };
 
 test('listeners share the node-wide limits, and a rejected connection counts toward no limit', () => {
-  const node = gateOf({ maxConnections: 3, maxConnectionsPerIp: 2 });
-  const [clients, others] = [gateOf({ maxConnections: 1 }, node), gateOf({}, node)];
+  const node = limiterOf({ maxConnections: 3, maxConnectionsPerIp: 2 });
+  const [clients, others] = [limiterOf({ maxConnections: 1 }, node), limiterOf({}, node)];
   expect(clients.admit('a', 0)).toEqual(admitted);
   expect(clients.admit('a', 0)).toEqual({ kind: 'rejected', limit: 'max.connections', value: 1 });
   expect(others.admit('a', 0)).toEqual(admitted);
@@ -23,11 +23,11 @@ test('listeners share the node-wide limits, and a rejected connection counts tow
 });
 
 test('connections above the creation rate are delayed, or rejected if the delay would be too long', () => {
-  const gate = gateOf({ maxConnectionCreationRate: 2 });
-  const admissions = Array.from({ length: 30 }, () => gate.admit('a', 10_000));
+  const limiter = limiterOf({ maxConnectionCreationRate: 2 });
+  const admissions = Array.from({ length: 30 }, () => limiter.admit('a', 10_000));
   expect(admissions.slice(0, 5).map((one) => one.kind === 'admitted' && one.delayMs)).toEqual([0, 0, 0, 500, 1000]);
   expect(admissions.findIndex(({ kind }) => kind === 'rejected')).toBe(23);
   expect(admissions.at(-1)).toMatchObject({ limit: 'max.connection.creation.rate', value: 2 });
-  expect(gate.admit('a', 20_500)).toMatchObject({ kind: 'admitted', delayMs: 0 });
-  expect(gateOf({ maxConnectionCreationRate: 0 }).admit('a', 0).kind).toBe('rejected');
+  expect(limiter.admit('a', 20_500)).toMatchObject({ kind: 'admitted', delayMs: 0 });
+  expect(limiterOf({ maxConnectionCreationRate: 0 }).admit('a', 0).kind).toBe('rejected');
 });

@@ -32,20 +32,20 @@ export type Admission = { readonly kind: 'admitted'; readonly delayMs: Millis } 
  * The longest delay for a new connection. After a longer one, clients time out and reconnect while their old
  * connections are still queued.
  */
-export const connectionPatienceMs: Millis = 10_000;
+export const maxConnectionDelayMs: Millis = 10_000;
 
 export class ConnectionLimiter {
   /** The current limits. A change applies only to new connections. */
   limits: ConnectionLimits;
-  readonly #behind: ConnectionLimiter | undefined;
+  readonly #parent: ConnectionLimiter | undefined;
   readonly #byAddress = new Map<string, number>();
   #count = 0;
   /** The earliest time at which the rate allows the next connection. Up to one second of unused rate accumulates. */
   #nextAt = -Infinity;
 
-  constructor(limits: ConnectionLimits, behind?: ConnectionLimiter) {
+  constructor(limits: ConnectionLimits, parent?: ConnectionLimiter) {
     this.limits = limits;
-    this.#behind = behind;
+    this.#parent = parent;
   }
 
   get count(): number {
@@ -60,17 +60,17 @@ export class ConnectionLimiter {
     if (ofAddress >= perIp) return rejected('max.connections.per.ip', perIp);
     const { maxConnectionCreationRate: rate } = this.limits;
     const at = Math.max(this.#nextAt, now - 1000);
-    if (rate === 0 || at - now > connectionPatienceMs) return rejected('max.connection.creation.rate', rate);
-    const others = this.#behind?.admit(address, now);
-    if (others?.kind === 'rejected') return others;
+    if (rate === 0 || at - now > maxConnectionDelayMs) return rejected('max.connection.creation.rate', rate);
+    const parentAdmission = this.#parent?.admit(address, now);
+    if (parentAdmission?.kind === 'rejected') return parentAdmission;
     this.#nextAt = at + 1000 / rate;
     this.#count++;
     this.#byAddress.set(address, ofAddress + 1);
-    return { kind: 'admitted', delayMs: Math.max(0, at - now, others?.delayMs ?? 0) };
+    return { kind: 'admitted', delayMs: Math.max(0, at - now, parentAdmission?.delayMs ?? 0) };
   }
 
   release(address: string): void {
-    this.#behind?.release(address);
+    this.#parent?.release(address);
     this.#count--;
     const ofAddress = (this.#byAddress.get(address) ?? 1) - 1;
     if (ofAddress === 0) this.#byAddress.delete(address);

@@ -7,7 +7,7 @@ import { Connections } from './connections.ts';
 import { bind, handler } from './handler.ts';
 import type { KafkaListener } from './kafka-listener.ts';
 import { NetworkError } from './network-error.ts';
-import { Bench, framed, sleep, startListener, until, world } from './testing/wire.ts';
+import { ScriptedHandlers, framed, sleep, startListener, until, world } from './testing/wire.ts';
 
 const toClose: { close(): unknown }[] = [];
 
@@ -37,7 +37,7 @@ function connectionTo(port: number, options: Partial<ConnectionOptions> = {}): C
 }
 
 /** Starts a TCP server with scripted behavior, to simulate a misbehaving peer. Returns its port. */
-async function strangePeer(onConnection: (socket: Socket, count: number) => void): Promise<number> {
+async function fakePeer(onConnection: (socket: Socket, count: number) => void): Promise<number> {
   let count = 0;
   const sockets: Socket[] = [];
   const server: Server = createServer((socket) => {
@@ -84,8 +84,8 @@ test('requests share one connection, are matched by correlation ID and use the h
   ]);
   expect(waiting).toBe(4);
   expect(others[0]).toMatchObject({ throttleTimeMs: 4 });
-  const answer = await connection.send(Heartbeat, beat('now'));
-  expect(answer.errorCode).toBe(3);
+  const response = await connection.send(Heartbeat, beat('now'));
+  expect(response.errorCode).toBe(3);
   await connection.send(Heartbeat, beat('look'));
   expect(bench.contexts.map(({ apiVersion }) => apiVersion)).toEqual([4, 4]);
   expect(bench.contexts[0]).toMatchObject({ clientId: 'test' });
@@ -139,9 +139,9 @@ test('a request timeout fails the other in-flight requests, and the next request
   const connection = connectionTo(portOf(listener));
   await connection.versions();
   const late = codeOf(connection.send(Heartbeat, beat('wait'), { timeoutMs: 60 }));
-  const behind = codeOf(connection.send(Heartbeat, beat('behind')));
+  const queued = codeOf(connection.send(Heartbeat, beat('behind')));
   expect(await late).toBe('timeout');
-  expect(await behind).toBe('closed');
+  expect(await queued).toBe('closed');
   expect((await connection.send(Heartbeat, beat('x'))).errorCode).toBe(1);
   expect(bench.started).toEqual(['wait', 'x']);
 });
@@ -181,7 +181,7 @@ test('a malformed, oversized or unexpected response is a protocol error', async 
     framed(Buffer.from('000000000000ffffff', 'hex')),
     framed(Buffer.from('0000000000', 'hex')),
   ];
-  const port = await strangePeer((socket, count) => {
+  const port = await fakePeer((socket, count) => {
     socket.once('data', () => socket.write(nonsense[count - 1] ?? Buffer.from('00000000', 'hex')));
   });
   for (const _ of nonsense) {
@@ -192,18 +192,18 @@ test('a malformed, oversized or unexpected response is a protocol error', async 
 });
 
 test('connection setup times out if the peer accepts but never responds', async () => {
-  const port = await strangePeer(() => undefined);
+  const port = await fakePeer(() => undefined);
   const connection = connectionTo(port, { connectTimeoutMs: 50, requestTimeoutMs: 3_600_000 });
   const tooLong = { code: 'connect', message: expect.stringContaining('not ready within 50 ms') };
   await expect(connection.send(Heartbeat, beat('x'))).rejects.toMatchObject(tooLong);
 });
 
 test('ApiVersions is retried with the older version that the peer supports', async () => {
-  const asked: number[] = [];
-  const port = await strangePeer((socket) => {
+  const requestedVersions: number[] = [];
+  const port = await fakePeer((socket) => {
     socket.on('data', (request: Buffer) => {
       const version = request.readInt16BE(6);
-      asked.push(version);
+      requestedVersions.push(version);
       const apiKeys = [{ apiKey: ApiVersions.key, minVersion: 0, maxVersion: 1 }];
       const errorCode = version > 1 ? ErrorCode.UNSUPPORTED_VERSION : ErrorCode.NONE;
       const body = ApiVersions.response.encode({ errorCode, apiKeys }, version > 1 ? 0 : version);
@@ -212,7 +212,7 @@ test('ApiVersions is retried with the older version that the peer supports', asy
   });
   const connection = connectionTo(port);
   expect([...(await connection.versions())]).toEqual([[ApiVersions.key, { min: 0, max: 1 }]]);
-  expect(asked).toEqual([ApiVersions.latestStable, 1]);
+  expect(requestedVersions).toEqual([ApiVersions.latestStable, 1]);
 });
 
 test('an idle connection is closed and reopened by the next request', async () => {
@@ -241,7 +241,7 @@ test('the pool keeps one connection per peer and can close one or all of them', 
 });
 
 test('the dispatcher rejects duplicate handlers and versions that the API does not define', async () => {
-  const bench = new Bench();
+  const bench = new ScriptedHandlers();
   await expect(start({ handlers: [...bench.handlers(), ...bench.handlers()] })).rejects.toThrow('two handlers');
   const wide = bind(
     handler(Heartbeat, [0, 99], () => ({ errorCode: 0 })),

@@ -12,9 +12,9 @@
 import { Deadlines, type Deadline, type Logger, type Millis, type World } from '@tidelog/core';
 import { Vote, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { ConnectionSecurity } from './connection-security.ts';
+import { FlushScheduler } from './flush-scheduler.ts';
 import { NetworkError } from './network-error.ts';
-import { PeerLink, type ExpectedPeers, type VersionOf, type Waiter } from './peer-link.ts';
-import { TurnFlush } from './turn-flush.ts';
+import { PeerLink, type ExpectedPeers, type SupportedVersions, type Waiter } from './peer-link.ts';
 
 export interface ConnectionOptions {
   readonly world: World;
@@ -38,7 +38,7 @@ export interface ConnectionOptions {
    * immediately. Do not enable it for data that is retained, such as a log's tail cache: a small slice keeps the whole
    * buffer alive.
    */
-  readonly answersInOnePiece?: boolean | undefined;
+  readonly contiguousResponses?: boolean | undefined;
   readonly expected?: ExpectedPeers | undefined;
   /** connections.max.idle.ms; default 9 minutes. */
   readonly maxIdleMs?: Millis;
@@ -76,7 +76,7 @@ const defaults = {
 export class Connection {
   readonly #options: ConnectionOptions & typeof defaults;
   readonly #deadlines: Deadlines;
-  readonly #turnFlush: TurnFlush;
+  readonly #flushScheduler: FlushScheduler;
   readonly #waiting = new Set<Waiting>();
   #link: PeerLink | undefined;
   #failures = 0;
@@ -90,7 +90,7 @@ export class Connection {
   constructor(options: ConnectionOptions) {
     this.#options = { ...defaults, ...options };
     this.#deadlines = new Deadlines(options.world);
-    this.#turnFlush = new TurnFlush(options.world.timers);
+    this.#flushScheduler = new FlushScheduler(options.world.timers);
   }
 
   /**
@@ -110,7 +110,7 @@ export class Connection {
   }
 
   /** Returns the version ranges that the peer supports, by API key. */
-  versions(timeoutMs?: Millis): Promise<ReadonlyMap<number, VersionOf>> {
+  versions(timeoutMs?: Millis): Promise<ReadonlyMap<number, SupportedVersions>> {
     return this.#withLink('ApiVersions', timeoutMs, (link, waiter) => waiter.onResponse(link.versions));
   }
 
@@ -201,12 +201,12 @@ export class Connection {
   #connect(): void {
     const { connectTimeoutMs } = this.#options;
     const tooLong = `the connection to ${this.#peerName} was not ready within ${connectTimeoutMs} ms`;
-    const giveUp = (): void => this.#link?.close(new NetworkError('connect', tooLong));
-    this.#setup = this.#deadlines.after(connectTimeoutMs, giveUp);
+    const abort = (): void => this.#link?.close(new NetworkError('connect', tooLong));
+    this.#setup = this.#deadlines.after(connectTimeoutMs, abort);
     let wasReady = false;
     this.#link = new PeerLink({
       ...this.#options,
-      turnFlush: this.#turnFlush,
+      flushScheduler: this.#flushScheduler,
       onReady: () => {
         wasReady = true;
         this.#onReady();
@@ -241,7 +241,9 @@ export class Connection {
     this.#nextAttemptAt = world.clock.monotonic() + jittered;
     logger.debug({ peer: this.#peerName, code: error.code, err: error }, 'connection to peer lost');
     this.#rejectWaiting(
-      error.code === 'protocol' || error.code === 'login' ? error : new NetworkError('connect', error.message, error),
+      error.code === 'protocol' || error.code === 'authentication'
+        ? error
+        : new NetworkError('connect', error.message, error),
     );
   }
 
@@ -271,15 +273,15 @@ export class Connection {
     const best = Math.min(peer?.max ?? -1, ours.max);
     if (peer !== undefined && best >= Math.max(peer.min, ours.min)) return best;
     const theirs = peer === undefined ? 'does not support this API' : `supports only v${peer.min} to v${peer.max}`;
-    const asked = `${api.name} v${ours.min} to v${ours.max} is required`;
-    const todo = link.versions.has(Vote.key)
+    const required = `${api.name} v${ours.min} to v${ours.max} is required`;
+    const advice = link.versions.has(Vote.key)
       ? 'This is a controller port: connect to a broker port instead'
       : 'Upgrade the broker to use this feature';
-    throw new NetworkError('unsupportedVersion', `${asked}, but ${this.#peerName} ${theirs}. ${todo}`);
+    throw new NetworkError('unsupportedVersion', `${required}, but ${this.#peerName} ${theirs}. ${advice}`);
   }
 }
 
-const range = (version: number): VersionOf => ({ min: version, max: version });
+const range = (version: number): SupportedVersions => ({ min: version, max: version });
 
 /** Returns the request to send for the negotiated API version. */
 export function requestFor<A extends Api>(request: RequestFor<A>, version: number): RequestInputOf<A> {

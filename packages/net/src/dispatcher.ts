@@ -8,12 +8,12 @@
 import { assert, RateLimitedLog, type Chunks, type Logger, type Metrics, type Millis, type World } from '@tidelog/core';
 import { ApiVersions, ProtocolError, RequestHeader, type Api } from '@tidelog/protocol';
 import { unsupportedApiVersions, withApiVersions, type AdvertisedFeatures, type NodeIdentity } from './api-versions.ts';
-import { Call, type CallHeader, type CallOwner, type Served } from './call.ts';
+import { Call, type ApiRoute, type CallHeader, type CallOwner } from './call.ts';
 import type { BoundHandler, VersionRange } from './handler.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
 import { saslHandlers } from './sasl/handlers.ts';
-import { Slices } from './slices.ts';
+import { TimeSlicer } from './time-slicer.ts';
 
 /** Size limit for ApiVersions requests. It is small because unauthenticated clients can send them. */
 const apiVersionsMaxBytes = 65_536;
@@ -39,8 +39,8 @@ export interface DispatcherOptions {
 export class Dispatcher {
   readonly listenerKind: 'broker' | 'controller';
   readonly handlers: readonly BoundHandler[];
-  readonly #byKey: (Served | undefined)[] = [];
-  readonly #unsupportedApiVersions: Served;
+  readonly #byKey: (ApiRoute | undefined)[] = [];
+  readonly #unsupportedApiVersions: ApiRoute;
 
   constructor(options: DispatcherOptions) {
     const { world, handlers, listenerKind, logger, metrics, identity, features, advertise } = options;
@@ -53,8 +53,8 @@ export class Dispatcher {
       log: new RateLimitedLog(world, logger),
     });
     const networkMetrics = NetworkMetrics.of(metrics);
-    const slices = new Slices(world);
-    const serve = (handler: BoundHandler): Served => ({
+    const slices = new TimeSlicer(world);
+    const serve = (handler: BoundHandler): ApiRoute => ({
       handler,
       slices,
       meter: networkMetrics.meterOf(handler.api.name),
@@ -75,7 +75,7 @@ export class Dispatcher {
     const apiKey = start.readInt16BE(0);
     const apiVersion = start.readInt16BE(2);
     const served = this.#byKey[apiKey];
-    if (served === undefined) throw new RejectedRequestError('api', this.#unknown(apiKey, apiVersion));
+    if (served === undefined) throw new RejectedRequestError('api', this.#unsupportedApiMessage(apiKey, apiVersion));
     const { api, versions } = served.handler;
     if (apiKey === ApiVersions.key && frame.byteLength > apiVersionsMaxBytes) {
       throw new RejectedRequestError(
@@ -102,7 +102,7 @@ export class Dispatcher {
     return new Call(this.#unsupportedApiVersions, header, frame, owner, receivedAt);
   }
 
-  #unknown(apiKey: number, apiVersion: number): string {
+  #unsupportedApiMessage(apiKey: number, apiVersion: number): string {
     return `API key ${apiKey} (v${apiVersion}) is not supported on a ${this.listenerKind} listener`;
   }
 }

@@ -126,10 +126,10 @@ test('a large frame read into the receive buffer consists of large pieces, howev
   const reader = new FrameReader({ ...limits, maxBytes: 1 << 22 });
   const frames: Chunks[] = [];
   for (let at = 0; at < stream.length;) {
-    const place = reader.place() ?? Buffer.alloc(65_536);
-    const size = Math.min(1 + random.below(90_000), place.length, stream.length - at);
-    stream.copy(place, 0, at, at + size);
-    reader.push(place.subarray(0, size));
+    const buffer = reader.receiveBuffer() ?? Buffer.alloc(65_536);
+    const size = Math.min(1 + random.below(90_000), buffer.length, stream.length - at);
+    stream.copy(buffer, 0, at, at + size);
+    reader.push(buffer.subarray(0, size));
     at += size;
     frames.push(...drain(reader));
   }

@@ -8,10 +8,10 @@
  */
 import { Chunks } from '@tidelog/core';
 
-const growTogetherBytes = 2048;
+const coalesceBytes = 2048;
 /** Minimum and maximum size of the buffer that `receiveBuffer` allocates for the remainder of a frame. */
-const placeMinBytes = 32 * 1024;
-const placeMaxBytes = 1024 * 1024;
+const receiveBufferMinBytes = 32 * 1024;
+const receiveBufferMaxBytes = 1024 * 1024;
 const lengthBytes = 4;
 
 export type FrameFault = 'tls' | 'http' | 'ssh' | 'negative' | 'tooShort' | 'tooLong';
@@ -42,11 +42,11 @@ export class FrameReader {
   #lengthSoFar = 0;
   #lengthBytesSoFar = 0;
   /** Body bytes of the current frame that have not arrived yet, or -1 while the length prefix is incomplete. */
-  #missing = -1;
+  #remainingBytes = -1;
   #body: Buffer[] = [];
   #bodyBytes = 0;
   /** The unused part of the buffer that `receiveBuffer` allocated for the current frame. */
-  #place: Buffer | undefined;
+  #receiveBuffer: Buffer | undefined;
 
   constructor(limits: FrameLimits) {
     this.#limits = limits;
@@ -63,25 +63,25 @@ export class FrameReader {
   }
 
   /** Sets the size limits, starting with the next frame. */
-  allow(limits: FrameLimits): void {
+  setLimits(limits: FrameLimits): void {
     this.#limits = limits;
   }
 
   push(chunk: Buffer): void {
     if (chunk.length === 0) return;
     this.#chunks.push(chunk);
-    if (chunk.buffer === this.#place?.buffer) this.#place = this.#place.subarray(chunk.length);
+    if (chunk.buffer === this.#receiveBuffer?.buffer) this.#receiveBuffer = this.#receiveBuffer.subarray(chunk.length);
   }
 
   /**
    * Returns a buffer for the socket's next read if much of the current frame is still missing, so that the frame ends
    * up contiguous. Otherwise returns undefined.
    */
-  place(): Buffer | undefined {
-    if (this.#missing < placeMinBytes || this.#chunks.length > 0) return undefined;
-    if (this.#place?.length === 0) this.#place = undefined;
-    this.#place ??= Buffer.allocUnsafeSlow(Math.min(this.#missing, placeMaxBytes));
-    return this.#place;
+  receiveBuffer(): Buffer | undefined {
+    if (this.#remainingBytes < receiveBufferMinBytes || this.#chunks.length > 0) return undefined;
+    if (this.#receiveBuffer?.length === 0) this.#receiveBuffer = undefined;
+    this.#receiveBuffer ??= Buffer.allocUnsafeSlow(Math.min(this.#remainingBytes, receiveBufferMaxBytes));
+    return this.#receiveBuffer;
   }
 
   /** Discards all buffered bytes. The caller must not read further frames afterward. */
@@ -96,7 +96,7 @@ export class FrameReader {
     for (;;) {
       const chunk = this.#chunks[0];
       if (chunk === undefined) return undefined;
-      if (this.#missing < 0 && !this.#readLength(chunk)) continue;
+      if (this.#remainingBytes < 0 && !this.#readLength(chunk)) continue;
       const frame = this.#readBody(chunk);
       if (frame !== undefined) return frame;
     }
@@ -116,34 +116,34 @@ export class FrameReader {
       if (this.#lengthBytesSoFar < lengthBytes) return false;
     }
     checkLength(this.#lengthSoFar, this.#limits);
-    this.#missing = this.#lengthSoFar;
+    this.#remainingBytes = this.#lengthSoFar;
     return this.#chunks[0] === chunk;
   }
 
   #readBody(chunk: Buffer): Chunks | undefined {
     const at = this.#at;
-    const take = Math.min(this.#missing, chunk.length - at);
+    const take = Math.min(this.#remainingBytes, chunk.length - at);
     const piece = take === chunk.length ? chunk : chunk.subarray(at, at + take);
     this.#advance(chunk, take);
-    this.#missing -= take;
-    if (this.#missing === 0 && this.#bodyBytes === 0) {
+    this.#remainingBytes -= take;
+    if (this.#remainingBytes === 0 && this.#bodyBytes === 0) {
       this.#beginFrame();
       return Chunks.of(piece);
     }
     this.#keep(piece);
-    if (this.#missing > 0) return undefined;
+    if (this.#remainingBytes > 0) return undefined;
     const frame = Chunks.from(this.#body);
     this.#beginFrame();
     return frame;
   }
 
   #beginFrame(): void {
-    this.#missing = -1;
+    this.#remainingBytes = -1;
     this.#lengthSoFar = 0;
     this.#lengthBytesSoFar = 0;
     if (this.#bodyBytes > 0) this.#body = [];
     this.#bodyBytes = 0;
-    this.#place = undefined;
+    this.#receiveBuffer = undefined;
   }
 
   #keep(piece: Buffer): void {
@@ -152,7 +152,7 @@ export class FrameReader {
     this.#bodyBytes += piece.length;
     if (last !== undefined && last.buffer === piece.buffer && last.byteOffset + last.length === piece.byteOffset) {
       body[body.length - 1] = Buffer.from(piece.buffer, last.byteOffset, last.length + piece.length);
-    } else if (last !== undefined && last.length < growTogetherBytes && piece.length < growTogetherBytes) {
+    } else if (last !== undefined && last.length < coalesceBytes && piece.length < coalesceBytes) {
       body[body.length - 1] = Buffer.concat([last, piece]);
     } else {
       body.push(piece);
@@ -176,14 +176,14 @@ function checkLength(length: number, { minBytes, maxBytes }: FrameLimits): void 
 function faultOf(length: number, minBytes: number): FrameFault {
   const first = length >>> 24;
   if (first === 0x16 && ((length >>> 16) & 0xff) === 3) return 'tls';
-  if (httpGreetings.has(length)) return 'http';
+  if (httpPrefixes.has(length)) return 'http';
   if (length === fourLetters('SSH-')) return 'ssh';
   if (length < 0) return 'negative';
   return length < minBytes ? 'tooShort' : 'tooLong';
 }
 
 const fourLetters = (text: string): number => Buffer.from(text, 'latin1').readInt32BE(0);
-const httpGreetings: ReadonlySet<number> = new Set(
+const httpPrefixes: ReadonlySet<number> = new Set(
   ['GET ', 'POST', 'PUT ', 'HEAD', 'OPTI', 'DELE', 'PATC', 'CONN', 'TRAC', 'PRI ', 'HTTP'].map(fourLetters),
 );
 

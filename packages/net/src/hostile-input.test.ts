@@ -7,7 +7,7 @@ import { ApiVersions, Heartbeat, Metadata } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { type KafkaListener } from './kafka-listener.ts';
 import { NetworkBudgets } from './network-budgets.ts';
-import { framed, requestFrame, sleep, startListener, until, world, type Running } from './testing/wire.ts';
+import { framed, requestFrame, sleep, startListener, until, world, type RunningListener } from './testing/wire.ts';
 
 const running: KafkaListener[] = [];
 const start: typeof startListener = async (options) => {
@@ -22,14 +22,14 @@ afterEach(async () => {
 
 const good = requestFrame(Heartbeat, 4, { groupId: 'now', generationId: 0, memberId: 'm' }, 1);
 
-async function serves({ connect }: Running): Promise<void> {
+async function serves({ connect }: RunningListener): Promise<void> {
   const client = connect();
   client.heartbeat('now', 42);
   await until(() => client.frames.length === 1, 'a response to a well-behaved client');
   client.socket.destroy();
 }
 
-async function closes(running: Running, ...pieces: Buffer[]): Promise<void> {
+async function closes(running: RunningListener, ...pieces: Buffer[]): Promise<void> {
   const client = running.connect();
   client.send(...pieces);
   await until(() => client.closed, `the connection to close after ${Buffer.concat(pieces).toString('hex', 0, 40)}`);
@@ -48,12 +48,12 @@ test('other protocols and invalid frame lengths close the connection and log the
   const started = await start();
   for (const [what, bytes] of cases) {
     await closes(started, bytes);
-    expect(started.log.complaints.at(-1)).toContain(what);
+    expect(started.log.warnings.at(-1)).toContain(what);
   }
   await serves(started);
 });
 
-test('unknown API keys, unsupported versions, malformed headers and oversized frames close the connection', async () => {
+test('an unsupported API or version, a malformed header or an oversized frame closes the connection', async () => {
   const started = await start({ limits: { socketRequestMaxBytes: 1000 } });
   const altered = (at: number, value: number): Buffer => {
     const frame = Buffer.from(good);
@@ -73,7 +73,7 @@ test('unknown API keys, unsupported versions, malformed headers and oversized fr
     await closes(started, bytes);
     await until(() => started.listener.connectionCount === 0);
   }
-  const seen = started.log.complaints.join('\n');
+  const seen = started.log.warnings.join('\n');
   for (const what of ['API key 999', 'Heartbeat v5', 'header is malformed', 'above the limit of 1000']) {
     expect(seen).toContain(what);
   }
@@ -99,7 +99,7 @@ test('a client that disconnects at any point in a request causes no warning and 
     client.socket.end();
   }
   await until(() => started.listener.connectionCount === 0, 'all connections to close');
-  expect(started.log.complaints).toEqual([]);
+  expect(started.log.warnings).toEqual([]);
   await serves(started);
 });
 
@@ -135,7 +135,7 @@ test('warnings are rate limited and report how many were suppressed', async () =
   const started = await start();
   // Connect concurrently. Sequential connections could take longer than the one-second rate limit window.
   await Promise.all(Array.from({ length: 20 }, () => closes(started, Buffer.from('GET / HTTP/1.1\r\n\r\n'))));
-  expect(started.log.complaints.length).toBe(1);
+  expect(started.log.warnings.length).toBe(1);
   await sleep(1050);
   await closes(started, Buffer.from('GET / HTTP/1.1\r\n\r\n'));
   expect(started.log.lines.at(-1)).toMatchObject({ suppressed: 19 });
@@ -155,7 +155,7 @@ test('a frame that arrives too slowly is dropped at its deadline, and one above 
   expect(slow.closed).toBe(true);
   await sleep(20);
   expect(steady.closed).toBe(false);
-  expect(started.log.complaints).toEqual([expect.stringContaining('too slowly')]);
+  expect(started.log.warnings).toEqual([expect.stringContaining('too slowly')]);
 });
 
 test('a thousand connections with incomplete requests use bounded memory and do not block other clients', async () => {
@@ -177,16 +177,16 @@ test('the listener stops reading from a client that does not read its responses'
   const started = await start({ limits: { connectionMaxUnreadBytes: 200_000 } });
   const client = started.connect();
   client.socket.pause();
-  const asked = 500;
-  for (let i = 0; i < asked; i++) client.metadata(100_000, i);
+  const requestCount = 500;
+  for (let i = 0; i < requestCount; i++) client.metadata(100_000, i);
   await until(() => started.listener.connectionCount === 1);
   await sleep(200);
   await serves(started);
   // The bound is loose because kernel socket buffers hold responses in addition to the configured limit.
-  expect(started.bench.metadataAnswers).toBeLessThan(asked / 2);
+  expect(started.bench.metadataResponses).toBeLessThan(requestCount / 2);
   client.socket.resume();
-  await until(() => client.frames.length === asked, 'all responses after the client resumes reading');
-  expect(client.answered.every((id, i) => id === i)).toBe(true);
+  await until(() => client.frames.length === requestCount, 'all responses after the client resumes reading');
+  expect(client.correlationIds.every((id, i) => id === i)).toBe(true);
 });
 
 test('reading pauses at the per-connection and global request limits and resumes afterward', async () => {
@@ -202,7 +202,7 @@ test('reading pauses at the per-connection and global request limits and resumes
     started.bench.finish(`wait ${i}`);
   }
   await until(() => client.frames.length === 10);
-  expect(client.answered).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  expect(client.correlationIds).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   const hogs = Array.from({ length: 8 }, () => started.connect());
   for (const [i, hog] of hogs.entries()) for (const n of [0, 1, 2]) hog.produce(`wait hog ${i} ${n} ${'x'.repeat(60)}`);
   await until(() => budgets.requestBytes.used >= 500);
@@ -257,7 +257,7 @@ test('the listener limits total connections, connections per IP address and the 
   ] as const) {
     const clients = Array.from({ length: 4 }, () => started.connect());
     await until(() => clients.filter(({ closed }) => closed).length === 4 - allowed);
-    expect(started.log.complaints[0]).toContain(`is ${allowed}`);
+    expect(started.log.warnings[0]).toContain(`is ${allowed}`);
     for (const client of clients) client.socket.destroy();
     await until(() => started.listener.connectionCount === 0);
     await serves(started);

@@ -17,6 +17,7 @@ import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, Socket, World
 import type { Call, CallOwner, CallStage } from './call.ts';
 import type { ClientThrottle } from './client-throttle.ts';
 import type { Dispatcher } from './dispatcher.ts';
+import type { FlushScheduler } from './flush-scheduler.ts';
 import { FrameError, FrameReader } from './frame.ts';
 import type { NetworkLimits } from './limits.ts';
 import type { NetworkBudgets } from './network-budgets.ts';
@@ -26,10 +27,9 @@ import type { PartialFrameHolder, PartialFrames } from './partial-frames.ts';
 import type { Peer } from './peer.ts';
 import { Pipeline, type PipelineOwner } from './pipeline.ts';
 import { RejectedRequestError } from './rejected-request-error.ts';
-import { bareAnswer, bareMessageMinBytes } from './sasl/bare-messages.ts';
-import { InboundLogin, type SaslOptions } from './sasl/inbound-login.ts';
-import { adviceOn } from './tls/secure-step.ts';
-import type { TurnFlush } from './turn-flush.ts';
+import { rawTokenMinBytes, toRawTokenResponse } from './sasl/raw-tokens.ts';
+import { SaslServerAuthenticator, type ListenerSasl } from './sasl/server-authenticator.ts';
+import { adviceOn } from './tls/transport-handshake.ts';
 
 /** Every request frame has at least an API key, an API version and a correlation ID. */
 const requestMinBytes = 8;
@@ -41,26 +41,26 @@ export interface ConnectionShared {
   readonly limits: NetworkLimits;
   readonly budgets: NetworkBudgets;
   /** Set if the listener requires SASL authentication. */
-  readonly sasl: SaslOptions | undefined;
+  readonly sasl: ListenerSasl | undefined;
   readonly deadlines: Deadlines;
-  readonly turnFlush: TurnFlush;
+  readonly flushScheduler: FlushScheduler;
   readonly log: RateLimitedLog;
   readonly metrics: NetworkMetrics;
-  readonly pace: ClientThrottle | undefined;
+  readonly clientThrottle: ClientThrottle | undefined;
   onClosed(connection: InboundConnection): void;
 }
 
 export class InboundConnection implements CallOwner, PipelineOwner<Call>, PartialFrameHolder {
   /** The client's identity. It is replaced after each successful SASL authentication. */
   peer: Peer;
-  readonly login: InboundLogin | undefined;
+  readonly authenticator: SaslServerAuthenticator | undefined;
   readonly shared: ConnectionShared;
   readonly #socket: Socket;
   readonly #frames: FrameReader;
   #partialFrames: PartialFrames;
   readonly #pipeline: Pipeline<Call>;
   readonly #outbox: Outbox;
-  readonly #roomForRequests = (): void => this.#pump();
+  readonly #onRequestCapacity = (): void => this.#pump();
   #state: 'open' | 'draining' | 'ending' | 'closed' = 'open';
   #mutedUntil: Deadline | undefined;
   #idleCheck: Deadline;
@@ -77,33 +77,33 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#socket = socket;
     this.peer = peer;
     this.shared = shared;
-    const { limits, turnFlush, deadlines, world, sasl, budgets } = shared;
+    const { limits, flushScheduler, deadlines, world, sasl, budgets } = shared;
     this.#frames = new FrameReader(
       sasl === undefined
         ? { minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes }
-        : { minBytes: bareMessageMinBytes, maxBytes: sasl.maxReceiveBytes },
+        : { minBytes: rawTokenMinBytes, maxBytes: sasl.maxReceiveBytes },
     );
-    this.#partialFrames = sasl === undefined ? budgets.partialFrames : budgets.strangersFrames;
+    this.#partialFrames = sasl === undefined ? budgets.partialFrames : budgets.unauthenticatedFrames;
     this.#pipeline = new Pipeline(this);
     const maxUnreadBytes = limits.connectionMaxUnreadBytes;
     this.#outbox = new Outbox({
       socket,
-      turnFlush,
+      flushScheduler,
       maxUnreadBytes,
       responseBytes: budgets.responseBytes,
       onFlushed: () => this.#progress(),
     });
-    this.login =
+    this.authenticator =
       sasl &&
-      new InboundLogin({
+      new SaslServerAuthenticator({
         ...shared,
         sasl,
         peer,
-        logins: budgets.logins,
-        onLoggedIn: (user) => {
-          budgets.strangersFrames.forget(this);
+        pendingAuthentications: budgets.pendingAuthentications,
+        onAuthenticated: (user) => {
+          budgets.unauthenticatedFrames.forget(this);
           this.#partialFrames = budgets.partialFrames;
-          this.#frames.allow({ minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes });
+          this.#frames.setLimits({ minBytes: requestMinBytes, maxBytes: limits.socketRequestMaxBytes });
           this.peer = { ...peer, ...user };
         },
         end: () => this.drain(),
@@ -118,7 +118,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
       onDrain: () => this.#onDrain(),
       onClose: (reason) => {
         const advice = reason && adviceOn(reason);
-        if (advice?.kind === 'again') this.#complain('tls-again', `connection closed: ${advice.text}`, {});
+        if (advice?.kind === 'renegotiation') this.#warn('tls-renegotiation', `connection closed: ${advice.text}`, {});
         this.#becomeClosed();
       },
     });
@@ -170,9 +170,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   mayStart(): boolean {
-    if (this.#mutedUntil !== undefined || this.closed || this.#outbox.isClientBehind) return false;
+    if (this.#mutedUntil !== undefined || this.closed || this.#outbox.isBackpressured) return false;
     // While the response memory budget is exhausted, each connection runs only one request at a time.
-    return !this.#pipeline.hasStarted || this.shared.budgets.responseBytes.hasRoom;
+    return !this.#pipeline.hasStarted || this.shared.budgets.responseBytes.hasCapacity;
   }
 
   onCallAdvanced(): void {
@@ -180,10 +180,10 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#progress();
   }
 
-  onAnswered(call: Call): void {
+  onCompleted(call: Call): void {
     this.#inFlightBytes -= call.frameBytes;
-    this.shared.budgets.requestBytes.give(call.frameBytes);
-    const response = this.login?.isBare === true ? bareAnswer(call) : call.response;
+    this.shared.budgets.requestBytes.release(call.frameBytes);
+    const response = this.authenticator?.usesRawTokens === true ? toRawTokenResponse(call) : call.response;
     this.#outbox.push(response, call.sentCallbacks ?? []);
   }
 
@@ -204,7 +204,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
       reason === 'slow'
         ? 'connection closed: the client sent a request too slowly'
         : `connection closed: incomplete requests exceed ${maxBytes} bytes in total, and this one is the oldest`;
-    this.#complain(`partial-${reason}`, text, { bytes: this.#frames.partialBytes });
+    this.#warn(`partial-${reason}`, text, { bytes: this.#frames.partialBytes });
     this.shared.metrics.expiredConnections.add(1, { listener: this.peer.listenerName });
     this.close();
   }
@@ -221,7 +221,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
    * exhausted, buffered frames are dropped in favor of clients that are still connected.
    */
   #onEnd(): void {
-    if (this.#frames.hasUnread && this.shared.budgets.requestBytes.hasRoom) this.#hasPeerEnded = true;
+    if (this.#frames.hasUnread && this.shared.budgets.requestBytes.hasCapacity) this.#hasPeerEnded = true;
     else if (this.#pipeline.hasWaiting) this.drain();
     else this.#end();
   }
@@ -270,10 +270,10 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   #accept(frame: Chunks, now: Millis): void {
-    const request = this.login === undefined ? frame : this.login.admit(frame, now);
+    const request = this.authenticator === undefined ? frame : this.authenticator.admit(frame, now);
     const call = this.shared.dispatcher.open(request, this, now);
     this.#inFlightBytes += call.frameBytes;
-    this.shared.budgets.requestBytes.take(call.frameBytes);
+    this.shared.budgets.requestBytes.acquire(call.frameBytes);
     this.#pipeline.add(call);
     this.#pipeline.advance(now);
   }
@@ -281,15 +281,15 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   #isBlocked(): boolean {
     const { limits, budgets } = this.shared;
     const { requestBytes } = budgets;
-    if (this.#state !== 'open' || this.#mutedUntil !== undefined || this.#outbox.isClientBehind) return true;
+    if (this.#state !== 'open' || this.#mutedUntil !== undefined || this.#outbox.isBackpressured) return true;
     if (this.#pipeline.size >= limits.connectionMaxInFlightRequests) return true;
     if (this.#pipeline.size > 0) {
-      if (this.login?.isPending === true) return true;
+      if (this.authenticator?.isPending === true) return true;
       if (this.#inFlightBytes >= limits.connectionMaxInFlightBytes) return true;
       if (requestBytes.used >= limits.pipelinedRequestsMaxBytes) return true;
     }
-    if (requestBytes.hasRoom) return false;
-    requestBytes.await(this.#roomForRequests);
+    if (requestBytes.hasCapacity) return false;
+    requestBytes.waitForCapacity(this.#onRequestCapacity);
     return true;
   }
 
@@ -311,8 +311,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const { world, limits, deadlines, metrics } = this.shared;
     const idleMs = world.clock.monotonic() - this.#lastActivity;
     const isOpen = this.#state === 'open' && !this.#hasPeerEnded;
-    const isOursToAnswer = isOpen && this.#pipeline.size > 0 && !this.#outbox.isClientBehind;
-    const leftMs = isOursToAnswer ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
+    const isAwaitingResponse = isOpen && this.#pipeline.size > 0 && !this.#outbox.isBackpressured;
+    const leftMs = isAwaitingResponse ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
     if (leftMs > 0) {
       this.#idleCheck = deadlines.after(leftMs, () => this.#checkIdle());
       return;
@@ -322,14 +322,14 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
   }
 
   #reject(error: unknown): void {
-    if (error instanceof FrameError) this.#complain(`frame-${error.fault}`, `connection closed: ${error.message}`, {});
+    if (error instanceof FrameError) this.#warn(`frame-${error.fault}`, `connection closed: ${error.message}`, {});
     else if (error instanceof RejectedRequestError) {
-      this.#complain(`request-${error.reason}`, `connection closed: ${error.message}`, {});
+      this.#warn(`request-${error.reason}`, `connection closed: ${error.message}`, {});
     } else throw error;
     this.close();
   }
 
-  #complain(kind: string, text: string, fields: Readonly<Record<string, unknown>>): void {
+  #warn(kind: string, text: string, fields: Readonly<Record<string, unknown>>): void {
     this.shared.log.write('warn', kind, { ...this.peer, ...fields }, text);
   }
 
@@ -337,10 +337,10 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (this.#state === 'closed') return;
     this.#state = 'closed';
     this.#outbox.onClosed();
-    this.login?.onClosed();
+    this.authenticator?.onClosed();
     this.shared.deadlines.cancel(this.#idleCheck);
     this.#abandon();
-    tell(this.#disconnectCallbacks ?? [], this.peer, this.shared.log);
+    runCallbacks(this.#disconnectCallbacks ?? [], this.peer, this.shared.log);
     this.shared.onClosed(this);
   }
 
@@ -348,19 +348,19 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const { deadlines, budgets } = this.shared;
     const { requestBytes } = budgets;
     deadlines.cancel(this.#mutedUntil);
-    requestBytes.forget(this.#roomForRequests);
+    requestBytes.cancelWait(this.#onRequestCapacity);
     this.#partialFrames.forget(this);
     this.#frames.clear();
     this.#outbox.discard();
     for (const call of this.#pipeline.clear()) {
-      tell(call.abandon(), this.peer, this.shared.log);
-      requestBytes.give(call.frameBytes);
+      runCallbacks(call.abandon(), this.peer, this.shared.log);
+      requestBytes.release(call.frameBytes);
     }
   }
 }
 
 /** Runs callbacks that handlers registered. An exception in one is logged and does not affect the others. */
-function tell(callbacks: readonly (() => void)[], peer: Peer, log: RateLimitedLog): void {
+function runCallbacks(callbacks: readonly (() => void)[], peer: Peer, log: RateLimitedLog): void {
   for (const callback of callbacks) {
     try {
       callback();

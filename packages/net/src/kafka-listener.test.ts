@@ -31,7 +31,7 @@ test("the response carries the request's correlation ID, however the request is 
   const client = connect();
   client.heartbeat('now', 7);
   await until(() => client.frames.length === 1);
-  expect(client.answered).toEqual([7]);
+  expect(client.correlationIds).toEqual([7]);
   expect(heartbeatOf(client, 0)).toBe(3);
   for (const byte of requestFrame(Heartbeat, 0, { groupId: 'now!', generationId: 0, memberId: '' }, 8)) {
     client.send(Buffer.of(byte));
@@ -52,7 +52,7 @@ test('a non-pipelined request waits for earlier requests and blocks later ones',
   expect(bench.started).toEqual(['wait 1']);
   bench.finish('wait 1');
   await until(() => client.frames.length === 3);
-  expect(client.answered).toEqual([1, 2, 3]);
+  expect(client.correlationIds).toEqual([1, 2, 3]);
 });
 
 test('pipelined requests start immediately and respond in order, and other requests wait for them', async () => {
@@ -70,7 +70,7 @@ test('pipelined requests start immediately and respond in order, and other reque
   expect(client.frames.length).toBe(0);
   bench.finish('wait a');
   await until(() => client.frames.length === 4);
-  expect(client.answered).toEqual([1, 2, 3, 4]);
+  expect(client.correlationIds).toEqual([1, 2, 3, 4]);
   expect(bench.started.length).toBe(5);
   bench.finish('wait e');
   await until(() => client.frames.length === 5);
@@ -85,7 +85,7 @@ test('a request without a response (acks=0) does not disturb the order of other 
   await until(() => bench.started.length === 2);
   bench.finish('wait 1');
   await until(() => client.frames.length === 2);
-  expect(client.answered).toEqual([1, 3]);
+  expect(client.correlationIds).toEqual([1, 3]);
 });
 
 test('ten thousand pipelined requests receive their responses in order', async () => {
@@ -99,7 +99,7 @@ test('ten thousand pipelined requests receive their responses in order', async (
   );
   client.send(Buffer.concat(requests));
   await until(() => client.frames.length === count);
-  expect(client.answered).toEqual(Array.from({ length: count }, (_, id) => id));
+  expect(client.correlationIds).toEqual(Array.from({ length: count }, (_, id) => id));
 });
 
 test('ApiVersions lists the supported APIs, Produce from v0, and the features valid for its version', async () => {
@@ -185,7 +185,7 @@ test('a broker returns REBOOTSTRAP_REQUIRED to a client that expects another nod
     'INVALID_REQUEST',
   ]);
   expect(answers.map(({ apiKeys }) => apiKeys.length > 0)).toEqual([true, true, false, false, false, false]);
-  expect(log.complaints).toHaveLength(1);
+  expect(log.warnings).toHaveLength(1);
 });
 
 test("a listener without an identity, such as a controller's, ignores which node the client expects", async () => {
@@ -288,7 +288,7 @@ test('stop() completes in-flight requests within the grace period, reads no new 
   bench.finish('wait');
   await stopped;
   await until(() => client.closed);
-  expect(client.answered).toEqual([1]);
+  expect(client.correlationIds).toEqual([1]);
   const late = connect();
   await until(() => late.closed);
 });

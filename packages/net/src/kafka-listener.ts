@@ -16,18 +16,18 @@ import {
 import type { ClientThrottle } from './client-throttle.ts';
 import {
   ConnectionLimiter,
-  connectionPatienceMs,
+  maxConnectionDelayMs,
   type Admission,
   type RejectedConnection,
 } from './connection-limiter.ts';
 import type { Dispatcher } from './dispatcher.ts';
+import { FlushScheduler } from './flush-scheduler.ts';
 import { InboundConnection, type ConnectionShared } from './inbound-connection.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { NetworkBudgets } from './network-budgets.ts';
 import { NetworkMetrics } from './network-metrics.ts';
-import type { SaslOptions } from './sasl/inbound-login.ts';
-import { plaintext, tlsStep, type ListenerTls, type SecureStep } from './tls/secure-step.ts';
-import { TurnFlush } from './turn-flush.ts';
+import type { ListenerSasl } from './sasl/server-authenticator.ts';
+import { plaintext, tlsHandshake, type ListenerTls, type TransportHandshake } from './tls/transport-handshake.ts';
 
 export interface KafkaListenerOptions {
   readonly world: World;
@@ -41,15 +41,15 @@ export interface KafkaListenerOptions {
   /** Memory budgets shared by the listeners of one process. By default the listener has its own. */
   readonly budgets?: NetworkBudgets;
   /** Counts and limits the listener's connections. By default one is created from `limits`. */
-  readonly gate?: ConnectionLimiter | undefined;
+  readonly connectionLimiter?: ConnectionLimiter | undefined;
   /** If true, requests on this listener are marked as coming from brokers or controllers. */
   readonly isPrivileged?: boolean;
   /** TLS settings. If absent, the listener uses plaintext. */
   readonly tls?: ListenerTls | undefined;
   /** If set, clients must authenticate with SASL, even if they present a TLS certificate. */
-  readonly sasl?: SaslOptions | undefined;
+  readonly sasl?: ListenerSasl | undefined;
   /** Enforces request and connection rate quotas. If absent, these quotas do not apply. */
-  readonly pace?: ClientThrottle | undefined;
+  readonly clientThrottle?: ClientThrottle | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
@@ -61,11 +61,11 @@ export class KafkaListener {
   readonly #options: KafkaListenerOptions;
   readonly #limits: NetworkLimits;
   readonly #shared: ConnectionShared;
-  readonly #gate: ConnectionLimiter;
-  readonly #secure: SecureStep;
+  readonly #limiter: ConnectionLimiter;
+  readonly #handshake: TransportHandshake;
   readonly #connections = new Set<InboundConnection>();
   /** Accepted sockets that have not completed the transport handshake. */
-  readonly #opening = new Set<Socket>();
+  readonly #handshaking = new Set<Socket>();
   /** The rate limit delay of the most recently accepted connection. */
   #delayMs: Millis = 0;
   #listening: ListeningSocket | undefined;
@@ -77,18 +77,21 @@ export class KafkaListener {
     const { world, dispatcher, logger, metrics, tls, name: listenerName } = options;
     this.#limits = { ...defaultNetworkLimits, ...options.limits };
     const budgets = options.budgets ?? new NetworkBudgets(world, this.#limits);
-    this.#gate = options.gate ?? new ConnectionLimiter(this.#limits);
+    this.#limiter = options.connectionLimiter ?? new ConnectionLimiter(this.#limits);
     const log = new RateLimitedLog(world, logger);
-    this.#secure = tls === undefined ? plaintext : tlsStep({ tls, listenerName, logins: budgets.logins, log });
+    this.#handshake =
+      tls === undefined
+        ? plaintext
+        : tlsHandshake({ tls, listenerName, pendingAuthentications: budgets.pendingAuthentications, log });
     this.#shared = {
       world,
       dispatcher,
       limits: this.#limits,
       budgets,
       sasl: options.sasl,
-      pace: options.pace,
+      clientThrottle: options.clientThrottle,
       deadlines: new Deadlines(world),
-      turnFlush: new TurnFlush(world.timers),
+      flushScheduler: new FlushScheduler(world.timers),
       log,
       metrics: NetworkMetrics.of(metrics),
       onClosed: (connection) => this.#onClosed(connection),
@@ -101,7 +104,7 @@ export class KafkaListener {
   }
 
   get connectionCount(): number {
-    return this.#gate.count;
+    return this.#limiter.count;
   }
 
   /** Starts listening. Rejects if the address cannot be bound. */
@@ -123,7 +126,7 @@ export class KafkaListener {
   async stop({ graceMs = defaultGraceMs }: { readonly graceMs?: Millis } = {}): Promise<void> {
     this.#stopping = true;
     await this.#listening?.close();
-    for (const socket of this.#opening) socket.destroy();
+    for (const socket of this.#handshaking) socket.destroy();
     for (const connection of this.#connections) connection.drain();
     await this.#untilEmpty(graceMs);
     for (const connection of this.#connections) connection.close();
@@ -146,28 +149,28 @@ export class KafkaListener {
     const now = world.clock.monotonic();
     const admission = this.#admit(remoteAddress, now);
     if (admission.kind === 'rejected' || this.#stopping) {
-      if (admission.kind === 'rejected') this.#complainOfRejection(remoteAddress, admission);
-      else this.#gate.release(remoteAddress);
+      if (admission.kind === 'rejected') this.#logRejection(remoteAddress, admission);
+      else this.#limiter.release(remoteAddress);
       socket.handle({ onData: () => undefined, onClose: () => undefined });
       socket.destroy();
       return;
     }
     this.#delayMs = admission.delayMs;
     this.#shared.metrics.connectionsChanged(name, 1);
-    this.#opening.add(socket);
-    this.#secure(socket, (principal) => {
-      this.#opening.delete(socket);
-      if (principal === undefined) this.#leave(remoteAddress);
+    this.#handshaking.add(socket);
+    this.#handshake(socket, (principal) => {
+      this.#handshaking.delete(socket);
+      if (principal === undefined) this.#release(remoteAddress);
       else this.#open(socket, principal, now + admission.delayMs);
     });
   }
 
   #admit(remoteAddress: string, now: Millis): Admission {
-    const admission = this.#gate.admit(remoteAddress, now);
+    const admission = this.#limiter.admit(remoteAddress, now);
     if (admission.kind === 'rejected') return admission;
-    const waitMs = this.#options.pace?.connectionWaitMs(remoteAddress, connectionPatienceMs) ?? 0;
-    if (waitMs <= connectionPatienceMs) return { ...admission, delayMs: Math.max(admission.delayMs, waitMs) };
-    this.#gate.release(remoteAddress);
+    const waitMs = this.#options.clientThrottle?.recordConnection(remoteAddress, maxConnectionDelayMs) ?? 0;
+    if (waitMs <= maxConnectionDelayMs) return { ...admission, delayMs: Math.max(admission.delayMs, waitMs) };
+    this.#limiter.release(remoteAddress);
     return { kind: 'rejected', limit: 'the connection_creation_rate throttle time in ms', value: Math.ceil(waitMs) };
   }
 
@@ -184,16 +187,16 @@ export class KafkaListener {
 
   #onClosed(connection: InboundConnection): void {
     this.#connections.delete(connection);
-    this.#leave(connection.peer.remoteAddress);
+    this.#release(connection.peer.remoteAddress);
     if (this.#connections.size === 0) this.#onEmpty?.();
   }
 
-  #leave(remoteAddress: string): void {
-    this.#gate.release(remoteAddress);
+  #release(remoteAddress: string): void {
+    this.#limiter.release(remoteAddress);
     this.#shared.metrics.connectionsChanged(this.#options.name, -1);
   }
 
-  #complainOfRejection(remoteAddress: string, rejected: RejectedConnection): void {
+  #logRejection(remoteAddress: string, rejected: RejectedConnection): void {
     const { limit, value } = rejected;
     const listener = this.#options.name;
     this.#shared.metrics.rejectedConnections.add(1, { listener });

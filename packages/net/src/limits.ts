@@ -29,12 +29,12 @@ export interface NetworkLimits extends ConnectionLimits {
   readonly partialFrameTimeoutMs: Millis;
   readonly partialFrameMinBytesPerSecond: number;
   /** A separate partialFramesMaxBytes for unauthenticated connections, so that they cannot evict authenticated ones. */
-  readonly strangersFramesMaxBytes: number;
+  readonly unauthenticatedFramesMaxBytes: number;
   /** Maximum number of connections that are still authenticating (TLS or SASL). Above it, the oldest is closed. */
-  readonly pendingLoginsMax: number;
-  readonly pendingLoginsMaxPerIp: number;
+  readonly maxPendingAuthentications: number;
+  readonly maxPendingAuthenticationsPerIp: number;
   /** Time within which a new connection must authenticate. */
-  readonly loginTimeoutMs: Millis;
+  readonly authenticationTimeoutMs: Millis;
 }
 
 export const defaultNetworkLimits: NetworkLimits = {
@@ -53,8 +53,8 @@ export const defaultNetworkLimits: NetworkLimits = {
   partialFramesMaxBytes: 268_435_456,
   partialFrameTimeoutMs: 30_000,
   partialFrameMinBytesPerSecond: 65_536,
-  strangersFramesMaxBytes: 33_554_432,
-  pendingLoginsMax: 10_000,
-  pendingLoginsMaxPerIp: 1000,
-  loginTimeoutMs: 30_000,
+  unauthenticatedFramesMaxBytes: 33_554_432,
+  maxPendingAuthentications: 10_000,
+  maxPendingAuthenticationsPerIp: 1000,
+  authenticationTimeoutMs: 30_000,
 };

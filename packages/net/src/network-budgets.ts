@@ -3,15 +3,15 @@ import { Deadlines, type World } from '@tidelog/core';
 import { ByteBudget } from './byte-budget.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
 import { PartialFrames } from './partial-frames.ts';
-import { PendingLogins } from './sasl/pending-logins.ts';
+import { PendingAuthentications } from './sasl/pending-authentications.ts';
 
 export class NetworkBudgets {
   readonly requestBytes: ByteBudget;
   readonly responseBytes: ByteBudget;
   readonly partialFrames: PartialFrames;
   /** Incomplete frames of unauthenticated connections. */
-  readonly strangersFrames: PartialFrames;
-  readonly logins: PendingLogins;
+  readonly unauthenticatedFrames: PartialFrames;
+  readonly pendingAuthentications: PendingAuthentications;
 
   constructor(world: World, limits: Partial<NetworkLimits> = {}) {
     const all = { ...defaultNetworkLimits, ...limits };
@@ -19,8 +19,8 @@ export class NetworkBudgets {
     this.responseBytes = new ByteBudget(all.unreadResponsesMaxBytes);
     const deadlines = new Deadlines(world);
     this.partialFrames = new PartialFrames(all, world.clock, deadlines);
-    const ofStrangers = { ...all, partialFramesMaxBytes: all.strangersFramesMaxBytes };
-    this.strangersFrames = new PartialFrames(ofStrangers, world.clock, deadlines);
-    this.logins = new PendingLogins(all, deadlines);
+    const unauthenticatedLimits = { ...all, partialFramesMaxBytes: all.unauthenticatedFramesMaxBytes };
+    this.unauthenticatedFrames = new PartialFrames(unauthenticatedLimits, world.clock, deadlines);
+    this.pendingAuthentications = new PendingAuthentications(all, deadlines);
   }
 }

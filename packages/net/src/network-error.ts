@@ -9,7 +9,7 @@ export type NetworkErrorCode =
   /** The peer sent data that is not a valid Kafka response. */
   | 'protocol'
   /** The peer rejected the credentials or failed to prove its own identity. `cause` has the Kafka error code. */
-  | 'login'
+  | 'authentication'
   /** The peer does not support the API, or supports none of the requested versions. */
   | 'unsupportedVersion';
 

@@ -10,8 +10,8 @@ const known = new WeakMap<Metrics, NetworkMetrics>();
 export class NetworkMetrics {
   readonly expiredConnections: Counter;
   readonly rejectedConnections: Counter;
-  readonly successfulLogins: Counter;
-  readonly failedLogins: Counter;
+  readonly successfulAuthentications: Counter;
+  readonly failedAuthentications: Counter;
   readonly #metrics: Metrics;
   readonly #connectionCount: Gauge;
   readonly #connectionCreations: Counter;
@@ -38,12 +38,12 @@ export class NetworkMetrics {
       help: 'Connections rejected because a connection limit was reached.',
       labels: ['listener'],
     });
-    this.successfulLogins = metrics.counter({
+    this.successfulAuthentications = metrics.counter({
       name: 'kafka_server_socket_server_metrics_successful_authentication_total',
       help: 'Successful SASL authentications.',
       labels: ['listener'],
     });
-    this.failedLogins = metrics.counter({
+    this.failedAuthentications = metrics.counter({
       name: 'kafka_server_socket_server_metrics_failed_authentication_total',
       help: 'Failed SASL authentications, caused by invalid credentials or an invalid SASL exchange.',
       labels: ['listener'],
@@ -108,7 +108,7 @@ export class ApiMeter {
     this.#throttle = time('throttle', 'Throttle time in ms of requests that exceeded a quota.');
   }
 
-  answered(call: {
+  record(call: {
     readonly version: number;
     readonly throttleMs: Millis;
     readonly requestBytes: number;
@@ -116,17 +116,17 @@ export class ApiMeter {
     readonly receivedAt: Millis;
     readonly startedAt: Millis;
     readonly returnedAt: Millis;
-    readonly answeredAt: Millis;
+    readonly respondedAt: Millis;
   }): void {
-    const { version, answeredAt } = call;
+    const { version, respondedAt } = call;
     while (this.#requests.length <= version) this.#requests.push(0);
     this.#requests[version]!++;
     this.requestBytes += call.requestBytes;
     this.responseBytes += call.responseBytes;
-    this.#total.observe(answeredAt - call.receivedAt);
+    this.#total.observe(respondedAt - call.receivedAt);
     this.#queue.observe(call.startedAt - call.receivedAt);
     this.#local.observe(call.returnedAt - call.startedAt);
-    this.#remote.observe(answeredAt - call.returnedAt);
+    this.#remote.observe(respondedAt - call.returnedAt);
     if (call.throttleMs > 0) this.#throttle.observe(call.throttleMs);
   }
 

@@ -5,11 +5,11 @@
  */
 import type { Socket } from '@tidelog/core';
 import type { ByteBudget } from './byte-budget.ts';
-import type { Flushable, TurnFlush } from './turn-flush.ts';
+import type { Flushable, FlushScheduler } from './flush-scheduler.ts';
 
 export interface OutboxOptions {
   readonly socket: Socket;
-  readonly turnFlush: TurnFlush;
+  readonly flushScheduler: FlushScheduler;
   readonly maxUnreadBytes: number;
   /** The budget that unread response bytes are charged to. Absent on outbound connections. */
   readonly responseBytes?: ByteBudget;
@@ -18,7 +18,7 @@ export interface OutboxOptions {
 }
 
 /** The callbacks of one write. They run once the socket has sent `end` bytes of all that it has ever buffered. */
-interface Leaving {
+interface PendingWrite {
   readonly end: number;
   readonly callbacks: readonly (() => void)[];
 }
@@ -28,16 +28,16 @@ export class Outbox implements Flushable {
   #pieces: Buffer[] = [];
   #bytes = 0;
   /** Sent callbacks of the queued pieces. `flush` moves them to `#pendingWrites`. */
-  #onLeft: (() => void)[] = [];
-  #leaving: Leaving[] = [];
+  #onSent: (() => void)[] = [];
+  #pendingWrites: PendingWrite[] = [];
   /** Cumulative number of bytes that the socket had to buffer because it could not send them immediately. */
-  #heldEver = 0;
+  #totalBuffered = 0;
   #flushDue = false;
   /** True if the socket buffer has reached `maxUnreadBytes`. */
   #stalled = false;
   #isClosed = false;
   /** The number of bytes currently charged to the `responseBytes` budget. */
-  #counted = 0;
+  #chargedBytes = 0;
 
   constructor(options: OutboxOptions) {
     this.#options = options;
@@ -47,21 +47,21 @@ export class Outbox implements Flushable {
     return this.#bytes === 0;
   }
 
-  get isClientBehind(): boolean {
+  get isBackpressured(): boolean {
     return this.#stalled || this.#bytes >= this.#options.maxUnreadBytes;
   }
 
   /** Queues pieces. The callbacks run once the kernel has taken them, and never if the connection closes first. */
-  push(pieces: readonly Buffer[], onLeft: readonly (() => void)[] = []): void {
-    for (const callback of onLeft) this.#onLeft.push(callback);
+  push(pieces: readonly Buffer[], onSent: readonly (() => void)[] = []): void {
+    for (const callback of onSent) this.#onSent.push(callback);
     for (const piece of pieces) {
       this.#pieces.push(piece);
       this.#bytes += piece.length;
     }
-    this.#count(this.#bytes + this.#options.socket.bufferedBytes);
+    this.#charge(this.#bytes + this.#options.socket.bufferedBytes);
     if (this.#flushDue || this.#bytes === 0) return;
     this.#flushDue = true;
-    this.#options.turnFlush.add(this);
+    this.#options.flushScheduler.add(this);
   }
 
   flush(): void {
@@ -71,24 +71,24 @@ export class Outbox implements Flushable {
     const pieces = this.#pieces;
     this.#pieces = [];
     this.#bytes = 0;
-    const heldBefore = socket.bufferedBytes;
+    const bufferedBefore = socket.bufferedBytes;
     socket.write(pieces);
-    this.#heldEver += socket.bufferedBytes - heldBefore;
-    if (this.#onLeft.length > 0) {
-      this.#leaving.push({ end: this.#heldEver, callbacks: this.#onLeft });
-      this.#onLeft = [];
+    this.#totalBuffered += socket.bufferedBytes - bufferedBefore;
+    if (this.#onSent.length > 0) {
+      this.#pendingWrites.push({ end: this.#totalBuffered, callbacks: this.#onSent });
+      this.#onSent = [];
     }
-    this.#tellLeft();
+    this.#notifySent();
     this.#stalled = socket.bufferedBytes >= maxUnreadBytes;
-    this.#count(socket.bufferedBytes);
+    this.#charge(socket.bufferedBytes);
     onFlushed();
   }
 
   /** Called when the socket's write buffer has become empty. */
   onDrain(): void {
     this.#stalled = false;
-    this.#tellLeft();
-    this.#count(this.#bytes);
+    this.#notifySent();
+    this.#charge(this.#bytes);
   }
 
   /**
@@ -96,35 +96,35 @@ export class Outbox implements Flushable {
    * requests may never let the socket buffer empty. No callbacks run after a close: the socket then reports an empty
    * buffer, but the kernel may still be reading that memory.
    */
-  #tellLeft(): void {
-    if (this.#leaving.length === 0 || this.#isClosed) return;
-    const left = this.#heldEver - this.#options.socket.bufferedBytes;
-    for (let first = this.#leaving[0]; first !== undefined && first.end <= left; first = this.#leaving[0]) {
-      this.#leaving.shift();
+  #notifySent(): void {
+    if (this.#pendingWrites.length === 0 || this.#isClosed) return;
+    const sent = this.#totalBuffered - this.#options.socket.bufferedBytes;
+    for (let first = this.#pendingWrites[0]; first !== undefined && first.end <= sent; first = this.#pendingWrites[0]) {
+      this.#pendingWrites.shift();
       for (const callback of first.callbacks) callback();
     }
   }
 
   discard(): void {
-    this.#onLeft = [];
+    this.#onSent = [];
     this.#pieces = [];
     this.#bytes = 0;
-    this.#count(this.#options.socket.bufferedBytes);
+    this.#charge(this.#options.socket.bufferedBytes);
   }
 
   /** Called when the socket has closed. Releases all bytes charged to the budget. */
   onClosed(): void {
     this.#isClosed = true;
-    this.#leaving = [];
+    this.#pendingWrites = [];
     this.discard();
-    this.#count(0);
+    this.#charge(0);
   }
 
-  #count(bytes: number): void {
+  #charge(bytes: number): void {
     const { responseBytes } = this.#options;
-    const before = this.#counted;
-    this.#counted = bytes;
-    if (bytes > before) responseBytes?.take(bytes - before);
-    else if (bytes < before) responseBytes?.give(before - bytes);
+    const before = this.#chargedBytes;
+    this.#chargedBytes = bytes;
+    if (bytes > before) responseBytes?.acquire(bytes - before);
+    else if (bytes < before) responseBytes?.release(before - bytes);
   }
 }

@@ -35,7 +35,7 @@ interface Partial {
   bytes: number;
   beganAt: Millis;
   /** The frame's entry in the queue ordered by start time. Undefined between frames. */
-  place: DeadlineEntry<PartialFrameHolder> | undefined;
+  entry: DeadlineEntry<PartialFrameHolder> | undefined;
   check: Deadline;
 }
 
@@ -68,9 +68,9 @@ export class PartialFrames {
     if (partial !== undefined && (bytes === 0 || isNew)) this.#endFrame(partial);
     if (bytes === 0) return;
     partial ??= this.#watch(holder);
-    if (partial.place === undefined) {
+    if (partial.entry === undefined) {
       partial.beganAt = this.#clock.monotonic();
-      partial.place = this.#byBeginning.add(holder, partial.beganAt);
+      partial.entry = this.#byBeginning.add(holder, partial.beganAt);
     }
     this.#bytes += bytes - partial.bytes;
     partial.bytes = bytes;
@@ -88,16 +88,16 @@ export class PartialFrames {
 
   #watch(holder: PartialFrameHolder): Partial {
     const check = this.#deadlines.after(this.#limits.partialFrameTimeoutMs, () => this.#check(holder));
-    const partial = { bytes: 0, beganAt: 0, place: undefined, check };
+    const partial = { bytes: 0, beganAt: 0, entry: undefined, check };
     this.#partials.set(holder, partial);
     return partial;
   }
 
   #endFrame(partial: Partial): void {
-    if (partial.place === undefined) return;
-    this.#byBeginning.remove(partial.place);
+    if (partial.entry === undefined) return;
+    this.#byBeginning.remove(partial.entry);
     this.#bytes -= partial.bytes;
-    partial.place = undefined;
+    partial.entry = undefined;
     partial.bytes = 0;
   }
 
@@ -108,7 +108,7 @@ export class PartialFrames {
 
   #check(holder: PartialFrameHolder): void {
     const partial = must(this.#partials.get(holder));
-    if (partial.place === undefined) return this.forget(holder);
+    if (partial.entry === undefined) return this.forget(holder);
     const now = this.#clock.monotonic();
     if (holder.isPaused) partial.beganAt = now;
     const { partialFrameTimeoutMs, partialFrameMinBytesPerSecond } = this.#limits;

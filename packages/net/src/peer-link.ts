@@ -21,25 +21,25 @@ import {
 } from '@tidelog/protocol';
 import type { NodeIdentity } from './api-versions.ts';
 import type { ConnectionSecurity } from './connection-security.ts';
+import type { FlushScheduler } from './flush-scheduler.ts';
 import { FrameReader } from './frame.ts';
 import { NetworkError } from './network-error.ts';
 import { Outbox } from './outbox.ts';
+import { authenticateClient } from './sasl/client-authenticator.ts';
 import type { ClientMechanism } from './sasl/mechanism.ts';
-import { logIn } from './sasl/outbound-login.ts';
-import type { TurnFlush } from './turn-flush.ts';
 
-export interface VersionOf {
+export interface SupportedVersions {
   readonly min: number;
   readonly max: number;
 }
 
-export type PeerVersions = ReadonlyMap<number, VersionOf>;
+export type PeerVersions = ReadonlyMap<number, SupportedVersions>;
 
 /** Supplies the identity of the broker expected at an address (KIP-1242). Without it, any broker is accepted. */
 export interface ExpectedPeers {
   at(host: string, port: number): NodeIdentity | undefined;
   /** Called when a different node responded at the address, which means that the cached metadata is stale. */
-  onOther(): void;
+  onMismatch(): void;
 }
 
 export interface PeerLinkOptions {
@@ -52,9 +52,9 @@ export interface PeerLinkOptions {
   /** Also the timeout for authentication, because re-authentication can queue behind in-flight requests. */
   readonly requestTimeoutMs: Millis;
   readonly maxResponseBytes: number;
-  readonly answersInOnePiece?: boolean | undefined;
+  readonly contiguousResponses?: boolean | undefined;
   readonly expected?: ExpectedPeers | undefined;
-  readonly turnFlush: TurnFlush;
+  readonly flushScheduler: FlushScheduler;
   /** Called when the link becomes ready, and again after each re-authentication. */
   onReady(): void;
   /** Called once when the link closes, after all in-flight requests have been rejected. */
@@ -86,25 +86,26 @@ export class PeerLink {
   /** In send order, which is also response order. An array is cheaper than a Map for such short-lived entries. */
   #inFlight: InFlight[] = [];
   /** Waiters of requests without a response (acks=0) that have not been fully written yet. */
-  readonly #leaving = new Set<Waiter>();
+  readonly #unsent = new Set<Waiter>();
   #nextCorrelationId = 0;
-  #state: 'connecting' | 'negotiating' | 'loggingIn' | 'ready' | 'closed' = 'connecting';
+  #state: 'connecting' | 'negotiating' | 'authenticating' | 'ready' | 'closed' = 'connecting';
   /** True once the peer has responded to a request after version negotiation and authentication. */
   #hasServed = false;
-  #loginTimer: Timer | undefined;
+  #authTimer: Timer | undefined;
   #versions: PeerVersions = new Map();
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
-    const { world, host, port, security, connectTimeoutMs, maxResponseBytes, turnFlush, answersInOnePiece } = options;
+    const { world, host, port, security, connectTimeoutMs, maxResponseBytes, flushScheduler, contiguousResponses } =
+      options;
     this.#frames = new FrameReader({ minBytes: responseMinBytes, maxBytes: maxResponseBytes });
     const socket = world.network.connect({ host, port, timeoutMs: connectTimeoutMs, tls: security?.tls?.() });
     this.#socket = socket;
-    this.#outbox = new Outbox({ socket, turnFlush, maxUnreadBytes: Infinity, onFlushed: () => undefined });
+    this.#outbox = new Outbox({ socket, flushScheduler, maxUnreadBytes: Infinity, onFlushed: () => undefined });
     socket.handle({
       onOpen: () => this.#negotiate(ApiVersions.latestStable),
       onData: (chunk) => this.#onData(chunk),
-      ...(answersInOnePiece === true && { receiveBuffer: () => this.#frames.place() }),
+      ...(contiguousResponses === true && { receiveBuffer: () => this.#frames.receiveBuffer() }),
       onDrain: () => this.#outbox.onDrain(),
       onEnd: () => this.#onEnd(),
       onClose: (reason) => this.#onClose(reason),
@@ -133,13 +134,13 @@ export class PeerLink {
   /** Sends a request that has no response. The waiter is notified when the kernel has taken all of its bytes. */
   post<A extends Api>(api: A, version: number, request: RequestInputOf<A>, waiter: Waiter): void {
     this.#push(api, version, request, () => {
-      this.#leaving.delete(waiter);
+      this.#unsent.delete(waiter);
       waiter.onResponse(undefined);
     });
-    this.#leaving.add(waiter);
+    this.#unsent.add(waiter);
   }
 
-  #push<A extends Api>(api: A, version: number, request: RequestInputOf<A>, onLeft?: () => void): number {
+  #push<A extends Api>(api: A, version: number, request: RequestInputOf<A>, onSent?: () => void): number {
     const body = api.request.encode(request, version);
     const correlationId = this.#nextCorrelationId;
     this.#nextCorrelationId = (correlationId + 1) & 0x7fffffff;
@@ -149,7 +150,7 @@ export class PeerLink {
     );
     const length = Buffer.allocUnsafe(4);
     length.writeInt32BE(header.byteLength + body.byteLength);
-    this.#outbox.push([length, ...header.pieces, ...body.pieces], onLeft && [onLeft]);
+    this.#outbox.push([length, ...header.pieces, ...body.pieces], onSent && [onSent]);
     return correlationId;
   }
 
@@ -174,17 +175,17 @@ export class PeerLink {
     });
   }
 
-  #onVersions({ errorCode, apiKeys }: ApiVersionsResponse, asked: number): void {
+  #onVersions({ errorCode, apiKeys }: ApiVersionsResponse, requestedVersion: number): void {
     if (errorCode === ErrorCode.UNSUPPORTED_VERSION) {
       const range = apiKeys.find(({ apiKey }) => apiKey === ApiVersions.key);
-      const best = Math.min(range?.maxVersion ?? 0, asked - 1);
+      const best = Math.min(range?.maxVersion ?? 0, requestedVersion - 1);
       if (best >= 0) {
         this.#negotiate(best);
         return;
       }
     }
     if (errorCode === ErrorCode.REBOOTSTRAP_REQUIRED) {
-      this.#options.expected?.onOther();
+      this.#options.expected?.onMismatch();
       this.#fail(
         new NetworkError('connect', `the broker at ${this.#peerName} is not the expected node (REBOOTSTRAP_REQUIRED)`),
       );
@@ -199,7 +200,7 @@ export class PeerLink {
     this.#versions = new Map(apiKeys.map((one) => [one.apiKey, { min: one.minVersion, max: one.maxVersion }]));
     const sasl = this.#options.security?.sasl;
     if (sasl === undefined) this.#becomeReady();
-    else this.#logIn(sasl);
+    else this.#authenticateClient(sasl);
   }
 
   #becomeReady(): void {
@@ -207,28 +208,33 @@ export class PeerLink {
     this.#options.onReady();
   }
 
-  #logIn(mechanism: ClientMechanism): void {
+  #authenticateClient(mechanism: ClientMechanism): void {
     const { host, port, requestTimeoutMs, world } = this.#options;
-    this.#state = 'loggingIn';
+    this.#state = 'authenticating';
     const tooLong = `SASL authentication with ${this.#peerName} timed out after ${requestTimeoutMs} ms`;
-    this.#loginTimer = world.timers.after(requestTimeoutMs, () => this.#fail(new NetworkError('connect', tooLong)));
-    logIn({ mechanism, server: { host, port }, ask: (api, request) => this.#ask(api, request) }).then(
-      (lifetimeMs) => this.#onLoggedIn(mechanism, lifetimeMs),
+    this.#authTimer = world.timers.after(requestTimeoutMs, () => this.#fail(new NetworkError('connect', tooLong)));
+    authenticateClient({
+      mechanism,
+      server: { host, port },
+      sendSasl: (api, request) => this.#sendSasl(api, request),
+    }).then(
+      (lifetimeMs) => this.#onAuthenticated(mechanism, lifetimeMs),
       (error: NetworkError) => this.#fail(error),
     );
   }
 
   /** Schedules re-authentication at 85-95% of the session lifetime, to allow for in-flight requests and clock drift. */
-  #onLoggedIn(mechanism: ClientMechanism, lifetimeMs: Millis): void {
+  #onAuthenticated(mechanism: ClientMechanism, lifetimeMs: Millis): void {
     if (this.#state === 'closed') return;
     const { world } = this.#options;
-    this.#loginTimer?.cancel();
-    const againMs = lifetimeMs * (0.85 + 0.1 * world.random.next());
-    this.#loginTimer = lifetimeMs > 0 ? world.timers.after(againMs, () => this.#logIn(mechanism)) : undefined;
+    this.#authTimer?.cancel();
+    const reauthMs = lifetimeMs * (0.85 + 0.1 * world.random.next());
+    this.#authTimer =
+      lifetimeMs > 0 ? world.timers.after(reauthMs, () => this.#authenticateClient(mechanism)) : undefined;
     this.#becomeReady();
   }
 
-  #ask<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
+  #sendSasl<A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
     const version = Math.min(this.#versions.get(api.key)?.max ?? -1, api.latestStable);
     if (version < api.versions.min || (api.key === SaslHandshake.key && version < 1)) {
       const text = `${this.#peerName} does not support ${api.name}: the broker is too old or has SASL disabled`;
@@ -292,13 +298,13 @@ export class PeerLink {
   #fail(error: NetworkError): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
-    this.#loginTimer?.cancel();
+    this.#authTimer?.cancel();
     this.#outbox.discard();
     this.#socket.destroy();
     const inFlight = this.#inFlight;
     this.#inFlight = [];
     for (const { waiter } of inFlight) waiter.onError(error);
-    for (const waiter of this.#leaving) waiter.onError(error);
+    for (const waiter of this.#unsent) waiter.onError(error);
     this.#options.onClosed(error);
   }
 }

@@ -15,7 +15,7 @@ export interface PipelinedCall {
   readonly pipelined: boolean;
   readonly done: boolean;
   /** True while the call is doing work that must happen in arrival order. Later calls cannot start until it ends. */
-  readonly isDeciding: boolean;
+  readonly isInOrderedWork: boolean;
   /** Starts the call. If it completes synchronously, `done` is true on return. */
   start(now: Millis): void;
 }
@@ -24,7 +24,7 @@ export interface PipelineOwner<C> {
   /** Returns whether another call may start now. The owner must call advance() when this becomes true again. */
   mayStart(): boolean;
   /** Receives each completed call, in arrival order. */
-  onAnswered(call: C): void;
+  onCompleted(call: C): void;
 }
 
 export class Pipeline<C extends PipelinedCall> {
@@ -66,7 +66,7 @@ export class Pipeline<C extends PipelinedCall> {
         const next = this.#calls[this.#started];
         if (next === undefined || !this.#owner.mayStart()) return;
         if (this.#started > 0 && (this.#exclusive || !next.pipelined)) return;
-        if (this.#calls[this.#started - 1]?.isDeciding === true) return;
+        if (this.#calls[this.#started - 1]?.isInOrderedWork === true) return;
         this.#started++;
         this.#exclusive = !next.pipelined;
         next.start(now);
@@ -82,7 +82,7 @@ export class Pipeline<C extends PipelinedCall> {
       this.#calls.shift();
       this.#started--;
       this.#exclusive = false;
-      this.#owner.onAnswered(head);
+      this.#owner.onCompleted(head);
     }
   }
 

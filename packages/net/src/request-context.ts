@@ -3,8 +3,8 @@
  * returning a value, delays the next request with `throttle`, and detects a disconnect with `onClose`.
  */
 import type { Millis } from '@tidelog/core';
-import type { InboundLogin } from './sasl/inbound-login.ts';
-import type { StepsTo } from './slices.ts';
+import type { SaslServerAuthenticator } from './sasl/server-authenticator.ts';
+import type { StepsTo } from './time-slicer.ts';
 
 export interface RequestContext {
   readonly apiVersion: number;
@@ -19,7 +19,7 @@ export interface RequestContext {
   /** True if the client authenticated with a delegation token. Such a client cannot obtain further tokens. */
   readonly isByToken: boolean;
   /** The connection's SASL authenticator, used by the SASL handlers. Undefined if the listener does not use SASL. */
-  readonly login?: InboundLogin | undefined;
+  readonly authenticator?: SaslServerAuthenticator | undefined;
   readonly remoteAddress: string;
   /** The monotonic time at which the request was fully received. */
   readonly receivedAt: Millis;

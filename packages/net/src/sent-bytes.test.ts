@@ -13,10 +13,10 @@ afterEach(() => listener?.stop({ graceMs: 0 }));
 const bytes = 24 << 20;
 
 /** Responds with one large buffer and overwrites it as soon as `onSent` fires. */
-const reusing = handler(Fetch, [4, 4], (told: string[], _request, context) => {
+const reusing = handler(Fetch, [4, 4], (events: string[], _request, context) => {
   const records = Buffer.alloc(bytes, 'r');
   context.onSent(() => {
-    told.push('sent');
+    events.push('sent');
     records.fill('X');
   });
   const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 0, records: Chunks.of(records) };
@@ -25,35 +25,35 @@ const reusing = handler(Fetch, [4, 4], (told: string[], _request, context) => {
 
 const request = requestFrame(Fetch, 4, { maxWaitMs: 0, minBytes: 0, topics: [] });
 
-async function start(told: string[]) {
-  const started = await startListener({ handlers: [bind(reusing, told)] });
+async function start(events: string[]) {
+  const started = await startListener({ handlers: [bind(reusing, events)] });
   listener = started.listener;
   return started;
 }
 
 test('onSent does not fire until a slow client has read the response', async () => {
-  const told: string[] = [];
-  const { connect } = await start(told);
+  const events: string[] = [];
+  const { connect } = await start(events);
   const client = connect();
   client.socket.pause();
   client.send(request);
   await sleep(100);
-  expect(told).toEqual([]);
+  expect(events).toEqual([]);
   client.socket.resume();
   await until(() => client.frames.length === 1);
   const { length } = client.frames[0]?.filter((byte) => byte === 'r'.charCodeAt(0)) ?? [];
   expect(length).toBe(bytes);
-  await until(() => told.length === 1);
+  await until(() => events.length === 1);
 });
 
 test('onSent does not fire if the connection closes before the response is written', async () => {
-  const told: string[] = [];
-  const { connect } = await start(told);
+  const events: string[] = [];
+  const { connect } = await start(events);
   const client = connect();
   client.socket.pause();
   client.send(request);
   await sleep(50);
   client.socket.destroy();
   await until(() => listener?.connectionCount === 0);
-  expect(told).toEqual([]);
+  expect(events).toEqual([]);
 });

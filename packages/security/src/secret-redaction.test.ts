@@ -38,6 +38,6 @@ test('configured passwords never appear in API responses, the console or the log
   const wrong = new Kafka({ brokers: cluster.bootstrap, sasl: mistyped });
   await expect(wrong.admin.listTopics()).rejects.toThrow();
   await wrong.close();
-  expect(lines.some(({ message }) => message.includes('login rejected'))).toBe(true);
+  expect(lines.some(({ message }) => message.includes('SASL authentication failed'))).toBe(true);
   expect(JSON.stringify([described, lines]) + page + (await get('events'))).not.toContain('hush');
 });

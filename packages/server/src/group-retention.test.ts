@@ -46,7 +46,5 @@ test('retention keeps unconsumed records for listed groups, across a failover an
 
   await admin.alterConfig({ topic: 'held' }, { 'retention.waits.max.bytes': 1000 });
   await expect.poll(() => startOf('held'), inTime).toBeGreaterThan(15);
-  expect(warnings).toContain(
-    'records are deleted that a group has yet to read: there are more than retention.waits.max.bytes',
-  );
+  expect(warnings).toContain('deleted records that a group has not consumed: retention.waits.max.bytes was exceeded');
 });

@@ -25,7 +25,7 @@ test('a request that exceeds the size limit once forwarded does not break the co
   };
   const outcomes = [await create(maxBytes - 50), await create(maxBytes - 200)];
   connection.close();
-  expect(warnings.filter((text) => text.includes("the frame's length"))).toEqual([]);
+  expect(warnings.filter((text) => text.includes('frame length'))).toEqual([]);
   expect(outcomes).toEqual(['closed', 'responded']);
 });
 

@@ -106,7 +106,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('SASL authentication', ()
   test('a wrong password fails with SASL_AUTHENTICATION_FAILED and is logged without secrets', async () => {
     const wrong: SaslOptions = { mechanism: 'SCRAM-SHA-512', username, password: 'wrong' };
     await expect(produceByOurs(wrong)).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED', retriable: false });
-    expect(cluster.node(1).output()).toContain('login rejected: invalid password');
+    expect(cluster.node(1).output()).toContain('SASL authentication failed: invalid password');
     expect(cluster.node(1).output()).not.toMatch(/secret/);
   });
 

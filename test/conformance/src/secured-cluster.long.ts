@@ -160,7 +160,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
       'sasl.password=alice-secret',
     ];
     await expect(runProgram({ program: 'kcat', args: ask })).rejects.toThrow(/certificate verify failed/i);
-    expect(cluster.nodes[0]?.output()).toContain("it does not trust this node's certificate");
+    expect(cluster.nodes[0]?.output()).toContain("the client does not trust this node's certificate");
   });
 
   async function writeByKcat(mechanism: Mechanism): Promise<void> {

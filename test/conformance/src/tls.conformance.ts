@@ -47,7 +47,7 @@ test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async
 
   await using plaintext = new Kafka({ brokers, timeoutMs: 1000 });
   await expect(plaintext.admin.listTopics()).rejects.toThrow();
-  expect(warnings[0]?.message).toContain('it speaks plaintext, and this port TLS');
+  expect(warnings[0]?.message).toContain('the client sent plaintext to a TLS port');
 });
 
 const expected = (): string[] => everybody.map((name) => `${name} from ${name}`).toSorted();

@@ -63,8 +63,8 @@ const answerMakesIsr: Mutation = {
       return function step(this: PartitionCore, input, now, out): void {
         original.call(this, input, now, out);
         const { leader } = this;
-        if (input.type !== 'isrAnswered' || leader === undefined) return;
-        const { error, proposal, partitionEpoch } = input.answer;
+        if (input.type !== 'alterIsrCompleted' || leader === undefined) return;
+        const { error, proposal, partitionEpoch } = input.response;
         if (error !== ErrorCode.NONE || leader.inSync.pending !== proposal) return;
         const isr = proposal.isr.map(({ brokerId }) => brokerId);
         const assignment = { ...must(this.assignment), isr, partitionEpoch };

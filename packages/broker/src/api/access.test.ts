@@ -23,36 +23,36 @@ import {
 } from '@tidelog/protocol';
 import { StandardAuthorizer, type Operation, type ResourceType } from '@tidelog/security';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { accessTable, fetchRequest, type Access, type Named } from '../testing/access-table.ts';
+import { accessTable, fetchRequest, type Access, type TopicRef } from '../testing/access-table.ts';
 import { pause, until } from '../testing/client.ts';
-import { LoneBroker } from '../testing/lone-broker.ts';
 import { batchOf } from '../testing/records.ts';
+import { StandaloneBroker } from '../testing/standalone-broker.ts';
 
-const orders: Named = { name: 'orders', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ' };
-const nothing: Named = { name: 'absent', topicId: 'NNNNNNNNNNNNNNNNNNNNNQ' };
+const orders: TopicRef = { name: 'orders', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ' };
+const nothing: TopicRef = { name: 'absent', topicId: 'NNNNNNNNNNNNNNNNNNNNNQ' };
 const admin = { principal: 'User:admin' };
-let lone: LoneBroker;
+let standalone: StandaloneBroker;
 
 beforeAll(async () => {
   const world = createNodeWorld();
   const options = { world, logger: silentLogger, superUsers: [admin.principal], allowEveryoneIfNoAclFound: false };
-  lone = await LoneBroker.start(world, new StandardAuthorizer(options));
+  standalone = await StandaloneBroker.start(world, new StandardAuthorizer(options));
   const internal = ['__consumer_offsets', '__transaction_state'].map((name) => ({ name, topicId: randomUuid(random) }));
   for (const { name, topicId } of [orders, ...internal]) {
-    lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+    standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   }
-  lone.commit({ type: 'featureLevel', name: 'group.version', featureLevel: 1 });
+  standalone.commit({ type: 'featureLevel', name: 'group.version', featureLevel: 1 });
   await until(
-    () => [...lone.broker.replicas.all()].filter(({ role }) => role === 'leader').length === 3,
+    () => [...standalone.broker.replicas.all()].filter(({ role }) => role === 'leader').length === 3,
     'the leaders',
   );
   const initialized = async (): Promise<boolean> => {
     const request = { transactionalId: orders.name, transactionTimeoutMs: 10_000, producerId: -1, producerEpoch: -1 };
-    return (await lone.request(InitProducerId, request, admin)).errorCode === ErrorCode.NONE;
+    return (await standalone.request(InitProducerId, request, admin)).errorCode === ErrorCode.NONE;
   };
   while (!(await initialized())) await pause(5);
 });
-afterAll(() => lone.stop());
+afterAll(() => standalone.stop());
 
 const random = new SeededRandom(1);
 /** Returns the resource name to use: `kafka-cluster` for the cluster and `orders` for every other type. */
@@ -70,7 +70,8 @@ interface Grant {
 
 /** Replaces all ACLs with the given grants for the principal. */
 function grant(principal: string, grants: readonly Grant[]): void {
-  if (granted.length > 0) lone.commit(...granted.map((id) => ({ type: 'removeAccessControlEntry', id }) as const));
+  if (granted.length > 0)
+    standalone.commit(...granted.map((id) => ({ type: 'removeAccessControlEntry', id }) as const));
   const acls = grants.flatMap(({ needs, permission = 'ALLOW', pattern = 'LITERAL' }) =>
     needs.map(([operation, type]) => ({
       type: 'accessControlEntry' as const,
@@ -85,24 +86,24 @@ function grant(principal: string, grants: readonly Grant[]): void {
     })),
   );
   granted = acls.map(({ id }) => id);
-  if (acls.length > 0) lone.commit(...acls);
+  if (acls.length > 0) standalone.commit(...acls);
 }
 
-async function ask({ api, request, version }: Access, principal: string, named = orders): Promise<string> {
-  const answer = await lone.request(api, request(named), { principal, apiVersion: version });
-  return JSON.stringify(answer, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value));
+async function send({ api, request, version }: Access, principal: string, named = orders): Promise<string> {
+  const response = await standalone.request(api, request(named), { principal, apiVersion: version });
+  return JSON.stringify(response, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value));
 }
 
 /** Returns the distinct authorization errors found anywhere in a serialized response. */
-function rejections(answer: string): string[] {
-  const codes = [...answer.matchAll(/errorCode":(\d+)/gi)].map(([, code]) => errorName(Number(code)));
+function rejections(response: string): string[] {
+  const codes = [...response.matchAll(/errorCode":(\d+)/gi)].map(([, code]) => errorName(Number(code)));
   return [...new Set(codes.filter((name) => name.endsWith('AUTHORIZATION_FAILED')))];
 }
 
 /** Asserts that the response denies access to the resource type, or omits the resource if it is hidden. */
-function expectRejected({ isHidden }: Access, type: ResourceType, answer: string): void {
-  if (isHidden) expect(answer).not.toContain(`"${orders.name}"`);
-  else expect(rejections(answer)).toEqual([`${type}_AUTHORIZATION_FAILED`]);
+function expectRejected({ isHidden }: Access, type: ResourceType, response: string): void {
+  if (isHidden) expect(response).not.toContain(`"${orders.name}"`);
+  else expect(rejections(response)).toEqual([`${type}_AUTHORIZATION_FAILED`]);
 }
 
 const principals = ['User:alice', 'User:ANONYMOUS'];
@@ -116,30 +117,30 @@ test.each(cases)('%s v%i requires %s (as %s)', async (_, _version, _needs, princ
   // Recreate the group, which an earlier test case may have deleted.
   const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: null }];
   const offsets = { groupId: orders.name, memberId: '', topics: [{ topicId: orders.topicId, partitions }] };
-  if (isHidden) await lone.request(OffsetCommit, offsets, admin);
+  if (isHidden) await standalone.request(OffsetCommit, offsets, admin);
 
   grant(principal, []);
   const [first] = needs;
   if (first !== undefined) {
-    const answer = await ask(access, principal);
-    expectRejected(access, first[1], answer);
+    const response = await send(access, principal);
+    expectRejected(access, first[1], response);
     // A denial must not reveal whether the resource exists.
-    const other = (await ask(access, principal, nothing)).replaceAll(nothing.name, orders.name);
+    const other = (await send(access, principal, nothing)).replaceAll(nothing.name, orders.name);
     if (isById && first[1] === 'TOPIC') {
       // As in Kafka, an unknown topic ID is reported as such, but the name of a known ID is not revealed.
       expect(other).toContain(`"errorCode":${ErrorCode.UNKNOWN_TOPIC_ID}`);
-      expect(answer).not.toContain(orders.name);
-    } else expect(other.replaceAll(nothing.topicId, orders.topicId)).toBe(answer);
+      expect(response).not.toContain(orders.name);
+    } else expect(other.replaceAll(nothing.topicId, orders.topicId)).toBe(response);
   }
   for (const pattern of ['LITERAL', 'PREFIXED'] as const) {
     grant(principal, [{ needs, pattern }]);
-    const answer = await ask(access, principal);
-    expect(rejections(answer), pattern).toEqual([]);
-    if (isHidden) expect(answer).toContain(`"${orders.name}"`);
+    const response = await send(access, principal);
+    expect(rejections(response), pattern).toEqual([]);
+    if (isHidden) expect(response).toContain(`"${orders.name}"`);
   }
   for (const need of needs) {
     grant(principal, [{ needs }, { needs: [need], permission: 'DENY', pattern: 'PREFIXED' }]);
-    expectRejected(access, need[1], await ask(access, principal));
+    expectRejected(access, need[1], await send(access, principal));
   }
 });
 
@@ -170,13 +171,13 @@ const forwarded = new Set([
 test('every broker API is in the access table or is forwarded to the controller', () => {
   // DescribeDelegationToken is authorized by token ownership and has its own test.
   const known = new Set([...accessTable.map(({ api }) => api.name), ...forwarded, 'DescribeDelegationToken']);
-  const missing = lone.served.map(({ api }) => api.name).filter((name) => !known.has(name));
+  const missing = standalone.handlers.map(({ api }) => api.name).filter((name) => !known.has(name));
   expect(missing, 'add these APIs to testing/access-table.ts or to the forwarded list').toEqual([]);
 });
 
 test('a forwarded request carries the principal of the client', async () => {
-  await lone.request(UnregisterBroker, { brokerId: 2 }, { principal: 'User:CN=alice,O=acme:eu' });
-  expect(lone.forwarded).toEqual([
+  await standalone.request(UnregisterBroker, { brokerId: 2 }, { principal: 'User:CN=alice,O=acme:eu' });
+  expect(standalone.forwarded).toEqual([
     { apiKey: UnregisterBroker.key, principal: expect.stringContaining('CN=alice,O=acme:eu') },
   ]);
 });
@@ -185,55 +186,56 @@ test('ConsumerGroupDescribe is denied without DESCRIBE permission on the subscri
   const groupId = 'orders-by-day';
   const member = { groupId, memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 10_000 };
   const joined = { ...member, subscribedTopicNames: [orders.name], topicPartitions: [] };
-  await lone.request(ConsumerGroupHeartbeat, joined, admin);
-  const ask = async (): Promise<unknown> => {
+  await standalone.request(ConsumerGroupHeartbeat, joined, admin);
+  const send = async (): Promise<unknown> => {
     const request = { groupIds: [groupId], includeAuthorizedOperations: false };
-    const { groups } = await lone.request(ConsumerGroupDescribe, request, { principal: 'User:alice' });
+    const { groups } = await standalone.request(ConsumerGroupDescribe, request, { principal: 'User:alice' });
     return groups.map(({ errorCode, members }) => [errorName(errorCode), members.length]);
   };
   grant('User:alice', [{ needs: [['DESCRIBE', 'GROUP']], pattern: 'PREFIXED' }]);
-  expect(await ask()).toEqual([['TOPIC_AUTHORIZATION_FAILED', 0]]);
+  expect(await send()).toEqual([['TOPIC_AUTHORIZATION_FAILED', 0]]);
   const both = [
     ['DESCRIBE', 'GROUP'],
     ['DESCRIBE', 'TOPIC'],
   ] as const;
   grant('User:alice', [{ needs: both, pattern: 'PREFIXED' }]);
-  expect(await ask()).toEqual([['NONE', 1]]);
+  expect(await send()).toEqual([['NONE', 1]]);
 });
 
 test('DescribeTransactions lists only the topics that the principal may describe', async () => {
   const transactionalId = 'orders-writer';
   const init = { transactionalId, transactionTimeoutMs: 10_000, producerId: -1, producerEpoch: -1 };
-  const { producerId, producerEpoch } = await lone.request(InitProducerId, init, admin);
+  const { producerId, producerEpoch } = await standalone.request(InitProducerId, init, admin);
   const added = {
     v3AndBelowTransactionalId: transactionalId,
     v3AndBelowProducerId: producerId,
     v3AndBelowProducerEpoch: producerEpoch,
     v3AndBelowTopics: [{ name: orders.name, partitions: [0] }],
   };
-  await lone.request(AddPartitionsToTxn, added, { ...admin, apiVersion: 3 });
-  const ask = async (): Promise<unknown> => {
+  await standalone.request(AddPartitionsToTxn, added, { ...admin, apiVersion: 3 });
+  const send = async (): Promise<unknown> => {
     const request = { transactionalIds: [transactionalId] };
-    const { transactionStates } = await lone.request(DescribeTransactions, request, { principal: 'User:alice' });
+    const { transactionStates } = await standalone.request(DescribeTransactions, request, { principal: 'User:alice' });
     return transactionStates.map(({ errorCode, topics }) => [errorName(errorCode), topics.map(({ topic }) => topic)]);
   };
   const describe = ['DESCRIBE', 'TRANSACTIONAL_ID'] as const;
   grant('User:alice', [{ needs: [describe], pattern: 'PREFIXED' }]);
-  expect(await ask()).toEqual([['NONE', []]]);
+  expect(await send()).toEqual([['NONE', []]]);
   grant('User:alice', [{ needs: [describe, ['DESCRIBE', 'TOPIC']], pattern: 'PREFIXED' }]);
-  expect(await ask()).toEqual([['NONE', [orders.name]]]);
+  expect(await send()).toEqual([['NONE', [orders.name]]]);
 });
 
 test('a follower fetch requires CLUSTER_ACTION and only then is exempt from quotas', async () => {
   const follow = { ...fetchRequest(orders), replicaState: { replicaId: 2, replicaEpoch: -1 } };
   let isExempt = false;
   const context = { principal: 'User:broker', exemptFromQuotas: () => void (isExempt = true) };
-  const ask = async (): Promise<string[]> => rejections(JSON.stringify(await lone.request(Fetch, follow, context)));
+  const send = async (): Promise<string[]> =>
+    rejections(JSON.stringify(await standalone.request(Fetch, follow, context)));
   grant('User:broker', [{ needs: [['READ', 'TOPIC']] }]);
-  expect(await ask()).toEqual(['TOPIC_AUTHORIZATION_FAILED']);
+  expect(await send()).toEqual(['TOPIC_AUTHORIZATION_FAILED']);
   expect(isExempt).toBe(false);
   grant('User:broker', [{ needs: [['CLUSTER_ACTION', 'CLUSTER']] }]);
-  expect(await ask()).toEqual([]);
+  expect(await send()).toEqual([]);
   expect(isExempt).toBe(true);
 });
 
@@ -241,16 +243,20 @@ test('a partition is not added to a transaction if the producer lacks WRITE on t
   const transactionalId = orders.name;
   const principal = 'User:alice';
   grant(principal, [{ needs: [['WRITE', 'TRANSACTIONAL_ID']] }]);
-  const { producerId, producerEpoch } = await lone.request(
+  const { producerId, producerEpoch } = await standalone.request(
     InitProducerId,
     { transactionalId, transactionTimeoutMs: 10_000, producerId: -1, producerEpoch: -1 },
     { principal },
   );
   const records = batchOf(['x'], { producerId, producerEpoch, baseSequence: 0, isTransactional: true });
   const topicData = [{ topicId: orders.topicId, partitionData: [{ index: 0, records }] }];
-  const answer = await lone.request(Produce, { transactionalId, acks: -1, timeoutMs: 1000, topicData }, { principal });
-  expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-  const { transactionStates } = await lone.request(
+  const response = await standalone.request(
+    Produce,
+    { transactionalId, acks: -1, timeoutMs: 1000, topicData },
+    { principal },
+  );
+  expect(response.responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  const { transactionStates } = await standalone.request(
     DescribeTransactions,
     { transactionalIds: [transactionalId] },
     admin,
@@ -260,6 +266,6 @@ test('a partition is not added to a transaction if the producer lacks WRITE on t
 
 test('an unauthorized follower gets no fetch session, so it cannot evict consumer sessions', async () => {
   const follow = { ...fetchRequest(orders), sessionEpoch: 0, replicaState: { replicaId: 2, replicaEpoch: -1 } };
-  expect((await lone.request(Fetch, follow, { principal: 'User:stranger' })).sessionId).toBe(0);
-  expect((await lone.request(Fetch, follow, admin)).sessionId).not.toBe(0);
+  expect((await standalone.request(Fetch, follow, { principal: 'User:stranger' })).sessionId).toBe(0);
+  expect((await standalone.request(Fetch, follow, admin)).sessionId).not.toBe(0);
 });

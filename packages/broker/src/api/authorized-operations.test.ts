@@ -18,7 +18,7 @@ import { describeCluster } from './metadata/describe-cluster.ts';
 import { describeTopicPartitions } from './metadata/describe-topic-partitions.ts';
 import { metadata, type MetadataDeps } from './metadata/metadata.ts';
 
-const notAsked = -2_147_483_648;
+const omitted = -2_147_483_648;
 /** The bit field with WRITE (bit 4) and DESCRIBE (bit 8) set. */
 const writeAndDescribe = 0b1_0001_0000;
 
@@ -50,22 +50,22 @@ function brokerWith(authorizer: Authorizer, autoCreated: MetadataDeps['autoCreat
   ): Promise<ResponseOf<A>> => {
     const served = handlers.find((one) => one.api === api);
     const decoded = api.request.decode(api.request.encode(request, version), version);
-    const answer = await served?.handle(decoded as never, { apiVersion: version, listenerName: 'PLAINTEXT' } as never);
-    return api.response.decode(api.response.encode(answer, version), version) as ResponseOf<A>;
+    const result = await served?.handle(decoded as never, { apiVersion: version, listenerName: 'PLAINTEXT' } as never);
+    return api.response.decode(api.response.encode(result, version), version) as ResponseOf<A>;
   };
 }
 
 test('Metadata returns the authorized operations for topics and the cluster only on request', async () => {
-  const ask = brokerWith(allow('WRITE', 'DESCRIBE'));
-  const asked = { topics: [{ name: 'events' }], allowAutoTopicCreation: false };
-  const silent = await ask(Metadata, asked, 8);
-  expect(silent.clusterAuthorizedOperations).toBe(notAsked);
-  expect(silent.topics[0]?.topicAuthorizedOperations).toBe(notAsked);
+  const send = brokerWith(allow('WRITE', 'DESCRIBE'));
+  const requested = { topics: [{ name: 'events' }], allowAutoTopicCreation: false };
+  const withoutOperations = await send(Metadata, requested, 8);
+  expect(withoutOperations.clusterAuthorizedOperations).toBe(omitted);
+  expect(withoutOperations.topics[0]?.topicAuthorizedOperations).toBe(omitted);
   const include = { includeClusterAuthorizedOperations: true, includeTopicAuthorizedOperations: true };
-  const telling = await ask(Metadata, { ...asked, ...include }, 8);
+  const withOperations = await send(Metadata, { ...requested, ...include }, 8);
   // WRITE does not apply to the cluster resource, so only DESCRIBE is set.
-  expect(telling.clusterAuthorizedOperations).toBe(0b1_0000_0000);
-  expect(telling.topics[0]?.topicAuthorizedOperations).toBe(writeAndDescribe);
+  expect(withOperations.clusterAuthorizedOperations).toBe(0b1_0000_0000);
+  expect(withOperations.topics[0]?.topicAuthorizedOperations).toBe(writeAndDescribe);
 });
 
 test('DescribeCluster returns authorized operations only with DESCRIBE on the cluster', async () => {
@@ -75,19 +75,19 @@ test('DescribeCluster returns authorized operations only with DESCRIBE on the cl
   expect(await operationsOf(allow('ALTER'))).toBe(0);
   expect(await operationsOf(allow('ALTER', 'DESCRIBE'))).toBe(0b1_1000_0000);
   expect(await operationsOf(allowAll)).toBe(0b1_1111_1010_0000);
-  expect(await operationsOf(allowAll, { includeClusterAuthorizedOperations: false })).toBe(notAsked);
+  expect(await operationsOf(allowAll, { includeClusterAuthorizedOperations: false })).toBe(omitted);
 });
 
 test('DescribeTopicPartitions always returns the authorized operations', async () => {
-  const ask = brokerWith(allow('WRITE', 'DESCRIBE'));
-  const { topics } = await ask(DescribeTopicPartitions, { topics: [{ name: 'events' }], cursor: null });
+  const send = brokerWith(allow('WRITE', 'DESCRIBE'));
+  const { topics } = await send(DescribeTopicPartitions, { topics: [{ name: 'events' }], cursor: null });
   expect(topics[0]?.topicAuthorizedOperations).toBe(writeAndDescribe);
 });
 
 test('Metadata returns TOPIC_AUTHORIZATION_FAILED if auto-creation lacks CREATE permission', async () => {
   const errorOf = async (authorizer: Authorizer, allowAutoTopicCreation = true): Promise<string> => {
-    const ask = brokerWith(authorizer, (name) => ({ name, numPartitions: 1, replicationFactor: 1, configs: [] }));
-    const { topics } = await ask(Metadata, { topics: [{ name: 'absent' }], allowAutoTopicCreation });
+    const send = brokerWith(authorizer, (name) => ({ name, numPartitions: 1, replicationFactor: 1, configs: [] }));
+    const { topics } = await send(Metadata, { topics: [{ name: 'absent' }], allowAutoTopicCreation });
     return errorName(topics[0]?.errorCode ?? -1);
   };
   expect(await errorOf(allow('WRITE', 'DESCRIBE'))).toBe('TOPIC_AUTHORIZATION_FAILED');

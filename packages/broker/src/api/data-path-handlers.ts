@@ -31,16 +31,16 @@ export interface DataPathDeps {
   readonly fetchSessionSlots: number;
   readonly rackAwareReads: boolean;
   readonly transactions: TransactionCoordinator;
-  readonly gate: TransactionVerifier;
+  readonly verifier: TransactionVerifier;
 }
 
 export function dataPathHandlers(deps: DataPathDeps): BoundHandler[] {
-  const { world, metrics, replicas, authorizer, quotas, transactions, gate } = deps;
+  const { world, metrics, replicas, authorizer, quotas, transactions, verifier } = deps;
   const sessions = new SessionCache(deps.fetchSessionSlots, world.random);
   exposeSessions(metrics, sessions);
   const { topicMetrics } = replicas;
   return [
-    bind(produce, { replicas, authorizer, quotas, metrics: topicMetrics, gate }),
+    bind(produce, { replicas, authorizer, quotas, metrics: topicMetrics, verifier }),
     bind(fetch, { ...deps, sessions, followers: new FollowerConnections(), metrics: topicMetrics }),
     bind(listOffsets, deps),
     bind(offsetForLeaderEpoch, deps),

@@ -23,13 +23,13 @@ import { metadata } from './metadata/metadata.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const world = createNodeWorld();
-const often = <T>(one: T): T[] => Array.from({ length: 10_000 }, () => one);
+const repeated = <T>(one: T): T[] => Array.from({ length: 10_000 }, () => one);
 
-function ask<A extends Api>(bound: BoundHandler, api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
+function send<A extends Api>(bound: BoundHandler, api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
   const version = api.latestStable;
-  const asked = api.request.decode(api.request.encode(request, version), version);
+  const input = api.request.decode(api.request.encode(request, version), version);
   const context = { apiVersion: version, listenerName: 'PLAINTEXT' };
-  return Promise.resolve(bound.handle(asked as never, context as never)).then((response) => {
+  return Promise.resolve(bound.handle(input as never, context as never)).then((response) => {
     return api.response.decode(api.response.encode(response, version), version) as ResponseOf<A>;
   });
 }
@@ -40,16 +40,16 @@ test('DescribeProducers and ListOffsets return a repeated partition once', async
   const broker = cluster.broker(1);
   await produce(broker, { topicId });
   const { topics } = await broker.request(DescribeProducers, {
-    topics: [...often({ name: 'events', partitionIndexes: [0] }), { name: 'events', partitionIndexes: often(1) }],
+    topics: [...repeated({ name: 'events', partitionIndexes: [0] }), { name: 'events', partitionIndexes: repeated(1) }],
   });
   expect(topics.map(({ name }) => name)).toEqual(['events']);
   expect(topics[0]?.partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([0, 1]);
-  const asked = { partitionIndex: 0, timestamp: -1 };
+  const input = { partitionIndex: 0, timestamp: -1 };
   const offsets = await broker.request(ListOffsets, {
     replicaId: -1,
     topics: [
-      ...often({ name: 'events', partitions: [asked] }),
-      { name: 'events', partitions: [{ ...asked, partitionIndex: 1 }] },
+      ...repeated({ name: 'events', partitions: [input] }),
+      { name: 'events', partitions: [{ ...input, partitionIndex: 1 }] },
     ],
   });
   // As in Kafka, a duplicate partition in ListOffsets gets a single INVALID_REQUEST entry.
@@ -62,19 +62,22 @@ test('Metadata returns a repeated topic once per name or topic ID, whether or no
   controller.registerBroker(1, 100);
   controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
   const image = (): TestController['image'] => controller.image;
-  const nobody = { send: () => Promise.reject(new Error('unexpected CreateTopics request')) };
+  const noController = { send: () => Promise.reject(new Error('unexpected CreateTopics request')) };
   const bound = bind(metadata, {
     image,
     clusterId: 'cluster',
     authorizer: allowAll,
     quotas: quotasWith(world.clock),
-    topicCreation: new TopicCreation({ world, logger: silentLogger, controller: nobody, image, waitMs: 10 }),
+    topicCreation: new TopicCreation({ world, logger: silentLogger, controller: noController, image, waitMs: 10 }),
     autoCreated: () => undefined,
     pick: () => 0,
   });
-  const byId = [...often({ name: null, topicId }), ...often(topicId).map((_, i) => ({ name: `alias-${i}`, topicId }))];
-  const topics = [...often({ name: 'events' }), ...often({ name: 'unknown' }), ...byId];
-  const response = await ask(bound, Metadata, { topics, allowAutoTopicCreation: true });
+  const byId = [
+    ...repeated({ name: null, topicId }),
+    ...repeated(topicId).map((_, i) => ({ name: `alias-${i}`, topicId })),
+  ];
+  const topics = [...repeated({ name: 'events' }), ...repeated({ name: 'unknown' }), ...byId];
+  const response = await send(bound, Metadata, { topics, allowAutoTopicCreation: true });
   expect(response.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([
     ['events', 2],
     ['unknown', 0],
@@ -94,14 +97,14 @@ test('DescribeConfigs returns a repeated resource once, with all of the requeste
   });
   const broker = { resourceType: 4, resourceName: '1' };
   const resources = [
-    ...often({ ...broker, configurationKeys: ['log.retention.ms'] }),
+    ...repeated({ ...broker, configurationKeys: ['log.retention.ms'] }),
     { ...broker, configurationKeys: ['log.roll.ms'] },
   ];
-  const some = await ask(bound, DescribeConfigs, { resources });
+  const some = await send(bound, DescribeConfigs, { resources });
   expect(some.results.map(({ configs }) => configs.map(({ name }) => name).toSorted())).toEqual([
     ['log.retention.ms', 'log.roll.ms'],
   ]);
-  const all = await ask(bound, DescribeConfigs, { resources: [...resources, { ...broker, configurationKeys: null }] });
+  const all = await send(bound, DescribeConfigs, { resources: [...resources, { ...broker, configurationKeys: null }] });
   expect(all.results.length).toBe(1);
   expect(all.results[0]?.configs.length).toBeGreaterThan(100);
 });

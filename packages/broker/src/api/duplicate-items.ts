@@ -2,11 +2,11 @@
  * Removes duplicate items from a request, keeping the order of first occurrence. An item takes a few bytes in a request
  * but can take megabytes in the response, so duplicates would allow an amplification attack.
  */
-export function namedOnce<T>(named: readonly T[], keyOf: (one: T) => unknown): readonly T[] {
-  return firstOfEach(named, keyOf).once;
+export function distinctItems<T>(items: readonly T[], keyOf: (one: T) => unknown): readonly T[] {
+  return firstOfEach(items, keyOf).once;
 }
 
-export interface NamedPartitions<Partition> {
+export interface DistinctPartitions<Partition> {
   readonly name: string;
   /** The partitions, without duplicates. */
   readonly partitions: readonly Partition[];
@@ -15,10 +15,10 @@ export interface NamedPartitions<Partition> {
 }
 
 /** Merges duplicate topics in a request and removes their duplicate partitions. */
-export function partitionsOnce<Partition>(
+export function distinctPartitions<Partition>(
   topics: readonly { readonly name: string; readonly partitions: readonly Partition[] }[],
   indexOf: (partition: Partition) => number,
-): readonly NamedPartitions<Partition>[] {
+): readonly DistinctPartitions<Partition>[] {
   const byName = new Map<string, Partition[]>();
   for (const { name, partitions } of topics) {
     const before = byName.get(name);
@@ -33,16 +33,16 @@ export function partitionsOnce<Partition>(
 
 /** Returns the first item for each key, and the subset of those items whose key occurred more than once. */
 export function firstOfEach<T>(
-  named: readonly T[],
+  items: readonly T[],
   keyOf: (one: T) => unknown,
 ): { once: readonly T[]; repeated: Set<T> } {
   const byKey = new Map<unknown, T>();
   const repeated = new Set<T>();
-  for (const one of named) {
+  for (const one of items) {
     const key = keyOf(one);
     const first = byKey.get(key);
     if (first === undefined) byKey.set(key, one);
     else repeated.add(first);
   }
-  return { once: repeated.size === 0 ? named : [...byKey.values()], repeated };
+  return { once: repeated.size === 0 ? items : [...byKey.values()], repeated };
 }

@@ -3,33 +3,33 @@ import type { RequestContext } from '@tidelog/net';
 import { Fetch, Produce } from '@tidelog/protocol';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { until } from '../testing/client.ts';
-import { LoneBroker } from '../testing/lone-broker.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
+import { StandaloneBroker } from '../testing/standalone-broker.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const value = 'x'.repeat(1000);
-let lone: LoneBroker;
+let standalone: StandaloneBroker;
 /** The throttle times that were applied, in request order. */
 let waits: number[];
 const as = (clientId: string): Partial<RequestContext> => ({ clientId, throttle: (ms) => void waits.push(ms) });
 
 function quota(clientId: string | null, key: string, bound: number): void {
   const entity = [{ entityType: 'client-id', entityName: clientId }];
-  lone.commit({ type: 'clientQuota', entity, key, value: bound, remove: false });
+  standalone.commit({ type: 'clientQuota', entity, key, value: bound, remove: false });
 }
 
 beforeAll(async () => {
-  lone = await LoneBroker.start();
+  standalone = await StandaloneBroker.start();
   const partition = newPartition({ topicId, partitionId: 0, replicas: [1, 2], isr: [1] });
-  lone.commit({ type: 'topic', name: 'events', topicId }, partition);
-  await until(() => lone.broker.replicas.get('events', 0)?.role === 'leader', 'the leader');
+  standalone.commit({ type: 'topic', name: 'events', topicId }, partition);
+  await until(() => standalone.broker.replicas.get('events', 0)?.role === 'leader', 'the leader');
 });
-afterAll(() => lone.stop());
+afterAll(() => standalone.stop());
 beforeEach(() => void (waits = []));
 
 async function produce(clientId: string, acks = -1): Promise<void> {
   const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf([value]) }] }];
-  await lone.request(Produce, { acks, timeoutMs: 5000, topicData }, as(clientId));
+  await standalone.request(Produce, { acks, timeoutMs: 5000, topicData }, as(clientId));
 }
 
 async function fetch(clientId: string, replicaId = -1): Promise<number> {
@@ -37,7 +37,7 @@ async function fetch(clientId: string, replicaId = -1): Promise<number> {
   const topics = [{ topicId, partitions }];
   const replicaState = { replicaId, replicaEpoch: -1 };
   const request = { maxWaitMs: 10_000, minBytes: 5000, replicaState, topics, forgottenTopicsData: [] };
-  const { responses } = await lone.request(Fetch, request, as(clientId));
+  const { responses } = await standalone.request(Fetch, request, as(clientId));
   const records = responses[0]?.partitions[0]?.records;
   return records === undefined || records === null ? 0 : valuesIn(records).length;
 }
@@ -47,7 +47,7 @@ test('a producer above its byte rate quota is throttled, but its records are sti
   for (const clientId of ['writer', 'writer', 'other']) await produce(clientId);
   expect(waits).toEqual([expect.closeTo(200, -2), expect.any(Number), 0]);
   expect(waits[1]).toBeGreaterThan(100);
-  expect(lone.broker.replicas.get('events', 0)?.logEndOffset).toBe(3);
+  expect(standalone.broker.replicas.get('events', 0)?.logEndOffset).toBe(3);
 });
 
 test('a consumer with a quota gets small responses and is throttled, but a follower is not', async () => {

@@ -5,13 +5,13 @@
 import { RejectedRequestError } from '@tidelog/net';
 
 /** The limit is far above the number of partitions that a broker can host. */
-export const namedMax = 500_000;
+export const maxRequestItems = 500_000;
 
 /** Throws if `count` exceeds the limit. This closes the connection, as an error response would list every item. */
 export function checkRequestItemLimit(count: number, what: string): void {
-  if (count <= namedMax) return;
+  if (count <= maxRequestItems) return;
   throw new RejectedRequestError(
     'size',
-    `the request has ${count} ${what}, above the limit of ${namedMax}: split it into smaller requests`,
+    `the request has ${count} ${what}, above the limit of ${maxRequestItems}: split it into smaller requests`,
   );
 }

@@ -49,7 +49,7 @@ function coordinatorOn(cluster: TestCluster, broker: TestBroker, commitTimeoutMs
   });
   const publisher = {
     name: 'groups',
-    onMetadata: (...news: Parameters<GroupCoordinator['onMetadata']>): void => coordinator.onMetadata(...news),
+    onMetadata: (...update: Parameters<GroupCoordinator['onMetadata']>): void => coordinator.onMetadata(...update),
   };
   cluster.controller.addPublisher(publisher);
   cleanups.push(() => {
@@ -192,13 +192,13 @@ async function subscribe(coordinator: GroupCoordinator, groupId: string, topics:
 }
 
 /** Polls until the result equals `wanted`. The timeout is generous to allow for a heavily loaded machine. */
-async function eventually<T>(ask: () => Promise<T>, wanted: T): Promise<void> {
-  let last = await ask();
-  for (const end = Date.now() + 20_000; Date.now() < end && last !== wanted;) {
+async function eventually<T>(read: () => Promise<T>, expected: T): Promise<void> {
+  let last = await read();
+  for (const end = Date.now() + 20_000; Date.now() < end && last !== expected;) {
     await new Promise((resolve) => void setImmediate(resolve));
-    last = await ask();
+    last = await read();
   }
-  expect(last).toBe(wanted);
+  expect(last).toBe(expected);
 }
 
 test('a coordinator serves requests after loading, and a new leader takes over its offsets', async () => {
@@ -224,10 +224,10 @@ test('all commits from one event loop iteration are written as one batch', async
   await eventually(() => commit(coordinator, 1), 'NONE');
   const replica = cluster.broker(1).replicas.get('__consumer_offsets', 0);
   const before = replica?.logEndOffset ?? 0;
-  const answers = await Promise.all(
+  const results = await Promise.all(
     Array.from({ length: 100 }, (_, i) => commit(coordinator, i, { groupId: `g${i}` })),
   );
-  expect(new Set(answers)).toEqual(new Set(['NONE']));
+  expect(new Set(results)).toEqual(new Set(['NONE']));
   expect(replica?.logEndOffset).toBe(before + 100);
   const read = await replica?.read({ offset: before, maxBytes: 1e6, minOneBatch: true, upTo: 'logEnd' });
   if (read?.kind !== 'data') throw new Error('the read returned no data');
@@ -239,9 +239,9 @@ test('a commit that is not replicated in time fails, but takes effect once it is
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(coordinator, 1), 'NONE');
-  cluster.cut(2, 1);
+  cluster.disconnect(2, 1);
   expect(await commit(coordinator, 2)).toBe('COORDINATOR_NOT_AVAILABLE');
-  cluster.heal(2, 1);
+  cluster.reconnect(2, 1);
   await eventually(() => fetch(coordinator), 2);
 });
 
@@ -250,7 +250,7 @@ test('a commit that the log rejects is rolled back', async () => {
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 500);
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(coordinator, 1), 'NONE');
-  cluster.cut(2, 1);
+  cluster.disconnect(2, 1);
   const late = commit(coordinator, 2);
   const isrSize = async (): Promise<number> => {
     await Promise.resolve();
@@ -261,7 +261,7 @@ test('a commit that the log rejects is rolled back', async () => {
   expect(await commit(coordinator, 3)).toBe('COORDINATOR_NOT_AVAILABLE');
   // Offset 2 is in the log and may still be committed. OffsetFetch fails until that is decided.
   expect(await fetch(coordinator)).toBe('COORDINATOR_NOT_AVAILABLE');
-  cluster.heal(2, 1);
+  cluster.reconnect(2, 1);
   await eventually(() => fetch(coordinator), 2);
   await eventually(() => commit(coordinator, 4), 'NONE');
   expect(await fetch(coordinator)).toBe(4);
@@ -291,8 +291,8 @@ test('a record that is too large for the log fails without affecting other commi
   createTopics(cluster, [1]);
   await eventually(() => commit(coordinator, 1), 'NONE');
   const metadata = 'x'.repeat(2000);
-  const answers = [commit(coordinator, 2), commit(coordinator, 3, { metadata }), commit(coordinator, 4)];
-  expect(await Promise.all(answers)).toEqual(['NONE', 'UNKNOWN_SERVER_ERROR', 'NONE']);
+  const results = [commit(coordinator, 2), commit(coordinator, 3, { metadata }), commit(coordinator, 4)];
+  expect(await Promise.all(results)).toEqual(['NONE', 'UNKNOWN_SERVER_ERROR', 'NONE']);
   expect(await fetch(coordinator)).toBe(4);
 });
 
@@ -301,8 +301,8 @@ test('concurrent commits succeed even if their total size exceeds segment.bytes'
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
   await eventually(() => commit(coordinator, 1), 'NONE');
-  const answers = [2, 3, 4].map((offset) => commit(coordinator, offset, { metadata: 'x'.repeat(500) }));
-  expect(await Promise.all(answers)).toEqual(['NONE', 'NONE', 'NONE']);
+  const results = [2, 3, 4].map((offset) => commit(coordinator, offset, { metadata: 'x'.repeat(500) }));
+  expect(await Promise.all(results)).toEqual(['NONE', 'NONE', 'NONE']);
 });
 
 test('offsets for a transaction that is not open are rejected without affecting other commits', async () => {
@@ -310,12 +310,12 @@ test('offsets for a transaction that is not open are rejected without affecting 
   const coordinator = coordinatorOn(cluster, cluster.broker(1));
   createTopics(cluster, [1]);
   await eventually(() => commit(coordinator, 1), 'NONE');
-  const answers = [
+  const results = [
     commit(coordinator, 2),
     commit(coordinator, 3, { groupId: 'late', producer: { producerId: 7, producerEpoch: 0 } }),
     commit(coordinator, 4, { groupId: 'other' }),
   ];
-  expect(await Promise.all(answers)).toEqual(['NONE', 'INVALID_TXN_STATE', 'NONE']);
+  expect(await Promise.all(results)).toEqual(['NONE', 'INVALID_TXN_STATE', 'NONE']);
   expect([await fetch(coordinator), await fetch(coordinator, 'other')]).toEqual([2, 4]);
 });
 
@@ -329,14 +329,14 @@ test('offsets from a committed transaction survive the rollback of an earlier re
   const first = { ...producer, baseSequence: 0, supportsEpochBump: true };
   const verificationGuard = must(replica.log?.startVerification(first));
   expect(await commit(coordinator, 5, { groupId: 'tx', producer: { ...producer, verificationGuard } })).toBe('NONE');
-  cluster.cut(2, 1);
+  cluster.disconnect(2, 1);
   const late = commit(coordinator, 2);
   await eventually(() => Promise.resolve(replica.inSyncReplicas.length), 1);
   await late;
   const rejected = commit(coordinator, 3);
   coordinator.transactionEnded(0, { producerId: 7, isCommit: true });
   expect(await rejected).toBe('COORDINATOR_NOT_AVAILABLE');
-  cluster.heal(2, 1);
+  cluster.reconnect(2, 1);
   await eventually(() => fetch(coordinator), 2);
   expect(await fetch(coordinator, 'tx')).toBe(5);
 });
@@ -347,11 +347,11 @@ test('an assignment that is too large for the log makes only its own group rejoi
   createTopics(cluster, [1]);
   await eventually(() => commit(coordinator, 1), 'NONE');
   const [big, small] = await Promise.all([join(coordinator, 'big'), join(coordinator, 'small')]);
-  const answers = await Promise.all([
+  const results = await Promise.all([
     sync(coordinator, { groupId: 'big', joined: big, assignment: Buffer.alloc(2000) }),
     sync(coordinator, { groupId: 'small', joined: small, assignment: Buffer.alloc(20) }),
   ]);
-  expect(answers).toEqual(['UNKNOWN_SERVER_ERROR', 'NONE']);
+  expect(results).toEqual(['UNKNOWN_SERVER_ERROR', 'NONE']);
   const again = await join(coordinator, 'big', big.memberId);
   expect(again.generationId).toBe(2);
   expect(await sync(coordinator, { groupId: 'big', joined: again, assignment: Buffer.alloc(20) })).toBe('NONE');
@@ -374,13 +374,13 @@ test('a new leader does not return loaded offsets until they are committed', asy
   const coordinator = coordinatorOn(cluster, cluster.broker(1), 100);
   createTopics(cluster, [1, 2]);
   await eventually(() => commit(coordinator, 1), 'NONE');
-  cluster.cut(2, 1);
+  cluster.disconnect(2, 1);
   const late = commit(coordinator, 2);
   await new Promise((resolve) => setTimeout(resolve, 20));
   cluster.controller.elect(offsetsId, 0, { leader: 1 });
   expect(await late).toBe('NOT_COORDINATOR');
   await eventually(() => fetch(coordinator), 'COORDINATOR_NOT_AVAILABLE');
-  cluster.heal(2, 1);
+  cluster.reconnect(2, 1);
   await eventually(() => fetch(coordinator), 2);
 });
 
@@ -410,12 +410,12 @@ test('transactional offsets are not visible until the commit marker is replicate
   const first = { ...producer, baseSequence: 0, supportsEpochBump: false };
   const verificationGuard = must(replicas.get('__consumer_offsets', 0)?.log?.startVerification(first));
   await eventually(() => commit(groups, 5, { producer: { ...producer, verificationGuard } }), 'NONE');
-  cluster.cut(2, 1);
+  cluster.disconnect(2, 1);
   const markers = new PartitionMarkers({ world, replicas, groups, timeoutMs: 60_000 });
   const marker = { ...producer, coordinatorEpoch: 0, transactionResult: true, transactionVersion: 0 };
   const [written] = markers.write(marker, [{ topic: '__consumer_offsets', partition: 0 }]);
   expect(await fetch(groups)).not.toBe(5);
-  cluster.heal(2, 1);
+  cluster.reconnect(2, 1);
   await written;
   expect(await fetch(groups)).toBe(5);
 });

@@ -8,8 +8,8 @@ import { TestController } from '../testing/test-controller.ts';
 
 /** A fake remote broker that supports one WriteTxnMarkers version and counts the requests it receives. */
 class Peer implements PeerConnections {
-  asked = 0;
-  onAsked: () => void = () => undefined;
+  requestCount = 0;
+  onRequest: () => void = () => undefined;
   readonly #version: number;
 
   constructor(version: number) {
@@ -21,8 +21,8 @@ class Peer implements PeerConnections {
       await Promise.resolve();
       const { markers } = WriteTxnMarkers.request.decode(api.request.encode(request, this.#version), this.#version);
       const topics = [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: ErrorCode.NONE }] }];
-      this.onAsked();
-      this.asked++;
+      this.onRequest();
+      this.requestCount++;
       return { markers: markers.map(({ producerId }) => ({ producerId, topics })) } as unknown as ResponseOf<A>;
     };
     return { send, close: () => undefined };
@@ -69,7 +69,7 @@ async function counts(peer: Peer, isCancelled: () => boolean): Promise<boolean> 
   });
   let isWritten = false;
   writer.write(jobOf({ isCancelled, onWritten: () => void (isWritten = true) }));
-  while (peer.asked === 0) await pause(1);
+  while (peer.requestCount === 0) await pause(1);
   await pause(1);
   writer.close();
   return isWritten;
@@ -82,7 +82,7 @@ test('markers can be written to a broker that supports only WriteTxnMarkers v1 (
 test('a response that arrives after the coordinator was replaced is ignored (KAFKA-16352, KAFKA-18137)', async () => {
   const peer = new Peer(2);
   let isOver = false;
-  peer.onAsked = () => void (isOver = true);
+  peer.onRequest = () => void (isOver = true);
   expect(await counts(peer, () => isOver)).toBe(false);
 });
 
@@ -102,7 +102,7 @@ test('a marker for a local partition is written without a request, after the End
     });
   });
   expect(seen).toEqual(['answer', 'marker 7@1']);
-  expect(peer.asked).toBe(0);
+  expect(peer.requestCount).toBe(0);
 });
 
 test('a marker is sent to the new leader after a leader change', async () => {
@@ -114,11 +114,11 @@ test('a marker is sent to the new leader after a leader change', async () => {
   };
   const writer = writerOf(peer, { nodeId: 1, markers: { write } }, controller);
   await new Promise<void>((onWritten) => writer.write(jobOf({ isCancelled: () => false, onWritten })));
-  expect(peer.asked).toBe(1);
+  expect(peer.requestCount).toBe(1);
 });
 
 /** Sets up an unresponsive broker 1 with one marker in flight to it and a second one queued. */
-async function besideSilentBroker(clientVersion: 0 | 2) {
+async function withUnresponsiveBroker(clientVersion: 0 | 2) {
   const controller = new TestController();
   controller.registerBroker(1, 10);
   const done: string[] = [];
@@ -139,14 +139,14 @@ test.each([
   { clientVersion: 2, fenced: false, does: 'ApiVersions' },
   { clientVersion: 0, fenced: true, does: 'ApiVersions' },
 ] as const)('an unresponsive broker (fenced: $fenced, version $clientVersion) triggers $does', async (row) => {
-  const { controller, writer, done } = await besideSilentBroker(row.clientVersion);
+  const { controller, writer, done } = await withUnresponsiveBroker(row.clientVersion);
   controller.fence(1, row.fenced);
   writer.onBrokerChanged(1);
   expect(done).toEqual([row.does]);
 });
 
 test('markers queued for an unresponsive broker go to the new leader when it is fenced', async () => {
-  const { controller, writer, done, second } = await besideSilentBroker(0);
+  const { controller, writer, done, second } = await withUnresponsiveBroker(0);
   controller.fence(1, true);
   controller.elect(topicId, 0, { leader: 2 });
   writer.onBrokerChanged(1);

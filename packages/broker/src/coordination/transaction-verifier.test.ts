@@ -6,7 +6,7 @@ import { errorName, InitProducerId } from '@tidelog/protocol';
 import { allowAll, type Authorizer } from '@tidelog/security';
 import { afterEach, expect, test } from 'vitest';
 import { pause } from '../testing/client.ts';
-import { LoneBroker } from '../testing/lone-broker.ts';
+import { StandaloneBroker } from '../testing/standalone-broker.ts';
 import { TestController } from '../testing/test-controller.ts';
 
 const world = createNodeWorld();
@@ -16,7 +16,7 @@ const state = topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA', 1);
 const created = topic('t', oldId, 2);
 const deleted = { type: 'removeTopic', topicId: oldId } as const;
 const createdAgain = topic('t', 'TTTTTTTTTTTTTTTTTTTTTQ', 2);
-let coordinator: LoneBroker;
+let coordinator: StandaloneBroker;
 
 afterEach(() => coordinator.stop());
 
@@ -26,18 +26,18 @@ function topic(name: string, topicId: string, leader: number): AnyMetadataRecord
 
 /** Starts broker 1 as the coordinator and broker 2 as the leader of `t`. Each has its own metadata image. */
 async function start(authorizer: Authorizer = allowAll) {
-  coordinator = await LoneBroker.start(world, authorizer);
+  coordinator = await StandaloneBroker.start(world, authorizer);
   const leader = new TestController();
   for (const broker of [coordinator, leader]) broker.commit(...state, ...created);
   const init = () => coordinator.request(InitProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
   let producer = await init();
   for (; producer.errorCode !== 0; producer = await init()) await pause(1);
-  const asked: string[] = [];
+  const sentApis: string[] = [];
   const send: PeerConnection['send'] = (api, request) => {
-    asked.push(api.name);
+    sentApis.push(api.name);
     return coordinator.request(api, request);
   };
-  const gate = new TransactionVerifier({
+  const verifier = new TransactionVerifier({
     world,
     peers: { open: () => ({ send, close: () => undefined }) },
     image: () => leader.image,
@@ -52,8 +52,8 @@ async function start(authorizer: Authorizer = allowAll) {
   });
   const { producerId, producerEpoch } = producer;
   const admission = { transactionalId, producerId, producerEpoch, topics: [{ name: 't', partitions: [0] }] };
-  const admit = async (verifyOnly = false) => errorName(await gate.admit({ ...admission, verifyOnly }));
-  return { leader, asked, admit };
+  const admit = async (verifyOnly = false) => errorName(await verifier.admit({ ...admission, verifyOnly }));
+  return { leader, sentApis, admit };
 }
 
 test.each([
@@ -72,9 +72,9 @@ test.each([
 });
 
 test('the leader checks the topic ID with the coordinator only once', async () => {
-  const { asked, admit } = await start();
+  const { sentApis, admit } = await start();
   expect([await admit(), await admit()]).toEqual(['NONE', 'NONE']);
-  expect(asked).toEqual(['Metadata', 'AddPartitionsToTxn', 'AddPartitionsToTxn']);
+  expect(sentApis).toEqual(['Metadata', 'AddPartitionsToTxn', 'AddPartitionsToTxn']);
 });
 
 test('verification works even if the leader lacks DESCRIBE permission on the topic', async () => {

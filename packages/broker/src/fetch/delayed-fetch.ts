@@ -26,7 +26,7 @@ export interface DelayedFetchOptions {
   readonly reserve: (bytes: number) => number;
   readonly maxWaitMs: Millis;
   /** True if a new high watermark alone completes a follower's fetch, which follower reads need (KIP-392). */
-  readonly answersForHighWatermark: boolean;
+  readonly completesOnHighWatermark: boolean;
   /** Called once, synchronously after the final read, so that no state changes before the response is built. */
   readonly onDone: (result: RoundResult) => void;
   readonly onFailed: (cause: unknown) => void;
@@ -35,15 +35,15 @@ export interface DelayedFetchOptions {
 export class DelayedFetch {
   readonly #options: DelayedFetchOptions;
   #deadline: Deadline | undefined;
-  #looking = false;
+  #reading = false;
   #wakePending = false;
-  #isLast: boolean;
+  #isFinalRead: boolean;
   #finished = false;
-  readonly #followers: (() => void)[] = [];
+  readonly #finishCallbacks: (() => void)[] = [];
 
   constructor(options: DelayedFetchOptions) {
     this.#options = options;
-    this.#isLast = options.maxWaitMs <= 0;
+    this.#isFinalRead = options.maxWaitMs <= 0;
   }
 
   get isFinished(): boolean {
@@ -52,12 +52,12 @@ export class DelayedFetch {
 
   /** Registers a callback to run after the fetch has completed. */
   onFinished(callback: () => void): void {
-    this.#followers.push(callback);
+    this.#finishCallbacks.push(callback);
   }
 
   start(): void {
-    this.#look();
-    if (this.#finished || this.#isLast) return;
+    this.#read();
+    if (this.#finished || this.#isFinalRead) return;
     this.#deadline = this.#options.deadlines.after(this.#options.maxWaitMs, () => this.#expire());
   }
 
@@ -65,36 +65,36 @@ export class DelayedFetch {
   wake(): void {
     if (this.#finished || this.#wakePending) return;
     this.#wakePending = true;
-    if (!this.#looking) this.#schedule();
+    if (!this.#reading) this.#schedule();
   }
 
   #expire(): void {
     this.#deadline = undefined;
-    this.hurry();
+    this.forceComplete();
   }
 
   /** Completes the fetch with the data that is available, without waiting for `minBytes`. */
-  hurry(): void {
+  forceComplete(): void {
     if (this.#finished) return;
-    this.#isLast = true;
-    if (!this.#looking) this.#look();
+    this.#isFinalRead = true;
+    if (!this.#reading) this.#read();
   }
 
-  #look(): void {
-    this.#looking = true;
+  #read(): void {
+    this.#reading = true;
     const { reader, candidates, maxBytes, reserve } = this.#options;
     const granted = reserve(maxBytes);
     const result = new FetchRound(reader, candidates(), granted).run();
-    if (!(result instanceof Promise)) return this.#judge(result, granted);
+    if (!(result instanceof Promise)) return this.#onRead(result, granted);
     result.then(
-      (late) => this.#judge(late, granted),
+      (roundResult) => this.#onRead(roundResult, granted),
       (cause: unknown) => this.#finish(() => this.#options.onFailed(cause)),
     );
   }
 
-  #judge(result: RoundResult, granted: number): void {
-    this.#looking = false;
-    if (this.#isLast || this.#isEnough(result, granted)) return this.#finish(() => this.#options.onDone(result));
+  #onRead(result: RoundResult, granted: number): void {
+    this.#reading = false;
+    if (this.#isFinalRead || this.#isEnough(result, granted)) return this.#finish(() => this.#options.onDone(result));
     this.#options.reserve(0);
     for (const { release } of result.results) release?.();
     if (this.#wakePending) this.#schedule();
@@ -103,7 +103,7 @@ export class DelayedFetch {
   #schedule(): void {
     this.#options.world.timers.endOfTurn(() => {
       this.#wakePending = false;
-      if (!this.#finished && !this.#looking) this.#look();
+      if (!this.#finished && !this.#reading) this.#read();
     });
   }
 
@@ -111,24 +111,24 @@ export class DelayedFetch {
     const { reader } = this.#options;
     const minBytes = Math.min(this.#options.minBytes, Math.max(1, granted));
     if (isUrgent || bytes >= minBytes) return true;
-    if (bytes > 0 && results.reduce((sum, result) => sum + reader.worthOf(result), 0) >= minBytes) return true;
-    return results.some((result) => this.#isTold(result));
+    if (bytes > 0 && results.reduce((sum, result) => sum + reader.bytesTowardMin(result), 0) >= minBytes) return true;
+    return results.some((result) => this.#hasFollowerUpdate(result));
   }
 
   /**
    * Returns true if a follower must get a response even without records. A new log start offset is sent so that
    * DeleteRecords can complete, and a new high watermark so that the follower can serve consumers.
    */
-  #isTold({ partition, highWatermark, logStartOffset }: PartitionResult): boolean {
-    if (!partition.isFollowers) return false;
+  #hasFollowerUpdate({ partition, highWatermark, logStartOffset }: PartitionResult): boolean {
+    if (!partition.isFollowerFetch) return false;
     if (partition.sentLogStartOffset >= 0 && logStartOffset > partition.sentLogStartOffset) return true;
-    return this.#options.answersForHighWatermark && highWatermark > partition.sentHighWatermark;
+    return this.#options.completesOnHighWatermark && highWatermark > partition.sentHighWatermark;
   }
 
-  #finish(answer: () => void): void {
+  #finish(complete: () => void): void {
     this.#finished = true;
     this.#options.deadlines.cancel(this.#deadline);
-    answer();
-    for (const callback of this.#followers) callback();
+    complete();
+    for (const callback of this.#finishCallbacks) callback();
   }
 }

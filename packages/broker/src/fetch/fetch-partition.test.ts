@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FetchPartition, type FetchPosition } from './fetch-partition.ts';
 
-function isToldAgain(isFollower: boolean, change: Partial<FetchPosition>): boolean {
+function resendsHighWatermark(isFollower: boolean, change: Partial<FetchPosition>): boolean {
   const position = {
     fetchOffset: 5,
     lastFetchedEpoch: 0,
@@ -17,11 +17,11 @@ function isToldAgain(isFollower: boolean, change: Partial<FetchPosition>): boole
 }
 
 test('the high watermark is resent to a follower that repeats its offset or has a new leader epoch', () => {
-  expect(isToldAgain(true, {})).toBe(true);
-  expect(isToldAgain(true, { fetchOffset: 6, currentLeaderEpoch: 1 })).toBe(true);
+  expect(resendsHighWatermark(true, {})).toBe(true);
+  expect(resendsHighWatermark(true, { fetchOffset: 6, currentLeaderEpoch: 1 })).toBe(true);
 });
 
 test('the high watermark is not resent to an advancing follower or to a consumer', () => {
-  expect(isToldAgain(true, { fetchOffset: 6 })).toBe(false);
-  expect(isToldAgain(false, {})).toBe(false);
+  expect(resendsHighWatermark(true, { fetchOffset: 6 })).toBe(false);
+  expect(resendsHighWatermark(false, {})).toBe(false);
 });

@@ -31,7 +31,7 @@ export class FetchPartition implements ReplicaWatcher {
   readonly partition: number;
   position: FetchPosition;
   /** True until the position from the latest request has been reported to the leader as follower progress. */
-  isNews = true;
+  isUnreported = true;
   dirty = true;
   /** Incremented on every change, so that the result of a read can be recognized as outdated. */
   changes = 0;
@@ -52,7 +52,7 @@ export class FetchPartition implements ReplicaWatcher {
     this.#owner = owner;
   }
 
-  get isFollowers(): boolean {
+  get isFollowerFetch(): boolean {
     return this.#owner.isFollower;
   }
 
@@ -62,12 +62,12 @@ export class FetchPartition implements ReplicaWatcher {
 
   move(position: FetchPosition): void {
     const { fetchOffset, currentLeaderEpoch } = this.position;
-    const goesOn = position.fetchOffset > fetchOffset && position.currentLeaderEpoch === currentLeaderEpoch;
+    const hasAdvanced = position.fetchOffset > fetchOffset && position.currentLeaderEpoch === currentLeaderEpoch;
     // A follower that did not advance within the same epoch has reset its state for the partition. It needs the high
     // watermark again to know that it has caught up.
-    if (this.isFollowers && !goesOn) this.sentHighWatermark = -1;
+    if (this.isFollowerFetch && !hasAdvanced) this.sentHighWatermark = -1;
     this.position = position;
-    this.isNews = true;
+    this.isUnreported = true;
     this.dirty = true;
     this.changes++;
   }

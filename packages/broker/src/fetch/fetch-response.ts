@@ -5,7 +5,7 @@
 import { ErrorCode, type EncodeOf, type Fetch } from '@tidelog/protocol';
 import type { MetadataImage } from '@tidelog/metadata';
 import { LeaderHints, type LeaderHint } from '../leader-hints.ts';
-import { hasNews } from './fetch-round.ts';
+import { mustRespond } from './fetch-round.ts';
 import type { FetchSession } from './fetch-session.ts';
 import type { PartitionResult } from './partition-reader.ts';
 
@@ -30,8 +30,8 @@ export function buildFetchResponse(results: readonly PartitionResult[], context:
   const hints = version >= leaderHintsSince ? new LeaderHints(context.image, context.listenerName) : undefined;
   for (const result of results) {
     const { partition } = result;
-    const isTold = !isIncremental || hasNews(result);
-    if (isTold) {
+    const isIncluded = !isIncremental || mustRespond(result);
+    if (isIncluded) {
       let last = responses[responses.length - 1];
       if (last === undefined || last.topic !== partition.topic || last.topicId !== partition.topicId) {
         last = { topic: partition.topic, topicId: partition.topicId, partitions: [] };
@@ -39,7 +39,7 @@ export function buildFetchResponse(results: readonly PartitionResult[], context:
       }
       last.partitions.push(partitionResponse(result, version, hintOf(result, hints)));
     }
-    if (session !== undefined) remember(result, session);
+    if (session !== undefined) recordSent(result, session);
   }
   const nodeEndpoints = hints?.nodes ?? [];
   const sessionId = session?.id ?? 0;
@@ -47,14 +47,14 @@ export function buildFetchResponse(results: readonly PartitionResult[], context:
 }
 
 /** Records the sent offsets in the session. After an error, the high watermark must be sent again. */
-function remember(result: PartitionResult, session: FetchSession): void {
+function recordSent(result: PartitionResult, session: FetchSession): void {
   const { partition } = result;
   const isError = result.errorCode !== ErrorCode.NONE;
   partition.sentHighWatermark = isError ? -1 : result.highWatermark;
   partition.sentLogStartOffset = result.logStartOffset;
-  const isAnswered = !isError && result.divergingEpoch === undefined && result.preferredReadReplica === undefined;
-  const isClean = isAnswered && result.records.byteLength === 0 && !result.isCutShort;
-  if (isClean && partition.changes === result.seen) partition.dirty = false;
+  const isRegular = !isError && result.divergingEpoch === undefined && result.preferredReadReplica === undefined;
+  const isClean = isRegular && result.records.byteLength === 0 && !result.isCutShort;
+  if (isClean && partition.changes === result.changesAtRead) partition.dirty = false;
   session.settle(partition, result.records.byteLength > 0);
 }
 

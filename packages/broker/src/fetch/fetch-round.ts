@@ -37,8 +37,8 @@ export class FetchRound {
       partition.dirty = false;
       const result = this.#reader.read(partition, { maxBytes: this.#remaining, minOneBatch: this.#bytes === 0 });
       if (result instanceof Promise) {
-        return result.then((late) => {
-          this.#take(late);
+        return result.then((diskResult) => {
+          this.#take(diskResult);
           return this.#from(i + 1);
         });
       }
@@ -52,7 +52,7 @@ export class FetchRound {
     this.#bytes += size;
     this.#remaining = Math.max(0, this.#remaining - size);
     if (isUrgent(result) || result.isFromDisk) this.#isUrgent = true;
-    if (hasNews(result) || result.isCutShort) result.partition.dirty = true;
+    if (mustRespond(result) || result.isCutShort) result.partition.dirty = true;
     this.#results.push(result);
   }
 }
@@ -66,7 +66,7 @@ function isUrgent(result: PartitionResult): boolean {
 }
 
 /** Returns true if an incremental response must include the partition (KIP-227). */
-export function hasNews(result: PartitionResult): boolean {
+export function mustRespond(result: PartitionResult): boolean {
   const { partition } = result;
   return (
     result.records.byteLength > 0 ||

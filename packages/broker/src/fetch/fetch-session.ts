@@ -10,13 +10,13 @@ import { nextSessionEpoch } from '@tidelog/protocol';
 import type { DelayedFetch } from './delayed-fetch.ts';
 import { FetchPartition, type FetchOwner, type FetchPosition } from './fetch-partition.ts';
 
-export interface FetchName {
+export interface FetchPartitionId {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
 }
 
-export interface RequestedPartition extends FetchName {
+export interface RequestedPartition extends FetchPartitionId {
   readonly position: FetchPosition;
 }
 
@@ -72,7 +72,7 @@ export class FetchSession implements FetchOwner {
     this.#dirty.add(partition);
   }
 
-  forget(name: FetchName): void {
+  forget(name: FetchPartitionId): void {
     const key = keyOf(name);
     const partition = this.#partitions.get(key);
     if (partition === undefined) return;
@@ -121,6 +121,6 @@ export class FetchSession implements FetchOwner {
 }
 
 /** Returns the partition's key in a session, based on the topic ID if the request has one and otherwise on the name. */
-export function keyOf({ topic, topicId, partition }: FetchName): string {
+export function keyOf({ topic, topicId, partition }: FetchPartitionId): string {
   return topicId === '' ? `${topic}:${partition}` : `${topicId}:${partition}`;
 }

@@ -18,21 +18,24 @@ beforeEach(async () => {
 
 afterEach(() => cluster.stop());
 
-type Asked = EncodeOf<(typeof Fetch)['request']>['topics'][number]['partitions'][number];
+type RequestPartition = EncodeOf<(typeof Fetch)['request']>['topics'][number]['partitions'][number];
 
 interface SessionFetch {
   readonly sessionId?: number;
   readonly sessionEpoch?: number;
   readonly maxWaitMs?: number;
-  readonly partitions?: readonly (Partial<Asked> & { readonly partition: number; readonly fetchOffset: number })[];
+  readonly partitions?: readonly (Partial<RequestPartition> & {
+    readonly partition: number;
+    readonly fetchOffset: number;
+  })[];
   readonly forgotten?: readonly number[];
   readonly maxBytes?: number;
   readonly replicaState?: { readonly replicaId: number; readonly replicaEpoch: number };
 }
 
-function ask(options: SessionFetch): Promise<ResponseOf<typeof Fetch>> {
+function sendFetch(options: SessionFetch): Promise<ResponseOf<typeof Fetch>> {
   const { partitions = [], forgotten = [], sessionId = 0, sessionEpoch = -1, maxWaitMs = 0, ...rest } = options;
-  const asked = partitions.map((partition) => ({ partitionMaxBytes: 1_048_576, ...partition }));
+  const requested = partitions.map((partition) => ({ partitionMaxBytes: 1_048_576, ...partition }));
   return broker.request(Fetch, {
     sessionId,
     sessionEpoch,
@@ -40,12 +43,12 @@ function ask(options: SessionFetch): Promise<ResponseOf<typeof Fetch>> {
     minBytes: 1,
     ...rest,
     topics:
-      asked.length === 0
+      requested.length === 0
         ? []
         : [
             {
               topicId,
-              partitions: asked,
+              partitions: requested,
             },
           ],
     forgottenTopicsData:
@@ -72,9 +75,9 @@ test('a waiting fetch completes as soon as data arrives', async () => {
 
 test('a fetch without data returns an empty response after max wait', async () => {
   const start = performance.now();
-  const answer = await fetch(broker, { topicId, offset: 0, maxWaitMs: 60 });
+  const response = await fetch(broker, { topicId, offset: 0, maxWaitMs: 60 });
   expect(performance.now() - start).toBeGreaterThan(50);
-  expect([answer.errorCode, answer.records?.byteLength]).toEqual([ErrorCode.NONE, 0]);
+  expect([response.errorCode, response.records?.byteLength]).toEqual([ErrorCode.NONE, 0]);
 });
 
 test('a fetch waits across several appends until min bytes are available', async () => {
@@ -101,7 +104,7 @@ test('an offset beyond the log end is out of range, but the log end offset is va
 });
 
 test('a fetch with a wrong leader epoch or an unknown topic ID fails', async () => {
-  const errorOf = async (position: Partial<Asked>, id = topicId): Promise<number> =>
+  const errorOf = async (position: Partial<RequestPartition>, id = topicId): Promise<number> =>
     (await fetch(broker, { topicId: id, offset: 0, position })).errorCode;
   expect(await errorOf({ currentLeaderEpoch: 0 })).toBe(ErrorCode.NONE);
   expect(await errorOf({ currentLeaderEpoch: 1 })).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH);
@@ -116,14 +119,14 @@ test('a recreated topic has none of the records of the deleted topic', async () 
   const newId = 'NNNNNNNNNNNNNNNNNNNNNQ';
   cluster.controller.createTopic({ name: 'events', topicId: newId, replicas: [[1]] });
   expect((await fetch(broker, { topicId, offset: 0 })).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
-  const answer = await fetch(broker, { topicId: newId, offset: 0 });
-  expect([answer.highWatermark, valuesIn(answer.records)]).toEqual([0, []]);
+  const response = await fetch(broker, { topicId: newId, offset: 0 });
+  expect([response.highWatermark, valuesIn(response.records)]).toEqual([0, []]);
 });
 
 test('the first batch may exceed the size limits, and later partitions get only the remaining bytes', async () => {
   const big = 'x'.repeat(1000);
   for (const partition of [0, 1]) await produce(broker, { topicId, partition, values: [big] });
-  const response = await ask({
+  const response = await sendFetch({
     maxBytes: 100,
     partitions: [
       { partition: 0, fetchOffset: 0, partitionMaxBytes: 10 },
@@ -137,69 +140,69 @@ test('the first batch may exceed the size limits, and later partitions get only 
 
 test('an incremental fetch response lists only the partitions that changed', async () => {
   const partitions = [0, 1, 2].map((partition) => ({ partition, fetchOffset: 0 }));
-  const opened = await ask({ sessionEpoch: 0, partitions });
+  const opened = await sendFetch({ sessionEpoch: 0, partitions });
   expect(partitionsOf(opened)).toEqual([0, 1, 2]);
   const { sessionId } = opened;
   expect(sessionId).toBeGreaterThan(0);
-  expect(partitionsOf(await ask({ sessionId, sessionEpoch: 1 }))).toEqual([]);
+  expect(partitionsOf(await sendFetch({ sessionId, sessionEpoch: 1 }))).toEqual([]);
   await produce(broker, { topicId, partition: 1 });
-  expect(partitionsOf(await ask({ sessionId, sessionEpoch: 2 }))).toEqual([1]);
+  expect(partitionsOf(await sendFetch({ sessionId, sessionEpoch: 2 }))).toEqual([1]);
   // The request does not advance the fetch offset, so the same data is returned again.
-  expect(partitionsOf(await ask({ sessionId, sessionEpoch: 3 }))).toEqual([1]);
+  expect(partitionsOf(await sendFetch({ sessionId, sessionEpoch: 3 }))).toEqual([1]);
   const moved = [{ partition: 1, fetchOffset: 1 }];
-  expect(partitionsOf(await ask({ sessionId, sessionEpoch: 4, partitions: moved }))).toEqual([]);
+  expect(partitionsOf(await sendFetch({ sessionId, sessionEpoch: 4, partitions: moved }))).toEqual([]);
 });
 
 test('a waiting incremental fetch wakes for any partition of its session', async () => {
   const partitions = [0, 1, 2].map((partition) => ({ partition, fetchOffset: 0 }));
-  const { sessionId } = await ask({ sessionEpoch: 0, partitions });
-  const waiting = ask({ sessionId, sessionEpoch: 1, maxWaitMs: 10_000 });
+  const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions });
+  const waiting = sendFetch({ sessionId, sessionEpoch: 1, maxWaitMs: 10_000 });
   await produce(broker, { topicId, partition: 2 });
   expect(partitionsOf(await waiting)).toEqual([2]);
 });
 
 test('the next request of a session completes the one that is waiting', async () => {
-  const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
-  const waiting = ask({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
-  const next = ask({ sessionId, sessionEpoch: 2, partitions: [{ partition: 1, fetchOffset: 0 }] });
+  const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
+  const waiting = sendFetch({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
+  const next = sendFetch({ sessionId, sessionEpoch: 2, partitions: [{ partition: 1, fetchOffset: 0 }] });
   expect(partitionsOf(await waiting)).toEqual([]);
   expect(partitionsOf(await next)).toEqual([1]);
 });
 
 test('a request that closes a session completes the one that is waiting', async () => {
-  const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
-  const waiting = ask({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
-  await ask({ sessionId, sessionEpoch: -1 });
+  const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
+  const waiting = sendFetch({ sessionId, sessionEpoch: 1, maxWaitMs: 60_000 });
+  await sendFetch({ sessionId, sessionEpoch: -1 });
   expect(partitionsOf(await waiting)).toEqual([]);
 });
 
 test('a follower can evict the session of an idle consumer even if it has a waiting fetch', async () => {
   const begin = { sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] };
   const ids: number[] = [];
-  for (let id = (await ask(begin)).sessionId; id !== 0; id = (await ask(begin)).sessionId) ids.push(id);
+  for (let id = (await sendFetch(begin)).sessionId; id !== 0; id = (await sendFetch(begin)).sessionId) ids.push(id);
   const { clock } = broker.world;
   const monotonic = clock.monotonic.bind(clock);
   clock.monotonic = () => monotonic() + sessionEvictionMs + 1;
   onTestFinished(() => void (clock.monotonic = monotonic));
-  const waiting = ids.map((sessionId) => ask({ sessionId, sessionEpoch: 1, maxWaitMs: 3_600_000 }));
-  expect((await ask(begin)).sessionId).toBe(0);
-  expect((await ask({ ...begin, replicaState: { replicaId: 2, replicaEpoch: 200 } })).sessionId).not.toBe(0);
+  const waiting = ids.map((sessionId) => sendFetch({ sessionId, sessionEpoch: 1, maxWaitMs: 3_600_000 }));
+  expect((await sendFetch(begin)).sessionId).toBe(0);
+  expect((await sendFetch({ ...begin, replicaState: { replicaId: 2, replicaEpoch: 200 } })).sessionId).not.toBe(0);
   const { errorCode, sessionId } = await Promise.race(waiting);
   expect(errorCode).toBe(ErrorCode.NONE);
-  expect((await ask({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+  expect((await sendFetch({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
 test('an unknown session ID or a wrong epoch is rejected, and an empty session is closed', async () => {
-  expect((await ask({ sessionId: 77, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
-  const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
-  expect((await ask({ sessionId, sessionEpoch: 5 })).errorCode).toBe(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
-  expect((await ask({ sessionId, sessionEpoch: 1, forgotten: [0] })).sessionId).toBe(0);
-  expect((await ask({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+  expect((await sendFetch({ sessionId: 77, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+  const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 0 }] });
+  expect((await sendFetch({ sessionId, sessionEpoch: 5 })).errorCode).toBe(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
+  expect((await sendFetch({ sessionId, sessionEpoch: 1, forgotten: [0] })).sessionId).toBe(0);
+  expect((await sendFetch({ sessionId, sessionEpoch: 2 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
 test('a partition error is repeated in incremental responses while it persists', async () => {
-  const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 9 }] });
-  const again = await ask({ sessionId, sessionEpoch: 1, maxWaitMs: 10_000 });
+  const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 9 }] });
+  const again = await sendFetch({ sessionId, sessionEpoch: 1, maxWaitMs: 10_000 });
   expect(again.responses[0]?.partitions[0]?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
 });
 
@@ -220,34 +223,36 @@ test('partitions of a session are served round-robin when the data exceeds max b
   const positions = (): { partition: number; fetchOffset: number }[] => {
     return offsets.map((fetchOffset, partition) => ({ partition, fetchOffset }));
   };
-  const turns: number[] = [];
+  const order: number[] = [];
   let sessionId = 0;
   for (let epoch = 0; epoch < 3 * rounds; epoch++) {
-    const answer = await ask({ sessionId, sessionEpoch: epoch, maxBytes: 1, partitions: positions() });
-    sessionId = answer.sessionId;
-    const read = answer.responses.flatMap(({ partitions }) => partitions).filter(({ records }) => records?.byteLength);
+    const response = await sendFetch({ sessionId, sessionEpoch: epoch, maxBytes: 1, partitions: positions() });
+    sessionId = response.sessionId;
+    const read = response.responses
+      .flatMap(({ partitions }) => partitions)
+      .filter(({ records }) => records?.byteLength);
     for (const { partitionIndex } of read) {
       offsets[partitionIndex] = (offsets[partitionIndex] ?? 0) + 1;
-      turns.push(partitionIndex);
+      order.push(partitionIndex);
     }
   }
-  expect(turns).toEqual([0, 1, 2, 0, 1, 2, 0, 1, 2]);
+  expect(order).toEqual([0, 1, 2, 0, 1, 2, 0, 1, 2]);
 });
 
 test('a fetch returns NOT_LEADER_OR_FOLLOWER if its replica is removed during a disk read', async () => {
   await produce(broker, { topicId, values: ['x'.repeat(20_000)] });
   broker = await cluster.startBroker(1, await cluster.stopBroker(1));
   await until(() => broker.replicas.isSettled, 'the logs to be open');
-  const answer = fetch(broker, { topicId, offset: 0, position: { partitionMaxBytes: 100 } });
+  const response = fetch(broker, { topicId, offset: 0, position: { partitionMaxBytes: 100 } });
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: 2, replicas: [2], isr: [2] });
-  expect((await answer).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  expect((await response).errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });
 
 test('a consumer cannot use the session of a follower to bypass client quotas', async () => {
   const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
   const request = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] };
   const { sessionId } = await broker.request(Fetch, { ...request, replicaState: { replicaId: 9, replicaEpoch: -1 } });
-  expect((await ask({ sessionId, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+  expect((await sendFetch({ sessionId, sessionEpoch: 1 })).errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
 test('a delayed fetch from an old connection does not reset the progress of the follower', async () => {
@@ -270,26 +275,32 @@ test('a delayed fetch from an old connection does not reset the progress of the 
 test('requests that arrive during a disk read of their session are served in order', async () => {
   await produce(broker, { topicId, values: ['x'.repeat(20_000)] });
   broker = await cluster.startBroker(1, await cluster.stopBroker(1));
-  const { sessionId } = await ask({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 1 }] });
-  const answers = await Promise.all([
-    ask({ sessionId, sessionEpoch: 1, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }] }),
-    ask({ sessionId, sessionEpoch: 2, partitions: [{ partition: 0, fetchOffset: 1 }], maxWaitMs: 3_600_000 }),
-    ask({ sessionId, sessionEpoch: 3 }),
+  const { sessionId } = await sendFetch({ sessionEpoch: 0, partitions: [{ partition: 0, fetchOffset: 1 }] });
+  const responses = await Promise.all([
+    sendFetch({ sessionId, sessionEpoch: 1, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }] }),
+    sendFetch({ sessionId, sessionEpoch: 2, partitions: [{ partition: 0, fetchOffset: 1 }], maxWaitMs: 3_600_000 }),
+    sendFetch({ sessionId, sessionEpoch: 3 }),
   ]);
-  expect(answers.map(partitionsOf)).toEqual([[0], [], []]);
+  expect(responses.map(partitionsOf)).toEqual([[0], [], []]);
 });
 
 test('a topic name above the maximum length is rejected without creating a session', async () => {
   const topics = [{ topic: 'x'.repeat(250), partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] }];
   const request = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] };
-  const answer = await broker.request(Fetch, request, { version: 12 });
-  expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, sessionId: 0 });
+  const response = await broker.request(Fetch, request, { version: 12 });
+  expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, sessionId: 0 });
 });
 
 test('a partition with more data than its limit counts as the full limit toward min bytes', async () => {
   const limit = batchOf(['0123456789']).byteLength * 2 + 10;
-  const asked = { topicId, offset: 0, maxWaitMs: 3_600_000, minBytes: limit, position: { partitionMaxBytes: limit } };
-  const waiting = fetch(broker, asked);
+  const requested = {
+    topicId,
+    offset: 0,
+    maxWaitMs: 3_600_000,
+    minBytes: limit,
+    position: { partitionMaxBytes: limit },
+  };
+  const waiting = fetch(broker, requested);
   for (let i = 0; i < 3; i++) await produce(broker, { topicId, values: ['0123456789'] });
   expect(valuesIn((await waiting).records)).toHaveLength(2);
 });

@@ -13,9 +13,9 @@ import type { TopicMetrics } from '../topic-metrics.ts';
 import { DelayedFetch } from './delayed-fetch.ts';
 import { buildFetchResponse, type FetchResponse } from './fetch-response.ts';
 import type { RoundResult } from './fetch-round.ts';
-import type { FetchName, RequestedPartition } from './fetch-session.ts';
+import type { FetchPartitionId, RequestedPartition } from './fetch-session.ts';
 import type { FollowerConnections } from './follower-connections.ts';
-import { openFetch, type FetchDemand, type OpenedFetch } from './open-fetch.ts';
+import { openFetch, type FetchParams, type OpenedFetch } from './open-fetch.ts';
 import { PartitionReader, type FetchReader } from './partition-reader.ts';
 import type { SessionCache } from './session-cache.ts';
 
@@ -51,7 +51,7 @@ function handleFetch(
   checkRequestItemLimit(partitionsIn(request), 'partitions to fetch or forget');
   // Complete the waiting fetch even if this request closes the session: a closing consumer awaits both responses.
   const waiting = deps.sessions.get(request.sessionId)?.waiting;
-  waiting?.hurry();
+  waiting?.forceComplete();
   if (waiting === undefined || waiting.isFinished) return serve(deps, request, context);
   // The previous request is still reading from disk. It must complete before this request changes the session.
   return new Promise<void>((resolve) => waiting.onFinished(resolve)).then(() => handleFetch(deps, request, context));
@@ -72,11 +72,12 @@ function serve(
   const reader = readerOf(deps, request, context);
   const isFollower = reader.replicaId >= 0;
   // A client that claims to be a follower without CLUSTER_ACTION gets no data and no quota exemption.
-  const isImpostor = isFollower && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
-  if (isFollower && !isImpostor) admitFollower(deps, reader, context);
-  const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : bytesAtOnce(deps, context));
-  const demand = demandOf(request, { version: context.apiVersion, reader, deps, isImpostor });
-  const opened = openFetch(deps.sessions, demand, deps.world.clock.monotonic(), () => delayed.wake());
+  const isUnauthorizedFollower =
+    isFollower && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
+  if (isFollower && !isUnauthorizedFollower) admitFollower(deps, reader, context);
+  const maxBytes = Math.min(request.maxBytes, deps.fetchMaxBytes, isFollower ? Infinity : quotaMaxBytes(deps, context));
+  const params = paramsOf(request, { version: context.apiVersion, reader, deps, isUnauthorizedFollower });
+  const opened = openFetch(deps.sessions, params, deps.world.clock.monotonic(), () => delayed.wake());
   if (opened.kind === 'rejected') return { errorCode: opened.errorCode, responses: [] };
   let response: FetchResponse | undefined;
   let resolve: ((value: FetchResponse) => void) | undefined;
@@ -92,7 +93,7 @@ function serve(
     reserve: (bytes) => context.reserveResponse(bytes),
     maxWaitMs: isEmpty(opened) ? 0 : request.maxWaitMs,
     // Without a session, the high watermark last sent is unknown, so every fetch would complete immediately.
-    answersForHighWatermark: demand.wakesForHighWatermark && opened.session !== undefined,
+    completesOnHighWatermark: params.wakesForHighWatermark && opened.session !== undefined,
     onDone: (result) => {
       response = finish(deps, opened, result, context);
       resolve?.(response);
@@ -105,13 +106,13 @@ function serve(
   if (opened.session !== undefined) opened.session.waiting = delayed;
   delayed.start();
   if (response !== undefined) return response;
-  const answer = new Promise<FetchResponse>((onResponse, onError) => {
+  const pending = new Promise<FetchResponse>((onResponse, onError) => {
     resolve = onResponse;
     reject = onError;
   });
   // The callback runs immediately if the connection is already closed.
-  context.onClose(() => delayed.hurry());
-  return answer;
+  context.onClose(() => delayed.forceComplete());
+  return pending;
 }
 
 function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchReader, context: RequestContext): void {
@@ -122,7 +123,7 @@ function admitFollower({ replicas, followers }: FetchDeps, { replicaId }: FetchR
 }
 
 /** Returns the response size limit under the consumer's quota. Small responses avoid long throttle pauses. */
-function bytesAtOnce({ quotas }: FetchDeps, context: RequestContext): number {
+function quotaMaxBytes({ quotas }: FetchDeps, context: RequestContext): number {
   return Math.ceil(quotas.quotaOf('consumer_byte_rate', context) / fetchesPerSecond);
 }
 
@@ -149,13 +150,13 @@ function finish(
     if (release !== undefined) context.onSent(release);
     if (partition.topic === '' || partition.replica === undefined) continue;
     const counts = metrics.of(partition.topic);
-    if (partition.isFollowers && records.byteLength > 0) {
+    if (partition.isFollowerFetch && records.byteLength > 0) {
       counts.replicationBytesOut += records.byteLength;
       replicas.quotas.record('leader', partition, records.byteLength);
     } else counts.bytesOut += records.byteLength;
-    if (!partition.isFollowers) readBytes += records.byteLength;
+    if (!partition.isFollowerFetch) readBytes += records.byteLength;
     if (errorCode !== ErrorCode.NONE) counts.failedFetchRequests++;
-    if (!partition.isFollowers) counts.totalFetchRequests++;
+    if (!partition.isFollowerFetch) counts.totalFetchRequests++;
   }
   if (readBytes > 0) context.throttle(quotas.charge('consumer_byte_rate', context, readBytes));
   release(opened);
@@ -188,25 +189,30 @@ function readerOf({ authorizer }: FetchDeps, request: FetchRequest, context: Req
   };
 }
 
-function demandOf(
+function paramsOf(
   request: FetchRequest,
   {
     version,
     reader,
     deps,
-    isImpostor,
-  }: { readonly version: number; readonly reader: FetchReader; readonly deps: FetchDeps; readonly isImpostor: boolean },
-): FetchDemand {
+    isUnauthorizedFollower,
+  }: {
+    readonly version: number;
+    readonly reader: FetchReader;
+    readonly deps: FetchDeps;
+    readonly isUnauthorizedFollower: boolean;
+  },
+): FetchParams {
   const usesTopicIds = version >= topicIdsSince;
   const partitions: RequestedPartition[] = [];
   for (const topic of request.topics) {
     for (const position of topic.partitions) partitions.push({ ...nameOf(topic, position.partition), position });
   }
-  const forgotten: FetchName[] = [];
+  const forgotten: FetchPartitionId[] = [];
   for (const topic of request.forgottenTopicsData) {
     for (const partition of topic.partitions) forgotten.push(nameOf(topic, partition));
   }
-  function nameOf(topic: { readonly topic: string; readonly topicId: string }, partition: number): FetchName {
+  function nameOf(topic: { readonly topic: string; readonly topicId: string }, partition: number): FetchPartitionId {
     return usesTopicIds
       ? { topic: '', topicId: topic.topicId, partition }
       : { topic: topic.topic, topicId: '', partition };
@@ -215,7 +221,7 @@ function demandOf(
   const { sessionId } = request;
   // An unauthorized follower gets no session, because follower sessions can evict consumer sessions.
   const sessionEpoch =
-    isImpostor && request.sessionEpoch === SessionEpoch.BEGIN ? SessionEpoch.NONE : request.sessionEpoch;
+    isUnauthorizedFollower && request.sessionEpoch === SessionEpoch.BEGIN ? SessionEpoch.NONE : request.sessionEpoch;
   const wakesForHighWatermark = isFollower && deps.rackAwareReads;
   return { sessionId, sessionEpoch, usesTopicIds, isFollower, wakesForHighWatermark, partitions, forgotten };
 }

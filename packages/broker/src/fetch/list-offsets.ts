@@ -8,8 +8,8 @@ import { DiskError } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, ListOffsets, ProtocolError, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Authorizer } from '@tidelog/security';
-import { partitionsOnce } from '../api/duplicate-items.ts';
-import type { ReadBound } from '../replication/replica-facts.ts';
+import { distinctPartitions } from '../api/duplicate-items.ts';
+import type { ReadBound } from '../replication/replica.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 
@@ -20,8 +20,8 @@ export interface ListOffsetsDeps {
 
 type ListOffsetsRequest = RequestOf<typeof ListOffsets>;
 type ListOffsetsResponse = ResponseInputOf<typeof ListOffsets>;
-type Asked = ListOffsetsRequest['topics'][number]['partitions'][number];
-type Answer = ListOffsetsResponse['topics'][number]['partitions'][number];
+type RequestPartition = ListOffsetsRequest['topics'][number]['partitions'][number];
+type PartitionResult = ListOffsetsResponse['topics'][number]['partitions'][number];
 
 export const listOffsets = handler(ListOffsets, [1, 11], handleListOffsets);
 
@@ -33,7 +33,7 @@ const latestTiered = -5;
 const earliestPendingUpload = -6;
 
 /** The first API version that supports each special timestamp. */
-const nameSince = new Map([
+const specialTimestampSince = new Map([
   [latest, 1],
   [earliest, 1],
   [maxTimestamp, 7],
@@ -49,84 +49,84 @@ async function handleListOffsets(
   request: ListOffsetsRequest,
   context: RequestContext,
 ): Promise<ListOffsetsResponse> {
-  const named = partitionsOnce(request.topics, ({ partitionIndex }) => partitionIndex);
+  const distinct = distinctPartitions(request.topics, ({ partitionIndex }) => partitionIndex);
   const topics = await Promise.all(
-    named.map(async ({ name, partitions, repeated }) => {
-      const answers = partitions.map(async (asked) => {
+    distinct.map(async ({ name, partitions, repeated }) => {
+      const results = partitions.map(async (requested) => {
         // As in Kafka, a duplicate partition is invalid, because its entries may have different timestamps.
-        if (repeated.has(asked)) return failed(asked, ErrorCode.INVALID_REQUEST);
-        return answer(deps, { topic: name, asked, request, context });
+        if (repeated.has(requested)) return failed(requested, ErrorCode.INVALID_REQUEST);
+        return listPartition(deps, { topic: name, requested, request, context });
       });
-      return { name, partitions: await Promise.all(answers) };
+      return { name, partitions: await Promise.all(results) };
     }),
   );
   return { topics };
 }
 
-interface Question {
+interface OffsetQuery {
   readonly topic: string;
-  readonly asked: Asked;
+  readonly requested: RequestPartition;
   readonly request: ListOffsetsRequest;
   readonly context: RequestContext;
 }
 
-async function answer(deps: ListOffsetsDeps, question: Question): Promise<Answer> {
-  const { topic, asked, request, context } = question;
+async function listPartition(deps: ListOffsetsDeps, query: OffsetQuery): Promise<PartitionResult> {
+  const { topic, requested, request, context } = query;
   const { replicas, authorizer } = deps;
   if (!authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name: topic })) {
-    return failed(asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    return failed(requested, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }
-  if (asked.timestamp < 0 && context.apiVersion < (nameSince.get(asked.timestamp) ?? Infinity)) {
-    return failed(asked, ErrorCode.UNSUPPORTED_VERSION);
+  if (requested.timestamp < 0 && context.apiVersion < (specialTimestampSince.get(requested.timestamp) ?? Infinity)) {
+    return failed(requested, ErrorCode.UNSUPPORTED_VERSION);
   }
-  const replica = replicas.get(topic, asked.partitionIndex);
-  if (replica === undefined) return failed(asked, replicas.errorOf(topic, asked.partitionIndex));
+  const replica = replicas.get(topic, requested.partitionIndex);
+  if (replica === undefined) return failed(requested, replicas.errorOf(topic, requested.partitionIndex));
   const leaderOnly = request.replicaId !== debugConsumer;
-  const error = replica.checkEpoch(asked.currentLeaderEpoch, { leaderOnly });
-  if (error !== ErrorCode.NONE) return failed(asked, error);
+  const error = replica.checkEpoch(requested.currentLeaderEpoch, { leaderOnly });
+  if (error !== ErrorCode.NONE) return failed(requested, error);
   const { leaderEpoch } = replica;
   try {
-    const result = await lookUp(replica, question);
+    const result = await lookUp(replica, query);
     // Discard the result if the replica was closed or its epoch changed, as the log may have been truncated.
-    const isOvertaken = replica.isClosed || replica.leaderEpoch !== leaderEpoch;
-    return isOvertaken ? failed(asked, ErrorCode.NOT_LEADER_OR_FOLLOWER) : result;
+    const isStale = replica.isClosed || replica.leaderEpoch !== leaderEpoch;
+    return isStale ? failed(requested, ErrorCode.NOT_LEADER_OR_FOLLOWER) : result;
   } catch (cause) {
     // An unreadable batch is a storage error, not a client error.
     if (!(cause instanceof DiskError || cause instanceof ProtocolError)) throw cause;
-    return failed(asked, ErrorCode.KAFKA_STORAGE_ERROR);
+    return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
   }
 }
 
-async function lookUp(replica: Replica, { asked, request, context }: Question): Promise<Answer> {
+async function lookUp(replica: Replica, { requested, request, context }: OffsetQuery): Promise<PartitionResult> {
   const { log } = replica;
-  if (log === undefined) return failed(asked, ErrorCode.KAFKA_STORAGE_ERROR);
+  if (log === undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
   const isConsumer = request.replicaId === -1;
   const bound: ReadBound = !isConsumer ? 'logEnd' : request.isolationLevel === 1 ? 'lastStableOffset' : 'highWatermark';
-  const isUnknown = isConsumer && !replica.core.knowsCommittedEnd;
+  const isUnknown = isConsumer && !replica.core.isHighWatermarkCurrent;
   const version = context.apiVersion;
   const unknown = version >= offsetNotAvailableSince ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE;
   const upTo = replica.endOf(bound);
-  switch (asked.timestamp) {
+  switch (requested.timestamp) {
     case latest:
-      if (isUnknown) return failed(asked, unknown);
-      return found(asked, { offset: upTo, timestamp: -1, leaderEpoch: replica.leaderEpoch });
+      if (isUnknown) return failed(requested, unknown);
+      return found(requested, { offset: upTo, timestamp: -1, leaderEpoch: replica.leaderEpoch });
     case earliest:
     case earliestLocal: {
       const offset = log.logStartOffset;
-      return found(asked, { offset, timestamp: -1, leaderEpoch: epochAtStart(replica) });
+      return found(requested, { offset, timestamp: -1, leaderEpoch: epochAtStart(replica) });
     }
     case latestTiered:
     case earliestPendingUpload:
-      return found(asked, { offset: -1, timestamp: -1, leaderEpoch: -1 });
+      return found(requested, { offset: -1, timestamp: -1, leaderEpoch: -1 });
     case maxTimestamp: {
       const newest = await log.maxTimestamp();
-      if (newest !== undefined && newest.offset >= upTo && isUnknown) return failed(asked, unknown);
-      return found(asked, newest !== undefined && newest.offset < upTo ? newest : undefined);
+      if (newest !== undefined && newest.offset >= upTo && isUnknown) return failed(requested, unknown);
+      return found(requested, newest !== undefined && newest.offset < upTo ? newest : undefined);
     }
     default: {
-      const first = await log.offsetForTimestamp(asked.timestamp, { upTo: replica.logEndOffset });
-      if (first !== undefined && first.offset >= upTo && isUnknown) return failed(asked, unknown);
-      return found(asked, first !== undefined && first.offset < upTo ? first : undefined);
+      const first = await log.offsetForTimestamp(requested.timestamp, { upTo: replica.logEndOffset });
+      if (first !== undefined && first.offset >= upTo && isUnknown) return failed(requested, unknown);
+      return found(requested, first !== undefined && first.offset < upTo ? first : undefined);
     }
   }
 }
@@ -143,12 +143,15 @@ interface Found {
   readonly leaderEpoch: number;
 }
 
-function found({ partitionIndex }: Asked, { offset, timestamp, leaderEpoch }: Found = nothing): Answer {
+function found(
+  { partitionIndex }: RequestPartition,
+  { offset, timestamp, leaderEpoch }: Found = nothing,
+): PartitionResult {
   return { partitionIndex, errorCode: ErrorCode.NONE, timestamp, offset, leaderEpoch };
 }
 
 const nothing: Found = { offset: -1, timestamp: -1, leaderEpoch: -1 };
 
-function failed({ partitionIndex }: Asked, errorCode: ErrorCode): Answer {
+function failed({ partitionIndex }: RequestPartition, errorCode: ErrorCode): PartitionResult {
   return { partitionIndex, errorCode, timestamp: -1, offset: -1, leaderEpoch: -1 };
 }

@@ -14,8 +14,8 @@ export interface OffsetForLeaderEpochDeps {
 
 type Request = RequestOf<typeof OffsetForLeaderEpoch>;
 type Response = ResponseInputOf<typeof OffsetForLeaderEpoch>;
-type Asked = Request['topics'][number]['partitions'][number];
-type Answer = Response['topics'][number]['partitions'][number];
+type RequestPartition = Request['topics'][number]['partitions'][number];
+type PartitionResult = Response['topics'][number]['partitions'][number];
 
 export const offsetForLeaderEpoch = handler(OffsetForLeaderEpoch, [2, 4], handleOffsetForLeaderEpoch, { large: true });
 
@@ -35,24 +35,31 @@ function handleOffsetForLeaderEpoch(
     const isAllowed = isReplica || authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name: topic });
     return {
       topic,
-      partitions: lazyList(partitions, (asked) =>
-        isAllowed ? answer(replicas, topic, asked, leaderOnly) : failed(asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+      partitions: lazyList(partitions, (requested) =>
+        isAllowed
+          ? endOffsetOf(replicas, topic, requested, leaderOnly)
+          : failed(requested, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
       ),
     };
   });
   return { topics };
 }
 
-function answer(replicas: Replicas, topic: string, asked: Asked, leaderOnly: boolean): Answer {
-  const replica = replicas.get(topic, asked.partition);
-  if (replica === undefined) return failed(asked, replicas.errorOf(topic, asked.partition));
-  const error = replica.checkEpoch(asked.currentLeaderEpoch, { leaderOnly });
+function endOffsetOf(
+  replicas: Replicas,
+  topic: string,
+  requested: RequestPartition,
+  leaderOnly: boolean,
+): PartitionResult {
+  const replica = replicas.get(topic, requested.partition);
+  if (replica === undefined) return failed(requested, replicas.errorOf(topic, requested.partition));
+  const error = replica.checkEpoch(requested.currentLeaderEpoch, { leaderOnly });
   if (error !== ErrorCode.NONE || replica.log === undefined)
-    return failed(asked, error || ErrorCode.KAFKA_STORAGE_ERROR);
-  const { epoch, endOffset } = replica.log.endOffsetForEpoch(asked.leaderEpoch);
-  return { errorCode: ErrorCode.NONE, partition: asked.partition, leaderEpoch: epoch, endOffset };
+    return failed(requested, error || ErrorCode.KAFKA_STORAGE_ERROR);
+  const { epoch, endOffset } = replica.log.endOffsetForEpoch(requested.leaderEpoch);
+  return { errorCode: ErrorCode.NONE, partition: requested.partition, leaderEpoch: epoch, endOffset };
 }
 
-function failed({ partition }: Asked, errorCode: ErrorCode): Answer {
+function failed({ partition }: RequestPartition, errorCode: ErrorCode): PartitionResult {
   return { errorCode, partition, leaderEpoch: -1, endOffset: -1 };
 }

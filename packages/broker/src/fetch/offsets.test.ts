@@ -39,14 +39,14 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-type Asked = RequestInputOf<typeof ListOffsets>['topics'][number]['partitions'][number];
+type RequestPartition = RequestInputOf<typeof ListOffsets>['topics'][number]['partitions'][number];
 
-async function offsetOf(asked: Partial<Asked>, version?: number): Promise<readonly number[]> {
-  const partitions = [{ partitionIndex: 0, timestamp: -1, ...asked }];
+async function offsetOf(requested: Partial<RequestPartition>, version?: number): Promise<readonly number[]> {
+  const partitions = [{ partitionIndex: 0, timestamp: -1, ...requested }];
   const request = { replicaId: -1, isolationLevel: 0, topics: [{ name: 'events', partitions }] };
   const response = await broker.request(ListOffsets, request, version === undefined ? {} : { version });
-  const answer = response.topics[0]?.partitions[0];
-  return [answer?.errorCode ?? -99, answer?.offset ?? -99, answer?.timestamp ?? -99, answer?.leaderEpoch ?? -99];
+  const result = response.topics[0]?.partitions[0];
+  return [result?.errorCode ?? -99, result?.offset ?? -99, result?.timestamp ?? -99, result?.leaderEpoch ?? -99];
 }
 
 const none = ErrorCode.NONE;
@@ -74,13 +74,13 @@ test('ListOffsets rejects unsupported special timestamps, stale epochs and unkno
 
 test('ListOffsets returns KAFKA_STORAGE_ERROR only for the partition with a corrupt batch', async () => {
   const id = 'DDDDDDDDDDDDDDDDDDDDDQ';
-  cluster.controller.createTopic({ name: 'damaged', topicId: id, replicas: [[1]] });
+  cluster.controller.createTopic({ name: 'corrupt', topicId: id, replicas: [[1]] });
   await produce(broker, { topicId: id, records: batchOf(['a'.repeat(100)], { codec: 'gzip' }) });
-  const file = broker.world.disk.open(`${broker.directory}/damaged-0/00000000000000000000.log`, 'write');
+  const file = broker.world.disk.open(`${broker.directory}/corrupt-0/00000000000000000000.log`, 'write');
   file.write([Buffer.alloc(16)], 65);
   file.close();
-  const asked = { partitionIndex: 0, timestamp: 1 };
-  const topics = ['damaged', 'events'].map((name) => ({ name, partitions: [asked] }));
+  const requested = { partitionIndex: 0, timestamp: 1 };
+  const topics = ['corrupt', 'events'].map((name) => ({ name, partitions: [requested] }));
   const response = await broker.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
   const errors = response.topics.map(({ partitions }) => partitions[0]?.errorCode);
   expect(errors).toEqual([ErrorCode.KAFKA_STORAGE_ERROR, none]);
@@ -93,8 +93,8 @@ test.each([
 ] as const)('OffsetForLeaderEpoch looks up the end offset of epoch %i', async (leaderEpoch, expected) => {
   const topics = [{ topic: 'events', partitions: [{ partition: 0, leaderEpoch }] }];
   const response = await broker.request(OffsetForLeaderEpoch, { topics });
-  const answer = response.topics[0]?.partitions[0];
-  expect([answer?.errorCode, answer?.leaderEpoch, answer?.endOffset]).toEqual(expected);
+  const result = response.topics[0]?.partitions[0];
+  expect([result?.errorCode, result?.leaderEpoch, result?.endOffset]).toEqual(expected);
 });
 
 test('DescribeProducers returns the producer and its last sequence number', async () => {
@@ -110,8 +110,8 @@ test('a follower serves DescribeProducers from its replicated producer state', a
     pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
     const records = batchOf(['v'], { producerId: 7, producerEpoch: 2, baseSequence: 0 });
     await produce(pair.broker(1), { topicId, records });
-    const asked = { topics: [{ name: 'events', partitionIndexes: [0] }] };
-    const { topics } = await pair.broker(2).request(DescribeProducers, asked);
+    const requested = { topics: [{ name: 'events', partitionIndexes: [0] }] };
+    const { topics } = await pair.broker(2).request(DescribeProducers, requested);
     expect(topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.NONE, activeProducers: [{ producerId: 7 }] }]);
   } finally {
     await pair.stop();
@@ -141,18 +141,18 @@ test('the latest offset is unavailable until the high watermark reaches the new 
     pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
     const leader = pair.broker(1);
     await produce(leader, { topicId, values: ['committed'] });
-    pair.cut(2, 1);
+    pair.disconnect(2, 1);
     await produce(leader, { topicId, values: ['not committed'], acks: 1 });
     pair.controller.elect(topicId, 0, { leader: 1 });
     const errorOf = async (timestamp: number, version: number): Promise<number | undefined> => {
       const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, timestamp }] }];
-      const answer = await leader.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics }, { version });
-      return answer.topics[0]?.partitions[0]?.errorCode;
+      const result = await leader.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics }, { version });
+      return result.topics[0]?.partitions[0]?.errorCode;
     };
     expect(await errorOf(-1, 5)).toBe(ErrorCode.OFFSET_NOT_AVAILABLE);
     expect(await errorOf(-1, 4)).toBe(ErrorCode.LEADER_NOT_AVAILABLE);
     expect(await errorOf(-2, 5)).toBe(ErrorCode.NONE);
-    pair.heal(2, 1);
+    pair.reconnect(2, 1);
     await until(() => leader.replicas.get('events', 0)?.highWatermark === 2, 'the follower to catch up');
     expect(await errorOf(-1, 5)).toBe(ErrorCode.NONE);
   } finally {
@@ -165,8 +165,8 @@ test('ListOffsets returns NOT_LEADER_OR_FOLLOWER if the replica is removed durin
   cluster.controller.createTopic({ name: 'moved', topicId: id, replicas: [[1]] });
   await produce(broker, { topicId: id, values: ['v'] });
   const topics = [{ name: 'moved', partitions: [{ partitionIndex: 0, timestamp: 1 }] }];
-  const answer = broker.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
+  const result = broker.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics });
   const moved = { topicId: id, partitionId: 0, leader: 2, replicas: [2], isr: [2] };
   cluster.controller.commit({ type: 'partitionChange', ...moved });
-  expect((await answer).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  expect((await result).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 });

@@ -8,17 +8,17 @@
 import type { Millis } from '@tidelog/core';
 import { ErrorCode, SessionEpoch } from '@tidelog/protocol';
 import { FetchPartition, type FetchOwner } from './fetch-partition.ts';
-import { keyOf, type FetchName, type FetchSession, type RequestedPartition } from './fetch-session.ts';
+import { keyOf, type FetchPartitionId, type FetchSession, type RequestedPartition } from './fetch-session.ts';
 import type { SessionCache } from './session-cache.ts';
 
-export interface FetchDemand {
+export interface FetchParams {
   readonly sessionId: number;
   readonly sessionEpoch: number;
   readonly usesTopicIds: boolean;
   readonly isFollower: boolean;
   readonly wakesForHighWatermark: boolean;
   readonly partitions: readonly RequestedPartition[];
-  readonly forgotten: readonly FetchName[];
+  readonly forgotten: readonly FetchPartitionId[];
 }
 
 export type OpenedFetch =
@@ -33,21 +33,21 @@ export type OpenedFetch =
 const topicNameMaxLength = 249;
 
 /** Detects oversized topic names. A request contains a name once, but the key of every partition would repeat it. */
-function isOverlong({ topic }: FetchName): boolean {
+function isOverlong({ topic }: FetchPartitionId): boolean {
   return topic.length > topicNameMaxLength;
 }
 
 /** Creates, continues or closes the request's session. `wake` is called on partition changes if there is no session. */
-export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis, wake: () => void): OpenedFetch {
-  if (demand.partitions.some(isOverlong) || demand.forgotten.some(isOverlong)) {
+export function openFetch(cache: SessionCache, params: FetchParams, now: Millis, wake: () => void): OpenedFetch {
+  if (params.partitions.some(isOverlong) || params.forgotten.some(isOverlong)) {
     return { kind: 'rejected', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION };
   }
-  const { sessionId, sessionEpoch } = demand;
+  const { sessionId, sessionEpoch } = params;
   if (sessionEpoch !== SessionEpoch.NONE && sessionEpoch !== SessionEpoch.BEGIN)
-    return continueSession(cache, demand, now);
+    return continueSession(cache, params, now);
   const ended = sessionId === 0 ? undefined : cache.get(sessionId);
   if (ended !== undefined) cache.remove(ended);
-  const { isFollower, wakesForHighWatermark, usesTopicIds, partitions } = demand;
+  const { isFollower, wakesForHighWatermark, usesTopicIds, partitions } = params;
   const session =
     sessionEpoch === SessionEpoch.BEGIN && partitions.length > 0
       ? cache.create(partitions.length, { usesTopicIds, isFollower, wakesForHighWatermark, now })
@@ -57,28 +57,28 @@ export function openFetch(cache: SessionCache, demand: FetchDemand, now: Millis,
     return { kind: 'full', partitions: session.all(), session };
   }
   const owner: FetchOwner = { isFollower, wakesForHighWatermark: false, onDirty: () => undefined, wake };
-  const once = new Map(partitions.map((requested) => [keyOf(requested), requested])).values();
-  const single = Array.from(once, (requested) => new FetchPartition(requested, requested.position, owner));
+  const distinct = new Map(partitions.map((requested) => [keyOf(requested), requested])).values();
+  const single = Array.from(distinct, (requested) => new FetchPartition(requested, requested.position, owner));
   return { kind: 'full', partitions: single, session: undefined };
 }
 
-function continueSession(cache: SessionCache, demand: FetchDemand, now: Millis): OpenedFetch {
-  const session = cache.get(demand.sessionId);
+function continueSession(cache: SessionCache, params: FetchParams, now: Millis): OpenedFetch {
+  const session = cache.get(params.sessionId);
   // A consumer must not use a follower's session, because its reads are exempt from client quotas.
-  if (session === undefined || session.isFollower !== demand.isFollower) {
+  if (session === undefined || session.isFollower !== params.isFollower) {
     return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   }
-  if (session.nextEpoch !== demand.sessionEpoch) {
+  if (session.nextEpoch !== params.sessionEpoch) {
     return { kind: 'rejected', errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
   }
-  if (session.usesTopicIds !== demand.usesTopicIds) {
+  if (session.usesTopicIds !== params.usesTopicIds) {
     return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR };
   }
   session.advanceEpoch();
   session.lastUsedMs = now;
   const { size } = session;
-  for (const requested of demand.partitions) session.update(requested);
-  for (const name of demand.forgotten) session.forget(name);
+  for (const requested of params.partitions) session.update(requested);
+  for (const name of params.forgotten) session.forget(name);
   if (session.size > size && cache.isOverfull(session)) {
     cache.remove(session);
     return { kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };

@@ -6,7 +6,7 @@ import { Chunks, DiskError } from '@tidelog/core';
 import { LogOfflineError, type ReadOutcome } from '@tidelog/log';
 import { ErrorCode, readBatchHeader } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import type { ReadBound } from '../replication/replica-facts.ts';
+import type { ReadBound } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import type { FetchPartition } from './fetch-partition.ts';
 
@@ -25,7 +25,7 @@ export interface FetchReader {
 export interface PartitionResult {
   readonly partition: FetchPartition;
   /** The value of the partition's `changes` counter at the time of the read. */
-  readonly seen: number;
+  readonly changesAtRead: number;
   readonly errorCode: ErrorCode;
   readonly highWatermark: number;
   readonly lastStableOffset: number;
@@ -73,9 +73,9 @@ export class PartitionReader {
     const error = this.#check(partition, replica);
     if (error !== ErrorCode.NONE) return failed(partition, error);
     const { position } = partition;
-    const found = this.#compareHistories(partition, replica);
+    const found = this.#checkOffsetAndEpoch(partition, replica);
     if (found !== undefined) return found;
-    if (this.isFollower) this.#noteFollower(partition, replica);
+    if (this.isFollower) this.#recordFollowerFetch(partition, replica);
     const preferred = this.#preferredReadReplica(replica, position.fetchOffset);
     if (preferred !== undefined) return { ...empty(partition, replica), preferredReadReplica: preferred };
     const bound = this.#bound;
@@ -91,16 +91,16 @@ export class PartitionReader {
     });
     if (!(outcome instanceof Promise)) return this.#finish(before, replica, outcome);
     const { leaderEpoch } = replica;
-    return outcome.then((late) => {
-      if (!replica.isClosed && replica.leaderEpoch === leaderEpoch) return this.#finish(before, replica, late);
+    return outcome.then((diskOutcome) => {
+      if (!replica.isClosed && replica.leaderEpoch === leaderEpoch) return this.#finish(before, replica, diskOutcome);
       // The replica was closed or changed epoch during the read, so the data may be stale. Validate and read again.
-      if (late.kind === 'data') late.release?.();
+      if (diskOutcome.kind === 'data') diskOutcome.release?.();
       return this.read(partition, limits);
     });
   }
 
   /** Returns the bytes that a result counts toward min bytes: the partition limit if more data did not fit. */
-  worthOf({ partition, records }: PartitionResult): number {
+  bytesTowardMin({ partition, records }: PartitionResult): number {
     const { replica, position } = partition;
     const hasMore = records.byteLength > 0 && endOffsetOf(records) < (replica?.endOf(this.#bound) ?? 0);
     return Math.max(records.byteLength, hasMore ? position.partitionMaxBytes : 0);
@@ -114,7 +114,7 @@ export class PartitionReader {
     const byId = partition.topicId !== '';
     if (byId) {
       const topic = replicas.image.topics.getById(partition.topicId);
-      if (topic === undefined) return this.#give(partition, undefined, ErrorCode.UNKNOWN_TOPIC_ID);
+      if (topic === undefined) return this.#attachWithError(partition, undefined, ErrorCode.UNKNOWN_TOPIC_ID);
       partition.topic = topic.name;
     }
     const replica = byId
@@ -123,13 +123,17 @@ export class PartitionReader {
     if (replica === undefined) {
       // Check authorization first, so that an unauthorized client cannot learn whether the topic exists.
       const denied = this.#reader.authorize(partition.topic);
-      return this.#give(partition, undefined, denied || replicas.errorOf(partition.topic, partition.partition));
+      return this.#attachWithError(
+        partition,
+        undefined,
+        denied || replicas.errorOf(partition.topic, partition.partition),
+      );
     }
     partition.attach(replica);
     return replica;
   }
 
-  #give(partition: FetchPartition, replica: Replica | undefined, error: ErrorCode): ErrorCode {
+  #attachWithError(partition: FetchPartition, replica: Replica | undefined, error: ErrorCode): ErrorCode {
     partition.attach(replica);
     return error;
   }
@@ -147,7 +151,7 @@ export class PartitionReader {
   /**
    * Returns a result if the fetch offset is out of range or the client's log has diverged (KIP-595), else undefined.
    */
-  #compareHistories(partition: FetchPartition, replica: Replica): PartitionResult | undefined {
+  #checkOffsetAndEpoch(partition: FetchPartition, replica: Replica): PartitionResult | undefined {
     const { fetchOffset, lastFetchedEpoch } = partition.position;
     const { log } = replica;
     if (log === undefined) return failed(partition, ErrorCode.KAFKA_STORAGE_ERROR);
@@ -162,12 +166,12 @@ export class PartitionReader {
     return fetchOffset > log.logEndOffset ? outOfRange(partition, replica) : undefined;
   }
 
-  #noteFollower(partition: FetchPartition, replica: Replica): void {
-    if (!partition.isNews) return;
-    partition.isNews = false;
+  #recordFollowerFetch(partition: FetchPartition, replica: Replica): void {
+    if (!partition.isUnreported) return;
+    partition.isUnreported = false;
     const { replicaId, replicaEpoch } = this.#reader;
     const { fetchOffset, logStartOffset } = partition.position;
-    replica.tell({ type: 'fetched', fetch: { replicaId, replicaEpoch, offset: fetchOffset, logStartOffset } });
+    replica.submit({ type: 'fetched', fetch: { replicaId, replicaEpoch, offset: fetchOffset, logStartOffset } });
   }
 
   #preferredReadReplica(replica: Replica, fetchOffset: number): number | undefined {
@@ -192,8 +196,8 @@ export class PartitionReader {
     const { partition } = before;
     if (outcome.kind === 'outOfRange') return outOfRange(partition, replica);
     if (outcome.kind === 'error') {
-      const { unfit, image } = this.#deps.replicas;
-      if (this.isFollower) unfit.onFollowerStuck(replica, this.#reader.replicaId, image);
+      const { degraded, image } = this.#deps.replicas;
+      if (this.isFollower) degraded.onFollowerStuck(replica, this.#reader.replicaId, image);
       return failed(partition, outcome.error);
     }
     const { records, release } = outcome;
@@ -235,7 +239,7 @@ function endOffsetOf(records: Chunks): number {
 function empty(partition: FetchPartition, replica: Replica): PartitionResult {
   return {
     partition,
-    seen: partition.changes,
+    changesAtRead: partition.changes,
     errorCode: ErrorCode.NONE,
     highWatermark: replica.highWatermark,
     lastStableOffset: replica.lastStableOffset,
@@ -254,7 +258,7 @@ function outOfRange(partition: FetchPartition, replica: Replica): PartitionResul
 function failed(partition: FetchPartition, errorCode: ErrorCode): PartitionResult {
   return {
     partition,
-    seen: partition.changes,
+    changesAtRead: partition.changes,
     errorCode,
     highWatermark: -1,
     lastStableOffset: -1,

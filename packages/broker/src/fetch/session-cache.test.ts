@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { openFetch, type FetchDemand, type OpenedFetch } from './open-fetch.ts';
+import { openFetch, type FetchParams, type OpenedFetch } from './open-fetch.ts';
 import { sessionEvictionMs, SessionCache } from './session-cache.ts';
 
 const consumer = { usesTopicIds: true, isFollower: false, wakesForHighWatermark: false };
@@ -33,7 +33,7 @@ test('a follower can evict an active consumer session of the minimum age, but no
 });
 
 /** Opens a fetch for partitions of a nonexistent topic. */
-function ask(cache: SessionCache, demand: Partial<FetchDemand>, ...numbers: number[]): OpenedFetch {
+function open(cache: SessionCache, params: Partial<FetchParams>, ...numbers: number[]): OpenedFetch {
   const position = {
     fetchOffset: 0,
     lastFetchedEpoch: -1,
@@ -49,32 +49,32 @@ function ask(cache: SessionCache, demand: Partial<FetchDemand>, ...numbers: numb
     usesTopicIds: false,
     forgotten: [],
     partitions,
-    ...demand,
+    ...params,
   };
   return openFetch(cache, whole, 0, () => undefined);
 }
 
 test('a session that exceeds the partition limit is closed, and its client falls back to full fetches', () => {
   const cache = new SessionCache(10, new SeededRandom(1), { perSession: 3, total: 4 });
-  const opened = ask(cache, {}, 1, 2);
+  const opened = open(cache, {}, 1, 2);
   const sessionId = opened.kind === 'full' ? opened.session?.id : undefined;
-  expect(ask(cache, { sessionId: sessionId ?? 0, sessionEpoch: 1 }, 1, 2, 3).kind).toBe('incremental');
-  const overfull = ask(cache, { sessionId: sessionId ?? 0, sessionEpoch: 2 }, 4);
+  expect(open(cache, { sessionId: sessionId ?? 0, sessionEpoch: 1 }, 1, 2, 3).kind).toBe('incremental');
+  const overfull = open(cache, { sessionId: sessionId ?? 0, sessionEpoch: 2 }, 4);
   expect(overfull).toEqual({ kind: 'rejected', errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND });
   expect([cache.size, cache.partitions]).toEqual([0, 0]);
-  expect(ask(cache, {}, 1, 2, 3, 4)).toMatchObject({ kind: 'full', session: undefined });
+  expect(open(cache, {}, 1, 2, 3, 4)).toMatchObject({ kind: 'full', session: undefined });
 });
 
 test('the total number of partitions across all sessions is limited', () => {
   const cache = new SessionCache(10, new SeededRandom(1), { perSession: 3, total: 4 });
-  expect(ask(cache, {}, 1, 2, 3)).toMatchObject({ session: { size: 3 } });
-  expect(ask(cache, {}, 1, 2)).toMatchObject({ kind: 'full', session: undefined });
-  expect(ask(cache, {}, 1)).toMatchObject({ session: { size: 1 } });
+  expect(open(cache, {}, 1, 2, 3)).toMatchObject({ session: { size: 3 } });
+  expect(open(cache, {}, 1, 2)).toMatchObject({ kind: 'full', session: undefined });
+  expect(open(cache, {}, 1)).toMatchObject({ session: { size: 1 } });
 });
 
 test('idle sessions are evicted when the total partition limit is reached', () => {
   const cache = new SessionCache(10, new SeededRandom(1), { perSession: 3, total: 4 });
-  ask(cache, {}, 1, 2);
-  ask(cache, {}, 1, 2);
+  open(cache, {}, 1, 2);
+  open(cache, {}, 1, 2);
   expect(cache.create(3, { ...follower, now: sessionEvictionMs + 1 })).toBeDefined();
 });

@@ -81,11 +81,11 @@ export class SessionCache {
       // A waiting fetch protects a session, except a consumer's from a follower: idle consumers almost always have one.
       if (session.waiting !== undefined && (session.isFollower || !isFollower)) continue;
       const isStale = now - session.lastUsedMs > sessionEvictionMs;
-      const isOutranked = now - session.createdMs > sessionEvictionMs && isWorthLess(session, newcomer);
+      const isOutranked = now - session.createdMs > sessionEvictionMs && hasLowerPriority(session, newcomer);
       if (!isStale && !isOutranked) continue;
-      if (victim === undefined || isWorthLess(session, victim)) victim = session;
+      if (victim === undefined || hasLowerPriority(session, victim)) victim = session;
     }
-    victim?.waiting?.hurry();
+    victim?.waiting?.forceComplete();
     // A session with a disk read in progress is not evicted. The follower retries with its next fetch.
     if (victim === undefined || victim.waiting !== undefined) return false;
     this.remove(victim);
@@ -94,11 +94,11 @@ export class SessionCache {
   }
 }
 
-interface Worth {
+interface Priority {
   readonly isFollower: boolean;
   readonly size: number;
 }
 
-function isWorthLess(a: Worth, b: Worth): boolean {
+function hasLowerPriority(a: Priority, b: Priority): boolean {
   return a.isFollower === b.isFollower ? a.size < b.size : b.isFollower;
 }

@@ -49,7 +49,7 @@ export class ControllerForwarding {
   ): Promise<ResponseOf<A> | undefined> {
     const { world, logger, timeoutMs, maxBytes } = this.#deps;
     const deadline = world.clock.monotonic() + timeoutMs;
-    const envelope = seal(api, request, context);
+    const envelope = toEnvelope(api, request, context);
     const bytes = envelope.requestData.length + envelope.requestPrincipal.length + wrappingBytes;
     // The controller would close the connection on every attempt, and all forwarded requests share that connection.
     if (bytes > maxBytes) {
@@ -57,17 +57,17 @@ export class ControllerForwarding {
       throw new RejectedRequestError('size', `${detail}: split it into smaller requests`);
     }
     for (;;) {
-      const left = deadline - world.clock.monotonic();
-      if (left <= 0 || context.closed) return undefined;
-      const answer = await this.#ask(envelope, left);
-      if (answer === 'rejected') return undefined;
-      if (answer !== undefined) return open(api, answer, context.apiVersion);
+      const remainingMs = deadline - world.clock.monotonic();
+      if (remainingMs <= 0 || context.closed) return undefined;
+      const response = await this.#send(envelope, remainingMs);
+      if (response === 'rejected') return undefined;
+      if (response !== undefined) return decodeResponse(api, response, context.apiVersion);
       logger.debug({ api: api.name }, 'no active controller responded to a forwarded request; retrying');
       await new Promise<void>((resolve) => void world.timers.after(retryMs, resolve));
     }
   }
 
-  async #ask(envelope: EnvelopeRequest, timeoutMs: Millis): Promise<Buffer | 'rejected' | undefined> {
+  async #send(envelope: EnvelopeRequest, timeoutMs: Millis): Promise<Buffer | 'rejected' | undefined> {
     try {
       const { errorCode, responseData } = await this.#deps.controller.send(Envelope, envelope, { timeoutMs });
       if (errorCode === ErrorCode.NONE && responseData !== null) return responseData;
@@ -87,7 +87,7 @@ interface EnvelopeRequest {
   readonly clientHostAddress: Buffer;
 }
 
-function seal<A extends Api>(api: A, request: RequestOf<A>, context: RequestContext): EnvelopeRequest {
+function toEnvelope<A extends Api>(api: A, request: RequestOf<A>, context: RequestContext): EnvelopeRequest {
   const { apiVersion, correlationId, clientId } = context;
   const header = RequestHeader.encode(
     { requestApiKey: api.key, requestApiVersion: apiVersion, correlationId, clientId },
@@ -103,7 +103,7 @@ function seal<A extends Api>(api: A, request: RequestOf<A>, context: RequestCont
   };
 }
 
-function open<A extends Api>(api: A, bytes: Buffer, version: number): ResponseOf<A> {
+function decodeResponse<A extends Api>(api: A, bytes: Buffer, version: number): ResponseOf<A> {
   const chunks = Chunks.of(bytes);
   const { end } = ResponseHeader.decodePrefix(chunks, api.responseHeaderVersion(version), 0);
   return api.response.decode(chunks, version, end) as ResponseOf<A>;

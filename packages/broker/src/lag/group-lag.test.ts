@@ -1,5 +1,5 @@
 import { commitOffset, GroupHarness } from '@tidelog/coordinator/testing';
-import { Slices, type PeerConnections } from '@tidelog/net';
+import { TimeSlicer, type PeerConnections } from '@tidelog/net';
 import { afterEach, expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
@@ -20,11 +20,11 @@ test('the coordinator computes the lag of remote partitions with one request per
   groups.createTopic('t', 3, topicId);
   const simple = { groupId: 'g', memberId: '', generationId: -1 };
   for (const partition of [0, 1, 2]) commitOffset(groups, { ...simple, partition, offset: partition });
-  const asked: number[] = [];
+  const queriedBrokers: number[] = [];
   const peers: PeerConnections = {
     open: (brokerId) => ({
       send: (api, request) => {
-        asked.push(brokerId);
+        queriedBrokers.push(brokerId);
         return cluster.broker(brokerId).request(api, request);
       },
       close: () => undefined,
@@ -32,7 +32,7 @@ test('the coordinator computes the lag of remote partitions with one request per
   };
   const { replicas, world } = cluster.broker(1);
   const lags = new GroupLags({ world, replicas, peers, nodeId: 1, cores: () => [groups.core] });
-  const read = async (): Promise<readonly GroupLag[]> => new Slices(world).run(lags.read());
+  const read = async (): Promise<readonly GroupLag[]> => new TimeSlicer(world).run(lags.read());
   const [group] = await read();
   expect(group).toMatchObject({ groupId: 'g', state: 'Empty', commits: 3 });
   expect(group?.partitions.map(({ partition, lag }) => [partition, lag])).toEqual([
@@ -40,7 +40,7 @@ test('the coordinator computes the lag of remote partitions with one request per
     [1, 2],
     [2, 1],
   ]);
-  expect(asked).toEqual([2]);
+  expect(queriedBrokers).toEqual([2]);
   commitOffset(groups, { ...simple, partition: 0, offset: 3 });
   const [later] = await read();
   expect(later?.partitions[0]).toMatchObject({ lag: 0, lagMs: 0 });

@@ -35,7 +35,7 @@ export interface GroupLagsDeps extends LogEndsDeps {
   readonly cores: () => Iterable<GroupCore>;
 }
 
-interface Known {
+interface GroupSnapshot {
   readonly groupId: string;
   readonly group: Group | undefined;
   readonly protocol: string;
@@ -54,7 +54,7 @@ export class GroupLags {
 
   *read(): Generator<unknown, readonly GroupLag[], undefined> {
     const groups = Array.from(this.#groups());
-    yield* this.#ends.look(partitionsRead(groups));
+    yield* this.#ends.sample(partitionsRead(groups));
     const lags: GroupLag[] = [];
     for (const known of groups) {
       lags.push(this.#lagOf(known));
@@ -67,7 +67,7 @@ export class GroupLags {
     this.#ends.close();
   }
 
-  *#groups(): Generator<Known> {
+  *#groups(): Generator<GroupSnapshot> {
     for (const core of this.#deps.cores()) {
       const { groups, offsets } = core;
       for (const [groupId, group] of groups) {
@@ -81,7 +81,7 @@ export class GroupLags {
     }
   }
 
-  #lagOf({ groupId, group, protocol, offsets = new Map(), commits }: Known): GroupLag {
+  #lagOf({ groupId, group, protocol, offsets = new Map(), commits }: GroupSnapshot): GroupLag {
     const { replicas, world } = this.#deps;
     const now = world.clock.monotonic();
     const members = membersOf(group, replicas.image);
@@ -115,7 +115,7 @@ export class GroupLags {
   }
 }
 
-function* partitionsRead(groups: readonly Known[]): Generator<TopicPartition> {
+function* partitionsRead(groups: readonly GroupSnapshot[]): Generator<TopicPartition> {
   for (const { offsets = new Map() } of groups) {
     for (const [topic, partitions] of offsets) for (const partition of partitions.keys()) yield { topic, partition };
   }

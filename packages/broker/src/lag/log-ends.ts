@@ -17,14 +17,14 @@ export interface LogEndsDeps {
   readonly nodeId: number;
 }
 
-interface Known {
+interface SampledPartition {
   readonly history: LogEndHistory;
   /** The last sampling round that included this partition. */
-  look: number;
+  round: number;
 }
 
 /** Kept short because a metrics scrape waits for these requests, even if a broker is unresponsive. */
-const answerTimeoutMs: Millis = 1000;
+const requestTimeoutMs: Millis = 1000;
 const partitionsPerStep = 256;
 const partitionsPerRequest = 1000;
 const latest = -1;
@@ -33,8 +33,8 @@ export class LogEnds {
   readonly #deps: LogEndsDeps;
   readonly #connections = new Map<number, PeerConnection>();
   /** By topic ID and partition. Reused across rounds, because rebuilding it would be most of a scrape's garbage. */
-  readonly #histories = new Map<string, Map<number, Known>>();
-  #look = 0;
+  readonly #histories = new Map<string, Map<number, SampledPartition>>();
+  #round = 0;
 
   constructor(deps: LogEndsDeps) {
     this.#deps = deps;
@@ -50,36 +50,38 @@ export class LogEnds {
    * Samples the given partitions and all local in-sync replicas. The latter provide history in case this broker becomes
    * the coordinator of their groups.
    */
-  *look(read: Iterable<TopicPartition>): Generator<unknown, void, undefined> {
+  *sample(read: Iterable<TopicPartition>): Generator<unknown, void, undefined> {
     const { replicas, world, nodeId } = this.#deps;
-    const look = ++this.#look;
+    const round = ++this.#round;
     const now = world.clock.monotonic();
     let steps = 0;
     for (const replica of replicas.all()) {
       if (++steps % partitionsPerStep === 0) yield;
       if (replica.log === undefined || !replica.inSyncReplicas.includes(nodeId)) continue;
-      this.#seen(replica.topicId, replica.partition, look).observe(replica.highWatermark, now);
+      this.#seen(replica.topicId, replica.partition, round).observe(replica.highWatermark, now);
     }
     const elsewhere = new Map<number, TopicPartition[]>();
     for (const one of read) {
       if (++steps % partitionsPerStep === 0) yield;
       const topic = replicas.image.topics.get(one.topic);
-      if (topic === undefined || this.#isSeen(topic.id, one.partition, look)) continue;
+      if (topic === undefined || this.#isSeen(topic.id, one.partition, round)) continue;
       // Keep the history even if the partition has no leader; its last sample remains valid.
-      this.#seen(topic.id, one.partition, look);
+      this.#seen(topic.id, one.partition, round);
       const leader = topic.partitions.get(one.partition)?.leader ?? -1;
       if (leader < 0 || leader === nodeId) continue;
-      const asked = elsewhere.get(leader);
-      if (asked === undefined) elsewhere.set(leader, [one]);
-      else asked.push(one);
+      const pending = elsewhere.get(leader);
+      if (pending === undefined) elsewhere.set(leader, [one]);
+      else pending.push(one);
     }
     for (const [topicId, partitions] of this.#histories) {
-      for (const [partition, known] of partitions) if (known.look < look) partitions.delete(partition);
+      for (const [partition, known] of partitions) if (known.round < round) partitions.delete(partition);
       if (partitions.size === 0) this.#histories.delete(topicId);
       yield;
     }
     if (elsewhere.size > 0)
-      yield Promise.allSettled(Array.from(elsewhere, ([leader, partitions]) => this.#ask(leader, partitions)));
+      yield Promise.allSettled(
+        Array.from(elsewhere, ([leader, partitions]) => this.#fetchEndOffsets(leader, partitions)),
+      );
   }
 
   close(): void {
@@ -87,25 +89,25 @@ export class LogEnds {
     this.#connections.clear();
   }
 
-  #isSeen(topicId: string, partition: number, look: number): boolean {
-    return this.#histories.get(topicId)?.get(partition)?.look === look;
+  #isSeen(topicId: string, partition: number, round: number): boolean {
+    return this.#histories.get(topicId)?.get(partition)?.round === round;
   }
 
-  #seen(topicId: string, partition: number, look: number): LogEndHistory {
+  #seen(topicId: string, partition: number, round: number): LogEndHistory {
     let topic = this.#histories.get(topicId);
     if (topic === undefined) this.#histories.set(topicId, (topic = new Map()));
     let known = topic.get(partition);
-    if (known === undefined) topic.set(partition, (known = { history: new LogEndHistory(), look }));
-    known.look = look;
+    if (known === undefined) topic.set(partition, (known = { history: new LogEndHistory(), round }));
+    known.round = round;
     return known.history;
   }
 
-  async #ask(leader: number, partitions: readonly TopicPartition[]): Promise<void> {
+  async #fetchEndOffsets(leader: number, partitions: readonly TopicPartition[]): Promise<void> {
     let connection = this.#connections.get(leader);
     if (connection === undefined) {
       this.#connections.set(leader, (connection = this.#deps.peers.open(leader, 'lag')));
     }
-    const options = { timeoutMs: answerTimeoutMs };
+    const options = { timeoutMs: requestTimeoutMs };
     for (let from = 0; from < partitions.length; from += partitionsPerRequest) {
       const topics = Array.from(
         Map.groupBy(partitions.slice(from, from + partitionsPerRequest), ({ topic }) => topic),
@@ -115,10 +117,10 @@ export class LogEnds {
         }),
       );
       const request = { replicaId: -1, isolationLevel: 0, topics };
-      const answer = await connection.send(ListOffsets, request, options);
+      const response = await connection.send(ListOffsets, request, options);
       const now = this.#deps.world.clock.monotonic();
-      for (const { name, partitions: answered } of answer.topics) {
-        for (const { partitionIndex, errorCode, offset } of answered) {
+      for (const { name, partitions: results } of response.topics) {
+        for (const { partitionIndex, errorCode, offset } of results) {
           if (errorCode !== ErrorCode.NONE || offset < 0) continue;
           this.of({ topic: name, partition: partitionIndex })?.observe(offset, now);
         }

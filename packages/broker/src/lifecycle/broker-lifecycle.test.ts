@@ -5,12 +5,12 @@ import { expect, test } from 'vitest';
 import { until } from '../testing/client.ts';
 import { BrokerLifecycle, type LifecycleDeps } from './broker-lifecycle.ts';
 
-type Answer = (api: { readonly key: number }, timeoutMs: Millis | undefined) => Promise<object>;
+type Respond = (api: { readonly key: number }, timeoutMs: Millis | undefined) => Promise<object>;
 
-function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { answer: Answer }): BrokerLifecycle {
-  const { world, logger, answer } = deps;
+function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { respond: Respond }): BrokerLifecycle {
+  const { world, logger, respond } = deps;
   const controller: ControllerChannel = {
-    send: async (api, _, options) => (await answer(api, options?.timeoutMs)) as unknown as ResponseOf<typeof api>,
+    send: async (api, _, options) => (await respond(api, options?.timeoutMs)) as unknown as ResponseOf<typeof api>,
   };
   return new BrokerLifecycle({
     world,
@@ -46,7 +46,7 @@ test('a rejected registration is logged at most once per second for each error c
   const lifecycle = lifecycleWith({
     world: createNodeWorld(),
     logger: { ...silentLogger, warn: ({ error }: LogFields) => void reasons.push(error) },
-    answer: async () => {
+    respond: async () => {
       registrations++;
       return { errorCode, brokerEpoch: -1 };
     },
@@ -66,7 +66,7 @@ test('the heartbeat timeout is half of the session timeout', async () => {
   const lifecycle = lifecycleWith({
     world: createNodeWorld(),
     logger: silentLogger,
-    answer: async (api, timeoutMs) => {
+    respond: async (api, timeoutMs) => {
       if (api.key === BrokerHeartbeat.key) timeouts.push(timeoutMs);
       return { errorCode: 0, brokerEpoch: 0, isCaughtUp: true, isFenced: false, shouldShutDown: false };
     },
@@ -81,8 +81,8 @@ test('the heartbeat timeout is half of the session timeout', async () => {
 
 test('after a stall, a broker leads again only when a newer heartbeat confirms that it is caught up', async () => {
   const real = createNodeWorld();
-  let stoodStillMs = 0;
-  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + stoodStillMs };
+  let stalledMs = 0;
+  const clock = { wall: () => real.clock.wall(), monotonic: () => real.clock.monotonic() + stalledMs };
   const world: World = { ...real, clock };
   const waiting: (() => void)[] = [];
   let holds = false;
@@ -90,7 +90,7 @@ test('after a stall, a broker leads again only when a newer heartbeat confirms t
   const lifecycle = lifecycleWith({
     world,
     logger: silentLogger,
-    answer: async (api) => {
+    respond: async (api) => {
       if (api.key === BrokerHeartbeat.key && holds) await new Promise<void>((resolve) => waiting.push(resolve));
       return { errorCode: 0, brokerEpoch: 0, isCaughtUp, isFenced: false, shouldShutDown: false };
     },
@@ -102,7 +102,7 @@ test('after a stall, a broker leads again only when a newer heartbeat confirms t
   holds = true;
   await until(() => waiting.length === 1, 'a heartbeat in flight');
   expect(lifecycle.mayLead).toBe(true);
-  stoodStillMs = 6000;
+  stalledMs = 6000;
   expect(lifecycle.mayLead).toBe(false);
   waiting[0]?.();
   await until(() => waiting.length === 2, 'the next heartbeat');

@@ -47,15 +47,15 @@ export class BrokerLifecycle {
   readonly #deps: LifecycleDeps;
   readonly #core: LifecycleCore;
   readonly #driver: Driver<LifecycleInput, LifecycleEffect>;
-  readonly #standstill: StallDetector;
-  readonly #repeated: RateLimitedLog;
-  #lookTimer: Timer | undefined;
+  readonly #stallDetector: StallDetector;
+  readonly #rateLimitedLog: RateLimitedLog;
+  #stallCheckTimer: Timer | undefined;
 
   constructor(deps: LifecycleDeps) {
     this.#deps = deps;
     this.#core = new LifecycleCore(deps.timings);
-    this.#repeated = new RateLimitedLog(deps.world, deps.logger);
-    this.#standstill = new StallDetector(deps.timings.sessionTimeoutMs, deps.world.clock.monotonic());
+    this.#rateLimitedLog = new RateLimitedLog(deps.world, deps.logger);
+    this.#stallDetector = new StallDetector(deps.timings.sessionTimeoutMs, deps.world.clock.monotonic());
     this.#driver = new Driver({
       world: deps.world,
       core: this.#core,
@@ -74,11 +74,11 @@ export class BrokerLifecycle {
 
   /** False after a process stall, until the controller confirms the broker. Other leaders may have been elected. */
   get mayLead(): boolean {
-    return !this.#standstill.look(this.#now);
+    return !this.#stallDetector.check(this.#now);
   }
 
   start(): void {
-    this.#lookAgain();
+    this.#scheduleStallCheck();
     this.#driver.submit({ kind: 'started' });
   }
 
@@ -105,7 +105,7 @@ export class BrokerLifecycle {
   }
 
   stop(): void {
-    this.#lookTimer?.cancel();
+    this.#stallCheckTimer?.cancel();
     this.#driver.stop();
   }
 
@@ -113,16 +113,16 @@ export class BrokerLifecycle {
     return this.#deps.world.clock.monotonic();
   }
 
-  #lookAgain(): void {
+  #scheduleStallCheck(): void {
     const { world, logger } = this.#deps;
-    this.#lookTimer = world.timers.after(this.#standstill.intervalMs, () => {
+    this.#stallCheckTimer = world.timers.after(this.#stallDetector.intervalMs, () => {
       if (!this.mayLead)
         logger.warn(
           {},
           'broker stalled for longer than broker.session.timeout.ms; suspending leadership until the controller ' +
             'responds',
         );
-      this.#lookAgain();
+      this.#scheduleStallCheck();
     });
   }
 
@@ -156,7 +156,7 @@ export class BrokerLifecycle {
       const rejected = `the controller rejected the registration of broker ${identity.nodeId}`;
       const detail = `${rejected}: ${errorName(errorCode)}${hint}`;
       const error = errorName(errorCode);
-      this.#repeated.write(levelOf(errorCode), `registration ${error}`, { error, retriable }, detail);
+      this.#rateLimitedLog.write(levelOf(errorCode), `registration ${error}`, { error, retriable }, detail);
       return { kind: 'registrationFailed', retriable, detail };
     } catch (error) {
       logger.debug({ err: error }, 'failed to send the registration to the controller; retrying');
@@ -167,7 +167,7 @@ export class BrokerLifecycle {
   async #heartbeat(effect: { wantShutDown: boolean; currentMetadataOffset: number }): Promise<LifecycleInput> {
     const { identity, controller, logger, offlineLogDirs, cordonedLogDirs, timings } = this.#deps;
     const sentAt = this.#now;
-    this.#standstill.look(sentAt);
+    this.#stallDetector.check(sentAt);
     try {
       const response = await controller.send(
         BrokerHeartbeat,
@@ -183,11 +183,16 @@ export class BrokerLifecycle {
         { timeoutMs: heartbeatTimeoutMs(timings) },
       );
       const { errorCode, isCaughtUp, isFenced, shouldShutDown } = response;
-      this.#standstill.look(this.#now);
-      if (errorCode === ErrorCode.NONE && isCaughtUp && !isFenced) this.#standstill.onConfirmed(sentAt);
-      if (errorCode === ErrorCode.NONE) return { kind: 'heartbeatAnswered', isCaughtUp, isFenced, shouldShutDown };
+      this.#stallDetector.check(this.#now);
+      if (errorCode === ErrorCode.NONE && isCaughtUp && !isFenced) this.#stallDetector.onConfirmed(sentAt);
+      if (errorCode === ErrorCode.NONE) return { kind: 'heartbeatCompleted', isCaughtUp, isFenced, shouldShutDown };
       const error = errorName(errorCode);
-      this.#repeated.write(levelOf(errorCode), `heartbeat ${error}`, { error }, 'the controller rejected a heartbeat');
+      this.#rateLimitedLog.write(
+        levelOf(errorCode),
+        `heartbeat ${error}`,
+        { error },
+        'the controller rejected a heartbeat',
+      );
       const mustRegister =
         errorCode === ErrorCode.STALE_BROKER_EPOCH || errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED;
       return { kind: 'heartbeatFailed', mustRegister };

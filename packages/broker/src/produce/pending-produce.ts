@@ -48,10 +48,10 @@ export class PendingProduce {
   }
 
   /** Returns as many of a batch's record errors as the response limit allows, and always the first one. */
-  toTell<T>(recordErrors: readonly T[]): readonly T[] {
-    const told = recordErrors.slice(0, Math.max(1, recordErrorsMax - this.#recordErrors));
-    this.#recordErrors += told.length;
-    return told;
+  limitRecordErrors<T>(recordErrors: readonly T[]): readonly T[] {
+    const included = recordErrors.slice(0, Math.max(1, recordErrorsMax - this.#recordErrors));
+    this.#recordErrors += included.length;
+    return included;
   }
 
   waiterOf(response: PartitionResponse): PartitionWaiter {

@@ -11,7 +11,7 @@ test('an unverified batch is rejected if the broker becomes leader between verif
   const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
   let isHere = false;
   const admission = admitTransaction({
-    gate: {
+    verifier: {
       admit: () => Promise.reject(new Error('unexpected verification request')),
     } as unknown as TransactionVerifier,
     transactionalId: 'id',

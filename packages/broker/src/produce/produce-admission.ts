@@ -19,7 +19,7 @@ export interface ProduceAdmission {
 }
 
 export interface AdmissionRequest {
-  readonly gate: TransactionVerifier;
+  readonly verifier: TransactionVerifier;
   readonly transactionalId: string | null;
   readonly produced: readonly ProducedTopic[];
   readonly apiVersion: number;
@@ -34,8 +34,8 @@ const abortableSince = 11;
 /**
  * Starts verification. Returns undefined if the request is not transactional or all partitions are already verified.
  */
-export function admitTransaction(asked: AdmissionRequest): ProduceAdmission | undefined {
-  const { gate, transactionalId, produced, apiVersion, nameOf, replicaOf } = asked;
+export function admitTransaction(request: AdmissionRequest): ProduceAdmission | undefined {
+  const { verifier, transactionalId, produced, apiVersion, nameOf, replicaOf } = request;
   if (transactionalId === null) return undefined;
   const verifyOnly = apiVersion < addsSince;
   const guards = new Map<Records, VerificationGuard>();
@@ -65,13 +65,13 @@ export function admitTransaction(asked: AdmissionRequest): ProduceAdmission | un
   }
   if (topics.length === 0 && ledElsewhere.size === 0) return undefined;
   let error: ErrorCode = ErrorCode.NONE;
-  const ask = async (): Promise<void> => {
+  const verify = async (): Promise<void> => {
     const { producerId, producerEpoch } = producer;
-    const code = await gate.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
+    const code = await verifier.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
     error = admissionError(code, { knowsAbortable: apiVersion >= abortableSince });
   };
   return {
-    done: topics.length === 0 ? undefined : ask(),
+    done: topics.length === 0 ? undefined : verify(),
     of: (records) => {
       if (ledElsewhere.get(records)?.()?.role === 'leader') return ErrorCode.NOT_LEADER_OR_FOLLOWER;
       return error !== ErrorCode.NONE && guards.has(records) ? error : guards.get(records);

@@ -25,18 +25,18 @@ test('produced records can be fetched at the offsets in the produce response', a
   const second = await produce(broker, { topicId, values: ['c'], acks: 1 });
   expect([first.errorCode, first.baseOffset, first.logStartOffset]).toEqual([ErrorCode.NONE, 0, 0]);
   expect(second.baseOffset).toBe(2);
-  const answer = await fetch(broker, { topicId, offset: 0 });
-  expect(valuesIn(answer.records)).toEqual(['0:a', '1:b', '2:c']);
-  expect(answer.highWatermark).toBe(3);
+  const result = await fetch(broker, { topicId, offset: 0 });
+  expect(valuesIn(result.records)).toEqual(['0:a', '1:b', '2:c']);
+  expect(result.highWatermark).toBe(3);
   expect(await listOffset(broker, 'events', -1)).toBe(3);
   expect(await listOffset(broker, 'events', -2)).toBe(0);
 });
 
 test('pipelined produce requests are appended in request order', async () => {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ['p', 'q', 'r'].map((value) => produce(broker, { topicId, partition: 1, values: [value] })),
   );
-  expect(answers.map((answer) => answer.baseOffset)).toEqual([0, 1, 2]);
+  expect(responses.map((result) => result.baseOffset)).toEqual([0, 1, 2]);
   const { records } = await fetch(broker, { topicId, partition: 1, offset: 0 });
   expect(valuesIn(records)).toEqual(['0:p', '1:q', '2:r']);
 });
@@ -53,14 +53,14 @@ test.each([
     ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   ],
 ])('a produce request with %s is rejected', async (_, options, error) => {
-  const answer = await produce(broker, options);
-  expect(answer.errorCode).toBe(error);
-  expect(answer.baseOffset).toBe(-1);
+  const result = await produce(broker, options);
+  expect(result.errorCode).toBe(error);
+  expect(result.baseOffset).toBe(-1);
 });
 
 test("Kafka's admin client may write to internal topics", async () => {
-  const answer = await produce(broker, { topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', clientId: '__admin_client' });
-  expect(answer.errorCode).toBe(ErrorCode.NONE);
+  const result = await produce(broker, { topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', clientId: '__admin_client' });
+  expect(result.errorCode).toBe(ErrorCode.NONE);
 });
 
 test('zstd is rejected before Produce v7, and so are two batches for one partition', async () => {
@@ -119,8 +119,8 @@ test('DeleteRecords advances the log start offset, but not beyond the high water
   const highWatermark = await listOffset(broker, 'events', -1);
   const remove = async (offset: number): Promise<readonly [number | undefined, number | undefined]> => {
     const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset }] }];
-    const answer = (await broker.request(DeleteRecords, { topics, timeoutMs: 1000 })).topics[0]?.partitions[0];
-    return [answer?.errorCode, answer?.lowWatermark];
+    const result = (await broker.request(DeleteRecords, { topics, timeoutMs: 1000 })).topics[0]?.partitions[0];
+    return [result?.errorCode, result?.lowWatermark];
   };
   expect(await remove(highWatermark + 1)).toEqual([ErrorCode.OFFSET_OUT_OF_RANGE, -1]);
   expect(await remove(2)).toEqual([ErrorCode.NONE, 2]);
@@ -166,14 +166,14 @@ test('a batch that follows a failed transaction verification gets the same retri
     const { producerId, producerEpoch } = ids;
     const records = batchOf(['t'], { producerId, producerEpoch, baseSequence, isTransactional: true });
     const topicData = [{ topicId, partitionData: [{ index: 1, records }] }];
-    const answer = await broker.request(Produce, { transactionalId, acks: -1, timeoutMs: 5000, topicData });
-    const response = answer.responses[0]?.partitionResponses[0];
+    const result = await broker.request(Produce, { transactionalId, acks: -1, timeoutMs: 5000, topicData });
+    const response = result.responses[0]?.partitionResponses[0];
     message = response?.errorMessage;
     return response?.errorCode;
   };
   cluster.controller.elect(stateId, 0, { leader: -1 });
   expect(await send(0)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
-  expect(message).toMatch(/coordinator cannot say yet/);
+  expect(message).toMatch(/the coordinator is unavailable/);
   cluster.controller.elect(stateId, 0, { leader: 1 });
   expect(await send(1)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
   expect([await send(0), await send(1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE]);

@@ -35,7 +35,7 @@ export interface ProduceDeps {
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   readonly metrics: TopicMetrics;
-  readonly gate: TransactionVerifier;
+  readonly verifier: TransactionVerifier;
 }
 
 type ProduceRequest = RequestOf<typeof Produce>;
@@ -75,7 +75,7 @@ function handleProduce(
   return topics instanceof Promise ? topics.then(finish) : finish(topics);
 }
 
-interface ProduceTurn {
+interface ProduceState {
   readonly pending: PendingProduce;
   readonly request: ProduceRequest;
   readonly produced: readonly ProducedTopic[];
@@ -85,15 +85,15 @@ interface ProduceTurn {
 /** Appends the request's batches in order, one partition per step. */
 function* appendAll(
   deps: ProduceDeps,
-  turn: ProduceTurn,
+  state: ProduceState,
 ): Generator<Promise<void> | undefined, TopicResponses[], undefined> {
-  const { request, context, pending } = turn;
-  const rejection = checkRequest(deps, turn);
-  const admission = rejection === undefined ? admissionOf(deps, turn) : undefined;
+  const { request, context, pending } = state;
+  const rejection = checkRequest(deps, state);
+  const admission = rejection === undefined ? admissionOf(deps, state) : undefined;
   if (admission !== undefined) yield admission.done;
   const decompressed = { bytes: 0, maxBytes: decompressedBytesMin + decompressedGrowthMax * recordsBytesOf(request) };
   const topics: TopicResponses[] = [];
-  for (const topic of turn.produced) {
+  for (const topic of state.produced) {
     const name = nameOf(deps, topic, context.apiVersion);
     const error = rejection ?? (name === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : checkTopic(deps, name, context));
     const partitionResponses: PartitionResponse[] = [];
@@ -102,7 +102,7 @@ function* appendAll(
       if (error !== ErrorCode.NONE) reject(response, error);
       // The topic may have been deleted between two steps, and its name may now belong to a new topic.
       else if (nameOf(deps, topic, context.apiVersion) === undefined) reject(response, ErrorCode.UNKNOWN_TOPIC_ID);
-      else append(deps, { turn, response, topic: name ?? '', records, header, decompressed, admission });
+      else append(deps, { state, response, topic: name ?? '', records, header, decompressed, admission });
       if (response.errorCode !== ErrorCode.NONE) countFailure(deps, name ?? '', records, response.errorCode);
       partitionResponses.push(response);
       yield undefined;
@@ -112,10 +112,10 @@ function* appendAll(
   return topics;
 }
 
-function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ProduceAdmission | undefined {
+function admissionOf(deps: ProduceDeps, { request, produced, context }: ProduceState): ProduceAdmission | undefined {
   const { apiVersion } = context;
   return admitTransaction({
-    gate: deps.gate,
+    verifier: deps.verifier,
     transactionalId: request.transactionalId,
     produced,
     apiVersion,
@@ -146,13 +146,13 @@ function closeOnFailure(topics: readonly TopicResponses[]): NoResponse {
     const failed = partitionResponses.find((response) => response.errorCode !== ErrorCode.NONE);
     if (failed === undefined) continue;
     const detail = `produce with acks=0 to ${name}-${failed.index} failed: ${errorName(failed.errorCode)}`;
-    throw new RejectedRequestError('unanswerable', detail);
+    throw new RejectedRequestError('acksZeroFailure', detail);
   }
   return noResponse;
 }
 
 /** Returns an error that applies to every partition of the request, or undefined if the request is valid. */
-function checkRequest(deps: ProduceDeps, { request, produced, context }: ProduceTurn): ErrorCode | undefined {
+function checkRequest(deps: ProduceDeps, { request, produced, context }: ProduceState): ErrorCode | undefined {
   if (request.acks < -1 || request.acks > 1) return ErrorCode.INVALID_REQUIRED_ACKS;
   let producer: { readonly id: number; readonly epoch: number } | undefined;
   for (const { batches } of produced) {
@@ -186,7 +186,7 @@ function checkTopic({ authorizer }: ProduceDeps, topic: string, context: Request
 }
 
 interface PartitionAppend {
-  readonly turn: ProduceTurn;
+  readonly state: ProduceState;
   readonly response: PartitionResponse;
   readonly topic: string;
   readonly records: Chunks | null;
@@ -195,22 +195,22 @@ interface PartitionAppend {
   readonly admission: ProduceAdmission | undefined;
 }
 
-function append(deps: ProduceDeps, asked: PartitionAppend): void {
-  const { turn, response, topic, records, header, decompressed, admission } = asked;
-  const { pending, request, context } = turn;
+function append(deps: ProduceDeps, partitionAppend: PartitionAppend): void {
+  const { state, response, topic, records, header, decompressed, admission } = partitionAppend;
+  const { pending, request, context } = state;
   const { replicas, metrics } = deps;
   const replica = replicas.get(topic, response.index);
   if (replica === undefined) return reject(response, replicas.errorOf(topic, response.index));
   const counts = metrics.of(topic);
   counts.totalProduceRequests++;
-  const problem = problemOf(asked, context.apiVersion);
+  const problem = problemOf(partitionAppend, context.apiVersion);
   if (problem !== undefined || records === null) {
     return reject(response, problem?.error ?? ErrorCode.INVALID_RECORD, problem?.detail);
   }
   const verificationGuard = admission?.of(records);
   if (typeof verificationGuard === 'number') {
     replica.onRejected(verificationGuard);
-    return reject(response, verificationGuard, whyNotAdmitted(verificationGuard));
+    return reject(response, verificationGuard, verificationErrorMessage(verificationGuard));
   }
   const acks = request.acks as Acks;
   const waiter = acks === 0 ? undefined : pending.waiterOf(response);
@@ -218,7 +218,7 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
   if (outcome.kind === 'rejected') {
     waiter?.withdraw();
     reject(response, outcome.error, outcome.detail);
-    response.recordErrors = pending.toTell(outcome.recordErrors).map(({ batchIndex, message }) => ({
+    response.recordErrors = pending.limitRecordErrors(outcome.recordErrors).map(({ batchIndex, message }) => ({
       batchIndex,
       batchIndexErrorMessage: message,
     }));
@@ -232,7 +232,7 @@ function append(deps: ProduceDeps, asked: PartitionAppend): void {
   counts.bytesIn += outcome.sizeInBytes;
 }
 
-function whyNotAdmitted(error: ErrorCode): string | undefined {
+function verificationErrorMessage(error: ErrorCode): string | undefined {
   if (error === ErrorCode.NOT_LEADER_OR_FOLLOWER) return undefined;
   return error === ErrorCode.NOT_ENOUGH_REPLICAS
     ? 'cannot verify that the partition is in the transaction: the coordinator is unavailable, loading or busy'

@@ -10,7 +10,7 @@ import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, errorName, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { FetcherCore } from './core/fetcher-core.ts';
-import type { Applied, FetchAnswer, FetcherEffect, FetcherInput, FetchPlan } from './core/fetcher-events.ts';
+import type { ApplyResult, SessionResponse, FetcherEffect, FetcherInput, FetchPlan } from './core/fetcher-events.ts';
 import type { FollowedPartition } from './core/followed-partition.ts';
 import { applyFetched, type FetchedPartitionData } from './follower-append.ts';
 import type { Replica } from './replica.ts';
@@ -28,7 +28,7 @@ export interface BrokerFetcherDeps {
   /** Called when a follower has replicated everything below the leader's high watermark. */
   readonly onCaughtUp: (replica: Replica) => void;
   /** Called when a follower cannot append fetched records because its disk is nearly full. */
-  readonly onNoRoom: (replica: Replica) => void;
+  readonly onDiskFull: (replica: Replica) => void;
 }
 
 type Input = FetcherInput<Replica, FetchedPartitionData>;
@@ -64,7 +64,7 @@ export class BrokerFetcher {
     return this.#core.size;
   }
 
-  tell(input: Input): void {
+  submit(input: Input): void {
     if (this.#closed) return;
     this.#core.step(input, this.#deps.world.clock.monotonic(), this.#effects);
     if (this.#performing) return;
@@ -95,7 +95,7 @@ export class BrokerFetcher {
     this.#armedFor = next;
     this.#deadline = deadlines.after(next - world.clock.monotonic(), () => {
       this.#armedFor = Infinity;
-      this.tell({ type: 'tick' });
+      this.submit({ type: 'tick' });
     });
   }
 
@@ -103,7 +103,7 @@ export class BrokerFetcher {
     const { world, logger, onCaughtUp } = this.#deps;
     switch (effect.type) {
       case 'awaitTurnEnd':
-        return world.timers.endOfTurn(() => this.tell({ type: 'turnEnded' }));
+        return world.timers.endOfTurn(() => this.submit({ type: 'turnEnded' }));
       case 'fetch':
         return this.#fetch(effect.plan);
       case 'apply':
@@ -112,12 +112,12 @@ export class BrokerFetcher {
         return effect.replica.log?.sync();
       case 'caughtUp':
         return onCaughtUp(effect.replica);
-      case 'noteSessionEnd': {
+      case 'logSessionEnd': {
         const { reason, failures, delayMs } = effect;
         if (failures !== 1 && failures % 20 !== 0) return;
         return logger.info({ leader: this.leaderId, reason, delayMs }, 'restarting the fetch session with the leader');
       }
-      case 'noteFailure': {
+      case 'logFailure': {
         const { replica, detail, delayMs } = effect;
         const { topic, partition } = replica;
         const fields = { topic, partition, leader: this.leaderId, detail, delayMs };
@@ -140,17 +140,18 @@ export class BrokerFetcher {
     };
     this.#connection.send(Fetch, request, { timeoutMs: config.replicaFetchWaitMaxMs + 30_000, version: 17 }).then(
       (response) => this.#onResponse(sequence, response),
-      (cause: unknown) => this.tell({ type: 'unanswered', sequence, reason: String(cause) }),
+      (cause: unknown) => this.submit({ type: 'fetchFailed', sequence, reason: String(cause) }),
     );
   }
 
   #onResponse(sequence: number, response: ResponseOf<typeof Fetch>): void {
     const brokerEpoch = this.#deps.brokerEpoch();
-    if (brokerEpoch <= this.#brokerEpoch) return this.tell({ type: 'answered', sequence, answer: answerOf(response) });
+    if (brokerEpoch <= this.#brokerEpoch)
+      return this.submit({ type: 'fetchCompleted', sequence, response: toSessionResponse(response) });
     // The broker epoch has changed. The leader records it only for partitions that a request lists, and keeps a replica
     // with a stale epoch out of the ISR. Restart the session so that the next request lists every partition.
     this.#brokerEpoch = brokerEpoch;
-    this.tell({ type: 'unanswered', sequence, reason: 'this broker re-registered with a new broker epoch' });
+    this.submit({ type: 'fetchFailed', sequence, reason: 'this broker re-registered with a new broker epoch' });
   }
 
   #positionsOf(followed: readonly FollowedPartition<Replica>[]): FetchTopics {
@@ -174,33 +175,33 @@ export class BrokerFetcher {
     const { world, quotas, topicMetrics } = this.#deps;
     const { replica } = followed;
     const result = applyFetched(followed, data, {
-      ask: (up) => this.#connection.send(up.api, up.request),
+      sendToLeader: (up) => this.#connection.send(up.api, up.request),
       wallNow: world.clock.wall(),
     });
-    const applied = (as: Applied): void => this.tell({ type: 'applied', followed, result: as });
+    const applied = (as: ApplyResult): void => this.submit({ type: 'applied', followed, result: as });
     if (result.kind === 'appended') {
       quotas.record('follower', replica, result.sizeInBytes);
       topicMetrics.of(replica.topic).replicationBytesIn += result.sizeInBytes;
       return applied({ kind: 'appended', nextOffset: result.lastOffset + 1 });
     }
-    if (result.kind === 'noRoom') {
-      this.#deps.onNoRoom(replica);
-      return applied({ kind: 'failed', detail: replica.explain(ErrorCode.KAFKA_STORAGE_ERROR, 0) });
+    if (result.kind === 'diskFull') {
+      this.#deps.onDiskFull(replica);
+      return applied({ kind: 'failed', detail: replica.errorMessageFor(ErrorCode.KAFKA_STORAGE_ERROR, 0) });
     }
     if (result.kind !== 'repairing') return applied(result);
     applied({ kind: 'repairing' });
     result.done.then(
-      () => this.tell({ type: 'repaired', followed }),
-      (cause: unknown) => this.tell({ type: 'repaired', followed, failure: String(cause) }),
+      () => this.submit({ type: 'repaired', followed }),
+      (cause: unknown) => this.submit({ type: 'repaired', followed, failure: String(cause) }),
     );
   }
 }
 
-function answerOf(response: ResponseOf<typeof Fetch>): FetchAnswer<FetchedPartitionData> {
+function toSessionResponse(response: ResponseOf<typeof Fetch>): SessionResponse<FetchedPartitionData> {
   const { errorCode, sessionId, responses } = response;
   const partitions = [];
-  for (const { topicId, partitions: answered } of responses) {
-    for (const data of answered) partitions.push({ topicId, partition: data.partitionIndex, data });
+  for (const { topicId, partitions: results } of responses) {
+    for (const data of results) partitions.push({ topicId, partition: data.partitionIndex, data });
   }
   return { failure: errorCode === ErrorCode.NONE ? undefined : errorName(errorCode), sessionId, partitions };
 }

@@ -22,8 +22,11 @@ export function brokersOfPartition(
   const isEligible = (id: number): boolean => {
     const { cluster, topics } = image();
     const broker = cluster.broker(id);
-    const placed = topics.partition(topicId, partition);
-    return brokers.isEligible(id) && (broker === undefined || placed === undefined || hasDirectory(placed, broker));
+    const assignedPartition = topics.partition(topicId, partition);
+    return (
+      brokers.isEligible(id) &&
+      (broker === undefined || assignedPartition === undefined || hasDirectory(assignedPartition, broker))
+    );
   };
   return { ...brokers, isEligible };
 }

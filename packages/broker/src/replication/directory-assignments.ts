@@ -57,12 +57,12 @@ export class DirectoryAssignments {
     const { controller, nodeId, brokerEpoch } = this.#deps;
     const directories = groupByDirectory(batch.map(([, assignment]) => assignment));
     controller.send(AssignReplicasToDirs, { brokerId: nodeId, brokerEpoch: brokerEpoch(), directories }).then(
-      ({ errorCode }) => this.#onAnswer(batch, errorCode === ErrorCode.NONE ? undefined : errorName(errorCode)),
-      (cause: unknown) => this.#onAnswer(batch, String(cause)),
+      ({ errorCode }) => this.#onResponse(batch, errorCode === ErrorCode.NONE ? undefined : errorName(errorCode)),
+      (cause: unknown) => this.#onResponse(batch, String(cause)),
     );
   }
 
-  #onAnswer(batch: readonly (readonly [string, DirectoryAssignment])[], failure: string | undefined): void {
+  #onResponse(batch: readonly (readonly [string, DirectoryAssignment])[], failure: string | undefined): void {
     this.#busy = false;
     if (failure === undefined) {
       for (const [key, sent] of batch) if (this.#waiting.get(key) === sent) this.#waiting.delete(key);
@@ -70,9 +70,11 @@ export class DirectoryAssignments {
       this.#deps.logger.debug({ reason: failure, replicas: batch.length }, 'AssignReplicasToDirs failed; retrying');
     }
     if (this.#waiting.size === 0) return;
-    const hasBadNews = [...this.#waiting.values()].some(({ directoryId }) => isBadNews(directoryId));
-    const isPressing = batch.length === assignmentsMax || hasBadNews;
-    this.#schedule(failure === undefined && isPressing ? 0 : retryBackoffMs);
+    const hasUnhealthyReplica = [...this.#waiting.values()].some(({ directoryId }) =>
+      isUnhealthyDirectoryId(directoryId),
+    );
+    const isUrgent = batch.length === assignmentsMax || hasUnhealthyReplica;
+    this.#schedule(failure === undefined && isUrgent ? 0 : retryBackoffMs);
   }
 }
 
@@ -81,7 +83,7 @@ export class DirectoryAssignments {
  * until the controller has them, the replica may join the ISR and complete a reassignment that deletes healthy
  * replicas.
  */
-export function isBadNews(directoryId: Uuid | undefined): boolean {
+export function isUnhealthyDirectoryId(directoryId: Uuid | undefined): boolean {
   return directoryId === DirectoryId.DEGRADED || directoryId === DirectoryId.FULL || directoryId === DirectoryId.LOST;
 }
 

@@ -26,11 +26,11 @@ export type FetchedResult =
   | { readonly kind: 'appended'; readonly lastOffset: number; readonly sizeInBytes: number }
   | { readonly kind: 'failed'; readonly detail: string }
   /** The disk is too full to accept client records. */
-  | { readonly kind: 'noRoom' }
+  | { readonly kind: 'diskFull' }
   | { readonly kind: 'repairing'; readonly done: Promise<void> };
 
 /** Sends a ListOffsets request to the leader over the fetcher's connection. */
-export type AskLeader = (question: {
+export type SendToLeader = (call: {
   readonly api: typeof ListOffsets;
   readonly request: EncodeOf<(typeof ListOffsets)['request']>;
 }) => Promise<ResponseOf<typeof ListOffsets>>;
@@ -38,12 +38,13 @@ export type AskLeader = (question: {
 export function applyFetched(
   followed: Followed,
   data: FetchedPartitionData,
-  { ask, wallNow }: { readonly ask: AskLeader; readonly wallNow: Millis },
+  { sendToLeader, wallNow }: { readonly sendToLeader: SendToLeader; readonly wallNow: Millis },
 ): FetchedResult {
   const { replica } = followed;
   const { log } = replica;
   if (log === undefined || replica.leaderEpoch !== followed.leaderEpoch) return { kind: 'idle' };
-  if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return { kind: 'repairing', done: rejoin(followed, log, ask) };
+  if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+    return { kind: 'repairing', done: handleOutOfRange(followed, log, sendToLeader) };
   if (data.errorCode !== ErrorCode.NONE) return { kind: 'failed', detail: errorName(data.errorCode) };
   if (data.divergingEpoch.epoch >= 0) {
     const offset = planTruncation(data.divergingEpoch, log);
@@ -55,7 +56,7 @@ export function applyFetched(
     return { kind: 'repairing', done };
   }
   const records = wholeBatches(data.records);
-  if (data.logStartOffset === log.nextOffset && mayHaveParted(log, followed.leaderEpoch, records)) {
+  if (data.logStartOffset === log.nextOffset && mayHaveDiverged(log, followed.leaderEpoch, records)) {
     const done = log.truncateFullyAndStartAt(data.logStartOffset, { unless: () => followed.removed });
     return { kind: 'repairing', done };
   }
@@ -63,7 +64,7 @@ export function applyFetched(
     replica.followLeader(data);
     return { kind: 'idle' };
   }
-  if (!replica.hasRoom) return { kind: 'noRoom' };
+  if (!replica.hasDiskSpace) return { kind: 'diskFull' };
   const outcome = log.append(records, { origin: 'replication', leaderEpoch: followed.leaderEpoch, wallNow });
   if (outcome.kind === 'rejected') return { kind: 'failed', detail: `${errorName(outcome.error)}: ${outcome.detail}` };
   replica.followLeader(data);
@@ -75,7 +76,7 @@ export function applyFetched(
  * the earlier epochs and cannot detect this. If the follower kept records that the leader never had, it would keep
  * their producer state, and their transactions would stay open.
  */
-function mayHaveParted(log: PartitionLog, leaderEpoch: number, records: Chunks | undefined): boolean {
+function mayHaveDiverged(log: PartitionLog, leaderEpoch: number, records: Chunks | undefined): boolean {
   if (log.highWatermark < log.nextOffset && log.latestEpoch < leaderEpoch) return true;
   // Only an empty log can accept a batch whose base offset is below the log end offset.
   const first = records && readBatchHeader(records, 0);
@@ -91,9 +92,9 @@ function wholeBatches(records: Chunks | null): Chunks | undefined {
 }
 
 /** Handles OFFSET_OUT_OF_RANGE: reads the leader's log start and end offsets and truncates the local log to match. */
-async function rejoin(followed: Followed, log: PartitionLog, ask: AskLeader): Promise<void> {
-  const logEndOffset = await offsetOf(followed, latestTimestamp, ask);
-  const logStartOffset = await offsetOf(followed, earliestTimestamp, ask);
+async function handleOutOfRange(followed: Followed, log: PartitionLog, sendToLeader: SendToLeader): Promise<void> {
+  const logEndOffset = await offsetOf(followed, latestTimestamp, sendToLeader);
+  const logStartOffset = await offsetOf(followed, earliestTimestamp, sendToLeader);
   // The leader's offsets are valid only for its epoch. Skip the truncation if leadership has changed since, because
   // this replica may even be the new leader.
   const unless = (): boolean => followed.removed || followed.replica.log !== log;
@@ -106,9 +107,9 @@ async function rejoin(followed: Followed, log: PartitionLog, ask: AskLeader): Pr
 const latestTimestamp = -1;
 const earliestTimestamp = -2;
 
-async function offsetOf(followed: Followed, timestamp: number, ask: AskLeader): Promise<number> {
+async function offsetOf(followed: Followed, timestamp: number, sendToLeader: SendToLeader): Promise<number> {
   const { topic, partition } = followed.replica;
-  const response = await ask({
+  const response = await sendToLeader({
     api: ListOffsets,
     request: {
       replicaId: followed.replica.localId,
@@ -121,11 +122,11 @@ async function offsetOf(followed: Followed, timestamp: number, ask: AskLeader): 
       ],
     },
   });
-  const answer = response.topics[0]?.partitions[0];
-  if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
+  const result = response.topics[0]?.partitions[0];
+  if (result === undefined || result.errorCode !== ErrorCode.NONE) {
     throw new Error(
-      `ListOffsets request to the leader failed: ${errorName(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)}`,
+      `ListOffsets request to the leader failed: ${errorName(result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)}`,
     );
   }
-  return answer.offset;
+  return result.offset;
 }

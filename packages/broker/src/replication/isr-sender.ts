@@ -72,24 +72,24 @@ export class IsrSender {
   #onResponse(batch: ReadonlyMap<Replica, IsrProposal>, response: ResponseOf<typeof AlterPartition>): void {
     if (response.errorCode !== ErrorCode.NONE) return this.#onFailure(batch, errorName(response.errorCode));
     this.#inFlight = false;
-    const answers = new Map<string, (typeof response.topics)[number]['partitions'][number]>();
+    const results = new Map<string, (typeof response.topics)[number]['partitions'][number]>();
     for (const { topicId, partitions } of response.topics) {
-      for (const partition of partitions) answers.set(`${topicId}:${partition.partitionIndex}`, partition);
+      for (const partition of partitions) results.set(`${topicId}:${partition.partitionIndex}`, partition);
     }
     let retry = false;
     for (const [replica, proposal] of batch) {
-      const answer = answers.get(`${replica.topicId}:${replica.partition}`);
-      const error = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+      const result = results.get(`${replica.topicId}:${replica.partition}`);
+      const error = result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (error !== ErrorCode.NONE) this.#logRejection(replica, proposal, error);
-      if (!verdicts.has(error)) {
+      if (!definitiveErrors.has(error)) {
         if (!this.#waiting.has(replica)) this.#waiting.set(replica, proposal);
         retry = true;
         continue;
       }
       if (error === ErrorCode.NONE) this.#count(proposal);
       else this.#counters.failed.add();
-      const { partitionEpoch = -1 } = answer ?? {};
-      replica.tell({ type: 'isrAnswered', answer: { proposal, error, partitionEpoch } });
+      const { partitionEpoch = -1 } = result ?? {};
+      replica.submit({ type: 'alterIsrCompleted', response: { proposal, error, partitionEpoch } });
     }
     if (retry) this.#retryLater();
     else this.#next();
@@ -125,7 +125,7 @@ function isCurrent(replica: Replica, proposal: IsrProposal): boolean {
 }
 
 /** Error codes that settle a proposal. After any other error, the proposal is retried with a backoff. */
-const verdicts: ReadonlySet<number> = new Set([
+const definitiveErrors: ReadonlySet<number> = new Set([
   ErrorCode.NONE,
   ErrorCode.INELIGIBLE_REPLICA,
   ErrorCode.OPERATION_NOT_ATTEMPTED,

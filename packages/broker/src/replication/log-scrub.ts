@@ -6,33 +6,33 @@ import type { Millis, Timer, World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 
 /** The pause between two reads of 1 MiB. */
-const restMs: Millis = 100;
+const pauseMs: Millis = 100;
 
 export class LogScrub {
   readonly #timers: World['timers'];
-  readonly #left: PartitionLog[];
-  #rest: Timer | undefined;
+  readonly #remaining: PartitionLog[];
+  #timer: Timer | undefined;
   #closed = false;
 
   constructor(timers: World['timers'], logs: Iterable<PartitionLog>) {
     this.#timers = timers;
-    this.#left = [...logs];
-    this.#restThenGoOn();
+    this.#remaining = [...logs];
+    this.#scheduleNext();
   }
 
   close(): void {
     this.#closed = true;
-    this.#rest?.cancel();
+    this.#timer?.cancel();
   }
 
-  #restThenGoOn(): void {
-    if (!this.#closed) this.#rest = this.#timers.after(restMs, () => void this.#step());
+  #scheduleNext(): void {
+    if (!this.#closed) this.#timer = this.#timers.after(pauseMs, () => void this.#step());
   }
 
   async #step(): Promise<void> {
-    for (let log = this.#left.at(-1); log !== undefined && !this.#closed; log = this.#left.at(-1)) {
-      if (await log.scrubNext()) return this.#restThenGoOn();
-      this.#left.pop();
+    for (let log = this.#remaining.at(-1); log !== undefined && !this.#closed; log = this.#remaining.at(-1)) {
+      if (await log.scrubNext()) return this.#scheduleNext();
+      this.#remaining.pop();
     }
   }
 }

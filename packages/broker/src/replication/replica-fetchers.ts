@@ -21,14 +21,14 @@ export class ReplicaFetchers {
       fetcher = new BrokerFetcher(leaderId, this.#peers.open(leaderId, 'replication'), this.#deps);
       this.#byLeader.set(leaderId, fetcher);
     }
-    fetcher.tell({ type: 'followed', replica });
+    fetcher.submit({ type: 'followed', replica });
     this.#byReplica.set(replica, fetcher);
   }
 
   unfollow(replica: Replica): void {
     const fetcher = this.#byReplica.get(replica);
     if (fetcher === undefined) return;
-    fetcher.tell({ type: 'unfollowed', replica });
+    fetcher.submit({ type: 'unfollowed', replica });
     this.#byReplica.delete(replica);
   }
 
@@ -42,15 +42,15 @@ export class ReplicaFetchers {
   }
 
   onReplicated(replica: Replica, logEndOffset: number): void {
-    this.#byReplica.get(replica)?.tell({ type: 'replicated', replica, logEndOffset });
+    this.#byReplica.get(replica)?.submit({ type: 'replicated', replica, logEndOffset });
   }
 
   onLogFailed(replica: Replica): void {
-    this.#byReplica.get(replica)?.tell({ type: 'appendsLost', replica });
+    this.#byReplica.get(replica)?.submit({ type: 'appendsLost', replica });
   }
 
   onBrokerChanged(brokerId: number): void {
-    this.#byLeader.get(brokerId)?.tell({ type: 'leaderChanged' });
+    this.#byLeader.get(brokerId)?.submit({ type: 'leaderChanged' });
   }
 
   close(): void {

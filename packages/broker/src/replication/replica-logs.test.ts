@@ -8,7 +8,7 @@ import { AssignReplicasToDirs, type ResponseOf } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { batchOf } from '../testing/records.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
-import { ReplicaLogs, type PlacedPartition } from './replica-logs.ts';
+import { ReplicaLogs, type AssignedPartition } from './replica-logs.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const first = 'EEEEEEEEEEEEEEEEEEEEEQ';
@@ -53,7 +53,7 @@ async function open(options: { readonly unreadable?: boolean } = {}): Promise<Re
   return new ReplicaLogs({ store, logger: silentLogger, nodeId: 1, assignments });
 }
 
-function placed(image: Partial<PartitionImage>): PlacedPartition {
+function assignedPartition(image: Partial<PartitionImage>): AssignedPartition {
   const whole: PartitionImage = {
     replicas: [1, 2],
     directories: [DirectoryId.UNASSIGNED, DirectoryId.UNASSIGNED],
@@ -72,9 +72,9 @@ function placed(image: Partial<PartitionImage>): PlacedPartition {
   return { topic: 'events', topicId, partition: 0, image: whole, settings };
 }
 
-function place(logs: ReplicaLogs, image: Partial<PartitionImage> = {}): PartitionLog | undefined {
-  const opened = logs.open(placed(image), { mayJoin: true });
-  return opened === 'noRoom' ? undefined : opened;
+function openLog(logs: ReplicaLogs, image: Partial<PartitionImage> = {}): PartitionLog | undefined {
+  const opened = logs.open(assignedPartition(image), { mayJoin: true });
+  return opened === 'resourceExhausted' ? undefined : opened;
 }
 
 async function reports(): Promise<string[]> {
@@ -83,7 +83,7 @@ async function reports(): Promise<string[]> {
 }
 
 /** Flips a bit in flushed data and removes the clean shutdown marker, so that the next start recovers the log. */
-async function damage(log: PartitionLog | undefined): Promise<void> {
+async function corrupt(log: PartitionLog | undefined): Promise<void> {
   log?.append(batchOf(['value']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
   await log?.flush();
   const path = `${log?.path ?? ''}/00000000000000000000.log`;
@@ -97,53 +97,53 @@ async function damage(log: PartitionLog | undefined): Promise<void> {
 
 test('a new log is created in its assigned directory, or its directory is reported to the controller', async () => {
   const logs = await open();
-  expect(place(logs, { directories: [second, gone] })?.directoryId).toBe(second);
+  expect(openLog(logs, { directories: [second, gone] })?.directoryId).toBe(second);
   expect(await reports()).toEqual([]);
   logs.delete('events', 0);
-  expect(place(logs)?.directoryId).toBe(first);
+  expect(openLog(logs)?.directoryId).toBe(first);
   expect(await reports()).toEqual([first]);
 });
 
 test('no empty log is created if the existing log may be in an unreadable directory', async () => {
   const logs = await open({ unreadable: true });
-  expect(place(logs, { directories: [gone, second] })).toBeUndefined();
-  expect(place(logs)?.logEndOffset).toBe(0);
+  expect(openLog(logs, { directories: [gone, second] })).toBeUndefined();
+  expect(openLog(logs)?.logEndOffset).toBe(0);
 });
 
 test('a log is recreated if its directory was removed from the configuration', async () => {
   const logs = await open();
-  expect(place(logs, { directories: [gone, second] })?.logEndOffset).toBe(0);
+  expect(openLog(logs, { directories: [gone, second] })?.logEndOffset).toBe(0);
 });
 
 test('a corrupt log is marked as stray and replaced with an empty one if other replicas are in sync', async () => {
-  await damage(place(await open(), { directories: [first, second] }));
-  const log = place(await open(), { directories: [first, second], isr: [2] });
+  await corrupt(openLog(await open(), { directories: [first, second] }));
+  const log = openLog(await open(), { directories: [first, second], isr: [2] });
   expect([log?.offline, log?.logEndOffset]).toEqual([undefined, 0]);
   expect(world.disk.list(`${root}/a`).filter((name) => name.endsWith('-stray')).length).toBe(1);
   expect(await reports()).toEqual([]);
 });
 
 test('the corrupt log of the last in-sync replica is kept and reported as lost', async () => {
-  await damage(place(await open(), { directories: [first, second] }));
-  const log = place(await open(), { directories: [first, second], isr: [1] });
+  await corrupt(openLog(await open(), { directories: [first, second] }));
+  const log = openLog(await open(), { directories: [first, second], isr: [1] });
   expect(log?.offline).toBeDefined();
   expect(await reports()).toEqual([DirectoryId.LOST]);
 });
 
 test('a corrupt log that was kept is replaced without a restart once other replicas are in sync', async () => {
-  await damage(place(await open(), { directories: [first, second] }));
+  await corrupt(openLog(await open(), { directories: [first, second] }));
   const logs = await open();
-  place(logs, { directories: [first, second], isr: [] });
+  openLog(logs, { directories: [first, second], isr: [] });
   const directories = [DirectoryId.LOST, second];
-  expect(logs.mustMakeWay(placed({ directories, isr: [] }))).toBe(false);
-  expect(logs.mustMakeWay(placed({ directories, isr: [2] }))).toBe(true);
-  place(logs, { directories, isr: [2] });
-  expect(logs.mustMakeWay(placed({ directories, isr: [2] }))).toBe(false);
+  expect(logs.shouldReplace(assignedPartition({ directories, isr: [] }))).toBe(false);
+  expect(logs.shouldReplace(assignedPartition({ directories, isr: [2] }))).toBe(true);
+  openLog(logs, { directories, isr: [2] });
+  expect(logs.shouldReplace(assignedPartition({ directories, isr: [2] }))).toBe(false);
 });
 
 test('logs that are not assigned to this broker are renamed as strays instead of being deleted', async () => {
   const logs = await open();
-  const path = place(logs)?.path;
+  const path = openLog(logs)?.path;
   logs.setStraysAside(emptyMetadataImage);
   expect(store?.get('events', 0)).toBeUndefined();
   expect(world.disk.stat(path ?? '')).toBeUndefined();
@@ -160,7 +160,7 @@ test.each([
   'if a log exists in two directories, the one in the assigned directory is used',
   async (kept, name, old, oldName) => {
     const write = async (directory: string, values: readonly string[]): Promise<void> => {
-      const log = place(await open(), { directories: [directory, DirectoryId.UNASSIGNED] });
+      const log = openLog(await open(), { directories: [directory, DirectoryId.UNASSIGNED] });
       log?.append(batchOf(values), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
       await store?.close({ brokerEpoch: 1 });
     };
@@ -168,7 +168,7 @@ test.each([
     renameSync(`${root}/${oldName}/events-0`, `${root}/out-of-reach`);
     await write(kept, ['new', 'newer']);
     renameSync(`${root}/out-of-reach`, `${root}/${oldName}/events-0`);
-    const log = place(await open(), { directories: [kept, DirectoryId.UNASSIGNED] });
+    const log = openLog(await open(), { directories: [kept, DirectoryId.UNASSIGNED] });
     expect([log?.directoryId, log?.logEndOffset]).toEqual([kept, 2]);
     const there = (directory: string): boolean => existsSync(`${root}/${directory}/events-0`);
     await expect.poll(() => [there(name), there(oldName)]).toEqual([true, false]);
@@ -176,7 +176,7 @@ test.each([
 );
 
 test('a replica keeps its records when a stray with the same name was loaded from another directory', async () => {
-  const log = place(await open(), { directories: [first, DirectoryId.UNASSIGNED] });
+  const log = openLog(await open(), { directories: [first, DirectoryId.UNASSIGNED] });
   log?.append(batchOf(['one', 'two']), { origin: 'client', leaderEpoch: 0, wallNow: world.clock.wall() });
   await store?.close({ brokerEpoch: 1 });
   cpSync(`${root}/a`, `${root}/b`, { recursive: true });
@@ -184,5 +184,5 @@ test('a replica keeps its records when a stray with the same name was loaded fro
   // Either directory may load first, and its log becomes the stray.
   const other = store?.get('events', 0)?.directoryId === first ? second : first;
   logs.setStraysAside(emptyMetadataImage);
-  expect(place(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);
+  expect(openLog(logs, { directories: [other, DirectoryId.UNASSIGNED] })?.logEndOffset).toBe(2);
 });

@@ -14,7 +14,7 @@ import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/m
 import type { DirectoryAssignments } from './directory-assignments.ts';
 import type { TopicSettings } from './replication-deps.ts';
 
-export interface PlacedPartition {
+export interface AssignedPartition {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
@@ -30,7 +30,7 @@ export interface ReplicaLogsDeps {
 }
 
 /** The log, 'resourceExhausted' if a retry may succeed, or undefined if the replica must stay offline. */
-export type OpenedLog = PartitionLog | 'noRoom' | undefined;
+export type OpenedLog = PartitionLog | 'resourceExhausted' | undefined;
 
 const reserved: ReadonlySet<string> = new Set(Object.values(DirectoryId));
 const howToRemove = 'its files are kept: inspect them, then delete the directory manually';
@@ -62,16 +62,16 @@ export class ReplicaLogs {
    * one, it is reported to the controller, which allows the replica to join the ISR. `mayJoin: false` skips that
    * report.
    */
-  open(placed: PlacedPartition, { mayJoin }: { readonly mayJoin: boolean }): OpenedLog {
-    const { topic, topicId, partition, image, settings } = placed;
+  open(assignedPartition: AssignedPartition, { mayJoin }: { readonly mayJoin: boolean }): OpenedLog {
+    const { topic, topicId, partition, image, settings } = assignedPartition;
     const { logger, assignments } = this.#deps;
     const assigned = this.#assignedTo(image);
-    this.#choose(placed, assigned);
+    this.#resolveDuplicates(assignedPartition, assigned);
     try {
-      const log = this.#usableLog(placed) ?? this.#create(placed, assigned);
+      const log = this.#usableLog(assignedPartition) ?? this.#create(assignedPartition, assigned);
       if (log === undefined) return undefined;
       log.reconfigure(settings.log);
-      const isLost = this.reportIfLost(placed);
+      const isLost = this.reportIfLost(assignedPartition);
       if (mayJoin && !isLost && log.directoryId !== assigned) {
         assignments.report({ topicId, partition, directoryId: log.directoryId });
       }
@@ -80,7 +80,7 @@ export class ReplicaLogs {
       const fields = { topic, partition, cause: String(cause) };
       if (isResourceExhausted(cause)) {
         logger.debug(fields, 'cannot create the partition log: out of disk space or file descriptors');
-        return 'noRoom';
+        return 'resourceExhausted';
       }
       logger.error(fields, 'failed to open the partition log; the replica stays offline');
       return undefined;
@@ -91,7 +91,7 @@ export class ReplicaLogs {
    * Reports the replica as lost if its log is offline but its directory is not, so that another replica is elected.
    * Returns true if it did.
    */
-  reportIfLost({ topic, topicId, partition }: Pick<PlacedPartition, 'topic' | 'topicId' | 'partition'>): boolean {
+  reportIfLost({ topic, topicId, partition }: Pick<AssignedPartition, 'topic' | 'topicId' | 'partition'>): boolean {
     const log = this.#deps.store.get(topic, partition);
     if (log?.offline === undefined || this.#offline.has(log.directoryId)) return false;
     this.#deps.assignments.report({ topicId, partition, directoryId: DirectoryId.LOST });
@@ -99,7 +99,7 @@ export class ReplicaLogs {
   }
 
   /** Returns true if a corrupt log that was kept as the last complete copy can now be replaced from other replicas. */
-  mustMakeWay({ topic, partition, image }: PlacedPartition): boolean {
+  shouldReplace({ topic, partition, image }: AssignedPartition): boolean {
     if (this.#assignedTo(image) !== DirectoryId.LOST || !this.#othersHaveAll(image)) return false;
     const log = this.#deps.store.get(topic, partition);
     return log?.offline?.position !== undefined && !this.#offline.has(log.directoryId);
@@ -119,9 +119,9 @@ export class ReplicaLogs {
   setStraysAside(image: MetadataImage): void {
     const { store, nodeId } = this.#deps;
     for (const log of Array.from(store.logs())) {
-      const placed = image.topics.partition(log.topicId, log.partition);
-      if (placed?.replicas.includes(nodeId) === true || log.topic === '__cluster_metadata') continue;
-      this.#setAside(log, 'the partition is not assigned to this broker');
+      const assignedPartition = image.topics.partition(log.topicId, log.partition);
+      if (assignedPartition?.replicas.includes(nodeId) === true || log.topic === '__cluster_metadata') continue;
+      this.#markStray(log, 'the partition is not assigned to this broker');
     }
   }
 
@@ -129,13 +129,13 @@ export class ReplicaLogs {
     return image.directories[image.replicas.indexOf(this.#deps.nodeId)] ?? DirectoryId.UNASSIGNED;
   }
 
-  #usableLog({ topic, topicId, partition, image }: PlacedPartition): PartitionLog | undefined {
+  #usableLog({ topic, topicId, partition, image }: AssignedPartition): PartitionLog | undefined {
     const log = this.#deps.store.get(topic, partition);
     if (log === undefined) return undefined;
-    if (log.topicId !== topicId) return this.#setAside(log, `the topic was recreated with ID ${topicId}`);
-    const isDamaged = (log.offline ?? log.corruption) !== undefined && !this.#offline.has(log.directoryId);
-    if (!isDamaged || !this.#othersHaveAll(image)) return log;
-    return this.#setAside(log, 'the log is corrupt and will be replicated again from the leader');
+    if (log.topicId !== topicId) return this.#markStray(log, `the topic was recreated with ID ${topicId}`);
+    const isCorrupt = (log.offline ?? log.corruption) !== undefined && !this.#offline.has(log.directoryId);
+    if (!isCorrupt || !this.#othersHaveAll(image)) return log;
+    return this.#markStray(log, 'the log is corrupt and will be replicated again from the leader');
   }
 
   #othersHaveAll({ isr, elr }: PartitionImage): boolean {
@@ -144,7 +144,7 @@ export class ReplicaLogs {
   }
 
   /** If the log exists in several directories, keeps the one in the assigned directory and marks the rest as strays. */
-  #choose({ topic, topicId, partition }: PlacedPartition, assigned: string): void {
+  #resolveDuplicates({ topic, topicId, partition }: AssignedPartition, assigned: string): void {
     const { store, logger } = this.#deps;
     const fields = { topic, topicId, partition, directoryId: assigned };
     store.resolveDuplicates(topic, partition, assigned).then(
@@ -154,7 +154,7 @@ export class ReplicaLogs {
     );
   }
 
-  #create({ topic, topicId, partition, settings }: PlacedPartition, assigned: string): PartitionLog | undefined {
+  #create({ topic, topicId, partition, settings }: AssignedPartition, assigned: string): PartitionLog | undefined {
     if (this.#offline.has(assigned)) return undefined;
     const isKnown = this.#known.has(assigned);
     if (!isKnown && !reserved.has(assigned) && this.#hasUnreadable) {
@@ -166,7 +166,7 @@ export class ReplicaLogs {
     return this.#deps.store.create({ topic, topicId, partition, config: settings.log, ...where });
   }
 
-  #setAside({ topic, topicId, partition }: PartitionLog, reason: string): undefined {
+  #markStray({ topic, topicId, partition }: PartitionLog, reason: string): undefined {
     const { store, logger } = this.#deps;
     const fields = { topic, topicId, partition, reason };
     store.markStray(topic, partition).then(

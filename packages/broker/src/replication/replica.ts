@@ -8,8 +8,10 @@
  */
 import type { Chunks, Clock } from '@tidelog/core';
 import type { AppendOutcome, PartitionLog, ReadOutcome, VerificationGuard } from '@tidelog/log';
-import { ErrorCode, type BatchHeader, type Decompressed } from '@tidelog/protocol';
+import { ErrorCode, errorName, type BatchHeader, type Decompressed } from '@tidelog/protocol';
+import { isInternalTopic } from '../internal-topics.ts';
 import type { LeaderOptions } from './core/leader-state.ts';
+import { PartitionCore, type PartitionRole } from './core/partition-core.ts';
 import type {
   AppendWaiter,
   IsrProposal,
@@ -18,8 +20,15 @@ import type {
   PartitionInput,
 } from './core/partition-events.ts';
 import { SequenceGaps } from './core/sequence-gaps.ts';
-import { ReplicaFacts, type ReadBound, type ReplicaIdentity } from './replica-facts.ts';
 import type { TopicSettings } from './replication-deps.ts';
+
+export interface ReplicaIdentity {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+}
+
+export type ReadBound = 'highWatermark' | 'lastStableOffset' | 'logEnd';
 
 /** 0: no acknowledgment. 1: after the leader's write. -1 (all): after the high watermark has passed the records. */
 export type Acks = 0 | 1 | -1;
@@ -66,7 +75,7 @@ export interface ReplicaHost {
   /** Called on a follower when all records below `logEndOffset` are written and, with flush.before.ack, synced. */
   onReplicated(replica: Replica, logEndOffset: number): void;
   onLogFailed(replica: Replica, detail: string): void;
-  onDamaged(replica: Replica): void;
+  onCorruption(replica: Replica): void;
 }
 
 export interface ReplicaOptions extends ReplicaIdentity {
@@ -76,7 +85,8 @@ export interface ReplicaOptions extends ReplicaIdentity {
   readonly host: ReplicaHost;
 }
 
-export class Replica extends ReplicaFacts {
+export class Replica implements ReplicaIdentity {
+  readonly #log: PartitionLog | undefined;
   readonly #host: ReplicaHost;
   /** Copy-on-write, because a watcher may unregister during a notification. Fetches are too short-lived for a Set. */
   #watchers: readonly ReplicaWatcher[] = [];
@@ -87,9 +97,19 @@ export class Replica extends ReplicaFacts {
   /** On a follower, the leader's high watermark. The local one follows it only as far as records are written. */
   #leaderHighWatermark = -1;
   #closed = false;
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+  readonly localId: number;
+  readonly core: PartitionCore;
 
-  constructor({ log, core, host, ...identity }: ReplicaOptions) {
-    super(identity, log, core);
+  constructor({ topic, topicId, partition, log, core, host }: ReplicaOptions) {
+    this.topic = topic;
+    this.topicId = topicId;
+    this.partition = partition;
+    this.localId = core.localId;
+    this.core = new PartitionCore(core);
+    this.#log = log;
     this.#host = host;
     if (this.log === undefined) this.#step({ type: 'logFailed' });
     else {
@@ -97,15 +117,104 @@ export class Replica extends ReplicaFacts {
         onAppended: (logEndOffset) => this.#onAppended(logEndOffset),
         onWritten: () => this.#notify('logEnd'),
         onFailed: (error, detail) => this.#onFailed(error, detail),
-        onCorruption: () => host.onDamaged(this),
+        onCorruption: () => host.onCorruption(this),
       };
     }
+  }
+
+  /** The replica's log, or undefined if the log or its directory is offline. */
+  get log(): PartitionLog | undefined {
+    return this.#log?.offline === undefined ? this.#log : undefined;
+  }
+
+  get role(): PartitionRole {
+    return this.core.role;
+  }
+
+  get leaderId(): number {
+    return this.core.assignment?.leader ?? -1;
+  }
+
+  get leaderEpoch(): number {
+    return this.core.leaderEpoch;
+  }
+
+  get inSyncReplicas(): readonly number[] {
+    return this.core.leader?.inSync.committed ?? this.core.assignment?.isr ?? [];
+  }
+
+  get highWatermark(): number {
+    return this.#log?.highWatermark ?? -1;
+  }
+
+  get lastStableOffset(): number {
+    return this.#log?.lastStableOffset ?? -1;
+  }
+
+  get logStartOffset(): number {
+    return this.#log?.logStartOffset ?? -1;
+  }
+
+  get logEndOffset(): number {
+    return this.#log?.logEndOffset ?? -1;
+  }
+
+  /** The offset of the next append. It is greater than `logEndOffset` while writes are pending. */
+  get nextOffset(): number {
+    return this.log?.nextOffset ?? this.logEndOffset;
+  }
+
+  /**
+   * The offset below which this replica may acknowledge records: they are written and, with flush.before.ack, synced.
+   */
+  get ackableEndOffset(): number {
+    const log = this.#log;
+    return log?.config.flushBeforeAck === true ? Math.min(log.recoveryPoint, log.logEndOffset) : this.logEndOffset;
+  }
+
+  /**
+   * True if the disk has enough free space for client records (log.min.free.space). A follower keeps accepting them
+   * somewhat longer than a leader, so that replicas stay in sync when all disks fill at the same rate. The remaining
+   * space is reserved for internal topics.
+   */
+  get hasDiskSpace(): boolean {
+    const freeSpace = this.#log?.freeSpace ?? 'normal';
+    return freeSpace === 'normal' || (freeSpace === 'low' && this.role !== 'leader') || isInternalTopic(this.topic);
+  }
+
+  /** Returns the offset that a read bound currently stands for. */
+  endOf(bound: ReadBound): number {
+    if (bound === 'logEnd') return this.logEndOffset;
+    return bound === 'highWatermark' ? this.highWatermark : this.lastStableOffset;
+  }
+
+  /** Returns NONE if this replica can serve a request with the given leader epoch (-1 if absent), or else the error. */
+  checkEpoch(currentLeaderEpoch: number, { leaderOnly }: { readonly leaderOnly: boolean }): ErrorCode {
+    if (this.log === undefined) return ErrorCode.KAFKA_STORAGE_ERROR;
+    const error = this.core.checkEpoch(currentLeaderEpoch);
+    if (error !== ErrorCode.NONE) return error;
+    return this.core.mayServe({ leaderOnly }) ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /** Returns the error message for an append that was rejected with `error`. */
+  errorMessageFor(error: ErrorCode, acks: number): string {
+    const name = `${this.topic}-${this.partition}`;
+    if (error === ErrorCode.NOT_ENOUGH_REPLICAS) {
+      const minimum = this.core.leader?.effectiveMinInsyncReplicas ?? 0;
+      const count = this.inSyncReplicas.length;
+      return `acks=${acks} needs ${minimum} in-sync replicas of ${name} (min.insync.replicas), but found ${count}`;
+    }
+    if (error === ErrorCode.KAFKA_STORAGE_ERROR && !this.hasDiskSpace) {
+      const what = `the disk of broker ${this.localId} is nearly full (log.min.free.space)`;
+      return `${what}: writes to ${name} are rejected until space is freed`;
+    }
+    return `${name}: ${errorName(error)}, leader is ${this.leaderId} in epoch ${this.leaderEpoch}`;
   }
 
   /** Applies a partition change from the metadata log, with the topic settings that were in effect at that point. */
   assign(assignment: PartitionAssignment, { log: config, minInsyncReplicas }: TopicSettings): void {
     this.log?.reconfigure(config);
-    const { logStartOffset, vouchedEndOffset: logEndOffset, highWatermark, nextOffset } = this;
+    const { logStartOffset, ackableEndOffset: logEndOffset, highWatermark, nextOffset } = this;
     const log = { logStartOffset, logEndOffset, highWatermark, nextOffset };
     this.#step({ type: 'assigned', assignment, minInsyncReplicas, log });
     this.#notify('state');
@@ -120,7 +229,7 @@ export class Replica extends ReplicaFacts {
   append(records: Chunks, options: ReplicaAppend): AppendOutcome {
     const outcome = this.#append(records, options);
     if (outcome.kind !== 'rejected') return outcome;
-    const error = this.#gaps.judge(outcome.error, this.#host.clock.monotonic());
+    const error = this.#gaps.mapError(outcome.error, this.#host.clock.monotonic());
     return error === outcome.error
       ? outcome
       : { ...outcome, error, detail: `${outcome.detail}; an earlier batch was rejected with a retriable error` };
@@ -128,7 +237,7 @@ export class Replica extends ReplicaFacts {
 
   /** Records that a batch was rejected before `append`, so that the following batches get the same error. */
   onRejected(error: ErrorCode): void {
-    this.#gaps.judge(error, this.#host.clock.monotonic());
+    this.#gaps.mapError(error, this.#host.clock.monotonic());
   }
 
   #append(records: Chunks, options: ReplicaAppend): AppendOutcome {
@@ -140,7 +249,7 @@ export class Replica extends ReplicaFacts {
       return this.#reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, acks);
     }
     const log = this.log;
-    if (log === undefined || (origin === 'client' && !this.hasRoom)) {
+    if (log === undefined || (origin === 'client' && !this.hasDiskSpace)) {
       return this.#reject(ErrorCode.KAFKA_STORAGE_ERROR, acks);
     }
     const outcome = log.append(records, { ...options, leaderEpoch, wallNow: this.#host.clock.wall() });
@@ -171,7 +280,7 @@ export class Replica extends ReplicaFacts {
   }
 
   /** Passes an external event to the core, such as a follower fetch, an AlterPartition response or a timer tick. */
-  tell(input: PartitionInput): void {
+  submit(input: PartitionInput): void {
     this.#step(input);
   }
 
@@ -218,7 +327,7 @@ export class Replica extends ReplicaFacts {
   }
 
   #reject(error: ErrorCode, acks: number): AppendOutcome {
-    return { kind: 'rejected', error, detail: this.explain(error, acks), recordErrors: [] };
+    return { kind: 'rejected', error, detail: this.errorMessageFor(error, acks), recordErrors: [] };
   }
 
   #onAppended(logEndOffset: number): void {
@@ -241,7 +350,7 @@ export class Replica extends ReplicaFacts {
 
   #onFailed(error: ErrorCode, detail: string): void {
     const { log } = this;
-    this.#gaps.judge(error, this.#host.clock.monotonic());
+    this.#gaps.mapError(error, this.#host.clock.monotonic());
     if (log === undefined) this.#step({ type: 'logFailed' });
     else this.#step({ type: 'appendsLost', nextOffset: log.nextOffset, error });
     this.#host.onLogFailed(this, detail);
@@ -293,7 +402,7 @@ export class Replica extends ReplicaFacts {
     this.log?.assignEpoch(leaderEpoch, epochStartOffset);
     this.#ledEpoch = leaderEpoch;
     // With flush.before.ack, records that a crash left only in the page cache must be synced before they are acked.
-    if (this.vouchedEndOffset < this.logEndOffset) this.log?.sync();
+    if (this.ackableEndOffset < this.logEndOffset) this.log?.sync();
     this.#host.onLeading(this);
   }
 

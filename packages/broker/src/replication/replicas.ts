@@ -12,18 +12,18 @@ import { TopicMetrics } from '../topic-metrics.ts';
 import { brokersOfPartition, brokerViewOf } from './broker-view.ts';
 import { CommitWaiter } from './commit-waiter.ts';
 import type { BrokerView, PartitionInput } from './core/partition-events.ts';
+import { DegradedReplicas } from './degraded-replicas.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
 import { IsrSender } from './isr-sender.ts';
 import { LogScrub } from './log-scrub.ts';
 import { ReplicaFetchers } from './replica-fetchers.ts';
-import { ReplicaLogs, type PlacedPartition } from './replica-logs.ts';
+import { ReplicaLogs, type AssignedPartition } from './replica-logs.ts';
 import { exposeReplicas } from './replica-metrics.ts';
 import { ReplicaTable } from './replica-table.ts';
 import { Replica, type ReplicaHost } from './replica.ts';
 import type { ReplicasDeps, TopicSettings } from './replication-deps.ts';
 import { ReplicationQuotas } from './replication-quotas.ts';
 import { SlicedWork } from './sliced-work.ts';
-import { UnfitReplicas } from './unfit-replicas.ts';
 
 /** The delay before retrying to create a log after running out of disk space or file descriptors. */
 const openRetryMs: Millis = 1000;
@@ -42,18 +42,18 @@ export class Replicas {
   readonly #fetchers: ReplicaFetchers;
   readonly #isrSender: IsrSender;
   readonly #directories: DirectoryAssignments;
-  readonly unfit: UnfitReplicas;
+  readonly degraded: DegradedReplicas;
   readonly #brokers: BrokerView;
   readonly #host: ReplicaHost;
   readonly #listeners: LeadershipListener[] = [];
   readonly #logs: ReplicaLogs;
-  readonly #repeated: RateLimitedLog;
+  readonly #rateLimitedLog: RateLimitedLog;
   #image: MetadataImage = emptyMetadataImage;
   #joined = false;
-  #reviewTimer: Timer | undefined;
+  #isrCheckTimer: Timer | undefined;
   /** Replicas whose log could not be created for lack of disk space or file descriptors. */
-  #waitingForRoom = new Set<Replica>();
-  #roomTimer: Timer | undefined;
+  #awaitingLog = new Set<Replica>();
+  #openRetryTimer: Timer | undefined;
   #scrub: LogScrub | undefined;
   #closed = false;
 
@@ -61,13 +61,13 @@ export class Replicas {
     this.#deps = deps;
     const { world, logger, metrics, config, brokerEpoch, controller, peers, replicationRates } = deps;
     this.deadlines = new Deadlines(world, { keepTimerUntilClose: true });
-    this.#repeated = new RateLimitedLog(world, logger);
+    this.#rateLimitedLog = new RateLimitedLog(world, logger);
     this.#work = new SlicedWork(world);
     const { nodeId, quotaWindows: windows, quotaWindowMs: windowMs } = config;
     this.quotas = new ReplicationQuotas({ clock: world.clock, nodeId, windows, windowMs, ratesOf: replicationRates });
     this.topicMetrics = new TopicMetrics(metrics, () => this.#image);
     this.#directories = new DirectoryAssignments({ world, logger, controller, nodeId: config.nodeId, brokerEpoch });
-    this.unfit = new UnfitReplicas(world.clock, this.#directories);
+    this.degraded = new DegradedReplicas(world.clock, this.#directories);
     this.#fetchers = new ReplicaFetchers(peers, {
       world,
       logger,
@@ -76,17 +76,17 @@ export class Replicas {
       topicMetrics: this.topicMetrics,
       deadlines: this.deadlines,
       quotas: this.quotas,
-      onCaughtUp: (replica) => this.unfit.onCaughtUp(replica),
-      onNoRoom: (replica) => this.unfit.onUnfit(replica),
+      onCaughtUp: (replica) => this.degraded.onCaughtUp(replica),
+      onDiskFull: (replica) => this.degraded.onDegraded(replica),
     });
     this.#isrSender = new IsrSender({ world, logger, metrics, controller, nodeId: config.nodeId, brokerEpoch });
     this.#brokers = brokerViewOf(() => this.#image);
-    this.#host = this.#makeHost();
+    this.#host = this.#createHost();
     const { store } = deps;
     this.#logs = new ReplicaLogs({ store, logger, nodeId: config.nodeId, assignments: this.#directories });
     deps.store.onDirectoryOffline((directory) => this.#onDirectoryOffline(directory.directoryId));
     exposeReplicas(deps.metrics, this.#table, world.timers);
-    this.#scheduleReview();
+    this.#scheduleIsrCheck();
   }
 
   /** The latest metadata image. It may still be in the process of being applied (see `isSettled`). */
@@ -102,7 +102,7 @@ export class Replicas {
   /** Runs a task once the current image is fully applied, which may be immediately. */
   whenSettled(task: () => void): void {
     this.#work.add(task);
-    this.#work.go();
+    this.#work.run();
   }
 
   get size(): number {
@@ -172,11 +172,11 @@ export class Replicas {
       work.addEach(topic.partitions.keys(), (partition) => this.#remove(this.#table.get(topic.id, partition)));
     }
     for (const { id, name, partitionChanges } of topics.changed.values())
-      this.#placeAll({ id, name }, partitionChanges);
+      this.#applyPartitions({ id, name }, partitionChanges);
     if (configs.size > 0) work.add(() => this.#reconfigure(image, configs.keys()));
     if (brokers.size > 0) work.add(() => this.#onBrokersChanged(brokers.keys()));
     work.add(() => this.#fetchers.closeIdle());
-    work.go();
+    work.run();
   }
 
   /**
@@ -191,11 +191,11 @@ export class Replicas {
     this.#joined = true;
     this.#logs.setStraysAside(this.#image);
     this.#scrub = new LogScrub(this.#deps.world.timers, this.#deps.store.logs());
-    for (const topic of this.#image.topics) this.#placeAll(topic, topic.partitions);
-    this.#work.go();
+    for (const topic of this.#image.topics) this.#applyPartitions(topic, topic.partitions);
+    this.#work.run();
   }
 
-  #placeAll(
+  #applyPartitions(
     topic: { readonly id: string; readonly name: string },
     partitions: Iterable<readonly [number, PartitionImage]>,
   ): void {
@@ -208,15 +208,15 @@ export class Replicas {
         return this.#remove(this.#table.get(topic.id, partition));
       }
       settings ??= this.#deps.topicSettings(metadata, topic.name);
-      this.#place({ topic: topic.name, topicId: topic.id, partition, image, settings });
+      this.#applyPartition({ topic: topic.name, topicId: topic.id, partition, image, settings });
     });
   }
 
   /** Fails all pending requests and stops fetching. The LogStore is responsible for closing the logs. */
   close(): Promise<void> {
     this.#closed = true;
-    this.#reviewTimer?.cancel();
-    this.#roomTimer?.cancel();
+    this.#isrCheckTimer?.cancel();
+    this.#openRetryTimer?.cancel();
     this.#scrub?.close();
     this.#work.close();
     this.#fetchers.close();
@@ -227,32 +227,33 @@ export class Replicas {
     return Promise.resolve();
   }
 
-  #place(placed: PlacedPartition): void {
-    const { topicId, partition, image, settings } = placed;
+  #applyPartition(assignedPartition: AssignedPartition): void {
+    const { topicId, partition, image, settings } = assignedPartition;
     const former = this.#table.get(topicId, partition);
     const isReplaced =
-      former !== undefined && (this.unfit.mustMakeWay(former, image) || this.#logs.mustMakeWay(placed));
+      former !== undefined &&
+      (this.degraded.shouldReplace(former, image) || this.#logs.shouldReplace(assignedPartition));
     if (isReplaced) {
       this.#close(former);
-      this.unfit.onReplaced(placed);
+      this.degraded.onReplaced(assignedPartition);
     }
-    const replica = former === undefined || isReplaced ? this.#open(placed) : former;
-    if (replica === former) this.unfit.onPlaced(replica, image);
+    const replica = former === undefined || isReplaced ? this.#open(assignedPartition) : former;
+    if (replica === former) this.degraded.onAssigned(replica, image);
     else this.#table.add(replica);
     const { leader, leaderEpoch, partitionEpoch, replicas, isr } = image;
     const recovering = image.leaderRecoveryState !== 0;
     replica.assign({ leader, leaderEpoch, partitionEpoch, replicas, isr, recovering }, settings);
   }
 
-  #open(placed: PlacedPartition): Replica {
+  #open(assignedPartition: AssignedPartition): Replica {
     const { config, brokerEpoch, mayLead = () => true } = this.#deps;
-    const { topic, topicId, partition } = placed;
-    const log = this.#logs.open(placed, { mayJoin: this.unfit.mayJoin(placed) });
+    const { topic, topicId, partition } = assignedPartition;
+    const log = this.#logs.open(assignedPartition, { mayJoin: this.degraded.mayJoin(assignedPartition) });
     const replica = new Replica({
       topic,
       topicId,
       partition,
-      log: log === 'noRoom' ? undefined : log,
+      log: log === 'resourceExhausted' ? undefined : log,
       host: this.#host,
       core: {
         localId: config.nodeId,
@@ -262,18 +263,18 @@ export class Replicas {
         replicaLagTimeMaxMs: config.replicaLagTimeMaxMs,
       },
     });
-    if (log === 'noRoom') this.#tryAgainLater(replica);
+    if (log === 'resourceExhausted') this.#scheduleOpenRetry(replica);
     return replica;
   }
 
   /** Schedules a retry. A Replica without a log stays offline, so the retry replaces it with a new instance. */
-  #tryAgainLater(withoutLog: Replica): void {
-    this.#waitingForRoom.add(withoutLog);
-    this.unfit.onUnfit(withoutLog);
-    this.#roomTimer ??= this.#deps.world.timers.after(openRetryMs, () => {
-      this.#roomTimer = undefined;
-      const waiting = this.#waitingForRoom;
-      this.#waitingForRoom = new Set();
+  #scheduleOpenRetry(withoutLog: Replica): void {
+    this.#awaitingLog.add(withoutLog);
+    this.degraded.onDegraded(withoutLog);
+    this.#openRetryTimer ??= this.#deps.world.timers.after(openRetryMs, () => {
+      this.#openRetryTimer = undefined;
+      const waiting = this.#awaitingLog;
+      this.#awaitingLog = new Set();
       const fields = { partitions: waiting.size };
       this.#deps.logger.warn(
         fields,
@@ -287,9 +288,9 @@ export class Replicas {
           this.#table.delete(replica);
           replica.close();
         });
-        this.#placeAll({ id: topicId, name: topic }, [[partition, image]]);
+        this.#applyPartitions({ id: topicId, name: topic }, [[partition, image]]);
       }
-      this.#work.go();
+      this.#work.run();
     });
   }
 
@@ -302,7 +303,7 @@ export class Replicas {
 
   #close(replica: Replica): void {
     this.#table.delete(replica);
-    this.unfit.forget(replica);
+    this.degraded.forget(replica);
     replica.close();
   }
 
@@ -325,35 +326,35 @@ export class Replicas {
 
   #onBrokersChanged(brokerIds: Iterable<number>): void {
     for (const id of brokerIds) this.#fetchers.onBrokerChanged(id);
-    this.#tellLeaders({ type: 'brokersChanged' });
+    this.#submitToLeaders({ type: 'brokersChanged' });
   }
 
   /** Queues an input for every leader replica that has followers, in batches so that the event loop is not blocked. */
-  #tellLeaders(input: PartitionInput): void {
+  #submitToLeaders(input: PartitionInput): void {
     const leaders = [...this.#table].filter((replica) => (replica.core.leader?.followers.size ?? 0) > 0);
     for (let from = 0; from < leaders.length; from += leadersPerTask) {
       const part = leaders.slice(from, from + leadersPerTask);
-      this.#work.add(() => part.forEach((replica) => replica.tell(input)));
+      this.#work.add(() => part.forEach((replica) => replica.submit(input)));
     }
   }
 
   #onDirectoryOffline(directoryId: string): void {
     this.#logs.onDirectoryOffline(directoryId);
     for (const replica of this.#table) {
-      if (replica.log === undefined || replica.log.directoryId === directoryId) replica.tell({ type: 'logFailed' });
+      if (replica.log === undefined || replica.log.directoryId === directoryId) replica.submit({ type: 'logFailed' });
     }
   }
 
   /** Schedules the periodic ISR check of all leaders, on one timer, every half of replica.lag.time.max.ms. */
-  #scheduleReview(): void {
-    this.#reviewTimer = this.#deps.world.timers.after(this.#deps.config.replicaLagTimeMaxMs / 2, () => {
-      this.#tellLeaders({ type: 'tick' });
-      this.#work.go();
-      this.#scheduleReview();
+  #scheduleIsrCheck(): void {
+    this.#isrCheckTimer = this.#deps.world.timers.after(this.#deps.config.replicaLagTimeMaxMs / 2, () => {
+      this.#submitToLeaders({ type: 'tick' });
+      this.#work.run();
+      this.#scheduleIsrCheck();
     });
   }
 
-  #makeHost(): ReplicaHost {
+  #createHost(): ReplicaHost {
     const listeners = this.#listeners;
     return {
       clock: this.#deps.world.clock,
@@ -368,17 +369,17 @@ export class Replicas {
       onLogFailed: (replica, detail) => {
         const { topic, partition } = replica;
         // Rate limited, because on a full disk every append and every replica fetch fails.
-        this.#repeated.write(
+        this.#rateLimitedLog.write(
           'error',
           'appendFailed',
           { topic, partition, detail },
           'failed to append to the partition log',
         );
         this.#fetchers.onLogFailed(replica);
-        if (replica.log !== undefined) this.unfit.onUnfit(replica);
+        if (replica.log !== undefined) this.degraded.onDegraded(replica);
         this.#logs.reportIfLost(replica);
       },
-      onDamaged: (replica) => this.unfit.onUnfit(replica),
+      onCorruption: (replica) => this.degraded.onDegraded(replica),
     };
   }
 }

@@ -24,10 +24,10 @@ async function start(side: 'leader' | 'follower', throttledReplicas: string): Pr
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
   configure(2, 'events', `${side}.replication.throttled.replicas`, throttledReplicas);
   configure(4, '', `${side}.replication.throttled.rate`, '1');
-  const away = await cluster.stopBroker(2);
+  const stopped = await cluster.stopBroker(2);
   cluster.controller.elect(topicId, 0, { leader: 1, isr: [1] });
   for (let n = 0; n < records; n++) await produce(cluster.broker(1), { topicId, values: ['x'.repeat(10_000)] });
-  await cluster.startBroker(2, away);
+  await cluster.startBroker(2, stopped);
 }
 
 test.each(['leader', 'follower'] as const)(
@@ -60,7 +60,7 @@ test.each(['leader', 'follower'] as const)('an in-sync replica is not throttled 
   );
   configure(2, 'events', `${side}.replication.throttled.replicas`, '*');
   for (let n = 0; n < 3; n++) {
-    const answer = await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 });
-    expect(answer.errorCode).toBe(ErrorCode.NONE);
+    const response = await produce(cluster.broker(1), { topicId, timeoutMs: 10_000 });
+    expect(response.errorCode).toBe(ErrorCode.NONE);
   }
 });

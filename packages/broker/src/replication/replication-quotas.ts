@@ -38,13 +38,13 @@ export class ReplicationQuotas {
   }
 
   onMetadata(image: MetadataImage, delta: MetadataDelta): void {
-    let areRatesNews = false;
+    let haveRatesChanged = false;
     for (const key of delta.changes.configs.keys()) {
       const { resourceType, resourceName } = resourceOfKey(key);
-      if (resourceType === ConfigResourceType.BROKER) areRatesNews = true;
+      if (resourceType === ConfigResourceType.BROKER) haveRatesChanged = true;
       else if (resourceType === ConfigResourceType.TOPIC) this.#onTopicConfigs(image, resourceName);
     }
-    if (areRatesNews || this.#bounds === undefined) this.#bounds = this.#options.ratesOf(image);
+    if (haveRatesChanged || this.#bounds === undefined) this.#bounds = this.#options.ratesOf(image);
   }
 
   isThrottled(side: ReplicationSide, topic: string, partition: number): boolean {
@@ -65,7 +65,7 @@ export class ReplicationQuotas {
   #onTopicConfigs(image: MetadataImage, topic: string): void {
     for (const side of sides) {
       const text = image.configs.topic(topic).get(`${side}.replication.throttled.replicas`) ?? '';
-      const throttled = throttledHere(text, this.#options.nodeId);
+      const throttled = parseThrottledReplicas(text, this.#options.nodeId);
       if (throttled === undefined) this.#throttled[side].delete(topic);
       else this.#throttled[side].set(topic, throttled);
     }
@@ -73,7 +73,7 @@ export class ReplicationQuotas {
 }
 
 /** Parses `partition:broker,...` or `*`, and returns this broker's throttled partitions, or undefined if none. */
-function throttledHere(text: string, nodeId: number): Throttled | undefined {
+function parseThrottledReplicas(text: string, nodeId: number): Throttled | undefined {
   if (text.trim() === '*') return 'all';
   const partitions = new Set<number>();
   for (const entry of text.split(',')) {

@@ -30,8 +30,8 @@ async function contentOf(nodeId: number): Promise<string[]> {
 
 test('an acks=all produce completes when every in-sync replica has the records', async () => {
   await start();
-  const answer = await produce(cluster.broker(1), { topicId, values: ['a', 'b'] });
-  expect([answer.errorCode, answer.baseOffset]).toEqual([ErrorCode.NONE, 0]);
+  const response = await produce(cluster.broker(1), { topicId, values: ['a', 'b'] });
+  expect([response.errorCode, response.baseOffset]).toEqual([ErrorCode.NONE, 0]);
   expect(endsOf()).toEqual([2, 2, 2]);
   expect(await contentOf(3)).toEqual(['0:a', '1:b']);
 });
@@ -79,35 +79,35 @@ async function crash(nodeId: number): Promise<() => void> {
   const before = await cluster.stopBroker(nodeId, { clean: false });
   before.world.disk.unlock(`${before.directory}/.lock`);
   cluster.controller.elect(topicId, 0, { leader: -1 });
-  let openGate: () => void = () => undefined;
+  let releaseSyncs: () => void = () => undefined;
   const again = await cluster.startBroker(nodeId, before);
-  again.world.disk.syncsWaitFor = new Promise((resolve) => (openGate = resolve));
-  return openGate;
+  again.world.disk.syncsWaitFor = new Promise((resolve) => (releaseSyncs = resolve));
+  return releaseSyncs;
 }
 
 test('with flush.before.ack, a retried batch left unsynced by a crash is acked only after a sync', async () => {
   await start({ brokers: 1, log: { flushBeforeAck: true } }, [[1]]);
   const batch = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
   await produce(cluster.broker(1), { topicId, records: batchOf(['a'], batch) });
-  const openGate = await crash(1);
+  const releaseSyncs = await crash(1);
   cluster.controller.elect(topicId, 0, { leader: 1 });
-  let answered = false;
+  let isAcknowledged = false;
   const repeated = produce(cluster.broker(1), { topicId, records: batchOf(['a'], batch) });
-  void repeated.then(() => (answered = true));
+  void repeated.then(() => (isAcknowledged = true));
   await pause(50);
-  expect([answered, cluster.broker(1).replicas.get('events', 0)?.highWatermark]).toEqual([false, 0]);
-  openGate();
+  expect([isAcknowledged, cluster.broker(1).replicas.get('events', 0)?.highWatermark]).toEqual([false, 0]);
+  releaseSyncs();
   expect(await repeated).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 });
 });
 
 test('with flush.before.ack, a crashed follower rejoins the ISR only after it has synced its log', async () => {
   await start({ brokers: 2, log: { flushBeforeAck: true } }, [[1, 2]]);
   await produce(cluster.broker(1), { topicId });
-  const openGate = await crash(2);
+  const releaseSyncs = await crash(2);
   cluster.controller.elect(topicId, 0, { leader: 1, isr: [1] });
   await pause(50);
   expect(isr()).toEqual([1]);
-  openGate();
+  releaseSyncs();
   await until(() => isr().length === 2, 'the follower to join the ISR');
 });
 
@@ -119,7 +119,7 @@ test('followers adopt the high watermark of the leader', async () => {
 });
 
 /** Waits for `count` event loop iterations. */
-async function turns(count: number): Promise<void> {
+async function loopIterations(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await new Promise((resolve) => setImmediate(resolve));
 }
 
@@ -128,27 +128,27 @@ test('an idle cluster sends no fetch requests until replica.fetch.wait.max.ms ex
     { replication: { replicaFetchWaitMaxMs: 600_000 } },
     Array.from({ length: 50 }, () => [1, 2, 3]),
   );
-  const answer = await produce(cluster.broker(1), { topicId, partition: 7 });
-  expect(answer.errorCode).toBe(ErrorCode.NONE);
+  const response = await produce(cluster.broker(1), { topicId, partition: 7 });
+  expect(response.errorCode).toBe(ErrorCode.NONE);
   // Both followers have the record. Let in-flight requests finish, until each follower has one waiting fetch.
-  for (let before = -1; before !== cluster.fetches; await turns(100)) {
+  for (let before = -1; before !== cluster.fetches; await loopIterations(100)) {
     before = cluster.fetches;
     expect(before).toBeLessThan(100);
   }
   const idle = cluster.fetches;
-  await turns(500);
+  await loopIterations(500);
   expect(cluster.fetches).toBe(idle);
 });
 
 test('a disconnected follower leaves the ISR and rejoins after it has caught up', async () => {
   await start({ replication: { replicaLagTimeMaxMs: 200 } });
   await produce(cluster.broker(1), { topicId });
-  cluster.cut(3, 1);
-  const answer = await produce(cluster.broker(1), { topicId, values: ['without 3'] });
-  expect(answer.errorCode).toBe(ErrorCode.NONE);
+  cluster.disconnect(3, 1);
+  const response = await produce(cluster.broker(1), { topicId, values: ['without 3'] });
+  expect(response.errorCode).toBe(ErrorCode.NONE);
   // Poll, because a pause of the test process can briefly remove other followers from the ISR too.
   await until(() => String(isr()) === '1,2', 'broker 3 to leave the ISR');
-  cluster.heal(3, 1);
+  cluster.reconnect(3, 1);
   await until(() => isr().length === 3, 'the ISR to grow');
   expect(await contentOf(3)).toEqual(await contentOf(1));
 });
@@ -158,7 +158,7 @@ test('a follower that was added during the leader epoch leaves the ISR when it i
   await produce(cluster.broker(1), { topicId });
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, replicas: [1, 2] });
   await until(() => isr().length === 2, 'the ISR to grow');
-  cluster.cut(2, 1);
+  cluster.disconnect(2, 1);
   expect((await produce(cluster.broker(1), { topicId })).errorCode).toBe(ErrorCode.NONE);
   expect(isr()).toEqual([1]);
 });
@@ -168,25 +168,25 @@ test('an ISR check of many partitions yields to the event loop between batches',
   await start({ brokers: 2 }, many);
   const { replicas, world } = cluster.broker(1);
   await until(() => replicas.isSettled, 'the replicas to become leaders');
-  const told: number[] = [];
+  const notified: number[] = [];
   for (const replica of replicas.all()) {
-    replica.tell = ({ type }) => {
+    replica.submit = ({ type }) => {
       if (type !== 'brokersChanged') return;
-      told.push(replica.partition);
+      notified.push(replica.partition);
       // At 0.5 ms each, 200 replicas take much longer than one time slice.
       for (const end = world.clock.monotonic() + 0.5; world.clock.monotonic() < end;);
     };
   }
   cluster.controller.fence(2, true);
-  expect(told.length).toBeLessThan(200);
-  await until(() => told.length === 200, 'the remaining replicas');
+  expect(notified.length).toBeLessThan(200);
+  await until(() => notified.length === 200, 'the remaining replicas');
 });
 
 test('below min.insync.replicas, acks=all is rejected and the high watermark does not advance', async () => {
   await start({ minInsyncReplicas: 2, replication: { replicaLagTimeMaxMs: 500 } });
   await produce(cluster.broker(1), { topicId });
-  cluster.cut(2, 1);
-  cluster.cut(3, 1);
+  cluster.disconnect(2, 1);
+  cluster.disconnect(3, 1);
   const waiting = await produce(cluster.broker(1), { topicId, timeoutMs: 400 });
   expect(waiting.errorCode).not.toBe(ErrorCode.NONE);
   await until(() => isr().length === 1, 'the ISR to shrink');
@@ -198,15 +198,15 @@ test('below min.insync.replicas, acks=all is rejected and the high watermark doe
 test('a failover keeps acknowledged records, and the old leader truncates uncommitted ones', async () => {
   await start();
   await produce(cluster.broker(1), { topicId, values: ['kept'] });
-  cluster.cut(2, 1);
-  cluster.cut(3, 1);
+  cluster.disconnect(2, 1);
+  cluster.disconnect(3, 1);
   await produce(cluster.broker(1), { topicId, values: ['lost', 'lost too'], acks: 1 });
   cluster.controller.elect(topicId, 0, { leader: 2, isr: [2, 3] });
   const stale = await produce(cluster.broker(1), { topicId });
   expect(stale.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   expect(stale.currentLeader).toEqual({ leaderId: 2, leaderEpoch: 1 });
-  const answer = await produce(cluster.broker(2), { topicId, values: ['new'] });
-  expect([answer.errorCode, answer.baseOffset]).toEqual([ErrorCode.NONE, 1]);
+  const response = await produce(cluster.broker(2), { topicId, values: ['new'] });
+  expect([response.errorCode, response.baseOffset]).toEqual([ErrorCode.NONE, 1]);
   await until(() => isr().length === 3, 'the old leader to follow');
   for (const id of [1, 2, 3]) expect(await contentOf(id)).toEqual(['0:kept', '1:new']);
 });
@@ -244,7 +244,7 @@ test('an ISR change is retried until the controller is available again', async (
   await start({ replication: { replicaLagTimeMaxMs: 100 } });
   await produce(cluster.broker(1), { topicId });
   cluster.controller.isDown = true;
-  cluster.cut(3, 1);
+  cluster.disconnect(3, 1);
   const waiting = produce(cluster.broker(1), { topicId, timeoutMs: 5000 });
   await pause(400);
   expect(isr()).toEqual([1, 2, 3]);
@@ -287,8 +287,8 @@ test('a consumer is redirected to the follower in its rack and reads committed r
   await produce(cluster.broker(1), { topicId, values: ['near'] });
   const hint = await fetch(cluster.broker(1), { topicId, offset: 0, rackId: 'rack-2' });
   expect([hint.preferredReadReplica, hint.records?.byteLength]).toEqual([2, 0]);
-  const answer = await fetch(cluster.broker(2), { topicId, offset: 0, rackId: 'rack-2', maxWaitMs: 2000 });
-  expect(valuesIn(answer.records)).toEqual(['0:near']);
+  const response = await fetch(cluster.broker(2), { topicId, offset: 0, rackId: 'rack-2', maxWaitMs: 2000 });
+  expect(valuesIn(response.records)).toEqual(['0:near']);
 });
 
 test('a sessionless follower fetch does not return early for an unchanged high watermark', async () => {
@@ -296,8 +296,14 @@ test('a sessionless follower fetch does not return early for an unchanged high w
   await produce(cluster.broker(1), { topicId });
   const startedAt = performance.now();
   const replicaState = { replicaId: 2, replicaEpoch: -1 };
-  const answer = await fetch(cluster.broker(1), { topicId, offset: 1, replicaState, maxWaitMs: 200, sessionEpoch: -1 });
-  expect(answer.errorCode).toBe(ErrorCode.NONE);
+  const response = await fetch(cluster.broker(1), {
+    topicId,
+    offset: 1,
+    replicaState,
+    maxWaitMs: 200,
+    sessionEpoch: -1,
+  });
+  expect(response.errorCode).toBe(ErrorCode.NONE);
   expect(performance.now() - startedAt).toBeGreaterThan(150);
 });
 

@@ -8,7 +8,7 @@ test('short work runs synchronously, and long work runs in order over several ti
   const done: number[] = [];
   const work = new SlicedWork(world);
   work.add(() => done.push(0));
-  work.go();
+  work.run();
   expect(done).toEqual([0]);
   const busy = (n: number): void => {
     const end = world.clock.monotonic() + 4;
@@ -16,10 +16,10 @@ test('short work runs synchronously, and long work runs in order over several ti
     done.push(n);
   };
   for (let n = 1; n <= 10; n++) work.add(() => busy(n));
-  work.go();
+  work.run();
   expect(done.length).toBeLessThan(11);
   work.add(() => done.push(11));
-  work.go();
+  work.run();
   await until(() => done.length === 12, 'the remaining tasks');
   expect(done).toEqual(Array.from({ length: 12 }, (_, n) => n));
 });
@@ -32,7 +32,7 @@ test('addEach continues with the next item after a task throws', async () => {
     if (n === 2) throw new Error('injected task failure');
   });
   work.add(() => done.push(4));
-  expect(() => work.go()).toThrow('injected task failure');
+  expect(() => work.run()).toThrow('injected task failure');
   await until(() => work.isDone, 'the remaining tasks');
   expect(done).toEqual([1, 2, 3, 4]);
 });

@@ -23,9 +23,9 @@ export class SlicedWork {
 
   /** Queues `task` for each item, in order. The iterable is consumed lazily. */
   addEach<T>(items: Iterable<T>, task: (item: T) => void): void {
-    const left = items[Symbol.iterator]();
+    const iterator = items[Symbol.iterator]();
     this.#queue.push(() => {
-      const next = left.next();
+      const next = iterator.next();
       if (next.done === true) return false;
       task(next.value);
       return true;
@@ -33,7 +33,7 @@ export class SlicedWork {
   }
 
   /** Runs queued work for one time slice, unless a slice is already scheduled. */
-  go(): void {
+  run(): void {
     if (!this.#scheduled) this.#slice();
   }
 

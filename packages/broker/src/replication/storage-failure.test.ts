@@ -139,7 +139,7 @@ test('a leader with a full disk hands leadership to another in-sync replica', as
 test('a written batch is acknowledged even if a later append fails on a full disk', async () => {
   await start(2);
   await produce(cluster.broker(1), { topicId, values: ['first'] });
-  cluster.cut(2, 1);
+  cluster.disconnect(2, 1);
   const written = produce(cluster.broker(1), { topicId, values: ['written'] });
   await until(() => cluster.broker(1).replicas.get('events', 0)?.logEndOffset === 2, 'the write');
   cluster.controller.isDown = true;
@@ -147,7 +147,7 @@ test('a written batch is acknowledged even if a later append fails on a full dis
   expect((await produce(cluster.broker(1), { topicId, values: ['lost'] })).errorCode).toBe(
     ErrorCode.KAFKA_STORAGE_ERROR,
   );
-  cluster.heal(2, 1);
+  cluster.reconnect(2, 1);
   expect(await written).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 1 });
 });
 
@@ -207,7 +207,7 @@ test('a read error takes the replica offline', async () => {
 });
 
 /** Overwrites one byte of a record in the log of a stopped broker. */
-function damage(broker: TestBroker, value: string): void {
+function corrupt(broker: TestBroker, value: string): void {
   const { disk } = broker.world;
   const path = `${broker.directory}/events-0/00000000000000000000.log`;
   const position = disk.readFile(path).indexOf(value);
@@ -218,7 +218,7 @@ test('a leader never serves a corrupt record, hands over leadership, and replica
   await start(2, { log: { segmentBytes: 200 } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
-  damage(stopped, 'second');
+  corrupt(stopped, 'second');
   const broker = await cluster.startBroker(1, stopped);
   expect(valuesIn((await fetch(broker, { topicId, offset: 0 })).records)).toEqual(['0:first']);
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -234,9 +234,9 @@ test('a corrupt replica that is replaced on a full disk joins the ISR only after
   await start(2, { log: { segmentBytes: 200 } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
-  damage(stopped, 'second');
+  corrupt(stopped, 'second');
   const broker = await cluster.startBroker(1, stopped);
-  cluster.cut(1, 2);
+  cluster.disconnect(1, 2);
   broker.world.disk.writeFault = 'ENOSPC';
   expect((await fetch(broker, { topicId, offset: 1 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   const replica = (): Replica | undefined => broker.replicas.get('events', 0);
@@ -246,7 +246,7 @@ test('a corrupt replica that is replaced on a full disk joins the ISR only after
   await pause(50);
   const directory = (): string | undefined => cluster.controller.image.topics.partition(topicId, 0)?.directories[0];
   expect(directory()).toBe(DirectoryId.DEGRADED);
-  cluster.heal(1, 2);
+  cluster.reconnect(1, 2);
   await until(() => isr().length === 2, 'the replacement replica to join the ISR');
   expect(replica()?.logEndOffset).toBe(3);
 });
@@ -256,7 +256,7 @@ test('the background scrub finds corruption, and a sole replica keeps serving th
   await start(1, { logger: { ...silentLogger, error: (_, message) => errors.push(message) } });
   for (const value of ['first', 'second', 'third']) await produce(cluster.broker(1), { topicId, values: [value] });
   const stopped = await cluster.stopBroker(1);
-  damage(stopped, 'second');
+  corrupt(stopped, 'second');
   const broker = await cluster.startBroker(1, stopped);
   await until(() => errors.length > 0, 'the corruption to be logged');
   expect(errors[0]).toMatch(/events-0.*log is corrupt at byte \d+: the batch at offset 1 has an invalid CRC/);
@@ -268,15 +268,15 @@ test('the background scrub finds corruption, and a sole replica keeps serving th
 test('a corrupt sole ISR member yields to an eligible replica that cannot fetch past the corruption', async () => {
   await start(2, { minInsyncReplicas: 2, log: { segmentBytes: 200 } });
   await produce(cluster.broker(1), { topicId, values: ['first'] });
-  const behind = await cluster.stopBroker(2);
+  const lagging = await cluster.stopBroker(2);
   for (const value of ['second', 'third']) await produce(cluster.broker(1), { topicId, values: [value], acks: 1 });
   const stopped = await cluster.stopBroker(1);
-  damage(stopped, 'second');
+  corrupt(stopped, 'second');
   // In the new leader epoch, the follower must reach the epoch start offset before it can join the ISR.
   const alone = { leader: 1, isr: [1], eligibleLeaderReplicas: [2] };
   cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, ...alone });
   await cluster.startBroker(1, stopped);
-  const successor = await cluster.startBroker(2, behind);
+  const successor = await cluster.startBroker(2, lagging);
   await until(() => isr().length === 2, 'both to be in sync');
   expect(await produce(successor, { topicId })).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 1 });
 });

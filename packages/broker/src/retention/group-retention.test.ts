@@ -23,16 +23,16 @@ async function createAndFill(topicId: string): Promise<void> {
 }
 
 /** Runs retention and returns the log start offset. OffsetFetch returns offset 2 once `responseReady` resolves. */
-async function startAfterRun(answered: Promise<void>): Promise<number | undefined> {
+async function startAfterRun(responseReady: Promise<void>): Promise<number | undefined> {
   const { store, replicas } = cluster.broker(1);
   const partitions = [{ partitionIndex: 0, committedOffset: 2, errorCode: ErrorCode.NONE }];
-  const answer = { groups: [{ errorCode: ErrorCode.NONE, topics: [{ name: 'events', partitions }] }] };
+  const response = { groups: [{ errorCode: ErrorCode.NONE, topics: [{ name: 'events', partitions }] }] };
   await new GroupRetention({
     logger: silentLogger,
     metrics: noMetrics,
     store,
     replicas,
-    peers: { open: () => ({ send: () => answered.then(() => answer as never), close: () => undefined }) },
+    peers: { open: () => ({ send: () => responseReady.then(() => response as never), close: () => undefined }) },
     settingsOf: ({ configs }, topic) =>
       configs.topic(topic).has(key) ? { groups: ['billing'], maxBytes: Infinity } : undefined,
   }).run();

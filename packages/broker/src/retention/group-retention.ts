@@ -13,7 +13,7 @@ import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, OffsetFetch } from '@tidelog/protocol';
 import type { Replicas } from '../replication/replicas.ts';
-import { slowestReader, type Reader } from './core/slowest-reader.ts';
+import { slowestReader, type GroupPosition } from './core/slowest-reader.ts';
 
 export interface WaitSettings {
   readonly groups: readonly string[];
@@ -31,16 +31,16 @@ export interface GroupRetentionDeps {
 }
 
 /** The data of a topic that is retained only because groups have not consumed it. */
-interface Waiting {
+interface RetainedData {
   readonly bytes: number;
   /** The group that retains the most in a single partition. `share` is that amount as a fraction of the limit. */
   readonly groupId: string;
   readonly share: number;
 }
 
-const answerTimeoutMs: Millis = 5000;
+const requestTimeoutMs: Millis = 5000;
 /** The fraction of retention.waits.max.bytes at which a warning about the lagging group is logged. */
-const muchShare = 0.5;
+const warningShare = 0.5;
 /** The newest OffsetFetch version that identifies topics by name. */
 const offsetFetchVersion = 9;
 
@@ -52,7 +52,7 @@ export class GroupRetention {
   #image: MetadataImage | undefined;
   /** Committed offsets by group, then by topic ID and partition. IDs are used because a topic may be recreated. */
   #committed = new Map<string, ReadonlyMap<string, number>>();
-  #waiting: ReadonlyMap<string, Waiting> = new Map();
+  #waiting: ReadonlyMap<string, RetainedData> = new Map();
   #unreadBytes = 0;
 
   constructor(deps: GroupRetentionDeps) {
@@ -77,11 +77,13 @@ export class GroupRetention {
   }
 
   async run(): Promise<void> {
-    this.#committed = new Map(await Promise.all(Array.from(this.#readers(), (asked) => this.#ask(...asked))));
-    const waiting = new Map<string, Waiting>();
+    this.#committed = new Map(
+      await Promise.all(Array.from(this.#readers(), (requested) => this.#fetchOffsets(...requested))),
+    );
+    const waiting = new Map<string, RetainedData>();
     await this.#deps.store.runRetention((log) => this.#waitOf(log, waiting));
     for (const [topic, { bytes, groupId, share }] of waiting) {
-      if (share < muchShare || (this.#waiting.get(topic)?.share ?? 0) >= muchShare) continue;
+      if (share < warningShare || (this.#waiting.get(topic)?.share ?? 0) >= warningShare) continue;
       const fields = { topic, group: groupId, bytes };
       this.#deps.logger.warn(fields, 'retention is delayed by a lagging group (retention.waits.for.groups)');
     }
@@ -117,15 +119,18 @@ export class GroupRetention {
   }
 
   /** Fetches a group's committed offsets. Never rejects: on failure the offsets are unknown, so nothing is deleted. */
-  async #ask(groupId: string, topics: ReadonlyMap<string, number[]>): Promise<[string, ReadonlyMap<string, number>]> {
+  async #fetchOffsets(
+    groupId: string,
+    topics: ReadonlyMap<string, number[]>,
+  ): Promise<[string, ReadonlyMap<string, number>]> {
     const committed = new Map<string, number>();
     const { image } = this.#deps.replicas;
     // Without the offsets topic, no group has committed offsets.
     if (image.topics.get(offsetsTopic) === undefined) return [groupId, committed];
-    const asked = Array.from(topics, ([name, partitionIndexes]) => ({ name, partitionIndexes }));
+    const requested = Array.from(topics, ([name, partitionIndexes]) => ({ name, partitionIndexes }));
     try {
-      const request = { groups: [{ groupId, topics: asked }], requireStable: false };
-      const options = { version: offsetFetchVersion, timeoutMs: answerTimeoutMs };
+      const request = { groups: [{ groupId, topics: requested }], requireStable: false };
+      const options = { version: offsetFetchVersion, timeoutMs: requestTimeoutMs };
       const { groups } = await this.#coordinatorOf(groupId).send(OffsetFetch, request, options);
       const [group] = groups;
       if (group === undefined || group.errorCode !== ErrorCode.NONE) throw new Error(errorName(group?.errorCode ?? -1));
@@ -153,7 +158,7 @@ export class GroupRetention {
     return connection;
   }
 
-  #waitOf({ topic, topicId, partition }: PartitionLog, waiting: Map<string, Waiting>): RetentionHold | undefined {
+  #waitOf({ topic, topicId, partition }: PartitionLog, waiting: Map<string, RetainedData>): RetentionHold | undefined {
     const settings = this.#settingsOf(topic);
     if (settings === undefined) return undefined;
     const isLeader = this.#deps.replicas.getById(topicId, partition)?.role === 'leader';
@@ -180,12 +185,12 @@ export class GroupRetention {
 
 interface WaitingPartition {
   readonly topic: string;
-  readonly reader: Reader;
+  readonly reader: GroupPosition;
   readonly maxBytes: number;
   readonly bytes: number;
 }
 
-function addTo(waiting: Map<string, Waiting>, { topic, reader, maxBytes, bytes }: WaitingPartition): void {
+function addTo(waiting: Map<string, RetainedData>, { topic, reader, maxBytes, bytes }: WaitingPartition): void {
   const share = bytes / maxBytes;
   const before = waiting.get(topic);
   const most = before !== undefined && before.share >= share ? before : { groupId: reader.groupId, share };

@@ -46,14 +46,14 @@ import {
 import type { Operation, ResourceType } from '@tidelog/security';
 import { batchOf } from './records.ts';
 
-export interface Named {
+export interface TopicRef {
   readonly name: string;
   readonly topicId: string;
 }
 
 export interface Access {
   readonly api: Api;
-  readonly request: (named: Named) => unknown;
+  readonly request: (named: TopicRef) => unknown;
   /** The required permissions, in the order in which the broker checks them. */
   readonly needs: readonly (readonly [Operation, ResourceType])[];
   readonly version: number;
@@ -74,7 +74,7 @@ interface Options {
 function access<A extends Api>(
   api: A,
   needs: readonly Need[],
-  request: (named: Named) => RequestInputOf<A>,
+  request: (named: TopicRef) => RequestInputOf<A>,
   { version = api.latestStable, isHidden = false, isById = false }: Options = {},
 ): Access {
   const split = needs.map((need) => need.split(' ') as [Operation, ResourceType]);
@@ -231,17 +231,17 @@ function transactionAccess(): Access[] {
   ];
 }
 
-function produceRequest({ name, topicId }: Named, batch: Parameters<typeof batchOf>[1]) {
+function produceRequest({ name, topicId }: TopicRef, batch: Parameters<typeof batchOf>[1]) {
   const partitionData = [{ index: 0, records: batchOf(['x'], batch) }];
   return { acks: -1, timeoutMs: 100, topicData: [{ name, topicId, partitionData }] };
 }
 
-export function fetchRequest({ name: topic, topicId }: Named): RequestInputOf<typeof Fetch> {
+export function fetchRequest({ name: topic, topicId }: TopicRef): RequestInputOf<typeof Fetch> {
   const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
   return { maxWaitMs: 0, minBytes: 0, topics: [{ topic, topicId, partitions }], forgottenTopicsData: [] };
 }
 
-function commitRequest({ name, topicId }: Named) {
+function commitRequest({ name, topicId }: TopicRef) {
   const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: null }];
   return { groupId: name, memberId: '', topics: [{ name, topicId, partitions }] };
 }

@@ -13,16 +13,16 @@ export interface ProduceOptions extends RequestOptions {
   readonly values?: readonly string[];
 }
 
-type ProduceAnswer = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
+type ProduceResult = ResponseOf<typeof Produce>['responses'][number]['partitionResponses'][number];
 
-export async function produce(broker: TestBroker, options: ProduceOptions): Promise<ProduceAnswer> {
+export async function produce(broker: TestBroker, options: ProduceOptions): Promise<ProduceResult> {
   const { topicId, partition = 0, acks = -1, timeoutMs = 5000, values = ['x'] } = options;
   const records = options.records === undefined ? batchOf(values) : options.records;
   const topicData = [{ topicId, partitionData: [{ index: partition, records }] }];
   const response = await broker.request(Produce, { acks, timeoutMs, topicData }, options);
-  const answer = response.responses[0]?.partitionResponses[0];
-  if (answer === undefined) throw new Error('the Produce response has no partition');
-  return answer;
+  const result = response.responses[0]?.partitionResponses[0];
+  if (result === undefined) throw new Error('the Produce response has no partition');
+  return result;
 }
 
 export interface FetchOptions extends RequestOptions, Partial<FetchFields> {
@@ -36,16 +36,16 @@ type FetchFields = Pick<
   RequestInputOf<typeof Fetch>,
   'maxWaitMs' | 'minBytes' | 'maxBytes' | 'isolationLevel' | 'sessionId' | 'sessionEpoch' | 'rackId' | 'replicaState'
 >;
-type FetchAnswer = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
+type FetchResult = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
-export async function fetch(broker: TestBroker, options: FetchOptions): Promise<FetchAnswer> {
+export async function fetch(broker: TestBroker, options: FetchOptions): Promise<FetchResult> {
   const { topicId, partition = 0, offset, position, version, clientId, closed, ...fields } = options;
-  const asked = { partition, fetchOffset: offset, partitionMaxBytes: 1_048_576, ...position };
+  const requested = { partition, fetchOffset: offset, partitionMaxBytes: 1_048_576, ...position };
   const request = {
     maxWaitMs: 0,
     minBytes: 1,
     ...fields,
-    topics: [{ topicId, partitions: [asked] }],
+    topics: [{ topicId, partitions: [requested] }],
     forgottenTopicsData: [],
   };
   const response = await broker.request(Fetch, request, {
@@ -53,9 +53,9 @@ export async function fetch(broker: TestBroker, options: FetchOptions): Promise<
     ...(clientId !== undefined && { clientId }),
     ...(closed !== undefined && { closed }),
   });
-  const answer = response.responses[0]?.partitions[0];
-  if (answer === undefined) throw new Error(`the Fetch response has no partition (error code ${response.errorCode})`);
-  return answer;
+  const result = response.responses[0]?.partitions[0];
+  if (result === undefined) throw new Error(`the Fetch response has no partition (error code ${response.errorCode})`);
+  return result;
 }
 
 export async function listOffset(broker: TestBroker, topic: string, timestamp: number): Promise<number> {

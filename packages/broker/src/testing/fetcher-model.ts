@@ -6,7 +6,7 @@
 import { assert, must, SeededRandom } from '@tidelog/core';
 import { FetcherCore } from '../replication/core/fetcher-core.ts';
 import type {
-  Applied,
+  ApplyResult,
   FetchedData,
   FetcherEffect,
   FetcherInput,
@@ -31,13 +31,13 @@ class ModelFollower implements FollowedReplica {
     this.partition = partition;
   }
 
-  get vouchedEndOffset(): number {
+  get ackableEndOffset(): number {
     return this.logEndOffset;
   }
 }
 
 /** The leader's cached state for one partition of a fetch session. */
-interface Told {
+interface CachedPartition {
   offset: number;
   highWatermark: number;
 }
@@ -56,12 +56,12 @@ export class FetcherModel {
   now = 0;
   readonly #random: SeededRandom;
   readonly #core: FetcherCore<ModelFollower, Data>;
-  #session: { readonly id: number; epoch: number; readonly partitions: Map<number, Told> } | undefined;
+  #session: { readonly id: number; epoch: number; readonly partitions: Map<number, CachedPartition> } | undefined;
   #nextSessionId = 1;
   /** The in-flight requests, oldest first. Responses are delivered in this order. */
-  #underWay: Request[] = [];
+  #inFlight: Request[] = [];
   #turnEnds = 0;
-  #isCalm = false;
+  #isFaultFree = false;
   #repairs: FollowedPartition<ModelFollower>[] = [];
 
   constructor(seed: number, partitions: number) {
@@ -70,7 +70,7 @@ export class FetcherModel {
     this.leaderEnds = this.followers.map(() => 0);
     this.#core = new FetcherCore({
       backoffMaxMs: 1000,
-      isThrottled: () => !this.#isCalm && this.#random.below(20) === 0,
+      isThrottled: () => !this.#isFaultFree && this.#random.below(20) === 0,
     });
   }
 
@@ -78,7 +78,7 @@ export class FetcherModel {
     const follower = must(this.followers[this.#random.below(this.followers.length)]);
     const roll = this.#random.below(100);
     if (roll < 25) this.#endTurn();
-    else if (roll < 45) this.#answer();
+    else if (roll < 45) this.#respond();
     else if (roll < 60) this.#write(follower);
     else if (roll < 75) this.leaderEnds[follower.partition] = this.#endOf(follower) + 1;
     else if (roll < 85) this.#pass(this.#random.below(60));
@@ -88,18 +88,18 @@ export class FetcherModel {
     else if (roll < 96) this.#breakConnection();
     else if (roll < 97) this.#session = undefined;
     else if (roll < 98) follower.logStartOffset = Math.min(follower.logStartOffset + 1, follower.logEndOffset);
-    else this.#tell({ type: 'leaderChanged' });
+    else this.#submit({ type: 'leaderChanged' });
   }
 
   /** Stops injecting failures and runs `rounds` rounds in which all pending work completes. */
   settle(rounds: number): void {
-    this.#isCalm = true;
+    this.#isFaultFree = true;
     for (let round = 0; round < rounds; round++) {
       for (const follower of this.followers) if (!follower.isFollowed) this.#reassign(follower);
       this.#repair();
       for (const follower of this.followers) this.#write(follower);
       this.#endTurn();
-      this.#answer();
+      this.#respond();
       this.#pass(100);
     }
   }
@@ -108,7 +108,7 @@ export class FetcherModel {
     return must(this.leaderEnds[partition]);
   }
 
-  #tell(input: FetcherInput<ModelFollower, Data>): void {
+  #submit(input: FetcherInput<ModelFollower, Data>): void {
     const out: FetcherEffect<ModelFollower, Data>[] = [];
     this.#core.step(input, this.now, out);
     for (const effect of out) this.#perform(effect);
@@ -123,51 +123,55 @@ export class FetcherModel {
   #endTurn(): void {
     const ends = this.#turnEnds;
     this.#turnEnds = 0;
-    for (let i = 0; i < ends; i++) this.#tell({ type: 'turnEnded' });
+    for (let i = 0; i < ends; i++) this.#submit({ type: 'turnEnded' });
   }
 
   #pass(ms: number): void {
     this.now += ms;
-    if (this.#core.nextDeadline() <= this.now) this.#tell({ type: 'tick' });
+    if (this.#core.nextDeadline() <= this.now) this.#submit({ type: 'tick' });
   }
 
   #send(plan: FetchPlan<ModelFollower>): void {
     this.requests++;
-    const named = new Set(plan.partitions.map(({ replica }) => replica.partition));
-    assert(this.#underWay.length < 2, 'more than two fetch requests are in flight');
+    const listed = new Set(plan.partitions.map(({ replica }) => replica.partition));
+    assert(this.#inFlight.length < 2, 'more than two fetch requests are in flight');
     for (const { replica, sentOffset } of plan.partitions) {
       assert(replica.isFollowed, 'the request lists a partition that is not followed');
       assert(sentOffset === replica.nextOffset, 'the fetch offset differs from the next offset of the local log');
     }
     for (const { partition } of plan.forgotten)
-      assert(!named.has(partition), 'the request both fetches and forgets a partition');
+      assert(!listed.has(partition), 'the request both fetches and forgets a partition');
     const offsets = new Map(plan.partitions.map(({ replica, sentOffset }) => [replica.partition, sentOffset]));
-    this.#underWay.push({ plan, offsets });
+    this.#inFlight.push({ plan, offsets });
   }
 
   /** Delivers the leader's response to the oldest in-flight request. */
-  #answer(): void {
-    const request = this.#underWay.shift();
+  #respond(): void {
+    const request = this.#inFlight.shift();
     if (request === undefined) return;
     const { sequence } = request.plan;
     const failure = this.#openSession(request);
     if (failure !== undefined) {
-      const answer = { failure, sessionId: 0, partitions: [] };
-      return this.#tell({ type: 'answered', sequence, answer });
+      const response = { failure, sessionId: 0, partitions: [] };
+      return this.#submit({ type: 'fetchCompleted', sequence, response });
     }
     const { id, partitions } = must(this.#session);
-    const answered: { topicId: string; partition: number; data: Data }[] = [];
-    for (const [partition, told] of partitions) {
+    const results: { topicId: string; partition: number; data: Data }[] = [];
+    for (const [partition, cached] of partitions) {
       const highWatermark = must(this.leaderEnds[partition]);
-      const records = Math.min(3, highWatermark - told.offset);
-      if (records === 0 && told.highWatermark === highWatermark) continue;
-      told.highWatermark = highWatermark;
-      answered.push({ topicId: 't', partition, data: { highWatermark, records } });
+      const records = Math.min(3, highWatermark - cached.offset);
+      if (records === 0 && cached.highWatermark === highWatermark) continue;
+      cached.highWatermark = highWatermark;
+      results.push({ topicId: 't', partition, data: { highWatermark, records } });
     }
-    const isKept = this.#isCalm || this.#random.below(10) > 0;
+    const isKept = this.#isFaultFree || this.#random.below(10) > 0;
     if (!isKept && request.plan.sessionEpoch === 0) this.#session = undefined;
     const sessionId = this.#session === undefined ? 0 : id;
-    this.#tell({ type: 'answered', sequence, answer: { failure: undefined, sessionId, partitions: answered } });
+    this.#submit({
+      type: 'fetchCompleted',
+      sequence,
+      response: { failure: undefined, sessionId, partitions: results },
+    });
   }
 
   #openSession({ plan, offsets }: Request): string | undefined {
@@ -183,8 +187,8 @@ export class FetcherModel {
 
   #apply(followed: FollowedPartition<ModelFollower>, { records }: Data): void {
     const { replica } = followed;
-    const applied = (result: Applied): void => this.#tell({ type: 'applied', followed, result });
-    const roll = this.#isCalm ? 99 : this.#random.below(30);
+    const applied = (result: ApplyResult): void => this.#submit({ type: 'applied', followed, result });
+    const roll = this.#isFaultFree ? 99 : this.#random.below(30);
     if (roll === 0) return applied({ kind: 'failed', detail: 'injected failure' });
     if (roll === 1) {
       this.#repairs.push(followed);
@@ -202,13 +206,14 @@ export class FetcherModel {
   #write(follower: ModelFollower): void {
     if (follower.logEndOffset === follower.nextOffset) return;
     follower.logEndOffset = follower.nextOffset;
-    if (follower.isFollowed) this.#tell({ type: 'replicated', replica: follower, logEndOffset: follower.logEndOffset });
+    if (follower.isFollowed)
+      this.#submit({ type: 'replicated', replica: follower, logEndOffset: follower.logEndOffset });
   }
 
   #loseAppends(follower: ModelFollower): void {
     if (follower.logEndOffset === follower.nextOffset) return;
     follower.nextOffset = follower.logEndOffset;
-    if (follower.isFollowed) this.#tell({ type: 'appendsLost', replica: follower });
+    if (follower.isFollowed) this.#submit({ type: 'appendsLost', replica: follower });
   }
 
   /** Completes the pending truncations. */
@@ -222,25 +227,25 @@ export class FetcherModel {
         replica.nextOffset--;
         replica.logStartOffset = Math.min(replica.logStartOffset, replica.logEndOffset);
       }
-      this.#tell({ type: 'repaired', followed });
+      this.#submit({ type: 'repaired', followed });
     }
   }
 
   /** Starts a new leader epoch, with either the same leader or a different one. */
   #reassign(follower: ModelFollower): void {
     follower.leaderEpoch++;
-    const isLeft = follower.isFollowed && this.#random.below(2) === 0;
-    follower.isFollowed = !isLeft;
-    this.#tell({ type: isLeft ? 'unfollowed' : 'followed', replica: follower });
+    const isUnfollowed = follower.isFollowed && this.#random.below(2) === 0;
+    follower.isFollowed = !isUnfollowed;
+    this.#submit({ type: isUnfollowed ? 'unfollowed' : 'followed', replica: follower });
   }
 
   /** Fails all in-flight requests. The leader randomly keeps or loses its session. */
   #breakConnection(): void {
-    const lost = this.#underWay;
-    this.#underWay = [];
+    const lost = this.#inFlight;
+    this.#inFlight = [];
     for (const request of lost) {
       if (this.#random.below(2) === 0) this.#session = undefined;
-      this.#tell({ type: 'unanswered', sequence: request.plan.sequence, reason: 'the connection was lost' });
+      this.#submit({ type: 'fetchFailed', sequence: request.plan.sequence, reason: 'the connection was lost' });
     }
   }
 }

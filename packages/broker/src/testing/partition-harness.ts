@@ -96,9 +96,12 @@ export class PartitionHarness {
   }
 
   /** Delivers the controller's AlterPartition response for the latest proposal. */
-  answerIsr({ error = ErrorCode.NONE }: { readonly error?: number } = {}): string {
+  respondToAlterIsr({ error = ErrorCode.NONE }: { readonly error?: number } = {}): string {
     const proposal = must(this.#proposal);
-    return this.step({ type: 'isrAnswered', answer: { proposal, error, partitionEpoch: proposal.partitionEpoch + 1 } });
+    return this.step({
+      type: 'alterIsrCompleted',
+      response: { proposal, error, partitionEpoch: proposal.partitionEpoch + 1 },
+    });
   }
 
   /** Delivers the latest proposal to the leader as a committed metadata change. */

@@ -42,7 +42,7 @@ export class ModelLog {
 }
 
 /** A snapshot of the controller's state for the partition. */
-interface Decided extends PartitionAssignment {
+interface ControllerState extends PartitionAssignment {
   readonly minInsyncReplicas: number;
   /** The ELR: replicas that left an ISR below min.insync.replicas. They can be elected if the ISR becomes empty. */
   readonly eligible: readonly number[];
@@ -53,15 +53,15 @@ export class ModelReplica {
   readonly log = new ModelLog();
   readonly core: PartitionCore;
   /** Metadata updates that this replica has not applied yet. */
-  readonly inbox: Decided[] = [];
+  readonly inbox: ControllerState[] = [];
   readonly #model: PartitionModel;
 
   constructor(id: number, model: PartitionModel) {
     this.id = id;
     this.#model = model;
     const brokers = { isEligible: () => true, isAlive: () => true, epochOf: () => -1, rackOf: () => undefined };
-    const whoIsWho = { localId: id, localEpoch: () => -1, mayLead: () => true, brokers };
-    this.core = new PartitionCore({ ...whoIsWho, replicaLagTimeMaxMs: 100 });
+    const identity = { localId: id, localEpoch: () => -1, mayLead: () => true, brokers };
+    this.core = new PartitionCore({ ...identity, replicaLagTimeMaxMs: 100 });
   }
 
   step(input: PartitionInput): void {
@@ -135,7 +135,7 @@ export class PartitionModel {
   readonly proposals: { readonly replica: ModelReplica; readonly proposal: IsrProposal }[] = [];
   now = 0;
   /** The controller's current state. */
-  decided: Decided;
+  decided: ControllerState;
   readonly #isReconfigured: boolean;
   #nextValue = 1;
 
@@ -160,7 +160,7 @@ export class PartitionModel {
     if (roll < 30) replica.fetch();
     else if (roll < 55) replica.append(this.#nextValue++);
     else if (roll < 75) replica.learn();
-    else if (roll < 90) this.#answerProposal();
+    else if (roll < 90) this.#respondToProposal();
     else if (roll < 97) replica.step({ type: 'tick' });
     else if (roll < 98) this.now += 150;
     else if (this.#isReconfigured && this.random.below(2) === 0) this.#reconfigure();
@@ -176,7 +176,7 @@ export class PartitionModel {
         replica.fetch();
         replica.step({ type: 'tick' });
       }
-      while (this.proposals.length > 0) this.#answerProposal();
+      while (this.proposals.length > 0) this.#respondToProposal();
     }
   }
 
@@ -199,13 +199,13 @@ export class PartitionModel {
   }
 
   /** Computes the ELR for a new ISR. Nothing commits below min.insync.replicas, so removed replicas stay eligible. */
-  #changeIsr(isr: readonly number[]): Pick<Decided, 'isr' | 'eligible'> {
+  #changeIsr(isr: readonly number[]): Pick<ControllerState, 'isr' | 'eligible'> {
     if (isr.length >= this.decided.minInsyncReplicas) return { isr, eligible: [] };
     const before = new Set([...this.decided.eligible, ...this.decided.isr]);
     return { isr, eligible: [...before].filter((id) => !isr.includes(id)) };
   }
 
-  #answerProposal(): void {
+  #respondToProposal(): void {
     const pending = this.proposals.shift();
     if (pending === undefined) return;
     const { replica, proposal } = pending;
@@ -220,10 +220,10 @@ export class PartitionModel {
     const { partitionEpoch } = this.decided;
     // Drop a third of the successful responses, so that the leader has to rely on the metadata log.
     if (this.random.below(3) === 0 && error === ErrorCode.NONE) return;
-    replica.step({ type: 'isrAnswered', answer: { proposal, error, partitionEpoch } });
+    replica.step({ type: 'alterIsrCompleted', response: { proposal, error, partitionEpoch } });
   }
 
-  #publish(assignment: Decided): void {
+  #publish(assignment: ControllerState): void {
     this.decided = assignment;
     for (const replica of this.replicas) replica.inbox.push(assignment);
   }

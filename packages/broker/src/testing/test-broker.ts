@@ -15,7 +15,7 @@ import {
 } from '@tidelog/core';
 import { defaultLogConfig, LogStore, type LogConfig } from '@tidelog/log';
 import {
-  Slices,
+  TimeSlicer,
   type BoundHandler,
   type ChannelSendOptions,
   type ControllerChannel,
@@ -70,14 +70,14 @@ export class TestBroker {
   readonly metrics = readableMetrics();
   brokerEpoch: number;
   readonly #handlers: ReadonlyMap<number, BoundHandler>;
-  readonly #slices: Slices;
+  readonly #slices: TimeSlicer;
   #correlationId = 0;
 
   private constructor(options: TestBrokerOptions, world: FaultyWorld, directory: string, store: LogStore) {
     const { nodeId, controller, peers, minInsyncReplicas = 1, logger = silentLogger } = options;
     [this.nodeId, this.brokerEpoch] = [nodeId, nodeId * 100];
     this.world = world;
-    this.#slices = new Slices(world);
+    this.#slices = new TimeSlicer(world);
     this.directory = directory;
     this.store = store;
     const log = { ...defaultLogConfig, ...options.log };
@@ -127,7 +127,7 @@ export class TestBroker {
       nodeId,
       replicas,
       transactions,
-      gate: new TransactionVerifier({ world, peers, image, here, verifies, timeoutMs: 1000, ...transactionConfig }),
+      verifier: new TransactionVerifier({ world, peers, image, here, verifies, timeoutMs: 1000, ...transactionConfig }),
       metrics: noMetrics,
       authorizer: options.authorizer ?? allowAll,
       quotas: quotasWith(world.clock),

@@ -11,7 +11,7 @@ export type ClusterOptions = Omit<TestBrokerOptions, 'nodeId' | 'controller' | '
 export class TestCluster {
   readonly controller = new TestController();
   readonly #brokers = new Map<number, TestBroker>();
-  readonly #cut = new Set<string>();
+  readonly #disconnected = new Set<string>();
   readonly #options: ClusterOptions;
   /** The number of inter-broker requests sent so far, which are mostly follower fetches. */
   fetches = 0;
@@ -57,12 +57,12 @@ export class TestCluster {
   }
 
   /** Fails all requests from broker `from` to broker `to` until `reconnect` is called. */
-  cut(from: number, to: number): void {
-    this.#cut.add(`${from}>${to}`);
+  disconnect(from: number, to: number): void {
+    this.#disconnected.add(`${from}>${to}`);
   }
 
-  heal(from: number, to: number): void {
-    this.#cut.delete(`${from}>${to}`);
+  reconnect(from: number, to: number): void {
+    this.#disconnected.delete(`${from}>${to}`);
   }
 
   async stop(): Promise<void> {
@@ -76,13 +76,13 @@ export class TestCluster {
         if (this.controller.isDown) throw new Error('the controller is down');
         const version = api.latestStable;
         const decoded = api.request.decode(api.request.encode(request, version), version);
-        const answer =
+        const response =
           api.key === AlterPartition.key
             ? this.controller.alterPartition(decoded as never)
             : api.key === AllocateProducerIds.key
               ? this.controller.allocateProducerIds()
               : this.controller.assignReplicasToDirs(decoded as never);
-        return api.response.decode(api.response.encode(answer, version), version) as ResponseOf<A>;
+        return api.response.decode(api.response.encode(response, version), version) as ResponseOf<A>;
       },
     };
   }
@@ -95,10 +95,10 @@ export class TestCluster {
       version: number | undefined,
     ): Promise<ResponseOf<A>> => {
       await new Promise<void>((resolve) => this.broker(from).world.timers.endOfTurn(resolve));
-      if (this.#cut.has(`${from}>${to}`)) throw new Error('the link is disconnected');
+      if (this.#disconnected.has(`${from}>${to}`)) throw new Error('the link is disconnected');
       this.fetches++;
       const response = await this.broker(to).request(api, request, version === undefined ? {} : { version });
-      if (this.#cut.has(`${from}>${to}`)) throw new Error('the link is disconnected');
+      if (this.#disconnected.has(`${from}>${to}`)) throw new Error('the link is disconnected');
       return response;
     };
     return {

@@ -14,7 +14,7 @@ import type { MetadataPublisher, PartitionImage } from '@tidelog/metadata';
 import { ErrorCode, type AlterPartition, type AssignReplicasToDirs, type RequestOf } from '@tidelog/protocol';
 
 type AlterRequest = RequestOf<typeof AlterPartition>;
-type AskedPartition = AlterRequest['topics'][number]['partitions'][number];
+type RequestPartition = AlterRequest['topics'][number]['partitions'][number];
 
 export class TestController {
   image: MetadataImage = emptyMetadataImage;
@@ -83,7 +83,7 @@ export class TestController {
   alterPartition(request: AlterRequest): unknown {
     const topics = request.topics.map(({ topicId, partitions }) => ({
       topicId,
-      partitions: partitions.map((asked) => this.#alter(topicId, asked)),
+      partitions: partitions.map((requested) => this.#alter(topicId, requested)),
     }));
     return { errorCode: ErrorCode.NONE, topics };
   }
@@ -96,21 +96,21 @@ export class TestController {
     for (const { id, topics } of request.directories) {
       for (const { topicId, partitions } of topics) {
         for (const { partitionIndex } of partitions) {
-          this.#onDiskTold(topicId, partitionIndex, { brokerId: request.brokerId, id });
+          this.#assignDirectory(topicId, partitionIndex, { brokerId: request.brokerId, id });
         }
       }
     }
     return { errorCode: ErrorCode.NONE, directories: [] };
   }
 
-  #onDiskTold(topicId: string, partitionId: number, told: { brokerId: number; id: string }): void {
+  #assignDirectory(topicId: string, partitionId: number, assignment: { brokerId: number; id: string }): void {
     const current = this.image.topics.partition(topicId, partitionId);
-    const at = current?.replicas.indexOf(told.brokerId) ?? -1;
+    const at = current?.replicas.indexOf(assignment.brokerId) ?? -1;
     if (current === undefined || at < 0) return;
-    const isUnfit = told.id === DirectoryId.DEGRADED || told.id === DirectoryId.FULL;
-    const directory = isUnfit ? told.id : DirectoryId.UNASSIGNED;
+    const isDegraded = assignment.id === DirectoryId.DEGRADED || assignment.id === DirectoryId.FULL;
+    const directory = isDegraded ? assignment.id : DirectoryId.UNASSIGNED;
     const directories = current.replicas.map((_, i) => current.directories[i] ?? DirectoryId.UNASSIGNED);
-    const others = current.isr.filter((member) => !isUnfit || member !== told.brokerId);
+    const others = current.isr.filter((member) => !isDegraded || member !== assignment.brokerId);
     const isr = others.length > 0 ? others : current.elr.slice(0, 1);
     const [next] = isr;
     if (next === undefined || directories[at] === directory) return;
@@ -125,29 +125,29 @@ export class TestController {
     return { errorCode: ErrorCode.NONE, producerIdStart, producerIdLen: 10 };
   }
 
-  #alter(topicId: string, asked: AskedPartition): unknown {
-    const partitionId = asked.partitionIndex;
+  #alter(topicId: string, requested: RequestPartition): unknown {
+    const partitionId = requested.partitionIndex;
     const current = this.image.topics.partition(topicId, partitionId);
-    const rejection = rejectionOf(current, asked);
-    if (rejection !== undefined) return { ...answerOf(partitionId, current), errorCode: rejection };
-    const isr = asked.newIsrWithEpochs.map((member) => member.brokerId);
-    const isIneligible = asked.newIsrWithEpochs.some(({ brokerId, brokerEpoch }) => {
+    const rejection = rejectionOf(current, requested);
+    if (rejection !== undefined) return { ...resultOf(partitionId, current), errorCode: rejection };
+    const isr = requested.newIsrWithEpochs.map((member) => member.brokerId);
+    const isIneligible = requested.newIsrWithEpochs.some(({ brokerId, brokerEpoch }) => {
       const { cluster } = this.image;
       return !cluster.isActive(brokerId) || (brokerEpoch !== -1 && brokerEpoch !== cluster.brokerEpoch(brokerId));
     });
-    if (isIneligible) return { ...answerOf(partitionId, current), errorCode: ErrorCode.INELIGIBLE_REPLICA };
+    if (isIneligible) return { ...resultOf(partitionId, current), errorCode: ErrorCode.INELIGIBLE_REPLICA };
     this.commit({ type: 'partitionChange', topicId, partitionId, isr, leaderRecoveryState: 0 });
-    return answerOf(partitionId, this.image.topics.partition(topicId, partitionId));
+    return resultOf(partitionId, this.image.topics.partition(topicId, partitionId));
   }
 }
 
-function rejectionOf(current: PartitionImage | undefined, asked: AskedPartition): ErrorCode | undefined {
+function rejectionOf(current: PartitionImage | undefined, requested: RequestPartition): ErrorCode | undefined {
   if (current === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  if (asked.leaderEpoch !== current.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  return asked.partitionEpoch === current.partitionEpoch ? undefined : ErrorCode.INVALID_UPDATE_VERSION;
+  if (requested.leaderEpoch !== current.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  return requested.partitionEpoch === current.partitionEpoch ? undefined : ErrorCode.INVALID_UPDATE_VERSION;
 }
 
-function answerOf(partitionIndex: number, image: PartitionImage | undefined): Record<string, unknown> {
+function resultOf(partitionIndex: number, image: PartitionImage | undefined): Record<string, unknown> {
   return {
     partitionIndex,
     errorCode: ErrorCode.NONE,

@@ -5,13 +5,13 @@ import { expect, test } from 'vitest';
 import { TopicCreation } from './topic-creation.ts';
 
 test('creation is requested again after all waiters timed out on a topic that never appeared', async () => {
-  let asked = 0;
+  let requestCount = 0;
   const creation = new TopicCreation({
     world: createNodeWorld(),
     logger: silentLogger,
     controller: {
       send: (api) => {
-        asked++;
+        requestCount++;
         return Promise.resolve({ topics: [{ name: 'fleeting', errorCode: ErrorCode.NONE }] } as unknown as ResponseOf<
           typeof api
         >);
@@ -23,9 +23,9 @@ test('creation is requested again after all waiters timed out on a topic that ne
   const spec = { name: 'fleeting', numPartitions: -1, replicationFactor: -1, configs: [] };
   const both = [creation.ensure(spec), creation.ensure(spec)];
   expect(await Promise.all(both)).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);
-  expect(asked).toBe(1);
+  expect(requestCount).toBe(1);
   await creation.ensure(spec);
-  expect(asked).toBe(2);
+  expect(requestCount).toBe(2);
 });
 
 test('the CreateTopics timeout outlasts the waiters, because a timeout closes the shared connection', async () => {

@@ -31,7 +31,7 @@ type Waiter = (error: ErrorCode) => void;
 
 interface Pending {
   readonly waiters: Set<Waiter>;
-  askedAt: Millis;
+  requestedAt: Millis;
 }
 
 /**
@@ -47,7 +47,7 @@ export class TopicCreation {
   readonly #log: RateLimitedLog;
   readonly #pending = new Map<string, Pending>();
   /** Topics requested during the current event loop iteration. */
-  #wanted: TopicSpec[] = [];
+  #queued: TopicSpec[] = [];
 
   constructor(deps: TopicCreationDeps) {
     this.#deps = deps;
@@ -61,13 +61,13 @@ export class TopicCreation {
   ensure(spec: TopicSpec): Promise<ErrorCode> {
     const { image, world, waitMs } = this.#deps;
     if (image().topics.get(spec.name) !== undefined) return Promise.resolve(ErrorCode.NONE);
-    const pending = this.#pending.get(spec.name) ?? { waiters: new Set(), askedAt: -Infinity };
+    const pending = this.#pending.get(spec.name) ?? { waiters: new Set(), requestedAt: -Infinity };
     this.#pending.set(spec.name, pending);
     // Repeat a request that is older than `waitMs`: the active controller may have changed.
-    if (world.clock.monotonic() - pending.askedAt >= waitMs) {
-      pending.askedAt = world.clock.monotonic();
-      this.#wanted.push(spec);
-      if (this.#wanted.length === 1) world.timers.endOfTurn(() => void this.#createWanted());
+    if (world.clock.monotonic() - pending.requestedAt >= waitMs) {
+      pending.requestedAt = world.clock.monotonic();
+      this.#queued.push(spec);
+      if (this.#queued.length === 1) world.timers.endOfTurn(() => void this.#createQueued());
     }
     return this.#wait(spec.name, pending.waiters);
   }
@@ -97,24 +97,24 @@ export class TopicCreation {
     });
   }
 
-  async #createWanted(): Promise<void> {
-    const wanted = this.#wanted;
-    this.#wanted = [];
-    for (let at = 0; at < wanted.length; at += topicsPerRequest) {
-      const specs = wanted.slice(at, at + topicsPerRequest);
-      const errors = await this.#ask(specs);
-      for (const { name } of specs) this.#onAnswer(name, errors.get(name) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+  async #createQueued(): Promise<void> {
+    const queued = this.#queued;
+    this.#queued = [];
+    for (let at = 0; at < queued.length; at += topicsPerRequest) {
+      const specs = queued.slice(at, at + topicsPerRequest);
+      const errors = await this.#send(specs);
+      for (const { name } of specs) this.#onResult(name, errors.get(name) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
     }
   }
 
-  #onAnswer(name: string, error: ErrorCode): void {
+  #onResult(name: string, error: ErrorCode): void {
     // If the topic exists on the controller, its waiters complete when it appears in the local image.
     const exists = error === ErrorCode.NONE || error === ErrorCode.TOPIC_ALREADY_EXISTS;
     if (!exists) this.#settle(name, error);
     else if (this.#deps.image().topics.get(name) !== undefined) this.#settle(name, ErrorCode.NONE);
   }
 
-  async #ask(specs: readonly TopicSpec[]): Promise<ReadonlyMap<string, ErrorCode>> {
+  async #send(specs: readonly TopicSpec[]): Promise<ReadonlyMap<string, ErrorCode>> {
     const { controller } = this.#deps;
     const topics = specs.map(({ configs, ...spec }) => ({ ...spec, assignments: [], configs: [...configs] }));
     try {

@@ -98,7 +98,7 @@ export class AnyBroker {
 }
 
 /** A password that is wrong at one broker is wrong at all of them. */
-const sameEverywhere: readonly NetworkErrorCode[] = ['unsupportedVersion', 'login'];
+const sameEverywhere: readonly NetworkErrorCode[] = ['unsupportedVersion', 'authentication'];
 
 /** Whether another broker may be asked: nothing was done, or doing it twice does no harm. */
 function isLost(error: unknown, isRead: boolean): boolean {

@@ -98,7 +98,7 @@ export class Cluster implements AsyncDisposable {
     // Their addresses may be others' by now: then they are asked for again, from where the client was started with.
     const expected = {
       at: (host: string, port: number) => this.metadata.image.identityAt(host, port),
-      onOther: () => this.metadata.image.clearBrokers(),
+      onMismatch: () => this.metadata.image.clearBrokers(),
     };
     this.#links = new Links({ world, logger, clientId, security, expected, ...times });
     this.metadata = new MetadataCache({

@@ -35,7 +35,7 @@ export class Links {
   to(endpoint: Endpoint, purpose: ConnectionPurpose): Connection {
     let connections = this.#byPurpose.get(purpose);
     if (connections === undefined) {
-      connections = new Connections({ ...this.#options, answersInOnePiece: true });
+      connections = new Connections({ ...this.#options, contiguousResponses: true });
       if (this.#closed) connections.close();
       this.#byPurpose.set(purpose, connections);
     }

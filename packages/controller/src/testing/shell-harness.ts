@@ -2,7 +2,7 @@
  * A controller over a quorum in memory and a manual world, asked through its handlers as a connection would ask it.
  */
 import { noMetrics, randomUuid, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
-import { Slices, type BoundHandler, type RequestContext } from '@tidelog/net';
+import { TimeSlicer, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
   BrokerHeartbeat,
   BrokerRegistration,
@@ -78,7 +78,7 @@ export class ShellHarness {
       onSent: () => undefined,
       onDisconnect: (callback) => void this.#disconnect.set(connectionId, callback),
       reserveResponse: (bytes) => bytes,
-      inSteps: (steps) => new Slices(this.world).run(steps),
+      inSteps: (steps) => new TimeSlicer(this.world).run(steps),
       throttle: () => undefined,
       exemptFromQuotas: () => undefined,
       ...context,

@@ -5,15 +5,17 @@
 import { ErrorCode, SaslAuthenticate, SaslHandshake } from '@tidelog/protocol';
 import { bind, handler, type BoundHandler } from '../handler.ts';
 
-const notAsked = 'SASL is not enabled on this listener: set security.protocol to PLAINTEXT or SSL';
+const saslDisabled = 'SASL is not enabled on this listener: set security.protocol to PLAINTEXT or SSL';
 
-const saslHandshake = handler(SaslHandshake, [0, 1], (_: undefined, { mechanism }, { login, apiVersion }) => {
-  return login?.handshake(mechanism, apiVersion === 0) ?? { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] };
+const saslHandshake = handler(SaslHandshake, [0, 1], (_: undefined, { mechanism }, { authenticator, apiVersion }) => {
+  return (
+    authenticator?.handshake(mechanism, apiVersion === 0) ?? { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }
+  );
 });
 
-const saslAuthenticate = handler(SaslAuthenticate, [0, 2], (_: undefined, { authBytes }, { login }) => {
-  if (login !== undefined) return login.authenticate(authBytes);
-  return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage: notAsked, authBytes: Buffer.alloc(0) };
+const saslAuthenticate = handler(SaslAuthenticate, [0, 2], (_: undefined, { authBytes }, { authenticator }) => {
+  if (authenticator !== undefined) return authenticator.authenticate(authBytes);
+  return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage: saslDisabled, authBytes: Buffer.alloc(0) };
 });
 
 export const saslHandlers: readonly BoundHandler[] = [

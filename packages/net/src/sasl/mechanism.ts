@@ -6,13 +6,13 @@ export interface ServerAddress {
   readonly port: number;
 }
 
-export type LoginSteps = AsyncGenerator<Uint8Array, void, Buffer> | Generator<Uint8Array, void, Buffer>;
+export type ClientExchange = AsyncGenerator<Uint8Array, void, Buffer> | Generator<Uint8Array, void, Buffer>;
 
 export interface ClientMechanism {
   /** The SASL mechanism name, for example `PLAIN`. */
   readonly name: string;
   /** Starts an exchange with the server. The generator yields client tokens and receives the server's replies. */
-  login(server: ServerAddress): LoginSteps;
+  authenticate(server: ServerAddress): ClientExchange;
 }
 
 export interface ServerMechanism {

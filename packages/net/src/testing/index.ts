@@ -1,2 +1,2 @@
 /** Test helpers for other packages. */
-export { framed, requestFrame, startListener, until, world, type RawClient, type Running } from './wire.ts';
+export { framed, requestFrame, startListener, until, world, type RawClient, type RunningListener } from './wire.ts';

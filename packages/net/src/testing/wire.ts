@@ -35,7 +35,7 @@ export class CollectedLog implements Logger {
   readonly error = this.#collect('error');
 
   /** The messages logged at warn or error level. */
-  get complaints(): string[] {
+  get warnings(): string[] {
     return this.lines.filter(({ level }) => level === 'warn' || level === 'error').map(({ message }) => message);
   }
 
@@ -45,11 +45,11 @@ export class CollectedLog implements Logger {
 }
 
 /** Request handlers whose calls a test can observe and complete. */
-export class Bench {
+export class ScriptedHandlers {
   /** The names of the started calls, in order: the group ID of a Heartbeat or the transactional ID of a Produce. */
   readonly started: string[] = [];
   readonly contexts: RequestContext[] = [];
-  metadataAnswers = 0;
+  metadataResponses = 0;
   readonly #settle = new Map<string, () => void>();
 
   /** Completes the waiting call with this name. */
@@ -69,7 +69,7 @@ export class Bench {
   }
 }
 
-const heartbeat = handler(Heartbeat, [0, 4], (bench: Bench, request, context) => {
+const heartbeat = handler(Heartbeat, [0, 4], (bench: ScriptedHandlers, request, context) => {
   const name = request.groupId;
   bench.started.push(name);
   bench.contexts.push(context);
@@ -82,7 +82,7 @@ const heartbeat = handler(Heartbeat, [0, 4], (bench: Bench, request, context) =>
 const produce = handler(
   Produce,
   [3, 9],
-  (bench: Bench, request, context) => {
+  (bench: ScriptedHandlers, request, context) => {
     const name = request.transactionalId ?? '';
     bench.started.push(name);
     if (request.acks === 0) return noResponse;
@@ -92,8 +92,8 @@ const produce = handler(
 );
 
 /** Responds with approximately the number of bytes given as the name of the first requested topic. */
-const metadata = handler(Metadata, [1, 1], (bench: Bench, request) => {
-  bench.metadataAnswers++;
+const metadata = handler(Metadata, [1, 1], (bench: ScriptedHandlers, request) => {
+  bench.metadataResponses++;
   const size = Number(request.topics?.[0]?.name ?? 0);
   const brokers = Array.from({ length: Math.ceil(size / 30_000) }, (_, nodeId) => ({
     nodeId,
@@ -104,8 +104,8 @@ const metadata = handler(Metadata, [1, 1], (bench: Bench, request) => {
   return { brokers, controllerId: 0, topics: [] };
 });
 
-export interface Running {
-  readonly bench: Bench;
+export interface RunningListener {
+  readonly bench: ScriptedHandlers;
   readonly log: CollectedLog;
   readonly listener: KafkaListener;
   readonly connect: () => RawClient;
@@ -114,8 +114,8 @@ export interface Running {
 export async function startListener(
   options: Partial<KafkaListenerOptions> &
     Partial<Pick<DispatcherOptions, 'features' | 'advertise' | 'handlers' | 'identity'>> = {},
-): Promise<Running> {
-  const bench = new Bench();
+): Promise<RunningListener> {
+  const bench = new ScriptedHandlers();
   const log = new CollectedLog();
   const metrics: Metrics = options.metrics ?? noMetrics;
   const { features, advertise, identity, handlers = bench.handlers(), ...listenerOptions } = options;
@@ -192,7 +192,7 @@ export class RawClient {
   }
 
   /** The correlation IDs of the responses received so far. */
-  get answered(): number[] {
+  get correlationIds(): number[] {
     return this.frames.map((frame) => frame.readInt32BE(0));
   }
 

@@ -9,7 +9,7 @@
 import type { ConfigReader } from '@tidelog/config';
 import type { World } from '@tidelog/core';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
-import type { ClientMechanism, SaslOptions, ServerExchange, ServerMechanism } from '@tidelog/net';
+import type { ClientMechanism, ListenerSasl, ServerExchange, ServerMechanism } from '@tidelog/net';
 import { clientCredentials } from '../sasl/client-credentials.ts';
 import { bearerClient, plainClient, scramClient } from '../sasl/client-mechanisms.ts';
 import {
@@ -64,7 +64,7 @@ export class NodeSasl {
    * Returns the SASL options for one of this node's listeners, or undefined if it does not use SASL. If `firstImage` is
    * given, SCRAM exchanges wait for the first metadata image so that a valid user is not rejected as unknown.
    */
-  inbound(listener: string, firstImage?: FirstImage): SaslOptions | undefined {
+  inbound(listener: string, firstImage?: FirstImage): ListenerSasl | undefined {
     const { reader, settings } = this.#options;
     const offered = settings.inbound.get(listener);
     if (offered === undefined) return undefined;

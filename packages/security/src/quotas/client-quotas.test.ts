@@ -60,15 +60,15 @@ test('a client that exceeds its quota is throttled, and other clients are not', 
 test('request_percentage throttles by request time, for at most one quota window', () => {
   const fixture = new QuotaFixture();
   fixture.set('client-id=*', 'request_percentage', 10);
-  expect(fixture.quotas.isTimed).toBe(true);
-  expect(fixture.quotas.requestWaitMs(alice, 1100)).toBe(0);
-  expect(fixture.quotas.requestWaitMs(alice, 20)).toBe(200);
-  expect(fixture.quotas.requestWaitMs(alice, 5000)).toBe(1000);
+  expect(fixture.quotas.hasRequestQuota).toBe(true);
+  expect(fixture.quotas.recordRequestTime(alice, 1100)).toBe(0);
+  expect(fixture.quotas.recordRequestTime(alice, 20)).toBe(200);
+  expect(fixture.quotas.recordRequestTime(alice, 5000)).toBe(1000);
 });
 
 test('the connection rate quota applies per IP address, in any IPv6 spelling', () => {
   const fixture = new QuotaFixture();
-  const waitMs = (address: string): Millis => fixture.quotas.connectionWaitMs(address, 3000);
+  const waitMs = (address: string): Millis => fixture.quotas.recordConnection(address, 3000);
   expect(waitMs('::1')).toBe(0);
   fixture.set('ip=0:0:0:0:0:0:0:1', 'connection_creation_rate', 1);
   expect(waitMs('::1')).toBe(0);
@@ -84,7 +84,7 @@ test('metrics report the byte rate and throttle time of clients that have a quot
   fixture.set('user=*', 'consumer_byte_rate', 100);
   fixture.quotas.charge('consumer_byte_rate', alice, 20);
   fixture.quotas.charge('consumer_byte_rate', alice, 130);
-  fixture.quotas.noteExempt(20);
+  fixture.quotas.recordExemptTime(20);
   const labels = { resource: 'Fetch', user: 'alice', clientId: '' };
   expect(fixture.gauge('byte_rate')).toEqual([[labels, 150]]);
   expect(fixture.gauge('throttle_time')).toEqual([[labels, (200 + 1500) / 2]]);

@@ -112,12 +112,12 @@ export class ClientQuotas implements MetadataPublisher {
   }
 
   /** True if any `request_percentage` quota is configured. */
-  get isTimed(): boolean {
+  get hasRequestQuota(): boolean {
     return this.isSet('request_percentage');
   }
 
   /** Records the event loop time that a request used and returns the client's throttle time. */
-  requestWaitMs(request: QuotaRequest, busyMs: Millis): Millis {
+  recordRequestTime(request: QuotaRequest, busyMs: Millis): Millis {
     return this.charge('request_percentage', request, percentOf(busyMs));
   }
 
@@ -125,7 +125,7 @@ export class ClientQuotas implements MetadataPublisher {
    * Records a new connection from this address and returns how long to delay it. If the address is already throttled
    * for longer than `maxWaitMs`, the connection is not charged, because the caller rejects it.
    */
-  connectionWaitMs(remoteAddress: string, maxWaitMs: Millis): Millis {
+  recordConnection(remoteAddress: string, maxWaitMs: Millis): Millis {
     if (this.#connections.isOff) return 0;
     const client = { user: canonicalHost(remoteAddress), clientId: '' };
     const now = this.#clock.monotonic();
@@ -134,7 +134,7 @@ export class ClientQuotas implements MetadataPublisher {
   }
 
   /** Records time spent on requests between nodes, which are exempt from quotas. */
-  noteExempt(busyMs: Millis): void {
+  recordExemptTime(busyMs: Millis): void {
     this.#exemptTime.record(percentOf(busyMs), this.#clock.monotonic());
   }
 

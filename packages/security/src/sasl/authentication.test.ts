@@ -8,9 +8,17 @@ import {
   NetworkBudgets,
   NetworkError,
   type ClientMechanism,
-  type SaslOptions,
+  type ListenerSasl,
 } from '@tidelog/net';
-import { framed, requestFrame, startListener, until, world, type RawClient, type Running } from '@tidelog/net/testing';
+import {
+  framed,
+  requestFrame,
+  startListener,
+  until,
+  world,
+  type RawClient,
+  type RunningListener,
+} from '@tidelog/net/testing';
 import { ErrorCode, Heartbeat, SaslAuthenticate, SaslHandshake, type Api, type ResponseOf } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { bearerClient, plainClient, scramClient } from './client-mechanisms.ts';
@@ -38,7 +46,7 @@ const tokens: ScramTokens = async (id) => {
   return { credential, owner: 'User:dora', expiresAt: world.clock.wall() + 60_000 };
 };
 
-const sasl: SaslOptions = {
+const sasl: ListenerSasl = {
   mechanisms: [
     plainMechanism((user) => users.get(user)),
     scramMechanism('SCRAM-SHA-512', { users: scramUsers, tokens, random: world.random }),
@@ -57,14 +65,14 @@ afterEach(async () => {
   for (const one of toClose.splice(0)) await one.close();
 });
 
-async function start(options: Partial<SaslOptions> = {}, more: Parameters<typeof startListener>[0] = {}) {
+async function start(options: Partial<ListenerSasl> = {}, more: Parameters<typeof startListener>[0] = {}) {
   const running = await startListener({ sasl: { ...sasl, ...options }, ...more });
   toClose.push({ close: () => running.listener.stop({ graceMs: 0 }) });
   return running;
 }
 
 /** Starts a listener with a clock that the test can advance. */
-async function startWithClock(options: Partial<SaslOptions>) {
+async function startWithClock(options: Partial<ListenerSasl>) {
   let aheadMs = 0;
   const monotonic = (): number => world.clock.monotonic() + aheadMs;
   const clock = { monotonic, wall: () => world.clock.wall() };
@@ -72,7 +80,7 @@ async function startWithClock(options: Partial<SaslOptions>) {
   return { running, later: (ms: number) => void (aheadMs += ms) };
 }
 
-function connection({ listener }: Running, mechanism: ClientMechanism | undefined): Connection {
+function connection({ listener }: RunningListener, mechanism: ClientMechanism | undefined): Connection {
   const to = { host: '127.0.0.1', port: listener.port, clientId: 'test' };
   const opened = new Connection({
     ...to,
@@ -136,9 +144,9 @@ test('a client with a valid delegation token authenticates as the token owner', 
     ['token', 'guessed'],
     ['alice', 'secret'],
   ]) {
-    expect(await errorOf(byToken(id, shown))).toMatchObject({ code: 'login' });
+    expect(await errorOf(byToken(id, shown))).toMatchObject({ code: 'authentication' });
   }
-  expect(running.log.complaints[0]).toContain('unknown or expired delegation token');
+  expect(running.log.warnings[0]).toContain('unknown or expired delegation token');
 });
 
 test('each mechanism authenticates a client and sets the principal of its requests', async () => {
@@ -152,7 +160,7 @@ test('each mechanism authenticates a client and sets the principal of its reques
     await connection(running, mechanism).send(Heartbeat, beat);
     expect(running.bench.contexts.at(-1)?.principal).toBe(principal);
   }
-  expect(running.log.complaints).toEqual([]);
+  expect(running.log.warnings).toEqual([]);
 });
 
 test('failed authentication returns an actionable error and serves no requests', async () => {
@@ -167,11 +175,11 @@ test('failed authentication returns an actionable error and serves no requests',
     bearerClient(async () => ({ value: 'forged' })),
   ]) {
     const error = await errorOf(connection(running, mechanism).send(Heartbeat, beat));
-    expect(error).toMatchObject({ code: 'login', cause: { code: ErrorCode.SASL_AUTHENTICATION_FAILED } });
-    expect(error.message).toContain('check the user and the password or token');
+    expect(error).toMatchObject({ code: 'authentication', cause: { code: ErrorCode.SASL_AUTHENTICATION_FAILED } });
+    expect(error.message).toContain('check the user name and the password or token');
   }
   expect(running.bench.started).toEqual([]);
-  expect(running.log.complaints[0]).toBe('login rejected: invalid password');
+  expect(running.log.warnings[0]).toBe('SASL authentication failed: invalid password');
 });
 
 test('the response to failed authentication is delayed, then the connection closes', async () => {
@@ -196,11 +204,11 @@ test('a connection fails if only one side is configured for SASL', async () => {
   const plaintext = await startListener();
   toClose.push({ close: () => plaintext.listener.stop({ graceMs: 0 }) });
   const error = await errorOf(connection(plaintext, plainClient(alice)).send(Heartbeat, beat));
-  expect(error.message).toContain('does not ask for SASL');
+  expect(error.message).toContain('SASL is not enabled on this listener');
   const running = await start();
   const rejection = await errorOf(connection(running, undefined).send(Heartbeat, beat));
-  expect(rejection.message).toContain('closed the connection at the first request: it may ask for a login');
-  expect(running.log.complaints[0]).toContain('the client has not logged in: its security.protocol has no SASL');
+  expect(rejection.message).toContain('closed the connection on the first request: the listener may require SASL');
+  expect(running.log.warnings[0]).toContain('the client has not authenticated: this listener requires SASL');
 });
 
 test('only SASL and ApiVersions requests are served before authentication, one at a time', async () => {
@@ -218,7 +226,7 @@ test('only SASL and ApiVersions requests are served before authentication, one a
   client.heartbeat('now');
   await until(() => client.closed);
   expect(running.bench.started).toEqual([]);
-  expect(running.log.complaints.at(-1)).toContain('the client has not logged in');
+  expect(running.log.warnings.at(-1)).toContain('the client has not authenticated');
 });
 
 test('after SaslHandshake v0, SASL tokens are exchanged without Kafka request headers', async () => {
@@ -245,7 +253,7 @@ test('SaslAuthenticate without a preceding SaslHandshake closes the connection',
     errorCode: ErrorCode.ILLEGAL_SASL_STATE,
   });
   await until(() => early.ended);
-  expect(running.log.complaints[0]).toContain('SaslHandshake comes first');
+  expect(running.log.warnings[0]).toContain('SaslHandshake comes first');
 });
 
 test('a second SaslHandshake during authentication closes the connection', async () => {
@@ -254,7 +262,7 @@ test('a second SaslHandshake during authentication closes the connection', async
   await handshake(twice, 'PLAIN');
   expect(await handshake(twice, 'PLAIN')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE });
   await until(() => twice.ended);
-  expect(running.log.complaints[0]).toContain('the client begins another login before the first one has ended');
+  expect(running.log.warnings[0]).toContain('an exchange is already in progress');
 });
 
 test('sasl.server.max.receive.size limits requests only before authentication', async () => {
@@ -262,7 +270,7 @@ test('sasl.server.max.receive.size limits requests only before authentication', 
   const client = running.connect();
   client.send(requestFrame(SaslAuthenticate, 2, { authBytes: Buffer.alloc(65_536) }));
   await until(() => client.closed);
-  expect(running.log.complaints[0]).toContain('above the limit of 65536 bytes');
+  expect(running.log.warnings[0]).toContain('above the limit of 65536 bytes');
   const authenticatedClient = running.connect();
   await authenticate(authenticatedClient);
   authenticatedClient.heartbeat(`now${'x'.repeat(30_000)}`);
@@ -281,8 +289,8 @@ test('re-authentication extends the session but cannot change the principal (KIP
   await until(() => client.frames.length === 5);
   expect(await authenticate(client, 'bob')).toMatchObject({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED });
   await until(() => client.ended);
-  expect(running.log.complaints).toEqual([
-    'login rejected: the connection belongs to User:alice and cannot go over to User:bob',
+  expect(running.log.warnings).toEqual([
+    'SASL authentication failed: cannot change the principal from User:alice to User:bob during re-authentication',
   ]);
 });
 
@@ -293,7 +301,7 @@ test('a request on an expired session closes the connection', async () => {
   later(60_000);
   client.heartbeat('now');
   await until(() => client.closed);
-  expect(running.log.complaints[0]).toContain('the session has ended, and the client has not logged in again');
+  expect(running.log.warnings[0]).toContain('the SASL session expired and the client did not re-authenticate');
 });
 
 test('the client re-authenticates before its session expires', async () => {
@@ -301,7 +309,7 @@ test('the client re-authenticates before its session expires', async () => {
   let authentications = 0;
   const counted: ClientMechanism = {
     name: 'PLAIN',
-    *login() {
+    *authenticate() {
       authentications++;
       yield plainMessage('alice', 'secret');
     },
@@ -314,7 +322,7 @@ test('the client re-authenticates before its session expires', async () => {
 });
 
 test('unauthenticated connections are limited in number and time; the oldest closes first', async () => {
-  const limits = { pendingLoginsMaxPerIp: 2, loginTimeoutMs: 300 };
+  const limits = { maxPendingAuthenticationsPerIp: 2, authenticationTimeoutMs: 300 };
   const running = await start({}, { budgets: new NetworkBudgets(world, limits) });
   const validClient = running.connect();
   await authenticate(validClient);
@@ -329,7 +337,7 @@ test('unauthenticated connections are limited in number and time; the oldest clo
 });
 
 test('partial requests of unauthenticated clients have a separate memory limit (CVE-2022-34917)', async () => {
-  const budgets = new NetworkBudgets(world, { strangersFramesMaxBytes: 200_000 });
+  const budgets = new NetworkBudgets(world, { unauthenticatedFramesMaxBytes: 200_000 });
   const running = await start({}, { budgets });
   const validClient = running.connect();
   await authenticate(validClient);
@@ -339,9 +347,9 @@ test('partial requests of unauthenticated clients have a separate memory limit (
   const strangers = Array.from({ length: 20 }, () => running.connect());
   for (const stranger of strangers) stranger.send(half);
   await until(() => strangers.filter(({ closed }) => closed).length === 17, 'the oldest connections to close');
-  expect(budgets.strangersFrames.bytes).toBeLessThanOrEqual(200_000);
+  expect(budgets.unauthenticatedFrames.bytes).toBeLessThanOrEqual(200_000);
   expect(validClient.closed).toBe(false);
-  expect(running.log.complaints[0]).toContain('unfinished requests hold over 200000 bytes');
+  expect(running.log.warnings[0]).toContain('incomplete requests exceed 200000 bytes');
 });
 
 test('re-authenticating with a delegation token marks the connection as token-authenticated', async () => {

@@ -24,7 +24,7 @@ export interface ScramCredentials extends Credentials {
 export function plainClient({ username, password }: Credentials): ClientMechanism {
   return {
     name: 'PLAIN',
-    *login() {
+    *authenticate() {
       yield plainMessage(username, password);
     },
   };
@@ -40,7 +40,7 @@ export function scramClient(
   let salted: { readonly by: string; readonly key: Promise<Buffer> } | undefined;
   return {
     name,
-    async *login() {
+    async *authenticate() {
       const first = clientFirst(username, random.bytes(18).toString('base64url'), isToken ? ',tokenauth=true' : '');
       const serverFirst = readServerFirst(first, (yield Buffer.from(first.message)).toString());
       const by = `${serverFirst.iterations} ${serverFirst.salt.toString('base64')}`;
@@ -61,7 +61,7 @@ export interface Token {
 export function bearerClient(token: (server: ServerAddress) => Promise<Token>): ClientMechanism {
   return {
     name: 'OAUTHBEARER',
-    async *login(server) {
+    async *authenticate(server) {
       const { value, extensions } = await token(server).catch((error: unknown) => {
         // The identity provider may recover, so report a retriable connection error.
         const text = error instanceof Error ? error.message : String(error);

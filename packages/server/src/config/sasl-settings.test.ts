@@ -47,7 +47,7 @@ async function authenticate(
   mechanisms: readonly ServerMechanism[] = [],
 ): Promise<string> {
   const exchange = mechanisms.find(({ name }) => name === client?.name)?.begin();
-  const steps = client?.login({ host: 'localhost', port: 9092 });
+  const steps = client?.authenticate({ host: 'localhost', port: 9092 });
   let challenge = Buffer.alloc(0);
   for (;;) {
     const sent = await steps?.next(challenge);

@@ -119,12 +119,12 @@ async function startListeners(
       port,
       name: listenerName,
       limits: networkLimits(config),
-      gate: createConnectionLimiter(
+      connectionLimiter: createConnectionLimiter(
         parts,
         (image) => listenerConnectionLimits(config, listenerName, image),
         isForClients ? clients : undefined,
       ),
-      ...(isForClients && { pace: parts.quotas }),
+      ...(isForClients && { clientThrottle: parts.quotas }),
       budgets: parts.budgets,
       isPrivileged,
       ...parts.security.inbound(listenerName, firstImage),

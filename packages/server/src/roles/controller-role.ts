@@ -44,7 +44,7 @@ export async function startController(parts: NodeParts): Promise<RunningControll
       port,
       name: listenerName,
       limits: networkLimits(config),
-      gate: new ConnectionLimiter(
+      connectionLimiter: new ConnectionLimiter(
         listenerConnectionLimits(config, listenerName),
         new ConnectionLimiter(connectionLimits(config)),
       ),

@@ -9,11 +9,11 @@ function timeIn(leaderEpoch: number, leaderId: number): ReturnType<typeof contro
 }
 
 test('a broker uses the timestamp written by an active controller on another node', () => {
-  expect(timeIn(4, 2)).toEqual({ saidBy: 'another node', nodeId: 2, time: loader.lastLoadedTimestamp });
+  expect(timeIn(4, 2)).toEqual({ source: 'otherNode', nodeId: 2, time: loader.lastLoadedTimestamp });
 });
 
 test('the active controller uses the timestamp from before its election, not its own', () => {
-  expect(timeIn(4, 1)).toEqual({ saidBy: 'earlier controller', time: loader.earlierTimestamp });
+  expect(timeIn(4, 1)).toEqual({ source: 'previousController', time: loader.earlierTimestamp });
 });
 
 test('no time is reported without a record from the current controller epoch', () => {

@@ -19,6 +19,6 @@ export function controllerTime({ nodeId, raft, loader }: ControllerTimeDeps): Co
   const { leaderId, leaderEpoch } = raft.state();
   // After this node resigns, its epoch has no leader.
   if (leaderId < 0 || leaderEpoch !== loader.lastLoadedEpoch) return undefined;
-  if (leaderId === nodeId) return { saidBy: 'earlier controller', time: loader.earlierTimestamp };
-  return { saidBy: 'another node', nodeId: leaderId, time: loader.lastLoadedTimestamp };
+  if (leaderId === nodeId) return { source: 'previousController', time: loader.earlierTimestamp };
+  return { source: 'otherNode', nodeId: leaderId, time: loader.lastLoadedTimestamp };
 }

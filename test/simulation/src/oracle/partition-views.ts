@@ -76,15 +76,15 @@ export class PartitionViews {
   holdsAll({ id, node }: SimNode, { topicId, partition }: PartitionView): boolean {
     const key = `${topicId}-${partition}`;
     const replica = node?.broker?.broker.replicas.getById(topicId, partition);
-    const end = replica?.log === undefined ? -1 : replica.vouchedEndOffset;
+    const end = replica?.log === undefined ? -1 : replica.ackableEndOffset;
     // What is down has what it had.
     return (node === undefined ? (this.#lastEnds.get(`${key}:${id}`) ?? -1) : end) >= this.#committedEndOf(key);
   }
 
   onEnd({ id, node }: SimNode): void {
     this.look();
-    for (const { topicId, partition, vouchedEndOffset } of node?.broker?.broker.replicas.all() ?? []) {
-      this.#lastEnds.set(`${topicId}-${partition}:${id}`, vouchedEndOffset);
+    for (const { topicId, partition, ackableEndOffset } of node?.broker?.broker.replicas.all() ?? []) {
+      this.#lastEnds.set(`${topicId}-${partition}:${id}`, ackableEndOffset);
     }
   }
 

@@ -137,8 +137,8 @@ export class ReplicationWatch {
   }
 
   /** What is written counts, unless everything has to be synced all the time. */
-  #promisedEndOf({ logEndOffset, vouchedEndOffset }: Replica): number {
-    return this.#cluster.settings.flushBeforeAck ? vouchedEndOffset : logEndOffset;
+  #promisedEndOf({ logEndOffset, ackableEndOffset }: Replica): number {
+    return this.#cluster.settings.flushBeforeAck ? ackableEndOffset : logEndOffset;
   }
 
   /** Unknown to its leader: it may have thrown its log away since it was counted, a damaged one for example. */

@@ -23,11 +23,11 @@ async function alter(logger: Logger, value: string, { name = 'root', broker = '1
   const logLevel = { resourceType: 8, resourceName: broker, configs: [{ name, value, configOperation: 0 }] };
   const topic = { resourceType: 2, resourceName: 'orders', configs: [] };
   const request: Request = { resources: [logLevel, topic], validateOnly };
-  const answer = (await handlers.handle(request as never, {} as RequestContext)) as ResponseOf<
+  const response = (await handlers.handle(request as never, {} as RequestContext)) as ResponseOf<
     typeof IncrementalAlterConfigs
   >;
-  expect(answer.responses[1]).toMatchObject({ resourceName: 'orders', errorMessage: 'by the controller' });
-  return answer.responses[0];
+  expect(response.responses[1]).toMatchObject({ resourceName: 'orders', errorMessage: 'by the controller' });
+  return response.responses[0];
 }
 
 const levelOf = (logger: Logger): unknown => {

@@ -61,13 +61,13 @@ export function withLoggers(deps: BrokerLoggerDeps, others: BoundHandler): Bound
     });
     const rest = request.resources.filter((resource) => !isLogger(resource));
     if (rest.length === 0) return { responses };
-    const answer = (await others.handle({ ...request, resources: rest } as never, context)) as Response;
-    return { ...answer, responses: [...responses, ...answer.responses] };
+    const forwarded = (await others.handle({ ...request, resources: rest } as never, context)) as Response;
+    return { ...forwarded, responses: [...responses, ...forwarded.responses] };
   });
   return bind(served, undefined);
 }
 
-interface Question {
+interface AlterOptions {
   readonly context: RequestContext;
   readonly validateOnly: boolean;
 }
@@ -75,14 +75,14 @@ interface Question {
 function alter(
   deps: BrokerLoggerDeps,
   resource: Resource,
-  { context, validateOnly }: Question,
+  { context, validateOnly }: AlterOptions,
 ): Failure | readonly [0, null] {
   const { nodeId, logger, authorizer } = deps;
   if (!authorizer.allowsAll && !authorizer.authorize(context, 'ALTER_CONFIGS', clusterResource)) {
     return [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Altering broker loggers requires ALTER_CONFIGS on the cluster.'];
   }
   if (resource.resourceName !== String(nodeId)) return otherBroker(resource.resourceName, nodeId);
-  const wanted: LogLevel[] = [];
+  const requestedLevels: LogLevel[] = [];
   for (const { name, value, configOperation } of resource.configs) {
     const level = value !== null && Object.hasOwn(levels, value) ? levels[value] : undefined;
     if (name !== root) return [ErrorCode.INVALID_CONFIG, `Unknown logger ${name}: the only logger is ${root}.`];
@@ -94,9 +94,9 @@ function alter(
         `Invalid log level ${value}: expected one of ${Object.keys(levels).join(', ')}.`,
       ];
     }
-    wanted.push(level);
+    requestedLevels.push(level);
   }
-  const level = wanted.at(-1);
+  const level = requestedLevels.at(-1);
   if (level !== undefined && !validateOnly) logger.level = level;
   return [ErrorCode.NONE, null];
 }

@@ -24,8 +24,8 @@ test.each([
 ])('a former leader drops diverged records below a log start offset $where', async ({ batches }) => {
   const cluster = await TestCluster.start({ brokers: 2 });
   onTestFinished(() => cluster.stop());
-  cluster.cut(2, 1);
-  cluster.cut(1, 2);
+  cluster.disconnect(2, 1);
+  cluster.disconnect(1, 2);
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
   for (let baseSequence = 0; baseSequence < 3; baseSequence++) {
     const records = batchOf(['lost'], { producerId: 7, producerEpoch: 0, baseSequence });
@@ -36,7 +36,7 @@ test.each([
   for (const values of batches) await produce(cluster.broker(2), { topicId, values });
   const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
   await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
-  cluster.heal(1, 2);
+  cluster.reconnect(1, 2);
   const log = cluster.broker(1).replicas.get('events', 0)?.log;
   await until(() => log?.highWatermark === 3, 'the former leader to catch up');
   expect([log?.logStartOffset, log?.activeProducers()]).toEqual([2, []]);
@@ -48,8 +48,8 @@ test.each([
 ])("a former leader drops $what when the new leader's log is empty", async ({ isr }) => {
   const cluster = await TestCluster.start({ brokers: 2 });
   onTestFinished(() => cluster.stop());
-  cluster.cut(2, 1);
-  cluster.cut(1, 2);
+  cluster.disconnect(2, 1);
+  cluster.disconnect(1, 2);
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
   cluster.controller.elect(topicId, 0, { leader: 1, isr });
   for (let baseSequence = 0; baseSequence < 3; baseSequence++) {
@@ -61,7 +61,7 @@ test.each([
   await produce(cluster.broker(2), { topicId, values: ['a', 'b'] });
   const topics = [{ name: 'events', partitions: [{ partitionIndex: 0, offset: 2 }] }];
   await cluster.broker(2).request(DeleteRecords, { topics, timeoutMs: 5000 });
-  cluster.heal(1, 2);
+  cluster.reconnect(1, 2);
   const log = cluster.broker(1).replicas.get('events', 0)?.log;
   // Once it reaches this offset, it can join the ISR and be elected.
   await until(() => log?.logEndOffset === 2, 'the former leader to catch up');

@@ -12,7 +12,7 @@ import { isInternalTopic } from '../../internal-topics.ts';
 import type { LowWatermarkWaiter } from '../../replication/core/partition-events.ts';
 import type { Replica } from '../../replication/replica.ts';
 import type { Replicas } from '../../replication/replicas.ts';
-import { partitionsOnce } from '../duplicate-items.ts';
+import { distinctPartitions } from '../duplicate-items.ts';
 
 export interface DeleteRecordsDeps {
   readonly store: LogStore;
@@ -22,7 +22,7 @@ export interface DeleteRecordsDeps {
 
 type DeleteRecordsRequest = RequestOf<typeof DeleteRecords>;
 type DeleteRecordsResponse = ResponseInputOf<typeof DeleteRecords>;
-type Answer = DeleteRecordsResponse['topics'][number]['partitions'][number];
+type PartitionResult = DeleteRecordsResponse['topics'][number]['partitions'][number];
 
 export const deleteRecords = handler(DeleteRecords, [0, 2], handleDeleteRecords);
 
@@ -32,30 +32,30 @@ async function handleDeleteRecords(
   context: RequestContext,
 ): Promise<DeleteRecordsResponse> {
   const { store, replicas, authorizer } = deps;
-  const named = partitionsOnce(request.topics, ({ partitionIndex }) => partitionIndex);
-  const topics = named.map(async ({ name, partitions }) => {
+  const requested = distinctPartitions(request.topics, ({ partitionIndex }) => partitionIndex);
+  const topics = requested.map(async ({ name, partitions }) => {
     const isAllowed = authorizer.authorize(context, 'DELETE', { type: 'TOPIC', name });
-    const answers = partitions.map(async ({ partitionIndex, offset }): Promise<Answer> => {
+    const results = partitions.map(async ({ partitionIndex, offset }): Promise<PartitionResult> => {
       if (!isAllowed) return failed(partitionIndex, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       const replica = replicas.get(name, partitionIndex);
       if (replica === undefined) return failed(partitionIndex, replicas.errorOf(name, partitionIndex));
       return deleteUpTo(replica, offset, { deadlines: replicas.deadlines, timeoutMs: request.timeoutMs });
     });
-    return { name, partitions: await Promise.all(answers) };
+    return { name, partitions: await Promise.all(results) };
   });
-  const answered = await Promise.all(topics);
-  const hasDeleted = answered.some(({ partitions }) => partitions.some((one) => one.errorCode === ErrorCode.NONE));
+  const topicResults = await Promise.all(topics);
+  const hasDeleted = topicResults.some(({ partitions }) => partitions.some((one) => one.errorCode === ErrorCode.NONE));
   // Checkpoint the log start offset, or a crash would restore the records. A full disk does not fail this call, because
   // DeleteRecords is a way to free space.
   if (hasDeleted) await store.checkpoint();
-  return { topics: answered };
+  return { topics: topicResults };
 }
 
 function deleteUpTo(
   replica: Replica,
   offset: number,
   { deadlines, timeoutMs }: { readonly deadlines: Deadlines; readonly timeoutMs: Millis },
-): Answer | Promise<Answer> {
+): PartitionResult | Promise<PartitionResult> {
   const { topic, partition, log } = replica;
   if (isInternalTopic(topic)) return failed(partition, ErrorCode.INVALID_TOPIC_EXCEPTION);
   const error = replica.checkEpoch(-1, { leaderOnly: true });
@@ -71,20 +71,20 @@ function deleteUpTo(
   replica.onLogStartMoved();
   return new Promise((resolve) => {
     const waiter = new DeleteWaiter(partition, resolve, { deadlines, timeoutMs });
-    replica.tell({ type: 'deleteParked', offset: target, waiter });
+    replica.submit({ type: 'deleteParked', offset: target, waiter });
   });
 }
 
 class DeleteWaiter implements LowWatermarkWaiter {
   settled = false;
   readonly #partition: number;
-  readonly #resolve: (answer: Answer) => void;
+  readonly #resolve: (result: PartitionResult) => void;
   readonly #deadlines: Deadlines;
   readonly #deadline: Deadline;
 
   constructor(
     partition: number,
-    resolve: (answer: Answer) => void,
+    resolve: (result: PartitionResult) => void,
     { deadlines, timeoutMs }: { readonly deadlines: Deadlines; readonly timeoutMs: Millis },
   ) {
     this.#partition = partition;
@@ -105,6 +105,6 @@ class DeleteWaiter implements LowWatermarkWaiter {
   }
 }
 
-function failed(partitionIndex: number, errorCode: ErrorCode): Answer {
+function failed(partitionIndex: number, errorCode: ErrorCode): PartitionResult {
   return { partitionIndex, lowWatermark: -1, errorCode };
 }

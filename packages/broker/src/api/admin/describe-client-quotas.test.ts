@@ -35,8 +35,8 @@ const image = delta.apply({ offset: 1, epoch: 1 });
 
 function describe(components: Components, strict: boolean): ResponseOf<typeof DescribeClientQuotas> {
   const deps = { image: () => image, authorizer: allowAll };
-  const answer = describeClientQuotas.handle(deps, { components, strict }, {} as RequestContext);
-  return answer as ResponseOf<typeof DescribeClientQuotas>;
+  const response = describeClientQuotas.handle(deps, { components, strict }, {} as RequestContext);
+  return response as ResponseOf<typeof DescribeClientQuotas>;
 }
 
 test.each<[Components, strict: boolean, names: string[]]>([

@@ -17,8 +17,8 @@ import type { MetadataImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeConfigs, ErrorCode, lazyList, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
-import { wallClockKey } from '../../retention/other-clocks.ts';
-import { namedOnce } from '../duplicate-items.ts';
+import { wallClockKey } from '../../retention/clock-skew.ts';
+import { distinctItems } from '../duplicate-items.ts';
 import { describeLoggers, type BrokerLoggerDeps } from './broker-loggers.ts';
 
 export interface DescribeConfigsDeps extends BrokerLoggerDeps {
@@ -48,7 +48,7 @@ export const describeConfigs = handler(
   DescribeConfigs,
   [1, 4],
   (deps: DescribeConfigsDeps, request, context) => {
-    const resources = resourcesOnce(request.resources);
+    const resources = distinctResources(request.resources);
     const results = lazyList(resources, (resource) => describe(deps, { request, resource, context }));
     return { results };
   },
@@ -56,7 +56,7 @@ export const describeConfigs = handler(
 );
 
 /** Merges duplicate resources and combines their requested keys. Null keys select all configs. */
-function resourcesOnce(resources: readonly Resource[]): readonly Resource[] {
+function distinctResources(resources: readonly Resource[]): readonly Resource[] {
   const keysOf = new Map<string, Set<string> | null>();
   const nameOf = ({ resourceType, resourceName }: Resource): string => `${resourceType}:${resourceName}`;
   for (const resource of resources) {
@@ -66,35 +66,37 @@ function resourcesOnce(resources: readonly Resource[]): readonly Resource[] {
     else if (before === undefined) keysOf.set(nameOf(resource), new Set(keys));
     else for (const key of keys) before?.add(key);
   }
-  return namedOnce(resources, nameOf).map((resource) => {
+  return distinctItems(resources, nameOf).map((resource) => {
     const keys = keysOf.get(nameOf(resource)) ?? null;
     return { ...resource, configurationKeys: keys && [...keys] };
   });
 }
 
-interface Question {
+interface ResourceQuery {
   readonly request: Request;
   readonly resource: Resource;
   readonly context: RequestContext;
 }
 
-function describe(deps: DescribeConfigsDeps, { request, resource, context }: Question): Result {
+function describe(deps: DescribeConfigsDeps, { request, resource, context }: ResourceQuery): Result {
   const { resourceType, resourceName, configurationKeys } = resource;
   const found = lookUp(deps, resource, context);
   if (!(found instanceof Map)) {
     const [errorCode, errorMessage] = found as readonly [ErrorCode, string];
     return { errorCode, errorMessage, resourceType, resourceName, configs: [] };
   }
-  const wanted = configurationKeys === null ? undefined : new Set(configurationKeys);
+  const requestedKeys = configurationKeys === null ? undefined : new Set(configurationKeys);
   const configs = [...(found as ReadonlyMap<string, EffectiveConfig>).values()]
-    .filter(({ definition }) => !definition.internal && (wanted === undefined || wanted.has(definition.name)))
-    .map((config) => shape(config, request, resourceType));
-  if (resourceType === ConfigResourceType.BROKER && wanted?.has(wallClockKey) === true)
+    .filter(
+      ({ definition }) => !definition.internal && (requestedKeys === undefined || requestedKeys.has(definition.name)),
+    )
+    .map((config) => toConfigEntry(config, request, resourceType));
+  if (resourceType === ConfigResourceType.BROKER && requestedKeys?.has(wallClockKey) === true)
     configs.push(timeOf(deps.clock));
   return { errorCode: ErrorCode.NONE, errorMessage: null, resourceType, resourceName, configs };
 }
 
-function shape(config: EffectiveConfig, request: Request, resourceType: number): Result['configs'][number] {
+function toConfigEntry(config: EffectiveConfig, request: Request, resourceType: number): Result['configs'][number] {
   const { definition, value, source, synonyms } = config;
   const shown = (text: string | null): string | null => (definition.sensitive ? null : text);
   return {

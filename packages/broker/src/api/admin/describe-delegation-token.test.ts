@@ -2,18 +2,18 @@ import { createNodeWorld, randomUuid, SeededRandom, silentLogger } from '@tidelo
 import { DescribeDelegationToken, ErrorCode } from '@tidelog/protocol';
 import { StandardAuthorizer } from '@tidelog/security';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { LoneBroker } from '../../testing/lone-broker.ts';
+import { StandaloneBroker } from '../../testing/standalone-broker.ts';
 
-let lone: LoneBroker;
+let standalone: StandaloneBroker;
 
 beforeAll(async () => {
   const world = createNodeWorld();
   const options = { world, logger: silentLogger, superUsers: [], allowEveryoneIfNoAclFound: false };
-  lone = await LoneBroker.start(world, new StandardAuthorizer(options));
+  standalone = await StandaloneBroker.start(world, new StandardAuthorizer(options));
   const times = { issueTimestamp: 1, maxTimestamp: 3, expirationTimestamp: 2 };
   const allow = { type: 'accessControlEntry', patternType: 3, host: '*', permissionType: 3 } as const;
   const random = new SeededRandom(1);
-  lone.commit(
+  standalone.commit(
     { type: 'delegationToken', tokenId: 'a', owner: 'User:alice', requester: 'User:alice', renewers: [], ...times },
     {
       type: 'delegationToken',
@@ -35,11 +35,11 @@ beforeAll(async () => {
     },
   );
 });
-afterAll(() => lone.stop());
+afterAll(() => standalone.stop());
 
 async function seenBy(principal: string, names?: readonly string[]): Promise<string[]> {
   const owners = names?.map((principalName) => ({ principalType: 'User', principalName })) ?? null;
-  const { tokens } = await lone.request(DescribeDelegationToken, { owners }, { principal });
+  const { tokens } = await standalone.request(DescribeDelegationToken, { owners }, { principal });
   return tokens.map(({ tokenId }) => tokenId);
 }
 
@@ -63,6 +63,6 @@ test("an empty owner list returns the caller's own tokens", async () => {
 
 test('a client that authenticated with a token cannot describe tokens', async () => {
   const byToken = { principal: 'User:alice', isByToken: true };
-  const answer = await lone.request(DescribeDelegationToken, { owners: null }, byToken);
-  expect(answer).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] });
+  const response = await standalone.request(DescribeDelegationToken, { owners: null }, byToken);
+  expect(response).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] });
 });

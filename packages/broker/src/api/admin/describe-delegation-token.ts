@@ -24,14 +24,14 @@ export const describeDelegationToken = handler(
     if (tokenSecret === undefined) return { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokens: [] };
     // An empty owner list selects the caller's tokens. That is what Kafka's CLI intends by it, although Kafka itself
     // returns no tokens.
-    const asked = owners && new Set(owners.length === 0 ? [context.principal] : owners.map(principalOf));
-    const isAsked = (token: DelegationTokenImage): boolean =>
-      asked === null || holders(token).some((one) => asked.has(one));
+    const requestedOwners = owners && new Set(owners.length === 0 ? [context.principal] : owners.map(principalOf));
+    const isRequested = (token: DelegationTokenImage): boolean =>
+      requestedOwners === null || holders(token).some((one) => requestedOwners.has(one));
     const isShown = (token: DelegationTokenImage): boolean =>
       holders(token).includes(context.principal) ||
       authorizer.authorize(context, 'DESCRIBE', { type: 'DELEGATION_TOKEN', name: token.tokenId }, 'filter') ||
       authorizer.authorize(context, 'DESCRIBE_TOKENS', { type: 'USER', name: token.owner }, 'filter');
-    const shown = Array.from(image().delegationTokens.values()).filter((token) => isAsked(token) && isShown(token));
+    const shown = Array.from(image().delegationTokens.values()).filter((token) => isRequested(token) && isShown(token));
     const tokens = lazyList(shown, (token) => {
       const { principalType: tokenRequesterPrincipalType, principalName: tokenRequesterPrincipalName } = partsOf(
         token.requester,

@@ -27,10 +27,10 @@ function handleDescribeLogDirs(deps: DescribeLogDirsDeps, request: Request, cont
       context.apiVersion >= topLevelErrorSince ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : ErrorCode.NONE;
     return { errorCode, results: [] };
   }
-  const isWanted = wanted(request);
+  const isRequested = requestedPartitions(request);
   const byDirectory = new Map<string, Map<string, Partition[]>>();
   for (const log of deps.store.logs()) {
-    if (!isWanted(log.topic, log.partition)) continue;
+    if (!isRequested(log.topic, log.partition)) continue;
     const topics = byDirectory.get(log.directoryId) ?? new Map<string, Partition[]>();
     byDirectory.set(log.directoryId, topics);
     const partitions = topics.get(log.topic) ?? [];
@@ -65,7 +65,7 @@ function describe(directory: DirectoryStatus, topics: ReadonlyMap<string, Partit
 }
 
 /** Returns a predicate for the requested partitions. A null topic list selects all of them. */
-function wanted({ topics }: Request): (topic: string, partition: number) => boolean {
+function requestedPartitions({ topics }: Request): (topic: string, partition: number) => boolean {
   if (topics === null) return () => true;
   const byTopic = new Map(topics.map(({ topic, partitions }) => [topic, new Set(partitions)]));
   return (topic, partition) => byTopic.get(topic)?.has(partition) === true;

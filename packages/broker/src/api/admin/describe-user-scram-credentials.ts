@@ -32,8 +32,8 @@ export const describeUserScramCredentials = handler(
     for (const [, { name, mechanism, iterations }] of image().scram.credentials) {
       known.set(name, [...(known.get(name) ?? []), { mechanism, iterations }]);
     }
-    const asked = users === null || users.length === 0 ? Array.from(known.keys(), (name) => ({ name })) : users;
-    const { once, repeated } = firstOfEach(asked, ({ name }) => name);
+    const requested = users === null || users.length === 0 ? Array.from(known.keys(), (name) => ({ name })) : users;
+    const { once, repeated } = firstOfEach(requested, ({ name }) => name);
     const results = once.map((user) => {
       const credentialInfos = known.get(user.name) ?? [];
       if (repeated.has(user)) return { user: user.name, ...rejected.twice, credentialInfos: [] };

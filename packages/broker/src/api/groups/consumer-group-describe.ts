@@ -3,7 +3,7 @@ import type { DescribedConsumerGroup } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ConsumerGroupDescribe, ErrorCode, type RequestOf } from '@tidelog/protocol';
 import { authorizedOperations } from '@tidelog/security';
-import { mayOnGroup, mayOnTopic } from './group-authorization.ts';
+import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 export const consumerGroupDescribe = handler(
@@ -12,14 +12,16 @@ export const consumerGroupDescribe = handler(
   async ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof ConsumerGroupDescribe>, context) => {
     const groups = await Promise.all(
       [...new Set(request.groupIds)].map(async (groupId): Promise<DescribedConsumerGroup> => {
-        if (!mayOnGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
+        if (!authorizeGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
           return failed(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED);
         }
         const described = await coordinator.call<DescribedConsumerGroup>(groupId, {
           input: (to) => ({ type: 'describeConsumer', groupId, to }),
           failed: (error) => failed(groupId, error),
         });
-        if (!topicsOf(described).every((topic) => mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic }))) {
+        if (
+          !topicsOf(described).every((topic) => authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic }))
+        ) {
           const errorMessage = 'The group uses topics that the principal is not authorized to describe.';
           return { ...failed(groupId, ErrorCode.TOPIC_AUTHORIZATION_FAILED), errorMessage };
         }

@@ -4,7 +4,7 @@
 import { heartbeatError, type ConsumerHeartbeatResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ConsumerGroupHeartbeat, ErrorCode, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup, mayOnTopic } from './group-authorization.ts';
+import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 import { clientOf } from './join-group.ts';
 
@@ -23,15 +23,15 @@ export const consumerGroupHeartbeat = handler(
     const isOn =
       coordinator.config.consumerProtocolEnabled && coordinator.image.features.get(groupVersionFeature) === 1;
     if (!isOn) return failed(ErrorCode.UNSUPPORTED_VERSION);
-    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
       return failed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const hidden = subscribedTopicNames?.some(
-      (topic) => !mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic }),
+      (topic) => !authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic }),
     );
     if (hidden === true) return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     const canDescribe = (topic: string): boolean =>
-      mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
+      authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
     const input = { type: 'consumerHeartbeat', request, apiVersion: context.apiVersion, canDescribe } as const;
     // Generate a member ID only when needed: a UUID costs as much as the rest of a steady-state heartbeat.
     const uuid = request.memberId === '' ? coordinator.newUuid() : '';

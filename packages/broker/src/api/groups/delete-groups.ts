@@ -1,7 +1,7 @@
 /** Handles DeleteGroups v0-3, which deletes empty groups and their committed offsets. */
 import { handler } from '@tidelog/net';
 import { DeleteGroups, ErrorCode, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup } from './group-authorization.ts';
+import { authorizeGroup } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 export const deleteGroups = handler(
@@ -10,7 +10,7 @@ export const deleteGroups = handler(
   async ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof DeleteGroups>, context) => {
     const results = await Promise.all(
       [...new Set(request.groupsNames)].map(async (groupId) => {
-        const allowed = mayOnGroup(authorizer, context, { operation: 'DELETE', groupId });
+        const allowed = authorizeGroup(authorizer, context, { operation: 'DELETE', groupId });
         const errorCode = allowed
           ? await coordinator.call<ErrorCode>(groupId, {
               input: (to) => ({ type: 'deleteGroup', groupId, to }),

@@ -3,7 +3,7 @@ import type { DescribedGroup } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { DescribeGroups, ErrorCode, type RequestOf } from '@tidelog/protocol';
 import { authorizedOperations } from '@tidelog/security';
-import { mayOnGroup } from './group-authorization.ts';
+import { authorizeGroup } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 const notFoundSince = 6;
@@ -14,7 +14,7 @@ export const describeGroups = handler(
   async ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof DescribeGroups>, context) => {
     const groups = await Promise.all(
       [...new Set(request.groups)].map(async (groupId): Promise<DescribedGroup> => {
-        if (!mayOnGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
+        if (!authorizeGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
           return failed(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED);
         }
         const described = await coordinator.call<DescribedGroup>(groupId, {

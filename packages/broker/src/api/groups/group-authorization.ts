@@ -7,8 +7,8 @@ interface OnGroup {
   readonly purpose?: Purpose;
 }
 
-export function mayOnGroup(authorizer: Authorizer, context: AuthorizationContext, asked: OnGroup): boolean {
-  const { operation, groupId: name, purpose } = asked;
+export function authorizeGroup(authorizer: Authorizer, context: AuthorizationContext, check: OnGroup): boolean {
+  const { operation, groupId: name, purpose } = check;
   return authorizer.allowsAll || authorizer.authorize(context, operation, { type: 'GROUP', name }, purpose);
 }
 
@@ -18,7 +18,7 @@ interface OnTopic {
   readonly purpose?: Purpose;
 }
 
-export function mayOnTopic(authorizer: Authorizer, context: AuthorizationContext, asked: OnTopic): boolean {
-  const { operation, topic: name, purpose } = asked;
+export function authorizeTopic(authorizer: Authorizer, context: AuthorizationContext, check: OnTopic): boolean {
+  const { operation, topic: name, purpose } = check;
   return authorizer.allowsAll || authorizer.authorize(context, operation, { type: 'TOPIC', name }, purpose);
 }

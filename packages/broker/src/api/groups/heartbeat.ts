@@ -1,7 +1,7 @@
 /** Handles Heartbeat v0-4, which keeps a classic member's session alive and notifies it of a rebalance. */
 import { handler } from '@tidelog/net';
 import { ErrorCode, Heartbeat, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup } from './group-authorization.ts';
+import { authorizeGroup } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 export const heartbeat = handler(
@@ -9,7 +9,7 @@ export const heartbeat = handler(
   [0, 4],
   ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof Heartbeat>, context) => {
     const { groupId } = request;
-    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
       return { errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED };
     }
     return coordinator.call<{ errorCode: ErrorCode }>(groupId, {

@@ -5,7 +5,7 @@
 import { joinError, type ClientIdentity, type JoinResponse } from '@tidelog/coordinator';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, JoinGroup, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup } from './group-authorization.ts';
+import { authorizeGroup } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 const nullableNameSince = 7;
@@ -18,18 +18,18 @@ export const joinGroup = handler(
     const { groupId, memberId } = request;
     const { apiVersion } = context;
     const failed = (error: ErrorCode): JoinResponse => joinError(error, memberId);
-    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
-      return fitted(failed(ErrorCode.GROUP_AUTHORIZATION_FAILED), apiVersion);
+    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
+      return forVersion(failed(ErrorCode.GROUP_AUTHORIZATION_FAILED), apiVersion);
     }
     if (request.groupInstanceId !== null && apiVersion < instanceIdSince) {
-      return fitted(failed(ErrorCode.UNSUPPORTED_VERSION), apiVersion);
+      return forVersion(failed(ErrorCode.UNSUPPORTED_VERSION), apiVersion);
     }
     const client = clientOf(context);
     const response = await coordinator.call<JoinResponse>(groupId, {
       input: (to) => ({ type: 'join', request, client, apiVersion, uuid: coordinator.newUuid(), to }),
       failed,
     });
-    return fitted(response, apiVersion);
+    return forVersion(response, apiVersion);
   },
 );
 
@@ -39,7 +39,7 @@ export function clientOf({ clientId, remoteAddress }: RequestContext): ClientIde
 }
 
 /** Replaces a null protocol name with an empty string before v7, where the field is not nullable. */
-function fitted(response: JoinResponse, apiVersion: number): JoinResponse {
+function forVersion(response: JoinResponse, apiVersion: number): JoinResponse {
   return apiVersion >= nullableNameSince || response.protocolName !== null
     ? response
     : { ...response, protocolName: '' };

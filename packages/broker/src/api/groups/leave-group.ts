@@ -2,7 +2,7 @@
 import type { LeaveResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, LeaveGroup, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup } from './group-authorization.ts';
+import { authorizeGroup } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 const manySince = 3;
@@ -13,7 +13,7 @@ export const leaveGroup = handler(
   async ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof LeaveGroup>, context) => {
     const { groupId, memberId } = request;
     const failed = (errorCode: ErrorCode): LeaveResponse => ({ errorCode, members: [] });
-    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
       return failed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const isOne = context.apiVersion < manySince;

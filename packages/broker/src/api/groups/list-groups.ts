@@ -2,7 +2,7 @@
 import { handler } from '@tidelog/net';
 import { ListGroups, type RequestOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
-import { mayOnGroup } from './group-authorization.ts';
+import { authorizeGroup } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 export const listGroups = handler(
@@ -15,10 +15,12 @@ export const listGroups = handler(
     const purpose = 'filter';
     const seesAll = authorizer.allowsAll || authorizer.authorize(context, 'DESCRIBE', clusterResource, purpose);
     const shown = groups.filter(({ groupId, groupState = '', groupType = '' }) => {
-      const isAsked =
+      const isRequested =
         (states.size === 0 || states.has(groupState.toLowerCase())) &&
         (types.size === 0 || types.has(groupType.toLowerCase()));
-      return isAsked && (seesAll || mayOnGroup(authorizer, context, { operation: 'DESCRIBE', groupId, purpose }));
+      return (
+        isRequested && (seesAll || authorizeGroup(authorizer, context, { operation: 'DESCRIBE', groupId, purpose }))
+      );
     });
     return { errorCode: error, groups: shown };
   },

@@ -3,25 +3,25 @@ import { newPartition } from '@tidelog/metadata';
 import { errorName, isRetriable, OffsetCommit, OffsetFetch, type RequestInputOf } from '@tidelog/protocol';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { pause } from '../../testing/client.ts';
-import { LoneBroker } from '../../testing/lone-broker.ts';
+import { StandaloneBroker } from '../../testing/standalone-broker.ts';
 
 const groupId = 'g';
 const topicIds = { t: 'TTTTTTTTTTTTTTTTTTTTTQ', __consumer_offsets: 'OOOOOOOOOOOOOOOOOOOOOA' };
 
-let lone: LoneBroker;
+let standalone: StandaloneBroker;
 
 beforeEach(async () => {
-  lone = await LoneBroker.start();
+  standalone = await StandaloneBroker.start();
   for (const [name, topicId] of Object.entries(topicIds)) {
-    lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+    standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   }
   while (isRetriable((await fetched()).errorCode)) await pause(1);
 });
 
-afterEach(() => lone.stop());
+afterEach(() => standalone.stop());
 
 async function fetched(): Promise<{ errorCode: number; offset: number | undefined }> {
-  const { errorCode, topics } = await lone.request(OffsetFetch, { groupId, topics: null }, { apiVersion: 7 });
+  const { errorCode, topics } = await standalone.request(OffsetFetch, { groupId, topics: null }, { apiVersion: 7 });
   return { errorCode, offset: topics[0]?.partitions[0]?.committedOffset };
 }
 
@@ -29,7 +29,7 @@ async function fetched(): Promise<{ errorCode: number; offset: number | undefine
 async function commit(
   request: Pick<RequestInputOf<typeof OffsetCommit>, 'retentionTimeMs' | 'topics'>,
 ): Promise<string[]> {
-  const { topics } = await lone.request(OffsetCommit, { ...request, groupId, memberId: '' }, { apiVersion: 4 });
+  const { topics } = await standalone.request(OffsetCommit, { ...request, groupId, memberId: '' }, { apiVersion: 4 });
   return topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorName(errorCode)));
 }
 

@@ -5,7 +5,7 @@
 import { commitFailure, type CommitResponse, type CommitTopic } from '@tidelog/coordinator';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, OffsetCommit, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup, mayOnTopic } from './group-authorization.ts';
+import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 type OffsetCommitRequest = RequestOf<typeof OffsetCommit>;
@@ -19,7 +19,7 @@ export const offsetCommit = handler(
   async (deps: GroupDeps, request: OffsetCommitRequest, context) => {
     const { coordinator, authorizer } = deps;
     const { groupId, topics: _, ...member } = request;
-    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
       return commitFailure(request.topics, ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const byId = context.apiVersion >= topicIdsSince;
@@ -56,11 +56,11 @@ export function checkOffsetTopics(
       if (of.length === 0) return;
       rejected.push({ name, topicId, partitions: of.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) });
     };
-    if (!byId && !mayOnTopic(authorizer, context, { operation: 'READ', topic: name })) {
+    if (!byId && !authorizeTopic(authorizer, context, { operation: 'READ', topic: name })) {
       reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     } else if (topic === undefined) {
       reject(byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    } else if (byId && !mayOnTopic(authorizer, context, { operation: 'READ', topic: topic.name })) {
+    } else if (byId && !authorizeTopic(authorizer, context, { operation: 'READ', topic: topic.name })) {
       reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     } else {
       const known = partitions.filter(({ partitionIndex }) => topic.partitions.has(partitionIndex));

@@ -2,7 +2,7 @@
 import type { OffsetDeleteResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, OffsetDelete, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup, mayOnTopic } from './group-authorization.ts';
+import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 export const offsetDelete = handler(
@@ -11,10 +11,10 @@ export const offsetDelete = handler(
   async ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof OffsetDelete>, context) => {
     const { groupId } = request;
     const failed = (errorCode: ErrorCode): OffsetDeleteResponse => ({ errorCode, topics: [] });
-    if (!mayOnGroup(authorizer, context, { operation: 'DELETE', groupId })) {
+    if (!authorizeGroup(authorizer, context, { operation: 'DELETE', groupId })) {
       return failed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
-    const may = (topic: string): boolean => mayOnTopic(authorizer, context, { operation: 'READ', topic });
+    const may = (topic: string): boolean => authorizeTopic(authorizer, context, { operation: 'READ', topic });
     const allowed = { groupId, topics: request.topics.filter(({ name }) => may(name)) };
     const response = await coordinator.call<OffsetDeleteResponse>(groupId, {
       input: (to) => ({ type: 'deleteOffsets', request: allowed, to }),

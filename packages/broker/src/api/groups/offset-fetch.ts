@@ -7,8 +7,8 @@ import type { FetchGroup, FetchInput, FetchResponseGroup } from '@tidelog/coordi
 import { zeroUuid } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, OffsetFetch, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { namedOnce, partitionsOnce } from '../duplicate-items.ts';
-import { mayOnGroup, mayOnTopic } from './group-authorization.ts';
+import { distinctItems, distinctPartitions } from '../duplicate-items.ts';
+import { authorizeGroup, authorizeTopic } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 type OffsetFetchRequest = RequestOf<typeof OffsetFetch>;
@@ -26,7 +26,7 @@ export const offsetFetch = handler(
     if (apiVersion >= manyGroupsSince) {
       const { requireStable } = request;
       const groups = await Promise.all(
-        namedOnce(request.groups, ({ groupId }) => groupId).map((group) =>
+        distinctItems(request.groups, ({ groupId }) => groupId).map((group) =>
           fetchGroup(deps, { group, requireStable, context }),
         ),
       );
@@ -52,35 +52,35 @@ async function fetchGroup(deps: GroupDeps, { group, requireStable, context }: Gr
   const { coordinator, authorizer } = deps;
   const { groupId, memberId, memberEpoch } = group;
   const failed = (errorCode: ErrorCode): FetchResponseGroup => ({ groupId, topics: [], errorCode });
-  if (!mayOnGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
+  if (!authorizeGroup(authorizer, context, { operation: 'DESCRIBE', groupId })) {
     return failed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
   }
-  const asked = group.topics === null ? undefined : resolveTopics(deps, group.topics, context);
+  const requested = group.topics === null ? undefined : resolveTopics(deps, group.topics, context);
   const input = { type: 'fetchOffsets', groupId, memberId, memberEpoch, requireStable } as const;
   const response = await coordinator.call<FetchResponseGroup>(groupId, {
-    input: (to) => ({ ...input, to, topics: asked?.topics ?? null }) satisfies FetchInput,
+    input: (to) => ({ ...input, to, topics: requested?.topics ?? null }) satisfies FetchInput,
     failed,
   });
-  if (asked === undefined) return withoutHidden(deps, response, context);
+  if (requested === undefined) return withoutHidden(deps, response, context);
   return response.errorCode === ErrorCode.NONE
-    ? { ...response, topics: [...response.topics, ...asked.rejected] }
+    ? { ...response, topics: [...response.topics, ...requested.rejected] }
     : response;
 }
 
-type AskedTopics = NonNullable<FetchGroup['topics']>;
+type RequestedTopics = NonNullable<FetchGroup['topics']>;
 
 function resolveTopics(
   { coordinator, authorizer }: GroupDeps,
-  asked: AskedTopics,
+  requested: RequestedTopics,
   context: RequestContext,
 ): { topics: NonNullable<FetchInput['topics']>; rejected: FetchResponseGroup['topics'] } {
   const byId = context.apiVersion >= topicIdsSince;
   const topics: NonNullable<FetchInput['topics']>[number][] = [];
   const rejected: FetchResponseGroup['topics'][number][] = [];
-  const named = asked.map(({ name, topicId, partitionIndexes: partitions }) => {
+  const named = requested.map(({ name, topicId, partitionIndexes: partitions }) => {
     return { name: byId ? topicId : name, partitions };
   });
-  for (const { name: nameOrId, partitions } of partitionsOnce(named, (index) => index)) {
+  for (const { name: nameOrId, partitions } of distinctPartitions(named, (index) => index)) {
     const { image } = coordinator;
     const topic = byId ? image.topics.getById(nameOrId) : image.topics.get(nameOrId);
     const name = byId ? topic?.name : nameOrId;
@@ -89,7 +89,7 @@ function resolveTopics(
       rejected.push(failedTopic({ name: name ?? '', topicId, partitions }, error));
     };
     if (name === undefined) reject(ErrorCode.UNKNOWN_TOPIC_ID);
-    else if (!mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic: name })) {
+    else if (!authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic: name })) {
       reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     } else topics.push({ name, topicId, partitions });
   }
@@ -104,7 +104,7 @@ function withoutHidden(
 ): FetchResponseGroup {
   if (authorizer.allowsAll) return response;
   const topics = response.topics.filter(({ name }) => {
-    return mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic: name, purpose: 'filter' });
+    return authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic: name, purpose: 'filter' });
   });
   return { ...response, topics };
 }

@@ -2,7 +2,7 @@
 import { syncError, type SyncResponse } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, SyncGroup, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup } from './group-authorization.ts';
+import { authorizeGroup } from './group-authorization.ts';
 import type { GroupDeps } from './group-deps.ts';
 
 export const syncGroup = handler(
@@ -10,7 +10,7 @@ export const syncGroup = handler(
   [0, 5],
   async ({ coordinator, authorizer }: GroupDeps, request: RequestOf<typeof SyncGroup>, context) => {
     const { groupId } = request;
-    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
       return syncError(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     return coordinator.call<SyncResponse>(groupId, {

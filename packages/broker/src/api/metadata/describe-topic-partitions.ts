@@ -16,19 +16,19 @@ export interface DescribeTopicPartitionsDeps {
   readonly maxPartitions: number;
 }
 
-type Answer = ResponseInputOf<typeof DescribeTopicPartitions>;
-type TopicAnswer = Answer['topics'][number];
+type Response = ResponseInputOf<typeof DescribeTopicPartitions>;
+type TopicResult = Response['topics'][number];
 
 export const describeTopicPartitions = handler(
   DescribeTopicPartitions,
   [0, 0],
-  (deps: DescribeTopicPartitionsDeps, request, context): Answer => {
+  (deps: DescribeTopicPartitionsDeps, request, context): Response => {
     const image = deps.image();
     const names = request.topics.length > 0 ? request.topics.map(({ name }) => name) : topicNames(image);
     const from = request.cursor;
     const ordered = [...new Set(names)].toSorted().filter((name) => from === null || name >= from.topicName);
-    let left = Math.max(1, Math.min(request.responsePartitionLimit, deps.maxPartitions));
-    const topics: TopicAnswer[] = [];
+    let remaining = Math.max(1, Math.min(request.responsePartitionLimit, deps.maxPartitions));
+    const topics: TopicResult[] = [];
     for (const name of ordered) {
       const purpose = request.topics.length > 0 ? 'access' : 'filter';
       if (!deps.authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name }, purpose)) {
@@ -41,10 +41,10 @@ export const describeTopicPartitions = handler(
         topics.push(failed(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
         continue;
       }
-      if (left === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
+      if (remaining === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
       const first = from !== null && from.topicName === name ? Math.max(0, from.partitionIndex) : 0;
-      const partitions = describe(image, topic, { first, limit: left, listenerName: context.listenerName });
-      left -= partitions.length;
+      const partitions = describe(image, topic, { first, limit: remaining, listenerName: context.listenerName });
+      remaining -= partitions.length;
       const operations = authorizedOperations(deps.authorizer, context, { type: 'TOPIC', name });
       topics.push({
         errorCode: 0,
@@ -65,7 +65,7 @@ function describe(
   image: MetadataImage,
   topic: TopicImage,
   { first, limit, listenerName }: { first: number; limit: number; listenerName: string },
-): TopicAnswer['partitions'] {
+): TopicResult['partitions'] {
   const ids = [...topic.partitions.keys()].toSorted((a, b) => a - b).slice(first, first + limit);
   return ids.flatMap((partitionIndex) => {
     const partition = topic.partitions.get(partitionIndex);
@@ -91,6 +91,6 @@ function topicNames(image: MetadataImage): string[] {
   return Array.from(image.topics, (topic) => topic.name);
 }
 
-function failed(name: string, errorCode: ErrorCode): TopicAnswer {
+function failed(name: string, errorCode: ErrorCode): TopicResult {
   return { errorCode, name, topicId: zeroUuid, isInternal: isInternalTopic(name), partitions: [] };
 }

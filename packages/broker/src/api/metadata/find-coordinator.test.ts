@@ -9,7 +9,7 @@ import { findCoordinator } from './find-coordinator.ts';
 
 const world = createNodeWorld();
 
-interface Asked {
+interface FindOptions {
   readonly version?: number;
   readonly keyType?: number;
   /** The number of the poll from which the coordinator reports that it has loaded. */
@@ -17,13 +17,17 @@ interface Asked {
 }
 
 /** Sends FindCoordinator to broker 1, which leads every partition of `__consumer_offsets`. */
-async function ask({ version = 6, keyType = 0, servesFrom = 1 }: Asked): Promise<ResponseOf<typeof FindCoordinator>> {
+async function send({
+  version = 6,
+  keyType = 0,
+  servesFrom = 1,
+}: FindOptions): Promise<ResponseOf<typeof FindCoordinator>> {
   const cluster = new TestController();
   cluster.registerBroker(1, 100);
   cluster.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', replicas: [[1], [1]] });
   const image = (): TestController['image'] => cluster.image;
   const controller = { send: () => Promise.reject(new Error('unexpected CreateTopics request')) };
-  let looks = 0;
+  let polls = 0;
   const bound = bind(findCoordinator, {
     world,
     image,
@@ -35,20 +39,20 @@ async function ask({ version = 6, keyType = 0, servesFrom = 1 }: Asked): Promise
         0,
         {
           topic: { name: '__consumer_offsets', numPartitions: 2, replicationFactor: 1, configs: [] },
-          serves: () => ++looks >= servesFrom,
+          serves: () => ++polls >= servesFrom,
         },
       ],
     ]),
   });
   const { request, response } = FindCoordinator;
-  const asked = request.encode({ keyType, ...(version < 4 ? { key: 'x' } : { coordinatorKeys: ['x'] }) }, version);
+  const encoded = request.encode({ keyType, ...(version < 4 ? { key: 'x' } : { coordinatorKeys: ['x'] }) }, version);
   const context = { apiVersion: version, listenerName: 'PLAINTEXT' };
-  const answer = await bound.handle(request.decode(asked, version) as never, context as never);
-  return response.decode(response.encode(answer as never, version), version);
+  const result = await bound.handle(request.decode(encoded, version) as never, context as never);
+  return response.decode(response.encode(result as never, version), version);
 }
 
 async function find(servesFrom: number): Promise<unknown> {
-  return (await ask({ servesFrom })).coordinators[0];
+  return (await send({ servesFrom })).coordinators[0];
 }
 
 test('FindCoordinator returns the local broker if its coordinator has loaded', async () => {
@@ -64,6 +68,6 @@ test('FindCoordinator returns COORDINATOR_NOT_AVAILABLE if loading takes too lon
 });
 
 test('FindCoordinator returns INVALID_REQUEST for an unsupported key type', async () => {
-  const { coordinators } = await ask({ keyType: 2 });
+  const { coordinators } = await send({ keyType: 2 });
   expect(coordinators).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }]);
 });

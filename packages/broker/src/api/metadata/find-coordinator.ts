@@ -33,7 +33,7 @@ export interface CoordinatorKind {
   readonly serves: (partition: number) => boolean;
 }
 
-interface Sought {
+interface CoordinatorQuery {
   readonly key: string;
   readonly keyType: number;
   /** Waits briefly for the local coordinator to load a partition. Keys in the same partition share one wait. */
@@ -49,7 +49,7 @@ interface Found {
 const groupType = 0;
 /** How long a request waits for the local coordinator to load, and how often it polls. */
 const loadWaitMs: Millis = 1000;
-const loadLookMs: Millis = 5;
+const loadPollMs: Millis = 5;
 
 export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: FindCoordinatorDeps, request, context) => {
   const keys = context.apiVersion >= 4 ? [...new Set(request.coordinatorKeys)] : [request.key];
@@ -73,7 +73,7 @@ export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: Fin
 
 async function find(
   deps: FindCoordinatorDeps,
-  { key, keyType, isServed }: Sought,
+  { key, keyType, isServed }: CoordinatorQuery,
   context: RequestContext,
 ): Promise<Found> {
   const spec = deps.coordinators.get(keyType)?.topic;
@@ -107,9 +107,9 @@ async function find(
 }
 
 async function isServedHere(deps: FindCoordinatorDeps, keyType: number, partition: number): Promise<boolean> {
-  for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadLookMs) {
+  for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadPollMs) {
     if (deps.coordinators.get(keyType)?.serves(partition) === true) return true;
-    await new Promise<void>((resolve) => void deps.world.timers.after(loadLookMs, resolve));
+    await new Promise<void>((resolve) => void deps.world.timers.after(loadPollMs, resolve));
   }
   return false;
 }

@@ -16,7 +16,7 @@ import {
 import { leaderError, leaderFor, offlineReplicas, reachableBrokers } from '../../cluster-view.ts';
 import { isInternalTopic } from '../../internal-topics.ts';
 import type { TopicCreation, TopicSpec } from '../../topics/topic-creation.ts';
-import { namedOnce } from '../duplicate-items.ts';
+import { distinctItems } from '../duplicate-items.ts';
 import { checkRequestItemLimit } from '../request-limits.ts';
 
 export interface MetadataDeps {
@@ -32,13 +32,13 @@ export interface MetadataDeps {
 }
 
 type Request = RequestOf<typeof Metadata>;
-type TopicAnswer = NonNullable<ResponseInputOf<typeof Metadata>['topics']>[number];
+type TopicResult = NonNullable<ResponseInputOf<typeof Metadata>['topics']>[number];
 
 export const metadata = handler(
   Metadata,
   [0, 13],
   async (deps: MetadataDeps, request, context) => {
-    const topics = await answers(deps, request, context);
+    const topics = await describeTopics(deps, request, context);
     const brokers = reachableBrokers(deps.image(), context.listenerName);
     return {
       brokers,
@@ -54,7 +54,11 @@ export const metadata = handler(
   { large: true },
 );
 
-async function answers(deps: MetadataDeps, request: Request, context: RequestContext): Promise<readonly TopicAnswer[]> {
+async function describeTopics(
+  deps: MetadataDeps,
+  request: Request,
+  context: RequestContext,
+): Promise<readonly TopicResult[]> {
   const version = context.apiVersion;
   if (request.topics === null || (version === 0 && request.topics.length === 0)) {
     const image = deps.image();
@@ -62,7 +66,7 @@ async function answers(deps: MetadataDeps, request: Request, context: RequestCon
     return lazyList(all, (topic) => describe(image, topic, context));
   }
   // If a topic has an ID, its name is ignored.
-  const topics = namedOnce(request.topics, ({ name, topicId }) => (topicId === zeroUuid ? `:${name}` : topicId));
+  const topics = distinctItems(request.topics, ({ name, topicId }) => (topicId === zeroUuid ? `:${name}` : topicId));
   const usesIds = topics.some((topic) => topic.topicId !== zeroUuid);
   const lacksName = topics.some((topic) => topic.name === null && topic.topicId === zeroUuid);
   if (lacksName || (version < 12 && (usesIds || topics.some((topic) => topic.name === null)))) {
@@ -88,9 +92,9 @@ async function answers(deps: MetadataDeps, request: Request, context: RequestCon
 /** Adds the client's authorized operations to each topic. */
 function withOperations(
   { authorizer }: MetadataDeps,
-  topics: readonly TopicAnswer[],
+  topics: readonly TopicResult[],
   context: RequestContext,
-): readonly TopicAnswer[] {
+): readonly TopicResult[] {
   return lazyList(topics, (topic) => {
     if (topic.errorCode !== ErrorCode.NONE || !topic.name) return topic;
     const resource = { type: 'TOPIC', name: topic.name } as const;
@@ -117,12 +121,16 @@ async function createMissing(
   checkRequestItemLimit(missing.length, 'topics to create');
   await Promise.all(missing.map(async (spec) => errors.set(spec.name, await deps.topicCreation.ensure(spec))));
   // The controller sees this broker as the requester, so the client's mutation quota must be charged here.
-  const made = missing.reduce((total, { name }) => total + (deps.image().topics.get(name)?.partitions.size ?? 0), 0);
-  if (made > 0) context.throttle(deps.quotas.charge('controller_mutation_rate', context, made));
+  const createdPartitions = missing.reduce(
+    (total, { name }) => total + (deps.image().topics.get(name)?.partitions.size ?? 0),
+    0,
+  );
+  if (createdPartitions > 0)
+    context.throttle(deps.quotas.charge('controller_mutation_rate', context, createdPartitions));
   return errors;
 }
 
-function describe(image: MetadataImage, topic: TopicImage, context: RequestContext): TopicAnswer {
+function describe(image: MetadataImage, topic: TopicImage, context: RequestContext): TopicResult {
   const { listenerName, apiVersion } = context;
   const partitions = lazyList([...topic.partitions], ([partitionIndex, partition]) => {
     const { leaderId, missing } = leaderFor(image, partition, listenerName);
@@ -145,7 +153,7 @@ function describe(image: MetadataImage, topic: TopicImage, context: RequestConte
   };
 }
 
-function failed(name: string | null, topicId: string, errorCode: ErrorCode): TopicAnswer {
+function failed(name: string | null, topicId: string, errorCode: ErrorCode): TopicResult {
   return { errorCode, name, topicId, isInternal: name !== null && isInternalTopic(name), partitions: [] };
 }
 

@@ -2,9 +2,9 @@
 import { offsetsTopic } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { AddOffsetsToTxn, ErrorCode } from '@tidelog/protocol';
-import { mayOnGroup } from '../groups/group-authorization.ts';
-import { knownError } from './add-partitions-to-txn.ts';
-import { mayOnTransaction } from './transaction-authorization.ts';
+import { authorizeGroup } from '../groups/group-authorization.ts';
+import { compatibleError } from './add-partitions-to-txn.ts';
+import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
 const fencedSince = 2;
@@ -12,10 +12,10 @@ const fencedSince = 2;
 export const addOffsetsToTxn = handler(AddOffsetsToTxn, [0, 4], async (deps: TransactionDeps, request, context) => {
   const { authorizer, transactions, groups, topicCreation } = deps;
   const { transactionalId, producerId, producerEpoch, groupId } = request;
-  if (!mayOnTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
+  if (!authorizeTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
     return { errorCode: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED };
   }
-  if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+  if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
     return { errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED };
   }
   await topicCreation.ensure(deps.offsetsTopic);
@@ -24,5 +24,5 @@ export const addOffsetsToTxn = handler(AddOffsetsToTxn, [0, 4], async (deps: Tra
   const topics = [{ name: offsetsTopic, partitions: [partition] }];
   const producer = { transactionalId, producerId, producerEpoch };
   const error = await transactions.addPartitions({ ...producer, topics, verifyOnly: false, clientVersion: 0 });
-  return { errorCode: knownError(error, context.apiVersion >= fencedSince) };
+  return { errorCode: compatibleError(error, context.apiVersion >= fencedSince) };
 });

@@ -7,7 +7,7 @@ import { handler, type RequestContext } from '@tidelog/net';
 import { AddPartitionsToTxn, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
 import { isInternalTopic } from '../../internal-topics.ts';
-import { mayOnTransaction } from './transaction-authorization.ts';
+import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
 type Request = RequestOf<typeof AddPartitionsToTxn>;
@@ -45,7 +45,7 @@ export const addPartitionsToTxn = handler(
 async function addForClient(deps: TransactionDeps, request: Request, context: RequestContext): Promise<TopicResults> {
   const { authorizer, replicas, transactions } = deps;
   const { v3AndBelowTransactionalId: transactionalId, v3AndBelowTopics: topics } = request;
-  if (!mayOnTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
+  if (!authorizeTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
     return resultsOf(topics, () => ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
   }
   const errorOf = (topic: string, partition: number): ErrorCode => {
@@ -72,11 +72,11 @@ async function addForClient(deps: TransactionDeps, request: Request, context: Re
     verifyOnly: false,
     clientVersion: 0,
   });
-  return resultsOf(topics, () => knownError(error, context.apiVersion >= fencedSince));
+  return resultsOf(topics, () => compatibleError(error, context.apiVersion >= fencedSince));
 }
 
 /** Maps PRODUCER_FENCED to INVALID_PRODUCER_EPOCH for request versions that predate it (KIP-588). */
-export function knownError(error: ErrorCode, knowsFenced: boolean): ErrorCode {
+export function compatibleError(error: ErrorCode, knowsFenced: boolean): ErrorCode {
   return error === ErrorCode.PRODUCER_FENCED && !knowsFenced ? ErrorCode.INVALID_PRODUCER_EPOCH : error;
 }
 

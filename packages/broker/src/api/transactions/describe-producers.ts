@@ -13,7 +13,7 @@ import {
 } from '@tidelog/protocol';
 import type { Authorizer } from '@tidelog/security';
 import type { Replicas } from '../../replication/replicas.ts';
-import { partitionsOnce } from '../duplicate-items.ts';
+import { distinctPartitions } from '../duplicate-items.ts';
 
 export interface DescribeProducersDeps {
   readonly replicas: Replicas;
@@ -22,7 +22,7 @@ export interface DescribeProducersDeps {
 
 type Request = RequestOf<typeof DescribeProducers>;
 type Response = ResponseInputOf<typeof DescribeProducers>;
-type Answer = Response['topics'][number]['partitions'][number];
+type PartitionResult = Response['topics'][number]['partitions'][number];
 
 export const describeProducers = handler(DescribeProducers, [0, 0], handleDescribeProducers, { large: true });
 
@@ -31,20 +31,20 @@ function handleDescribeProducers(
   request: Request,
   context: RequestContext,
 ): Response {
-  const named = request.topics.map(({ name, partitionIndexes: partitions }) => ({ name, partitions }));
+  const requested = request.topics.map(({ name, partitionIndexes: partitions }) => ({ name, partitions }));
   const topics = lazyList(
-    partitionsOnce(named, (index) => index),
+    distinctPartitions(requested, (index) => index),
     ({ name, partitions }) => {
       const isAllowed = authorizer.authorize(context, 'READ', { type: 'TOPIC', name });
-      const answer = (index: number): Answer =>
+      const resultOf = (index: number): PartitionResult =>
         isAllowed ? describe(replicas, name, index) : failed(index, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-      return { name, partitions: lazyList(partitions, answer) };
+      return { name, partitions: lazyList(partitions, resultOf) };
     },
   );
   return { topics };
 }
 
-function describe(replicas: Replicas, topic: string, partitionIndex: number): Answer {
+function describe(replicas: Replicas, topic: string, partitionIndex: number): PartitionResult {
   const replica = replicas.get(topic, partitionIndex);
   if (replica === undefined) return failed(partitionIndex, replicas.errorOf(topic, partitionIndex));
   if (replica.log === undefined) return failed(partitionIndex, ErrorCode.KAFKA_STORAGE_ERROR);
@@ -56,6 +56,6 @@ function describe(replicas: Replicas, topic: string, partitionIndex: number): An
   };
 }
 
-function failed(partitionIndex: number, errorCode: ErrorCode): Answer {
+function failed(partitionIndex: number, errorCode: ErrorCode): PartitionResult {
   return { partitionIndex, errorCode, errorMessage: errorName(errorCode), activeProducers: [] };
 }

@@ -1,8 +1,8 @@
 /** Handles DescribeTransactions v0 (KIP-664): the state of transactional IDs that this broker coordinates. */
 import { handler } from '@tidelog/net';
 import { DescribeTransactions, ErrorCode, type ResponseInputOf } from '@tidelog/protocol';
-import { mayOnTopic } from '../groups/group-authorization.ts';
-import { mayOnTransaction } from './transaction-authorization.ts';
+import { authorizeTopic } from '../groups/group-authorization.ts';
+import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
 type Described = ResponseInputOf<typeof DescribeTransactions>['transactionStates'][number];
@@ -13,7 +13,7 @@ export const describeTransactions = handler(
   async ({ transactions, authorizer }: TransactionDeps, request, context) => {
     const transactionStates = await Promise.all(
       [...new Set(request.transactionalIds)].map(async (transactionalId): Promise<Described> => {
-        if (!mayOnTransaction(authorizer, context, { operation: 'DESCRIBE', transactionalId })) {
+        if (!authorizeTransaction(authorizer, context, { operation: 'DESCRIBE', transactionalId })) {
           return failed(transactionalId, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         }
         const found = await transactions.describe(transactionalId);
@@ -21,7 +21,7 @@ export const describeTransactions = handler(
         if (found === null) return failed(transactionalId, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
         // DESCRIBE on the transactional ID does not imply DESCRIBE on its topics, so filter them.
         const isSeen = (topic: string): boolean =>
-          mayOnTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
+          authorizeTopic(authorizer, context, { operation: 'DESCRIBE', topic, purpose: 'filter' });
         const seen = [...found.partitions].filter(([topic]) => isSeen(topic));
         return {
           errorCode: ErrorCode.NONE,

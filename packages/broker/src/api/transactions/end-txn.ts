@@ -5,8 +5,8 @@
  */
 import { handler } from '@tidelog/net';
 import { EndTxn, ErrorCode } from '@tidelog/protocol';
-import { knownError } from './add-partitions-to-txn.ts';
-import { mayOnTransaction } from './transaction-authorization.ts';
+import { compatibleError } from './add-partitions-to-txn.ts';
+import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
 const fencedSince = 2;
@@ -14,11 +14,11 @@ const epochBumpSince = 5;
 
 export const endTxn = handler(EndTxn, [0, 5], async (deps: TransactionDeps, request, context) => {
   const { transactionalId, producerId, producerEpoch, committed: isCommit } = request;
-  if (!mayOnTransaction(deps.authorizer, context, { operation: 'WRITE', transactionalId })) {
+  if (!authorizeTransaction(deps.authorizer, context, { operation: 'WRITE', transactionalId })) {
     return { errorCode: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED };
   }
   const bumpsEpoch = context.apiVersion >= epochBumpSince;
-  const answer = await deps.transactions.end({ transactionalId, producerId, producerEpoch, isCommit, bumpsEpoch });
-  const errorCode = knownError(answer.errorCode, context.apiVersion >= fencedSince);
-  return bumpsEpoch ? { ...answer, errorCode } : { errorCode };
+  const result = await deps.transactions.end({ transactionalId, producerId, producerEpoch, isCommit, bumpsEpoch });
+  const errorCode = compatibleError(result.errorCode, context.apiVersion >= fencedSince);
+  return bumpsEpoch ? { ...result, errorCode } : { errorCode };
 });

@@ -7,8 +7,8 @@ import type { Millis } from '@tidelog/core';
 import { handler, type RequestContext } from '@tidelog/net';
 import { ErrorCode, InitProducerId, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
-import { knownError } from './add-partitions-to-txn.ts';
-import { mayOnTransaction } from './transaction-authorization.ts';
+import { compatibleError } from './add-partitions-to-txn.ts';
+import { authorizeTransaction } from './transaction-authorization.ts';
 
 type Request = RequestOf<typeof InitProducerId>;
 type Response = ResponseInputOf<typeof InitProducerId>;
@@ -51,12 +51,12 @@ async function initTransactional(
 ): Promise<Response> {
   const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request;
   if (transactionalId === null || transactionalId === '') return failed(ErrorCode.INVALID_REQUEST);
-  if (!mayOnTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
+  if (!authorizeTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
     return failed(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
   }
   if ((producerId === -1) !== (producerEpoch === -1)) return failed(ErrorCode.INVALID_REQUEST);
-  const answer = await transactions.init({ transactionalId, timeoutMs, producerId, producerEpoch });
-  return { ...answer, errorCode: knownError(answer.errorCode, context.apiVersion >= fencedSince) };
+  const result = await transactions.init({ transactionalId, timeoutMs, producerId, producerEpoch });
+  return { ...result, errorCode: compatibleError(result.errorCode, context.apiVersion >= fencedSince) };
 }
 
 function failed(errorCode: ErrorCode): Response {

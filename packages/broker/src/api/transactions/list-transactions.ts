@@ -2,7 +2,7 @@
 import { compilePattern, transactionStatuses, type TransactionStatus } from '@tidelog/coordinator';
 import { handler } from '@tidelog/net';
 import { ErrorCode, ListTransactions, type ResponseInputOf } from '@tidelog/protocol';
-import { mayOnTransaction } from './transaction-authorization.ts';
+import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
 export const listTransactions = handler(
@@ -19,17 +19,17 @@ export const listTransactions = handler(
     const { transactions: all, error } = await transactions.list();
     if (error !== ErrorCode.NONE) return rejected(error);
     const wall = world.clock.wall();
-    const wanted = all.filter(({ transactionalId, transaction }) => {
+    const matching = all.filter(({ transactionalId, transaction }) => {
       const { status, producerId, startedAt } = transaction;
       return (
         (stateFilters.length === 0 || stateFilters.includes(status)) &&
         (producerIdFilters.length === 0 || producerIdFilters.includes(producerId)) &&
         (durationFilter < 0 || (status === 'Ongoing' && wall - startedAt > durationFilter)) &&
         pattern?.matches(transactionalId) !== false &&
-        mayOnTransaction(authorizer, context, { operation: 'DESCRIBE', transactionalId, purpose: 'filter' })
+        authorizeTransaction(authorizer, context, { operation: 'DESCRIBE', transactionalId, purpose: 'filter' })
       );
     });
-    const transactionStates = wanted.map(({ transactionalId, transaction: { producerId, status } }) => {
+    const transactionStates = matching.map(({ transactionalId, transaction: { producerId, status } }) => {
       return { transactionalId, producerId, transactionState: status };
     });
     return { errorCode: ErrorCode.NONE, unknownStateFilters, transactionStates };

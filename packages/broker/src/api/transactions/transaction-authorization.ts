@@ -7,7 +7,7 @@ interface OnTransaction {
   readonly purpose?: Purpose;
 }
 
-export function mayOnTransaction(
+export function authorizeTransaction(
   authorizer: Authorizer,
   context: AuthorizationContext,
   { operation, transactionalId: name, purpose }: OnTransaction,

@@ -14,7 +14,7 @@ export interface TransactionDeps {
   readonly world: Pick<World, 'clock' | 'timers'>;
   readonly transactions: TransactionCoordinator;
   readonly groups: GroupCoordinator;
-  readonly gate: TransactionVerifier;
+  readonly verifier: TransactionVerifier;
   readonly markers: PartitionMarkers;
   readonly replicas: Replicas;
   readonly topicCreation: TopicCreation;

@@ -17,7 +17,7 @@ import {
 } from '@tidelog/protocol';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { pause } from '../../testing/client.ts';
-import { LoneBroker } from '../../testing/lone-broker.ts';
+import { StandaloneBroker } from '../../testing/standalone-broker.ts';
 
 const groupId = 'g';
 const transactionalId = 'id';
@@ -29,30 +29,30 @@ const topicIds = {
 };
 type Topic = keyof typeof topicIds;
 
-let lone: LoneBroker;
+let standalone: StandaloneBroker;
 let producer: { readonly transactionalId: string; readonly producerId: number; readonly producerEpoch: number };
 
 beforeEach(async () => {
-  lone = await LoneBroker.start();
-  lone.commit({ type: 'featureLevel', name: 'group.version', featureLevel: 1 });
+  standalone = await StandaloneBroker.start();
+  standalone.commit({ type: 'featureLevel', name: 'group.version', featureLevel: 1 });
   for (const [name, topicId] of Object.entries(topicIds)) {
-    lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+    standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   }
   const { producerId, producerEpoch } = await served(() => {
-    return lone.request(InitProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
+    return standalone.request(InitProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
   });
   producer = { transactionalId, producerId, producerEpoch };
-  await served(() => lone.request(AddOffsetsToTxn, { ...producer, groupId }));
+  await served(() => standalone.request(AddOffsetsToTxn, { ...producer, groupId }));
 });
 
-afterEach(() => lone.stop());
+afterEach(() => standalone.stop());
 
 /** Retries the request until the coordinator is available, and asserts that it succeeds. */
-async function served<T extends { readonly errorCode: number }>(ask: () => Promise<T>): Promise<T> {
-  let answer = await ask();
-  for (; isRetriable(answer.errorCode); answer = await ask()) await pause(1);
-  expect(errorName(answer.errorCode)).toBe('NONE');
-  return answer;
+async function served<T extends { readonly errorCode: number }>(send: () => Promise<T>): Promise<T> {
+  let response = await send();
+  for (; isRetriable(response.errorCode); response = await send()) await pause(1);
+  expect(errorName(response.errorCode)).toBe('NONE');
+  return response;
 }
 
 interface Member {
@@ -67,16 +67,22 @@ async function commit(
 ): Promise<string> {
   const partitions = [{ partitionIndex: 0, committedOffset: offset, committedMetadata: '' }];
   const topics = [apiVersion >= 6 ? { topicId: topicIds[name], partitions } : { name, partitions }];
-  const response = await lone.request(TxnOffsetCommit, { ...producer, ...member, groupId, topics }, { apiVersion });
+  const response = await standalone.request(
+    TxnOffsetCommit,
+    { ...producer, ...member, groupId, topics },
+    { apiVersion },
+  );
   return errorName(response.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
 }
 
 /** Commits the transaction and asserts the resulting committed offset of the topic. */
 async function expectInTheEnd(name: Topic, committedOffset: number): Promise<void> {
-  expect(await lone.request(EndTxn, { ...producer, committed: true })).toMatchObject({ errorCode: ErrorCode.NONE });
+  expect(await standalone.request(EndTxn, { ...producer, committed: true })).toMatchObject({
+    errorCode: ErrorCode.NONE,
+  });
   const groups = [{ groupId, topics: [{ topicId: topicIds[name], partitionIndexes: [0] }] }];
   const fetched = async (): Promise<unknown> =>
-    (await lone.request(OffsetFetch, { groups, requireStable: true })).groups[0]?.topics[0]?.partitions[0];
+    (await standalone.request(OffsetFetch, { groups, requireStable: true })).groups[0]?.topics[0]?.partitions[0];
   await expect.poll(fetched, { timeout: 20_000, interval: 2 }).toMatchObject({ errorCode: 0, committedOffset });
 }
 
@@ -85,8 +91,8 @@ async function join(knownAs = ''): Promise<Member> {
   const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
   const request = { groupId, memberId: knownAs, sessionTimeoutMs: 60_000, protocolType: 'other', protocols };
   // JoinGroup v3 is the last version without the MEMBER_ID_REQUIRED round trip.
-  const { memberId, generationId } = await served(() => lone.request(JoinGroup, request, { apiVersion: 3 }));
-  await lone.request(SyncGroup, { groupId, memberId, generationId, assignments: [] });
+  const { memberId, generationId } = await served(() => standalone.request(JoinGroup, request, { apiVersion: 3 }));
+  await standalone.request(SyncGroup, { groupId, memberId, generationId, assignments: [] });
   return { memberId, generationIdOrMemberEpoch: generationId };
 }
 
@@ -95,7 +101,7 @@ async function subscribe(subscribedTopicNames: Topic[], before?: Member): Promis
   const member = { groupId, memberId: 'm', memberEpoch: before?.generationIdOrMemberEpoch ?? 0 };
   const joining = before === undefined && { rebalanceTimeoutMs: 60_000, topicPartitions: [] };
   const request = { ...member, ...joining, subscribedTopicNames };
-  const { memberEpoch, assignment } = await served(() => lone.request(ConsumerGroupHeartbeat, request));
+  const { memberEpoch, assignment } = await served(() => standalone.request(ConsumerGroupHeartbeat, request));
   expect(assignment?.topicPartitions).toHaveLength(subscribedTopicNames.length);
   return { memberId: 'm', generationIdOrMemberEpoch: memberEpoch };
 }
@@ -134,8 +140,8 @@ test('a member with a stale epoch can commit a partition that it already owned i
 
 test('a commit with the ID of a deleted topic does not apply to the recreated topic (KIP-1319)', async () => {
   const [name, topicId] = ['kept', 'NNNNNNNNNNNNNNNNNNNNNQ'] as const;
-  lone.commit({ type: 'removeTopic', topicId: topicIds[name] });
-  lone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
+  standalone.commit({ type: 'removeTopic', topicId: topicIds[name] });
+  standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   const noMember = { memberId: '', generationIdOrMemberEpoch: -1 };
   expect(await commit(noMember, { name, offset: 5, apiVersion: 6 })).toBe('UNKNOWN_TOPIC_ID');
 });

@@ -8,9 +8,9 @@ import type { Millis } from '@tidelog/core';
 import type { VerificationGuard } from '@tidelog/log';
 import { handler } from '@tidelog/net';
 import { ErrorCode, TxnOffsetCommit, type RequestOf } from '@tidelog/protocol';
-import { mayOnGroup } from '../groups/group-authorization.ts';
+import { authorizeGroup } from '../groups/group-authorization.ts';
 import { checkOffsetTopics } from '../groups/offset-commit.ts';
-import { mayOnTransaction } from './transaction-authorization.ts';
+import { authorizeTransaction } from './transaction-authorization.ts';
 import type { TransactionDeps } from './transaction-deps.ts';
 
 type Request = RequestOf<typeof TxnOffsetCommit>;
@@ -19,7 +19,7 @@ const abortableSince = 4;
 const addsSince = 5;
 const topicIdsSince = 6;
 const loadWaitMs: Millis = 1000;
-const loadLookMs: Millis = 5;
+const loadPollMs: Millis = 5;
 
 export const txnOffsetCommit = handler(
   TxnOffsetCommit,
@@ -28,16 +28,16 @@ export const txnOffsetCommit = handler(
     const { authorizer, groups } = deps;
     const { transactionalId, groupId, producerId, producerEpoch } = request;
     const { apiVersion } = context;
-    if (!mayOnTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
+    if (!authorizeTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
       return commitFailure(request.topics, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     }
-    if (!mayOnGroup(authorizer, context, { operation: 'READ', groupId })) {
+    if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
       return commitFailure(request.topics, ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const byId = apiVersion >= topicIdsSince;
     const { topics, rejected } = checkOffsetTopics({ coordinator: groups, authorizer }, { request, context, byId });
     if (topics.length === 0) return { topics: rejected };
-    await untilServed(deps, groupId);
+    await awaitCoordinator(deps, groupId);
     const admitted = await admit(deps, request, apiVersion);
     if (admitted.error !== ErrorCode.NONE) {
       return { topics: [...commitFailure(topics, admitted.error).topics, ...rejected] };
@@ -58,10 +58,10 @@ export const txnOffsetCommit = handler(
       }),
       failed: (error) => commitFailure(topics, error),
     });
-    const answered = byId
+    const results = byId
       ? response.topics
-      : response.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(olderCodes) }));
-    return { topics: [...answered, ...rejected] };
+      : response.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(toLegacyErrors) }));
+    return { topics: [...results, ...rejected] };
   },
 );
 
@@ -69,11 +69,11 @@ export const txnOffsetCommit = handler(
  * Waits briefly for the group coordinator to load. A request can arrive early if the offsets partition was just created
  * or moved, and some clients treat NOT_COORDINATOR as fatal for this API.
  */
-async function untilServed({ world, groups }: TransactionDeps, groupId: string): Promise<void> {
-  for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadLookMs) {
+async function awaitCoordinator({ world, groups }: TransactionDeps, groupId: string): Promise<void> {
+  for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadPollMs) {
     const partition = groups.partitionOf(groupId);
     if (partition !== undefined && groups.serves(partition)) return;
-    await new Promise<void>((resolve) => void world.timers.after(loadLookMs, resolve));
+    await new Promise<void>((resolve) => void world.timers.after(loadPollMs, resolve));
   }
 }
 
@@ -82,7 +82,7 @@ async function untilServed({ world, groups }: TransactionDeps, groupId: string):
  * verification guard that the log requires for the append.
  */
 async function admit(
-  { gate, groups, replicas }: TransactionDeps,
+  { verifier, groups, replicas }: TransactionDeps,
   { transactionalId, groupId, producerId, producerEpoch }: Request,
   apiVersion: number,
 ): Promise<{ readonly error: ErrorCode; readonly verificationGuard?: VerificationGuard }> {
@@ -95,7 +95,7 @@ async function admit(
   const verificationGuard = replica.log.startVerification(batch);
   if (verificationGuard === undefined) return { error: ErrorCode.NONE };
   const topics = [{ name: offsetsTopic, partitions: [partition] }];
-  const error = await gate.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
+  const error = await verifier.admit({ transactionalId, producerId, producerEpoch, topics, verifyOnly });
   if (error === ErrorCode.NONE) return { error, verificationGuard };
   const known = admissionError(error, { knowsAbortable: apiVersion >= abortableSince });
   // Produce reports an unavailable transaction coordinator as NOT_ENOUGH_REPLICAS. This API has its own code for it.
@@ -103,7 +103,7 @@ async function admit(
 }
 
 /** Maps STALE_MEMBER_EPOCH and GROUP_ID_NOT_FOUND to ILLEGAL_GENERATION for clients that do not expect them. */
-function olderCodes(partition: CommitResponse['topics'][number]['partitions'][number]): typeof partition {
+function toLegacyErrors(partition: CommitResponse['topics'][number]['partitions'][number]): typeof partition {
   const { errorCode } = partition;
   const isNewer = errorCode === ErrorCode.STALE_MEMBER_EPOCH || errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
   return isNewer ? { ...partition, errorCode: ErrorCode.ILLEGAL_GENERATION } : partition;

@@ -11,12 +11,12 @@ import {
 } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { pause } from '../../testing/client.ts';
-import { LoneBroker } from '../../testing/lone-broker.ts';
+import { StandaloneBroker } from '../../testing/standalone-broker.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let lone: LoneBroker;
+let standalone: StandaloneBroker;
 
-afterEach(() => lone.stop());
+afterEach(() => standalone.stop());
 
 function topic(name: string, id: string): AnyMetadataRecord[] {
   return [{ type: 'topic', name, topicId: id }, newPartition({ topicId: id, partitionId: 0, replicas: [1] })];
@@ -24,16 +24,16 @@ function topic(name: string, id: string): AnyMetadataRecord[] {
 
 async function begin(transactionalId: string): Promise<ResponseOf<typeof InitProducerId>> {
   const begun = { transactionalId, transactionTimeoutMs: 60_000 };
-  const ask = async (): Promise<ResponseOf<typeof InitProducerId>> => await lone.request(InitProducerId, begun);
-  let producer = await ask();
+  const send = async (): Promise<ResponseOf<typeof InitProducerId>> => await standalone.request(InitProducerId, begun);
+  let producer = await send();
   // Retry until the transaction coordinator has loaded.
-  for (; producer.errorCode !== ErrorCode.NONE; producer = await ask()) await pause(1);
+  for (; producer.errorCode !== ErrorCode.NONE; producer = await send()) await pause(1);
   return producer;
 }
 
 test('WriteTxnMarkers responds only after the transactional offsets are visible (KAFKA-17507)', async () => {
-  lone = await LoneBroker.start();
-  lone.commit(
+  standalone = await StandaloneBroker.start();
+  standalone.commit(
     ...topic('t', topicId),
     ...topic('__consumer_offsets', 'OOOOOOOOOOOOOOOOOOOOOA'),
     ...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'),
@@ -41,7 +41,7 @@ test('WriteTxnMarkers responds only after the transactional offsets are visible 
   const transactionalId = 'id';
   const { producerId, producerEpoch } = await begin(transactionalId);
   const partitions = [{ partitionIndex: 0, committedOffset: 8, committedMetadata: '' }];
-  const committed = await lone.request(TxnOffsetCommit, {
+  const committed = await standalone.request(TxnOffsetCommit, {
     transactionalId,
     groupId: 'g',
     producerId,
@@ -51,30 +51,30 @@ test('WriteTxnMarkers responds only after the transactional offsets are visible 
   expect(committed.topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.NONE }]);
   const marker = { producerId, producerEpoch: producerEpoch + 1, transactionResult: true, coordinatorEpoch: 0 };
   const topics = [{ name: '__consumer_offsets', partitionIndexes: [0] }];
-  await lone.request(WriteTxnMarkers, { markers: [{ ...marker, topics, transactionVersion: 2 }] });
-  const asked = { groupId: 'g', topics: [{ topicId, partitionIndexes: [0] }] };
-  const { groups } = await lone.request(OffsetFetch, { groups: [asked], requireStable: true });
+  await standalone.request(WriteTxnMarkers, { markers: [{ ...marker, topics, transactionVersion: 2 }] });
+  const requested = { groupId: 'g', topics: [{ topicId, partitionIndexes: [0] }] };
+  const { groups } = await standalone.request(OffsetFetch, { groups: [requested], requireStable: true });
   expect(groups[0]?.topics[0]?.partitions).toMatchObject([{ errorCode: ErrorCode.NONE, committedOffset: 8 }]);
 });
 
 test('a partition that the coordinator does not know yet cannot be added to a transaction', async () => {
-  lone = await LoneBroker.start();
-  lone.commit(...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'));
+  standalone = await StandaloneBroker.start();
+  standalone.commit(...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'));
   const { producerId, producerEpoch } = await begin('id');
   const transaction = { transactionalId: 'id', producerId, producerEpoch, verifyOnly: false };
   const add = async (): Promise<number | undefined> => {
-    const asked = { ...transaction, topics: [{ name: 't', partitions: [0] }] };
-    const { resultsByTransaction } = await lone.request(AddPartitionsToTxn, { transactions: [asked] });
+    const requested = { ...transaction, topics: [{ name: 't', partitions: [0] }] };
+    const { resultsByTransaction } = await standalone.request(AddPartitionsToTxn, { transactions: [requested] });
     return resultsByTransaction[0]?.topicResults[0]?.resultsByPartition[0]?.partitionErrorCode;
   };
   expect(await add()).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-  lone.commit(...topic('t', topicId));
+  standalone.commit(...topic('t', topicId));
   expect(await add()).toBe(ErrorCode.NONE);
 });
 
 test('a transaction that starts with KIP-890 requests and ends with EndTxn v4 does not hang', async () => {
-  lone = await LoneBroker.start();
-  lone.commit(
+  standalone = await StandaloneBroker.start();
+  standalone.commit(
     ...topic('t', topicId),
     ...topic('__consumer_offsets', 'OOOOOOOOOOOOOOOOOOOOOA'),
     ...topic('__transaction_state', 'SSSSSSSSSSSSSSSSSSSSSA'),
@@ -82,9 +82,9 @@ test('a transaction that starts with KIP-890 requests and ends with EndTxn v4 do
   const { producerId, producerEpoch } = await begin('id');
   const producer = { transactionalId: 'id', producerId, producerEpoch };
   const partitions = [{ partitionIndex: 0, committedOffset: 8, committedMetadata: '' }];
-  await lone.request(TxnOffsetCommit, { ...producer, groupId: 'g', topics: [{ topicId, partitions }] });
+  await standalone.request(TxnOffsetCommit, { ...producer, groupId: 'g', topics: [{ topicId, partitions }] });
   const end = async (): Promise<number> =>
-    (await lone.request(EndTxn, { ...producer, committed: true }, { apiVersion: 4 })).errorCode;
+    (await standalone.request(EndTxn, { ...producer, committed: true }, { apiVersion: 4 })).errorCode;
   expect(await end()).toBe(ErrorCode.NONE);
   // A repeated EndTxn returns CONCURRENT_TRANSACTIONS until the markers are written.
   await expect.poll(end, { timeout: 10_000 }).toBe(ErrorCode.NONE);

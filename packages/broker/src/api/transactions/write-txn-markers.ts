@@ -13,8 +13,8 @@ export const writeTxnMarkers = handler(WriteTxnMarkers, [1, 2], async (deps: Tra
     deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource);
   if (isAllowed) context.exemptFromQuotas();
   const write = async (marker: Marker, { name: topic, partitionIndexes }: Marker['topics'][number]) => {
-    const places = partitionIndexes.map((partition) => ({ topic, partition }));
-    const errors = isAllowed ? await Promise.all(deps.markers.write(marker, places)) : places.map(() => rejected);
+    const targets = partitionIndexes.map((partition) => ({ topic, partition }));
+    const errors = isAllowed ? await Promise.all(deps.markers.write(marker, targets)) : targets.map(() => rejected);
     const partitions = errors.map((errorCode, at) => ({ partitionIndex: partitionIndexes[at] ?? -1, errorCode }));
     return { name: topic, partitions };
   };

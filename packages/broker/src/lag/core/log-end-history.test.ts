@@ -26,11 +26,11 @@ test('samples beyond the end of a truncated log are discarded', () => {
 
 test('a bounded number of samples gives accurate ages over weeks', () => {
   const history = new LogEndHistory();
-  const looks = (14 * 86_400) / 5;
-  for (let i = 1; i <= looks; i++) history.observe(i * 1000, i * 5000);
-  const now = looks * 5000;
+  const samples = (14 * 86_400) / 5;
+  for (let i = 1; i <= samples; i++) history.observe(i * 1000, i * 5000);
+  const now = samples * 5000;
   for (const seconds of [10, 600, 86_400, 7 * 86_400]) {
-    const age = history.ageOf((looks - seconds / 5) * 1000, now) / 1000;
+    const age = history.ageOf((samples - seconds / 5) * 1000, now) / 1000;
     expect(Math.abs(age - seconds)).toBeLessThan(6);
   }
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LifecycleCore, type HeartbeatAnswer, type LifecycleEffect, type LifecycleInput } from './lifecycle-core.ts';
+import { LifecycleCore, type HeartbeatResponse, type LifecycleEffect, type LifecycleInput } from './lifecycle-core.ts';
 
 function run(core: LifecycleCore, input: LifecycleInput, now: number): string[] {
   const out: LifecycleEffect[] = [];
@@ -7,8 +7,8 @@ function run(core: LifecycleCore, input: LifecycleInput, now: number): string[] 
   return out.map((effect) => (effect.kind === 'changed' ? effect.state : effect.kind));
 }
 
-function answered(answer: Partial<HeartbeatAnswer> = {}): LifecycleInput {
-  return { kind: 'heartbeatAnswered', isCaughtUp: true, isFenced: false, shouldShutDown: false, ...answer };
+function heartbeatResponse(response: Partial<HeartbeatResponse> = {}): LifecycleInput {
+  return { kind: 'heartbeatCompleted', isCaughtUp: true, isFenced: false, shouldShutDown: false, ...response };
 }
 
 function started(): LifecycleCore {
@@ -27,7 +27,7 @@ function started(): LifecycleCore {
 function running(): LifecycleCore {
   const core = started();
   expect(run(core, { kind: 'metadataApplied', offset: 7, brokerEpoch: 7 }, 6)).toEqual(['sendHeartbeat']);
-  expect(run(core, answered(), 7)).toEqual(['running']);
+  expect(run(core, heartbeatResponse(), 7)).toEqual(['running']);
   return core;
 }
 
@@ -60,15 +60,15 @@ test('the registration record may arrive before the registration response', () =
 test('a broker that stays fenced sends the next heartbeat after the retry delay', () => {
   const core = started();
   run(core, { kind: 'metadataApplied', offset: 7, brokerEpoch: 7 }, 6);
-  expect(run(core, answered({ isFenced: true }), 10)).toEqual([]);
+  expect(run(core, heartbeatResponse({ isFenced: true }), 10)).toEqual([]);
   expect(core.nextDeadline()).toBe(60);
 });
 
 test('a running broker that is fenced or not caught up sends the next heartbeat after the retry delay', () => {
-  for (const answer of [{ isFenced: true }, { isCaughtUp: false }]) {
+  for (const response of [{ isFenced: true }, { isCaughtUp: false }]) {
     const core = running();
     run(core, { kind: 'ticked' }, 2007);
-    run(core, answered(answer), 2010);
+    run(core, heartbeatResponse(response), 2010);
     expect(core.nextDeadline()).toBe(2060);
   }
 });
@@ -96,7 +96,7 @@ test('a non-retriable registration error moves the broker to the failed state', 
 test('a controlled shutdown ends when the controller approves it or when it times out', () => {
   const granted = running();
   expect(run(granted, { kind: 'shutdownRequested' }, 100)).toEqual(['leaving', 'sendHeartbeat']);
-  expect(run(granted, answered({ shouldShutDown: true }), 110)).toEqual(['stopped']);
+  expect(run(granted, heartbeatResponse({ shouldShutDown: true }), 110)).toEqual(['stopped']);
 
   const ignored = running();
   run(ignored, { kind: 'shutdownRequested' }, 100);
@@ -127,6 +127,6 @@ test('a directory failure during a heartbeat is reported right after the respons
   const core = running();
   expect(run(core, { kind: 'ticked' }, 2007)).toEqual(['sendHeartbeat']);
   expect(run(core, { kind: 'directoriesChanged' }, 2008)).toEqual([]);
-  expect(run(core, answered(), 2009)).toEqual(['sendHeartbeat']);
-  expect(run(core, answered(), 2010)).toEqual([]);
+  expect(run(core, heartbeatResponse(), 2009)).toEqual(['sendHeartbeat']);
+  expect(run(core, heartbeatResponse(), 2010)).toEqual([]);
 });

@@ -15,7 +15,7 @@ import type { Core, Millis } from '@tidelog/core';
 
 export type LifecycleState = 'starting' | 'registering' | 'fenced' | 'running' | 'leaving' | 'stopped' | 'failed';
 
-export interface HeartbeatAnswer {
+export interface HeartbeatResponse {
   /** True if the broker's metadata is recent enough for it to know which partitions it leads. */
   readonly isCaughtUp: boolean;
   readonly isFenced: boolean;
@@ -28,7 +28,7 @@ export type LifecycleInput =
   | { readonly kind: 'registrationFailed'; readonly retriable: boolean; readonly detail: string }
   /** The metadata is applied up to `offset`. `brokerEpoch` is this broker's epoch in it, or -1 if unregistered. */
   | { readonly kind: 'metadataApplied'; readonly offset: number; readonly brokerEpoch: number }
-  | ({ readonly kind: 'heartbeatAnswered' } & HeartbeatAnswer)
+  | ({ readonly kind: 'heartbeatCompleted' } & HeartbeatResponse)
   | { readonly kind: 'heartbeatFailed'; readonly mustRegister: boolean }
   | { readonly kind: 'directoriesChanged' }
   /** The active controller has changed and needs a heartbeat soon. */
@@ -105,8 +105,8 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
         return;
       case 'metadataApplied':
         return this.#onMetadata(input, now);
-      case 'heartbeatAnswered':
-        return this.#onHeartbeatAnswered(input, now, out);
+      case 'heartbeatCompleted':
+        return this.#onHeartbeatResponse(input, now, out);
       case 'heartbeatFailed':
         return this.#onHeartbeatFailed(input.mustRegister, now, out);
       case 'directoriesChanged':
@@ -143,8 +143,8 @@ export class LifecycleCore implements Core<LifecycleInput, LifecycleEffect> {
     if (this.#brokerEpoch >= 0 && this.#epochInImage === this.#brokerEpoch) this.#nextSendAt = now;
   }
 
-  #onHeartbeatAnswered(
-    { isCaughtUp, isFenced, shouldShutDown }: HeartbeatAnswer,
+  #onHeartbeatResponse(
+    { isCaughtUp, isFenced, shouldShutDown }: HeartbeatResponse,
     now: Millis,
     out: LifecycleEffect[],
   ): void {

@@ -14,7 +14,7 @@ import type { Millis } from '@tidelog/core';
 import type { MetadataImage, PartitionImage } from '@tidelog/metadata';
 
 /** A local replica that must rejoin the ISR before another broker can be stopped safely. */
-export interface LateReplica {
+export interface LaggingReplica {
   /** The topic and partition, for example `orders-3`. */
   readonly name: string;
   readonly inSync: number;
@@ -23,49 +23,49 @@ export interface LateReplica {
   readonly logEndOffset: number;
 }
 
-export type Verdict =
-  | { readonly kind: 'back' }
-  | { readonly kind: 'coming back'; readonly reason: string }
-  | { readonly kind: 'given up'; readonly reason: string };
+export type Readiness =
+  | { readonly kind: 'ready' }
+  | { readonly kind: 'catchingUp'; readonly reason: string }
+  | { readonly kind: 'stalled'; readonly reason: string };
 
-const patienceMs: Millis = 60_000;
-const shown = 3;
-const back: Verdict = { kind: 'back' };
+const noProgressTimeoutMs: Millis = 60_000;
+const maxListedReplicas = 3;
+const ready: Readiness = { kind: 'ready' };
 
 export class RestartReadiness {
-  #isBack = false;
+  #isReady = false;
   #progress = '';
-  #movedAt: Millis = -Infinity;
+  #lastProgressAt: Millis = -Infinity;
 
   /** Resets the readiness. Called when the broker is not in the running state. */
-  away(): void {
-    this.#isBack = false;
+  reset(): void {
+    this.#isReady = false;
     this.#progress = '';
   }
 
   /** Returns the current readiness. `findLagging` is not called once the broker is ready. */
-  look(late: () => readonly LateReplica[], now: Millis): Verdict {
-    if (this.#isBack) return back;
-    const replicas = late();
+  check(findLagging: () => readonly LaggingReplica[], now: Millis): Readiness {
+    if (this.#isReady) return ready;
+    const replicas = findLagging();
     const progress = replicas.map(({ name, logEndOffset }) => `${name} ${logEndOffset}`).join();
-    if (progress !== this.#progress) this.#movedAt = now;
+    if (progress !== this.#progress) this.#lastProgressAt = now;
     this.#progress = progress;
-    const isHopeless = now - this.#movedAt >= patienceMs;
-    this.#isBack = replicas.length === 0 || isHopeless;
-    if (replicas.length === 0) return back;
-    return { kind: isHopeless ? 'given up' : 'coming back', reason: reasonOf(replicas) };
+    const isStalled = now - this.#lastProgressAt >= noProgressTimeoutMs;
+    this.#isReady = replicas.length === 0 || isStalled;
+    if (replicas.length === 0) return ready;
+    return { kind: isStalled ? 'stalled' : 'catchingUp', reason: reasonOf(replicas) };
   }
 }
 
-function reasonOf(replicas: readonly LateReplica[]): string {
-  const named = replicas.slice(0, shown).map(({ name, inSync, minInsyncReplicas }) => {
+function reasonOf(replicas: readonly LaggingReplica[]): string {
+  const listed = replicas.slice(0, maxListedReplicas).map(({ name, inSync, minInsyncReplicas }) => {
     return `${name} (${inSync} in sync, min.insync.replicas is ${minInsyncReplicas})`;
   });
-  const others = replicas.length > shown ? ` and ${replicas.length - shown} more` : '';
-  return `do not stop another broker yet: this broker is still catching up on ${named.join(', ')}${others}`;
+  const others = replicas.length > maxListedReplicas ? ` and ${replicas.length - maxListedReplicas} more` : '';
+  return `do not stop another broker yet: this broker is still catching up on ${listed.join(', ')}${others}`;
 }
 
-export interface Holder {
+export interface LocalReplicas {
   readonly nodeId: number;
   readonly minInsyncReplicas: (topic: string) => number;
   /** Returns undefined if the replica's log directory has failed. */
@@ -73,23 +73,23 @@ export interface Holder {
 }
 
 /** Returns the broker's out-of-sync replicas whose partition cannot afford to lose another ISR member. */
-export function lateReplicas({ topics }: MetadataImage, holder: Holder): LateReplica[] {
-  const late: LateReplica[] = [];
+export function laggingReplicas({ topics }: MetadataImage, local: LocalReplicas): LaggingReplica[] {
+  const lagging: LaggingReplica[] = [];
   for (const topic of topics) {
     let minInsyncReplicas: number | undefined;
     for (const [id, partition] of topic.partitions) {
-      if (!isLate(partition, holder.nodeId)) continue;
+      if (!isLagging(partition, local.nodeId)) continue;
       const { isr, replicas } = partition;
-      minInsyncReplicas ??= holder.minInsyncReplicas(topic.name);
+      minInsyncReplicas ??= local.minInsyncReplicas(topic.name);
       if (isr.length > Math.min(minInsyncReplicas, replicas.length)) continue;
-      const logEndOffset = holder.logEndOffset(topic.name, id);
+      const logEndOffset = local.logEndOffset(topic.name, id);
       if (logEndOffset === undefined) continue;
-      late.push({ name: `${topic.name}-${id}`, inSync: isr.length, minInsyncReplicas, logEndOffset });
+      lagging.push({ name: `${topic.name}-${id}`, inSync: isr.length, minInsyncReplicas, logEndOffset });
     }
   }
-  return late;
+  return lagging;
 }
 
-function isLate({ replicas, isr, leader, addingReplicas }: PartitionImage, nodeId: number): boolean {
+function isLagging({ replicas, isr, leader, addingReplicas }: PartitionImage, nodeId: number): boolean {
   return leader >= 0 && replicas.includes(nodeId) && !isr.includes(nodeId) && !addingReplicas.includes(nodeId);
 }

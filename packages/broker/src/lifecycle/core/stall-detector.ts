@@ -10,13 +10,13 @@ import type { Millis } from '@tidelog/core';
 
 export class StallDetector {
   readonly #sessionTimeoutMs: Millis;
-  #lastLook: Millis;
+  #lastCheckAt: Millis;
   /** When the latest stall was detected. Undefined if there was none or the controller has confirmed the broker. */
   #noticedAt: Millis | undefined;
 
   constructor(sessionTimeoutMs: Millis, now: Millis) {
     this.#sessionTimeoutMs = sessionTimeoutMs;
-    this.#lastLook = now;
+    this.#lastCheckAt = now;
   }
 
   /** The interval at which the caller must call `check`, so that an idle period is not mistaken for a stall. */
@@ -25,9 +25,9 @@ export class StallDetector {
   }
 
   /** Records that the process is running. Returns true while the broker's leadership is in doubt after a stall. */
-  look(now: Millis): boolean {
-    if (now - this.#lastLook > this.#sessionTimeoutMs) this.#noticedAt = now;
-    this.#lastLook = now;
+  check(now: Millis): boolean {
+    if (now - this.#lastCheckAt > this.#sessionTimeoutMs) this.#noticedAt = now;
+    this.#lastCheckAt = now;
     return this.#noticedAt !== undefined;
   }
 

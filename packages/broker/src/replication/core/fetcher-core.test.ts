@@ -39,7 +39,7 @@ test('an idle fetcher keeps only one request in flight', () => {
 
 test('a failed session restarts even if its last response arrives after the backoff', () => {
   const core = new FetcherCore<FollowedReplica, FetchedData>({ backoffMaxMs: 1000, isThrottled: () => false });
-  const offsets = { logStartOffset: 0, logEndOffset: 0, nextOffset: 0, vouchedEndOffset: 0 };
+  const offsets = { logStartOffset: 0, logEndOffset: 0, nextOffset: 0, ackableEndOffset: 0 };
   const replicaOf = (partition: number): FollowedReplica => ({ topicId: 't', partition, leaderEpoch: 0, ...offsets });
   const step = (input: FetcherInput<FollowedReplica, FetchedData>, now: number): string => {
     const out: FetcherEffect<FollowedReplica, FetchedData>[] = [];
@@ -50,14 +50,14 @@ test('a failed session restarts even if its last response arrives after the back
   };
   step({ type: 'followed', replica: replicaOf(0) }, 0);
   expect(step({ type: 'turnEnded' }, 0)).toBe('fetch 0');
-  step({ type: 'answered', sequence: 1, answer: { failure: undefined, sessionId: 7, partitions: [] } }, 0);
+  step({ type: 'fetchCompleted', sequence: 1, response: { failure: undefined, sessionId: 7, partitions: [] } }, 0);
   expect(step({ type: 'turnEnded' }, 0)).toBe('fetch 1');
   step({ type: 'followed', replica: replicaOf(1) }, 0);
   expect(step({ type: 'turnEnded' }, 0)).toBe('fetch 2');
   const gone = { failure: 'no such session', sessionId: 0, partitions: [] };
-  expect(step({ type: 'answered', sequence: 2, answer: gone }, 0)).toBe('noteSessionEnd');
+  expect(step({ type: 'fetchCompleted', sequence: 2, response: gone }, 0)).toBe('logSessionEnd');
   expect(step({ type: 'tick' }, 100)).toBe('awaitTurnEnd');
   expect(step({ type: 'turnEnded' }, 100)).toBe('');
-  expect(step({ type: 'answered', sequence: 3, answer: gone }, 200)).toBe('awaitTurnEnd');
+  expect(step({ type: 'fetchCompleted', sequence: 3, response: gone }, 200)).toBe('awaitTurnEnd');
   expect(step({ type: 'turnEnded' }, 200)).toBe('fetch 0');
 });

@@ -15,7 +15,7 @@
  */
 import { DeadlineQueue, unreachable, type Core, type Millis } from '@tidelog/core';
 import { nextSessionEpoch } from '@tidelog/protocol';
-import type { Applied, FetchAnswer, FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
+import type { ApplyResult, SessionResponse, FetchedData, FetcherEffect, FetcherInput } from './fetcher-events.ts';
 import { FollowedPartition, type FollowedReplica } from './followed-partition.ts';
 
 export interface FetcherOptions<R> {
@@ -78,9 +78,9 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
         return this.#onReplicated(input.replica, input.logEndOffset, out);
       case 'appendsLost':
         return this.#onAppendsLost(input.replica, now, out);
-      case 'answered':
-        return this.#onAnswered(input.sequence, input.answer, now, out);
-      case 'unanswered':
+      case 'fetchCompleted':
+        return this.#onResponse(input.sequence, input.response, now, out);
+      case 'fetchFailed':
         if (this.#isCurrent(input.sequence, out)) this.#restartSession(input.reason, now, out);
         return;
       case 'applied':
@@ -154,13 +154,13 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   #ready(followed: FollowedPartition<R>, out: FetcherEffect<R, Data>[]): void {
     if (followed.removed) return;
     const { replica } = followed;
-    if (replica.vouchedEndOffset < replica.nextOffset) {
+    if (replica.ackableEndOffset < replica.nextOffset) {
       // The log has records that cannot be acknowledged yet: they were recovered after a crash, left by a truncation,
       // or are still being written for a previous leader. The fetch offset would acknowledge them, so wait until they
       // are written and, if required, synced.
       followed.state = 'writing';
       followed.writingUpTo = replica.nextOffset;
-      if (replica.vouchedEndOffset < replica.logEndOffset) out.push({ type: 'sync', replica });
+      if (replica.ackableEndOffset < replica.logEndOffset) out.push({ type: 'sync', replica });
       return;
     }
     followed.state = 'ready';
@@ -186,7 +186,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
       if (this.#stragglersUntil === Infinity) this.#stragglersUntil = now + stragglerMs;
       return;
     }
-    if (this.#inFlight > 0 && !this.#mayHurry()) return;
+    if (this.#inFlight > 0 && !this.#maySendSecondRequest()) return;
     const isFull = this.#sessionEpoch === 0;
     const sequence = ++this.#requests;
     if (isFull) this.#sessionSize = 0;
@@ -208,7 +208,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
   }
 
   /** Returns true if a second request may be sent. This requires an established session and a changed partition. */
-  #mayHurry(): boolean {
+  #maySendSecondRequest(): boolean {
     return this.#inFlight < maxInFlight && this.#sessionEpoch > 0 && this.#changed.size > 0;
   }
 
@@ -221,7 +221,7 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     for (const followed of candidates) {
       const { replica } = followed;
       if (request.isFull) followed.inSession = false;
-      if (followed.state !== 'ready' || !followed.hasNews) continue;
+      if (followed.state !== 'ready' || !followed.needsSending) continue;
       if (!followed.isCaughtUp && this.#options.isThrottled(replica)) {
         this.#retryAfter(followed, this.#options.backoffMaxMs, request.now);
         continue;
@@ -248,15 +248,15 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     return false;
   }
 
-  #onAnswered(sequence: number, answer: FetchAnswer<Data>, now: Millis, out: FetcherEffect<R, Data>[]): void {
+  #onResponse(sequence: number, response: SessionResponse<Data>, now: Millis, out: FetcherEffect<R, Data>[]): void {
     if (!this.#isCurrent(sequence, out)) return;
-    if (answer.failure !== undefined) return this.#restartSession(answer.failure, now, out);
+    if (response.failure !== undefined) return this.#restartSession(response.failure, now, out);
     if (this.#sessionEpoch === 0) {
-      this.#sessionRejected = answer.sessionId === 0;
-      if (!this.#sessionRejected) [this.#sessionId, this.#sessionEpoch] = [answer.sessionId, 1];
+      this.#sessionRejected = response.sessionId === 0;
+      if (!this.#sessionRejected) [this.#sessionId, this.#sessionEpoch] = [response.sessionId, 1];
     }
     this.#failures = 0;
-    for (const { topicId, partition, data } of answer.partitions) {
+    for (const { topicId, partition, data } of response.partitions) {
       const followed = this.#partitions.get(keyOf({ topicId, partition }));
       // Ignore stale data: a later request has listed the partition again, or its position has changed.
       if (followed?.inSession !== true || followed.sentRequest > sequence || followed.state !== 'ready') continue;
@@ -270,12 +270,12 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     this.#awaitTurnEnd(out);
   }
 
-  #onApplied(followed: FollowedPartition<R>, result: Applied, now: Millis, out: FetcherEffect<R, Data>[]): void {
+  #onApplied(followed: FollowedPartition<R>, result: ApplyResult, now: Millis, out: FetcherEffect<R, Data>[]): void {
     switch (result.kind) {
       case 'idle':
         followed.failures = 0;
         if (followed.isCaughtUp) out.push({ type: 'caughtUp', replica: followed.replica });
-        if (followed.hasNews) this.#changed.add(followed);
+        if (followed.needsSending) this.#changed.add(followed);
         return;
       case 'appended':
         followed.state = 'writing';
@@ -300,13 +300,13 @@ export class FetcherCore<R extends FollowedReplica, Data extends FetchedData> im
     for (const followed of this.#partitions.values()) followed.inSession = false;
     const delayMs = this.#backoffOf(this.#failures++);
     this.#pausedUntil = now + delayMs;
-    out.push({ type: 'noteSessionEnd', reason, failures: this.#failures, delayMs });
+    out.push({ type: 'logSessionEnd', reason, failures: this.#failures, delayMs });
   }
 
   #backOff(followed: FollowedPartition<R>, detail: string, now: Millis, out: FetcherEffect<R, Data>[]): void {
     if (followed.removed) return;
     const delayMs = this.#backoffOf(followed.failures++);
-    out.push({ type: 'noteFailure', replica: followed.replica, detail, delayMs });
+    out.push({ type: 'logFailure', replica: followed.replica, detail, delayMs });
     this.#retryAfter(followed, delayMs, now);
   }
 

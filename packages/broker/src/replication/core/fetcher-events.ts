@@ -10,7 +10,7 @@ export interface FetchedData {
   readonly highWatermark: number;
 }
 
-export interface FetchAnswer<Data> {
+export interface SessionResponse<Data> {
   /** The name of the top-level error that ended the session, or undefined on success. */
   readonly failure: string | undefined;
   /** 0 if the leader did not create a session. */
@@ -19,7 +19,7 @@ export interface FetchAnswer<Data> {
 }
 
 /** The result of applying one partition's fetch response to the local log. */
-export type Applied =
+export type ApplyResult =
   | { readonly kind: 'idle' }
   | { readonly kind: 'appended'; readonly nextOffset: number }
   | { readonly kind: 'failed'; readonly detail: string }
@@ -33,9 +33,9 @@ export type FetcherInput<R extends FollowedReplica, Data extends FetchedData> =
   | { readonly type: 'replicated'; readonly replica: R; readonly logEndOffset: number }
   /** A write failed and discarded the pending appends. Fetching resumes from the current log end offset. */
   | { readonly type: 'appendsLost'; readonly replica: R }
-  | { readonly type: 'answered'; readonly sequence: number; readonly answer: FetchAnswer<Data> }
-  | { readonly type: 'unanswered'; readonly sequence: number; readonly reason: string }
-  | { readonly type: 'applied'; readonly followed: FollowedPartition<R>; readonly result: Applied }
+  | { readonly type: 'fetchCompleted'; readonly sequence: number; readonly response: SessionResponse<Data> }
+  | { readonly type: 'fetchFailed'; readonly sequence: number; readonly reason: string }
+  | { readonly type: 'applied'; readonly followed: FollowedPartition<R>; readonly result: ApplyResult }
   | { readonly type: 'repaired'; readonly followed: FollowedPartition<R>; readonly failure?: string }
   /** The leader's broker registration changed, so it may be reachable again or have a new address. */
   | { readonly type: 'leaderChanged' }
@@ -61,5 +61,5 @@ export type FetcherEffect<R extends FollowedReplica, Data extends FetchedData> =
   | { readonly type: 'sync'; readonly replica: R }
   /** The replica has reached the leader's high watermark. */
   | { readonly type: 'caughtUp'; readonly replica: R }
-  | { readonly type: 'noteSessionEnd'; readonly reason: string; readonly failures: number; readonly delayMs: Millis }
-  | { readonly type: 'noteFailure'; readonly replica: R; readonly detail: string; readonly delayMs: Millis };
+  | { readonly type: 'logSessionEnd'; readonly reason: string; readonly failures: number; readonly delayMs: Millis }
+  | { readonly type: 'logFailure'; readonly replica: R; readonly detail: string; readonly delayMs: Millis };

@@ -40,7 +40,7 @@ export class FollowedPartition<R extends FollowedReplica> {
   }
 
   /** True if the leader's session lacks the current position, so the next request must list this partition. */
-  get hasNews(): boolean {
+  get needsSending(): boolean {
     if (!this.inSession) return true;
     return this.replica.logEndOffset !== this.sentOffset || this.replica.logStartOffset !== this.sentLogStartOffset;
   }
@@ -58,5 +58,5 @@ export interface FollowedReplica {
   /** The offset after the last record that has been accepted, including writes that are still pending. */
   readonly nextOffset: number;
   /** The highest offset that the replica may send as its fetch offset, which acknowledges all records below it. */
-  readonly vouchedEndOffset: number;
+  readonly ackableEndOffset: number;
 }

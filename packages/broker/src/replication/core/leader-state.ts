@@ -21,7 +21,7 @@ import type {
   Assigned,
   BrokerView,
   FollowerFetch,
-  IsrAnswer,
+  AlterIsrResponse,
   IsrProposal,
   LowWatermarkWaiter,
   PartitionAssignment,
@@ -86,7 +86,7 @@ export class LeaderState {
 
   /** Runs the initial ISR check and completes the inherited requests that are already satisfied. */
   begin(now: Millis, out: PartitionEffect[]): void {
-    this.reviewIsr(now, out);
+    this.checkIsr(now, out);
     this.#release(out);
   }
 
@@ -138,7 +138,7 @@ export class LeaderState {
     }
     if (nextOffset >= this.epochStartOffset) return;
     this.epochStartOffset = nextOffset;
-    this.reviewIsr(now, out);
+    this.checkIsr(now, out);
   }
 
   park(parked: { requiredOffset: number; acks: 1 | -1; waiter: ParkedWaiter }, out: PartitionEffect[]): void {
@@ -169,13 +169,13 @@ export class LeaderState {
     this.#releaseDeletes(out);
   }
 
-  onIsrAnswered(answer: IsrAnswer, now: Millis, out: PartitionEffect[]): void {
-    if (this.inSync.pending !== answer.proposal) return;
-    switch (answer.error) {
+  onAlterIsrResponse(response: AlterIsrResponse, now: Millis, out: PartitionEffect[]): void {
+    if (this.inSync.pending !== response.proposal) return;
+    switch (response.error) {
       case ErrorCode.NONE:
         // The new ISR takes effect when it arrives through the metadata log. An unchanged partition epoch means that
         // the proposal changed nothing, so no metadata record will follow.
-        if (answer.partitionEpoch === this.partitionEpoch) this.inSync.revert();
+        if (response.partitionEpoch === this.partitionEpoch) this.inSync.revert();
         return;
       case ErrorCode.INELIGIBLE_REPLICA:
       case ErrorCode.OPERATION_NOT_ATTEMPTED:
@@ -191,12 +191,12 @@ export class LeaderState {
         // The leader's state may be stale. Keep the maximal ISR until the metadata log delivers the current state.
         return;
       default:
-        out.push({ type: 'alterIsr', proposal: answer.proposal });
+        out.push({ type: 'alterIsr', proposal: response.proposal });
     }
   }
 
   /** Proposes to remove lagging followers from the ISR and to add followers that have caught up. */
-  reviewIsr(now: Millis, out: PartitionEffect[]): void {
+  checkIsr(now: Millis, out: PartitionEffect[]): void {
     this.#proposeRecovered(out);
     this.#proposeShrink(now, out);
     this.#proposeExpansion(now, out);

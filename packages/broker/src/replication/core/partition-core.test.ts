@@ -69,7 +69,7 @@ test('an ISR change takes effect through the metadata log, not through the Alter
   expect(harness.tick()).toBe('alter isr [1]');
   // The controller raised min.insync.replicas just before the shrink. Replica 2 therefore stays an eligible leader
   // replica and must have every committed record.
-  expect(harness.answerIsr()).toBe('');
+  expect(harness.respondToAlterIsr()).toBe('');
   expect(harness.configure(2)).toBe('');
   expect(harness.commitIsr()).toBe('');
   expect(harness.core.checkAppend(-1)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
@@ -80,7 +80,7 @@ test('a rejected ISR change reverts to the committed ISR', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1] });
   harness.fetch(2, 0);
   expect(harness.core.leader?.inSync.maximal).toEqual([1, 2]);
-  harness.answerIsr({ error: ErrorCode.INELIGIBLE_REPLICA });
+  harness.respondToAlterIsr({ error: ErrorCode.INELIGIBLE_REPLICA });
   expect(harness.core.leader?.inSync.maximal).toEqual([1]);
   expect(harness.core.leader?.inSync.pending).toBeUndefined();
 });
@@ -88,7 +88,7 @@ test('a rejected ISR change reverts to the committed ISR', () => {
 test('after INVALID_UPDATE_VERSION, the leader keeps the maximal ISR until the next metadata update', () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1] });
   harness.fetch(2, 0);
-  harness.answerIsr({ error: ErrorCode.INVALID_UPDATE_VERSION });
+  harness.respondToAlterIsr({ error: ErrorCode.INVALID_UPDATE_VERSION });
   expect(harness.core.leader?.inSync.maximal).toEqual([1, 2]);
   harness.assign({ isr: [1], partitionEpoch: 7 });
   expect(harness.core.leader?.inSync.pending?.partitionEpoch).toBe(7);
@@ -152,9 +152,9 @@ test('an assignment with an older leader epoch is ignored', () => {
 
 test("a new leader's high watermark is not current until it reaches the epoch start offset", () => {
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], log: { logEndOffset: 20, highWatermark: 15 } });
-  expect(harness.core.knowsCommittedEnd).toBe(false);
+  expect(harness.core.isHighWatermarkCurrent).toBe(false);
   harness.fetch(2, 20);
-  expect(harness.core.knowsCommittedEnd).toBe(true);
+  expect(harness.core.isHighWatermarkCurrent).toBe(true);
 });
 
 test('requests are fenced by leader epoch', () => {
@@ -212,7 +212,7 @@ test('a leader epoch starts after the records whose writes are still pending', (
   const harness = new PartitionHarness({ replicas: [1, 2], isr: [1, 2], log: { logEndOffset: 4, nextOffset: 7 } });
   expect(harness.core.leader?.epochStartOffset).toBe(7);
   expect(harness.core.leader?.logEndOffset).toBe(4);
-  expect(harness.core.knowsCommittedEnd).toBe(false);
+  expect(harness.core.isHighWatermarkCurrent).toBe(false);
 });
 
 test('a failed write fails only the lost appends, and earlier appends are still acknowledged', () => {
@@ -233,7 +233,7 @@ test('the epoch start offset is lowered when pending writes from before the elec
   harness.lose(4);
   harness.fetch(2, 4);
   expect(harness.core.leader?.epochStartOffset).toBe(4);
-  expect(harness.core.knowsCommittedEnd).toBe(true);
+  expect(harness.core.isHighWatermarkCurrent).toBe(true);
 });
 
 test('a leader that may have been replaced rejects reads and writes', () => {

@@ -79,12 +79,12 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
         return this.#leader?.moveLogStart(input.logStartOffset, out);
       case 'deleteParked':
         return this.#leader?.parkDelete(input.offset, input.waiter, out);
-      case 'isrAnswered':
-        return this.#leader?.onIsrAnswered(input.answer, now, out);
+      case 'alterIsrCompleted':
+        return this.#leader?.onAlterIsrResponse(input.response, now, out);
       case 'configured':
         return this.#leader?.configure(input.minInsyncReplicas, now, out);
       case 'brokersChanged':
-        return this.#leader?.reviewIsr(now, out);
+        return this.#leader?.checkIsr(now, out);
       case 'tick':
         return this.#onTick(now, out);
       default:
@@ -126,7 +126,7 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
    * False on a new leader until its high watermark reaches the epoch start offset. Until then, the high watermark may
    * be lower than the one that the previous leader reported (KIP-207).
    */
-  get knowsCommittedEnd(): boolean {
+  get isHighWatermarkCurrent(): boolean {
     return this.#leader === undefined || this.#leader.highWatermark >= this.#leader.epochStartOffset;
   }
 
@@ -192,7 +192,7 @@ export class PartitionCore implements Core<PartitionInput, PartitionEffect> {
   #onTick(now: Millis, out: PartitionEffect[]): void {
     if (this.#leader === undefined || this.#leader.followers.size === 0) return;
     this.#nextReview = now + this.#reviewIntervalMs;
-    this.#leader.reviewIsr(now, out);
+    this.#leader.checkIsr(now, out);
   }
 
   get #reviewIntervalMs(): Millis {

@@ -70,7 +70,7 @@ export type PartitionInput =
   | { readonly type: 'fetched'; readonly fetch: FollowerFetch }
   | { readonly type: 'logStartMoved'; readonly logStartOffset: number }
   | { readonly type: 'deleteParked'; readonly offset: number; readonly waiter: LowWatermarkWaiter }
-  | { readonly type: 'isrAnswered'; readonly answer: IsrAnswer }
+  | { readonly type: 'alterIsrCompleted'; readonly response: AlterIsrResponse }
   | { readonly type: 'configured'; readonly minInsyncReplicas: number }
   /** A broker's registration, fencing state or epoch changed. */
   | { readonly type: 'brokersChanged' }
@@ -94,7 +94,7 @@ export interface IsrProposal {
 }
 
 /** The controller's response to a proposal. The new ISR itself takes effect only through the metadata log. */
-export interface IsrAnswer {
+export interface AlterIsrResponse {
   readonly proposal: IsrProposal;
   /** The partition's error code from the AlterPartition response. */
   readonly error: number;

@@ -10,7 +10,7 @@ export interface ReadCandidate {
   readonly logEndOffset: number;
 }
 
-export interface ReadPlace {
+export interface ReadReplicaQuery {
   readonly clientRack: string;
   readonly fetchOffset: number;
   readonly leader: ReadCandidate;
@@ -19,7 +19,12 @@ export interface ReadPlace {
 }
 
 /** Returns the ID of the follower to read from, or undefined if the consumer should read from the leader. */
-export function preferredReadReplica({ clientRack, fetchOffset, leader, others }: ReadPlace): number | undefined {
+export function preferredReadReplica({
+  clientRack,
+  fetchOffset,
+  leader,
+  others,
+}: ReadReplicaQuery): number | undefined {
   if (clientRack === '' || leader.rack === clientRack) return undefined;
   let best: ReadCandidate | undefined;
   for (const candidate of others) {

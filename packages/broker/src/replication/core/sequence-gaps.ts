@@ -11,23 +11,23 @@ import type { Millis } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 
 /** How long after a rejection the broker expects batches that the producer sent before it saw the error. */
-const underWayMs: Millis = 10_000;
+const inFlightWindowMs: Millis = 10_000;
 
 export class SequenceGaps {
   #error: ErrorCode = ErrorCode.NONE;
   #until: Millis = -Infinity;
 
   /** Records a batch's error and returns the error to report to the producer. */
-  judge(error: ErrorCode, now: Millis): ErrorCode {
+  mapError(error: ErrorCode, now: Millis): ErrorCode {
     if (error === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return now < this.#until ? this.#error : error;
-    if (!rejectedForNow.has(error)) return error;
+    if (!retriableErrors.has(error)) return error;
     this.#error = error;
-    this.#until = now + underWayMs;
+    this.#until = now + inFlightWindowMs;
     return error;
   }
 }
 
-const rejectedForNow: ReadonlySet<ErrorCode> = new Set([
+const retriableErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,

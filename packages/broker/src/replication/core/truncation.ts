@@ -8,7 +8,7 @@ export interface EpochEnd {
   readonly endOffset: number;
 }
 
-export interface OwnLog {
+export interface FollowerLog {
   readonly logEndOffset: number;
   readonly highWatermark: number;
   /** Returns the largest epoch at or below the given one and its end offset, or -1 for both if there is none. */
@@ -16,7 +16,7 @@ export interface OwnLog {
 }
 
 /** Returns the offset to truncate to, given the diverging epoch and its end offset from the leader. */
-export function planTruncation(diverging: EpochEnd, log: OwnLog): number {
+export function planTruncation(diverging: EpochEnd, log: FollowerLog): number {
   if (diverging.epoch < 0 || diverging.endOffset < 0) return log.highWatermark;
   const own = log.endOffsetForEpoch(diverging.epoch);
   // The local log has no end offset for this epoch, so only the leader's end offset bounds the truncation.
@@ -40,7 +40,7 @@ export type OutOfRangePlan =
   | { readonly kind: 'restart'; readonly offset: number }
   | { readonly kind: 'continue'; readonly offset: number };
 
-export function planOutOfRange(leader: LeaderRange, log: OwnLog): OutOfRangePlan {
+export function planOutOfRange(leader: LeaderRange, log: FollowerLog): OutOfRangePlan {
   if (leader.logEndOffset < log.logEndOffset) return { kind: 'truncate', offset: leader.logEndOffset };
   if (leader.logStartOffset > log.logEndOffset) return { kind: 'restart', offset: leader.logStartOffset };
   // The batch CRC does not cover the leader epoch. If corruption raised an epoch above the leader's, every fetch would

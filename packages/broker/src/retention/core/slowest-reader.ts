@@ -3,7 +3,7 @@
  * counts as 0, so a deleted group, or one with expired offsets, retains the whole log like a group that has not
  * started.
  */
-export interface Reader {
+export interface GroupPosition {
   readonly groupId: string;
   /** The group has consumed all records below this offset. */
   readonly readUpTo: number;
@@ -15,8 +15,8 @@ export interface Reader {
 export function slowestReader(
   groups: readonly string[],
   committed: (groupId: string) => number | undefined,
-): Reader | undefined {
-  let slowest: Reader | undefined;
+): GroupPosition | undefined {
+  let slowest: GroupPosition | undefined;
   for (const groupId of groups) {
     const readUpTo = Math.max(0, committed(groupId) ?? 0);
     if (slowest === undefined || readUpTo < slowest.readUpTo) slowest = { groupId, readUpTo };

@@ -33,18 +33,22 @@ const advice: readonly (HandshakeAdvice & { readonly codes: RegExp })[] = [
     text: "the client supports no cipher suite that matches ssl.cipher.suites and this node's key type",
   },
   {
-    kind: 'nameless',
+    kind: 'no-certificate',
     codes: /DID_NOT_RETURN_A_CERTIFICATE/,
     text: "the client sent no certificate, but ssl.client.auth requires one. Check the client's ssl.keystore.location",
   },
   {
-    kind: 'distrusts',
+    kind: 'untrusted-server',
     codes: /ALERT_(UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE|CERTIFICATE_EXPIRED)/,
     text:
       "the client does not trust this node's certificate or expects another host name. Check the client's " +
       "ssl.truststore.location and this node's advertised.listeners",
   },
-  { kind: 'again', codes: /RENEGOTIATION/, text: 'the client attempted TLS renegotiation, which is not allowed' },
+  {
+    kind: 'renegotiation',
+    codes: /RENEGOTIATION/,
+    text: 'the client attempted TLS renegotiation, which is not allowed',
+  },
   { kind: 'expired', codes: /^CERT_HAS_EXPIRED/, text: 'the client certificate has expired' },
   {
     kind: 'early',
@@ -52,12 +56,12 @@ const advice: readonly (HandshakeAdvice & { readonly codes: RegExp })[] = [
     text: 'the client certificate is not valid yet. Check the clocks of both hosts',
   },
   {
-    kind: 'foreign',
+    kind: 'untrusted-client',
     codes: /^(SELF_SIGNED|DEPTH_ZERO|UNABLE_TO)/,
     text: "the client certificate is not signed by a trusted CA. Check this listener's ssl.truststore.location",
   },
   {
-    kind: 'left',
+    kind: 'disconnected',
     codes: /^ECONNRESET/,
     text: "the client disconnected during the handshake; it may not trust this node's certificate",
   },

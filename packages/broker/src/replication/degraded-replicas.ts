@@ -10,28 +10,28 @@
  */
 import type { Clock, Millis } from '@tidelog/core';
 import { DirectoryId, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
-import { isBadNews, type DirectoryAssignments } from './directory-assignments.ts';
+import { isUnhealthyDirectoryId, type DirectoryAssignments } from './directory-assignments.ts';
 import type { Replica } from './replica.ts';
-import type { ReplicaIdentity } from './replica-facts.ts';
+import type { ReplicaIdentity } from './replica.ts';
 
 /** Minimum interval between reports. A replica that keeps failing is reported again, as the ISR may have grown. */
-const retellMs: Millis = 1000;
+const reportIntervalMs: Millis = 1000;
 
-export class UnfitReplicas {
+export class DegradedReplicas {
   readonly #clock: Clock;
   readonly #assignments: DirectoryAssignments;
   /** When each replica was last reported. Keyed by topic ID and partition, because a Replica can be recreated. */
-  readonly #toldAt = new Map<string, Millis>();
+  readonly #reportedAt = new Map<string, Millis>();
   /** Replicas whose corrupt log was replaced with an empty one and that have not caught up yet. */
-  readonly #anew = new Set<string>();
+  readonly #replaced = new Set<string>();
 
   constructor(clock: Clock, assignments: DirectoryAssignments) {
     this.#clock = clock;
     this.#assignments = assignments;
   }
 
-  onUnfit(replica: Replica): void {
-    if (replica.role !== 'leader' || replica.inSyncReplicas.length > 1) this.#tell(replica);
+  onDegraded(replica: Replica): void {
+    if (replica.role !== 'leader' || replica.inSyncReplicas.length > 1) this.#report(replica);
   }
 
   /**
@@ -40,16 +40,16 @@ export class UnfitReplicas {
    */
   onFollowerStuck(replica: Replica, followerId: number, { topics }: MetadataImage): void {
     const isEligible = topics.partition(replica.topicId, replica.partition)?.elr.includes(followerId) === true;
-    if (isEligible && replica.log?.corruption !== undefined) this.#tell(replica);
+    if (isEligible && replica.log?.corruption !== undefined) this.#report(replica);
   }
 
-  #tell(replica: Replica): void {
+  #report(replica: Replica): void {
     const now = this.#clock.monotonic();
     const key = keyOf(replica);
-    if (now - (this.#toldAt.get(key) ?? -Infinity) < retellMs) return;
-    this.#toldAt.set(key, now);
+    if (now - (this.#reportedAt.get(key) ?? -Infinity) < reportIntervalMs) return;
+    this.#reportedAt.set(key, now);
     const { topicId, partition } = replica;
-    const directoryId = soundLogOf(replica) === undefined ? DirectoryId.DEGRADED : DirectoryId.FULL;
+    const directoryId = healthyLogOf(replica) === undefined ? DirectoryId.DEGRADED : DirectoryId.FULL;
     this.#assignments.report({ topicId, partition, directoryId });
   }
 
@@ -58,13 +58,13 @@ export class UnfitReplicas {
    * marked it as degraded and the ISR consists of other replicas. Until then, the replica is reported again on each
    * partition change.
    */
-  mustMakeWay(replica: Replica, { isr, replicas, directories }: PartitionImage): boolean {
+  shouldReplace(replica: Replica, { isr, replicas, directories }: PartitionImage): boolean {
     if (replica.log?.corruption === undefined) return false;
     const { localId } = replica;
-    const isCountedOn = isr.includes(localId) || directories[replicas.indexOf(localId)] !== DirectoryId.DEGRADED;
-    if (!isCountedOn && isr.length > 0) return true;
+    const isReliedOn = isr.includes(localId) || directories[replicas.indexOf(localId)] !== DirectoryId.DEGRADED;
+    if (!isReliedOn && isr.length > 0) return true;
     this.forget(replica);
-    this.onUnfit(replica);
+    this.onDegraded(replica);
     return false;
   }
 
@@ -77,19 +77,19 @@ export class UnfitReplicas {
    * - A replica with a full disk is in the ELR and the ISR is empty. It has no leader to catch up with, but it has all
    *   committed records, so it should be elected.
    */
-  onPlaced(replica: Replica, { replicas, directories, isr, elr }: PartitionImage): void {
+  onAssigned(replica: Replica, { replicas, directories, isr, elr }: PartitionImage): void {
     const { topicId, partition, localId } = replica;
-    const log = soundLogOf(replica);
-    if (log === undefined || !isBadNews(directories[replicas.indexOf(localId)])) return;
-    if (isr.length === 0 && elr.includes(localId)) this.#toldAt.delete(keyOf(replica));
-    if (this.#toldAt.has(keyOf(replica))) return;
+    const log = healthyLogOf(replica);
+    if (log === undefined || !isUnhealthyDirectoryId(directories[replicas.indexOf(localId)])) return;
+    if (isr.length === 0 && elr.includes(localId)) this.#reportedAt.delete(keyOf(replica));
+    if (this.#reportedAt.has(keyOf(replica))) return;
     this.#assignments.report({ topicId, partition, directoryId: log.directoryId });
   }
 
   /** Records that the replica's corrupt log is being replaced with an empty one. */
   onReplaced(replica: ReplicaIdentity): void {
-    this.#toldAt.set(keyOf(replica), this.#clock.monotonic());
-    this.#anew.add(keyOf(replica));
+    this.#reportedAt.set(keyOf(replica), this.#clock.monotonic());
+    this.#replaced.add(keyOf(replica));
   }
 
   /**
@@ -98,24 +98,24 @@ export class UnfitReplicas {
    * where it could be elected.
    */
   mayJoin(replica: ReplicaIdentity): boolean {
-    return !this.#anew.has(keyOf(replica));
+    return !this.#replaced.has(keyOf(replica));
   }
 
   onCaughtUp(replica: Replica): void {
-    if (this.#toldAt.size === 0) return;
+    if (this.#reportedAt.size === 0) return;
     const { topicId, partition, log } = replica;
-    if (log === undefined || log.corruption !== undefined || !this.#toldAt.delete(keyOf(replica))) return;
-    this.#anew.delete(keyOf(replica));
+    if (log === undefined || log.corruption !== undefined || !this.#reportedAt.delete(keyOf(replica))) return;
+    this.#replaced.delete(keyOf(replica));
     this.#assignments.report({ topicId, partition, directoryId: log.directoryId });
   }
 
   forget(replica: ReplicaIdentity): void {
-    this.#toldAt.delete(keyOf(replica));
-    this.#anew.delete(keyOf(replica));
+    this.#reportedAt.delete(keyOf(replica));
+    this.#replaced.delete(keyOf(replica));
   }
 }
 
-function soundLogOf({ log }: Replica): Replica['log'] {
+function healthyLogOf({ log }: Replica): Replica['log'] {
   return (log?.offline ?? log?.corruption) === undefined ? log : undefined;
 }
 

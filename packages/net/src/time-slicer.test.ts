@@ -1,10 +1,10 @@
 import { lazyList, Metadata, Produce } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { bind, handler, type BoundHandler } from './handler.ts';
-import { type KafkaListener } from './kafka-listener.ts';
+import type { KafkaListener } from './kafka-listener.ts';
 import { NetworkBudgets } from './network-budgets.ts';
-import { Slices } from './slices.ts';
 import { requestFrame, startListener, until, world } from './testing/wire.ts';
+import { TimeSlicer } from './time-slicer.ts';
 
 const running: KafkaListener[] = [];
 afterEach(async () => {
@@ -25,7 +25,7 @@ function* steps(name: string, count: number, log: string[]): Generator<void, str
 }
 
 test('short work completes synchronously, and long work is interleaved with other long work', async () => {
-  const slices = new Slices(manual);
+  const slices = new TimeSlicer(manual);
   const log: string[] = [];
   expect(slices.run(steps('s', 1, log))).toBe('s');
   const a = slices.run(steps('a', 5, log));
@@ -36,7 +36,7 @@ test('short work completes synchronously, and long work is interleaved with othe
 });
 
 test('an error in the first or a later slice reaches only the caller of that work', async () => {
-  const slices = new Slices(manual);
+  const slices = new TimeSlicer(manual);
   function* failing(after: number): Generator<void, void> {
     yield* steps('x', after, []);
     throw new Error(`after ${after}`);
@@ -52,7 +52,7 @@ test('work resumes as soon as its promise resolves, without waiting for a timer'
   const after = (): never => {
     throw new Error('unexpected timer: it would add a millisecond of latency');
   };
-  const slices = new Slices({ ...manual, timers: { ...world.timers, after } });
+  const slices = new TimeSlicer({ ...manual, timers: { ...world.timers, after } });
   function* waiting(): Generator<Promise<void> | undefined, string> {
     yield Promise.resolve();
     yield undefined;
@@ -69,7 +69,7 @@ function takeTime(): void {
 }
 
 const brokerCount = 60;
-const made: number[] = [];
+const built: number[] = [];
 
 /** A handler with a large response: 30 KB per broker entry, and each entry takes a full time slice to build. */
 const large = handler(
@@ -78,7 +78,7 @@ const large = handler(
   () => {
     const ids = Array.from({ length: brokerCount }, (_, i) => i);
     const brokers = lazyList(ids, (nodeId) => {
-      made.push(nodeId);
+      built.push(nodeId);
       takeTime();
       return { nodeId, host: 'h'.repeat(30_000), port: 1, rack: null };
     });
@@ -91,21 +91,21 @@ async function serving(handlers: readonly BoundHandler[], unreadResponsesMaxByte
   const budgets = new NetworkBudgets(world, { unreadResponsesMaxBytes });
   const started = await startListener({ handlers, budgets });
   running.push(started.listener);
-  made.length = 0;
+  built.length = 0;
   return started;
 }
 
 test('other clients are served while a large response is built lazily', async () => {
   const { connect } = await serving([bind(large, undefined)]);
-  const [asking, neighbor] = [connect(), connect()];
-  asking.send(requestFrame(Metadata, 12, { topics: [] }));
-  await until(() => made.length > 0);
-  expect(made.length).toBeLessThan(brokerCount);
+  const [requester, neighbor] = [connect(), connect()];
+  requester.send(requestFrame(Metadata, 12, { topics: [] }));
+  await until(() => built.length > 0);
+  expect(built.length).toBeLessThan(brokerCount);
   neighbor.apiVersions(0);
   await until(() => neighbor.frames.length === 1);
-  expect(made.length).toBeLessThan(brokerCount);
-  await until(() => asking.frames.length === 1);
-  expect(made.length).toBe(brokerCount);
+  expect(built.length).toBeLessThan(brokerCount);
+  await until(() => requester.frames.length === 1);
+  expect(built.length).toBe(brokerCount);
 });
 
 test('a response larger than the response memory budget closes the connection with a warning', async () => {
@@ -113,8 +113,8 @@ test('a response larger than the response memory budget closes the connection wi
   const client = connect();
   client.send(requestFrame(Metadata, 12, { topics: [] }));
   await until(() => client.closed);
-  expect(log.complaints.at(-1)).toContain('request less data at a time');
-  expect(made.length).toBeLessThan(brokerCount);
+  expect(log.warnings.at(-1)).toContain('request less data at a time');
+  expect(built.length).toBeLessThan(brokerCount);
 });
 
 test('a pipelined request does not start while an earlier one on its connection runs in steps', async () => {
@@ -141,5 +141,5 @@ test('a pipelined request does not start while an earlier one on its connection 
   client.produce('b', 2);
   await until(() => client.frames.length === 2);
   expect(log).toEqual(['a1', 'a2', 'a3', 'b1', 'b2', 'b3']);
-  expect(client.answered).toEqual([1, 2]);
+  expect(client.correlationIds).toEqual([1, 2]);
 });

@@ -4,18 +4,18 @@
  * handshake closes the connection and logs the likely cause.
  */
 import type { ListenOptions, RateLimitedLog, Socket, TlsPeer } from '@tidelog/core';
-import type { PendingLogins } from '../sasl/pending-logins.ts';
+import type { PendingAuthentications } from '../sasl/pending-authentications.ts';
 import { handshakeAdvice, type HandshakeAdvice } from './core/handshake-advice.ts';
 
 /**
  * Performs the transport handshake on an accepted socket. It must be called in the event loop iteration that accepted
  * the socket. `done` receives the peer's principal, or undefined if the peer was rejected and its socket destroyed.
  */
-export type SecureStep = (socket: Socket, done: (principal: string | undefined) => void) => void;
+export type TransportHandshake = (socket: Socket, done: (principal: string | undefined) => void) => void;
 
 export const anonymous = 'User:ANONYMOUS';
 
-export const plaintext: SecureStep = (_, done) => done(anonymous);
+export const plaintext: TransportHandshake = (_, done) => done(anonymous);
 
 export interface ListenerTls {
   /** The server's certificate and key, and its trusted CAs. */
@@ -24,10 +24,10 @@ export interface ListenerTls {
   readonly principalOf: (certificate: NonNullable<TlsPeer['certificate']>) => string | undefined;
 }
 
-export interface TlsStepOptions {
+export interface TlsHandshakeOptions {
   readonly tls: ListenerTls;
   readonly listenerName: string;
-  readonly logins: PendingLogins;
+  readonly pendingAuthentications: PendingAuthentications;
   readonly log: RateLimitedLog;
 }
 
@@ -38,31 +38,36 @@ const dropped = {
   'too many from one address': 'too many handshakes from this IP address are pending',
 };
 
-export function tlsStep({ tls, listenerName, logins, log }: TlsStepOptions): SecureStep {
+export function tlsHandshake({
+  tls,
+  listenerName,
+  pendingAuthentications,
+  log,
+}: TlsHandshakeOptions): TransportHandshake {
   return (socket, done) => {
     const { remoteAddress } = socket;
     const pending = {
       remoteAddress,
-      dropLogin: (reason: keyof typeof dropped) => socket.destroy(new Error(dropped[reason])),
+      abortAuthentication: (reason: keyof typeof dropped) => socket.destroy(new Error(dropped[reason])),
     };
     const reject = (kind: string, why: string): void => {
       const fields = { listener: listenerName, remoteAddress };
       log.write('warn', `tls-${kind}`, fields, `TLS handshake failed: ${why}`);
     };
     const open = (peer: TlsPeer | undefined): void => {
-      logins.remove(pending);
+      pendingAuthentications.remove(pending);
       const certificate = peer?.certificate;
       const principal = certificate === undefined ? anonymous : tls.principalOf(certificate);
       if (principal !== undefined) return done(principal);
       reject('name', `no rule in ssl.principal.mapping.rules matches ${certificate?.subject.replaceAll('\n', ',')}`);
       socket.destroy();
     };
-    logins.add(pending);
+    pendingAuthentications.add(pending);
     socket.handle({
       onOpen: open,
       onData: () => undefined,
       onClose: (reason) => {
-        logins.remove(pending);
+        pendingAuthentications.remove(pending);
         if (reason !== undefined) {
           const { kind, text } = adviceOn(reason);
           reject(kind, text);

@@ -5,11 +5,11 @@
 import { Chunks } from '@tidelog/core';
 import { ErrorCode, RequestHeader, SaslAuthenticate } from '@tidelog/protocol';
 
-export const bareMessageMinBytes = 1;
+export const rawTokenMinBytes = 1;
 const lengthBytes = 4;
 const correlationIdBytes = 4;
 
-export function requestOf(message: Chunks): Chunks {
+export function toSaslRequest(message: Chunks): Chunks {
   const header = { requestApiKey: SaslAuthenticate.key, requestApiVersion: 0, correlationId: 0, clientId: null };
   return Chunks.join([
     RequestHeader.encode(header, SaslAuthenticate.requestHeaderVersion(0)),
@@ -18,7 +18,7 @@ export function requestOf(message: Chunks): Chunks {
 }
 
 /** Converts a SaslAuthenticate response to a raw token, or to nothing on failure. Other responses pass through. */
-export function bareAnswer({
+export function toRawTokenResponse({
   apiName,
   response,
 }: {

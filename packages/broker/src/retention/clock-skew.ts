@@ -17,8 +17,8 @@ const timeoutMs: Millis = 2000;
 
 /** A controller's wall clock in milliseconds since the Unix epoch. 0 or less if no controller preceded this node. */
 export type ControllerTime =
-  | { readonly saidBy: 'another node'; readonly nodeId: number; readonly time: Millis }
-  | { readonly saidBy: 'earlier controller'; readonly time: Millis };
+  | { readonly source: 'otherNode'; readonly nodeId: number; readonly time: Millis }
+  | { readonly source: 'previousController'; readonly time: Millis };
 
 export interface OtherNodes {
   readonly nodeId: number;
@@ -30,16 +30,16 @@ export interface OtherNodes {
 }
 
 /** Compares the clocks and resolves with true if time-based retention may run now. Never rejects. */
-export async function judgeClock(aging: LogStore['aging'], others: OtherNodes): Promise<boolean> {
+export async function checkClockSkew(aging: LogStore['aging'], others: OtherNodes): Promise<boolean> {
   const { nodeId, image, peers, controller } = others;
   if (controller === undefined) return aging.isTrusted;
-  if (controller.saidBy === 'another node' && aging.isTrusted) aging.compare(controller.time);
+  if (controller.source === 'otherNode' && aging.isTrusted) aging.compare(controller.time);
   else if (controller.time > 0) aging.startFrom(controller.time);
   const isInDoubt = !aging.isTrusted || aging.leadMs > 0;
   if (!isInDoubt || image === undefined) return aging.isTrusted;
   const brokers = Array.from(image.cluster.brokers.values(), ({ id }) => id).filter((id) => id !== nodeId);
   const clocks = new Map(await Promise.all(brokers.map(async (id) => [id, await clockOf(peers, id)] as const)));
-  if (controller.saidBy === 'another node')
+  if (controller.source === 'otherNode')
     clocks.set(controller.nodeId, clocks.get(controller.nodeId) ?? controller.time);
   aging.compareAll([...clocks.values()]);
   // Proceed even if no broker reported its time. They may be too old or deny the request, and blocking retention for

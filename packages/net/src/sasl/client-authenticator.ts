@@ -12,18 +12,22 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import { NetworkError } from '../network-error.ts';
-import type { ClientMechanism, LoginSteps, ServerAddress } from './mechanism.ts';
+import type { ClientMechanism, ClientExchange, ServerAddress } from './mechanism.ts';
 
-export interface OutboundLogin {
+export interface ClientAuthenticationOptions {
   readonly mechanism: ClientMechanism;
   readonly server: ServerAddress;
   /** Sends a request on the connection that is being authenticated. Rejects with a NetworkError. */
-  readonly ask: <A extends Api>(api: A, request: RequestInputOf<A>) => Promise<ResponseOf<A>>;
+  readonly sendSasl: <A extends Api>(api: A, request: RequestInputOf<A>) => Promise<ResponseOf<A>>;
 }
 
 /** Runs the SASL exchange and returns the session lifetime (0 if unlimited). Rejects with a NetworkError. */
-export async function logIn({ mechanism, server, ask }: OutboundLogin): Promise<Millis> {
-  const { errorCode, mechanisms } = await ask(SaslHandshake, { mechanism: mechanism.name });
+export async function authenticateClient({
+  mechanism,
+  server,
+  sendSasl,
+}: ClientAuthenticationOptions): Promise<Millis> {
+  const { errorCode, mechanisms } = await sendSasl(SaslHandshake, { mechanism: mechanism.name });
   if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
     throw rejected(
       server,
@@ -32,19 +36,19 @@ export async function logIn({ mechanism, server, ask }: OutboundLogin): Promise<
     );
   }
   if (errorCode !== ErrorCode.NONE) throw rejected(server, errorCode, 'SASL is not enabled on this listener');
-  const steps = mechanism.login(server);
+  const steps = mechanism.authenticate(server);
   let lifetimeMs = 0;
   for (let step = await next(server, steps); step.done !== true;) {
-    const answer = await ask(SaslAuthenticate, { authBytes: Buffer.from(step.value) });
-    if (answer.errorCode !== ErrorCode.NONE) {
+    const response = await sendSasl(SaslAuthenticate, { authBytes: Buffer.from(step.value) });
+    if (response.errorCode !== ErrorCode.NONE) {
       throw rejected(
         server,
-        answer.errorCode,
-        answer.errorMessage ?? `the broker rejected the ${mechanism.name} credentials`,
+        response.errorCode,
+        response.errorMessage ?? `the broker rejected the ${mechanism.name} credentials`,
       );
     }
-    lifetimeMs = answer.sessionLifetimeMs;
-    step = await next(server, steps, answer.authBytes);
+    lifetimeMs = response.sessionLifetimeMs;
+    step = await next(server, steps, response.authBytes);
   }
   return lifetimeMs;
 }
@@ -54,11 +58,11 @@ export async function logIn({ mechanism, server, ask }: OutboundLogin): Promise<
  */
 async function next(
   server: ServerAddress,
-  steps: LoginSteps,
-  answer?: Buffer,
+  steps: ClientExchange,
+  response?: Buffer,
 ): Promise<IteratorResult<Uint8Array, void>> {
   try {
-    return await (answer === undefined ? steps.next(Buffer.alloc(0)) : steps.next(answer));
+    return await (response === undefined ? steps.next(Buffer.alloc(0)) : steps.next(response));
   } catch (error) {
     if (error instanceof NetworkError) throw error;
     throw rejected(
@@ -71,7 +75,7 @@ async function next(
 
 function rejected({ host, port }: ServerAddress, errorCode: number, detail: string): NetworkError {
   return new NetworkError(
-    'login',
+    'authentication',
     `SASL authentication with ${host}:${port} failed: ${detail}`,
     new ProtocolError(errorCode as ErrorCode, detail),
   );

@@ -9,13 +9,13 @@ import { ErrorCode, type ResponseInputOf, type SaslAuthenticate, type SaslHandsh
 import type { NetworkMetrics } from '../network-metrics.ts';
 import type { Peer } from '../peer.ts';
 import { RejectedRequestError } from '../rejected-request-error.ts';
-import { requestOf } from './bare-messages.ts';
-import { LoginState } from './core/login-state.ts';
+import { SaslSession } from './core/sasl-session.ts';
 import type { ServerStep } from './core/server-exchange.ts';
 import type { ServerExchange, ServerMechanism } from './mechanism.ts';
-import type { PendingLogin, PendingLogins } from './pending-logins.ts';
+import type { PendingAuthentication, PendingAuthentications } from './pending-authentications.ts';
+import { toSaslRequest } from './raw-tokens.ts';
 
-export interface SaslOptions {
+export interface ListenerSasl {
   /** sasl.enabled.mechanisms, in the order in which they are advertised. */
   readonly mechanisms: readonly ServerMechanism[];
   /** connections.max.reauth.ms for a mechanism; 0 means no limit. */
@@ -26,16 +26,16 @@ export interface SaslOptions {
   readonly failedDelayMs: Millis;
 }
 
-export interface InboundLoginOptions {
-  readonly sasl: SaslOptions;
+export interface SaslServerAuthenticatorOptions {
+  readonly sasl: ListenerSasl;
   readonly world: World;
   readonly deadlines: Deadlines;
-  readonly logins: PendingLogins;
+  readonly pendingAuthentications: PendingAuthentications;
   readonly log: RateLimitedLog;
   readonly metrics: NetworkMetrics;
   readonly peer: Peer;
-  /** Called after every successful authentication. The principal never changes, but `isTokenAuthenticated` may. */
-  readonly onLoggedIn: (peer: Pick<Peer, 'principal' | 'isByToken'>) => void;
+  /** Called after every successful authentication. The principal never changes, but `isByToken` may. */
+  readonly onAuthenticated: (peer: Pick<Peer, 'principal' | 'isByToken'>) => void;
   /** Responds to the in-flight requests and then closes the connection. */
   readonly end: () => void;
   readonly close: () => void;
@@ -48,18 +48,18 @@ const noBytes = Buffer.alloc(0);
 /** Client-supplied names are truncated to this length to keep log lines readable. */
 const loggedNameMaxLength = 100;
 
-export class InboundLogin implements PendingLogin {
-  readonly #options: InboundLoginOptions;
-  readonly #state: LoginState;
+export class SaslServerAuthenticator implements PendingAuthentication {
+  readonly #options: SaslServerAuthenticatorOptions;
+  readonly #state: SaslSession;
   /** True if the last SaslHandshake was v0, so tokens are exchanged without Kafka request headers. */
-  isBare = false;
+  usesRawTokens = false;
   #exchange: ServerExchange | undefined;
 
-  constructor(options: InboundLoginOptions) {
+  constructor(options: SaslServerAuthenticatorOptions) {
     this.#options = options;
     const { mechanisms, maxReauthMs } = options.sasl;
-    this.#state = new LoginState({ mechanisms: mechanisms.map(({ name }) => name), maxReauthMs });
-    options.logins.add(this);
+    this.#state = new SaslSession({ mechanisms: mechanisms.map(({ name }) => name), maxReauthMs });
+    options.pendingAuthentications.add(this);
   }
 
   get remoteAddress(): string {
@@ -75,29 +75,31 @@ export class InboundLogin implements PendingLogin {
    * Returns the request frame to dispatch. Throws RejectedRequestError if the SASL state does not allow the request.
    */
   admit(frame: Chunks, now: Millis): Chunks {
-    const request = this.isBare && this.#exchange !== undefined ? requestOf(frame) : frame;
-    if (this.#state.isOpen(now)) return request;
+    const request = this.usesRawTokens && this.#exchange !== undefined ? toSaslRequest(frame) : frame;
+    if (this.#state.isAuthenticated(now)) return request;
     const rejection =
       request.byteLength < 8
         ? 'the client sent a frame that is too short to be a request'
         : this.#state.rejectionOf(request.contiguous(0, 2).readInt16BE(0), now);
     if (rejection === undefined) return request;
-    throw new RejectedRequestError('login', rejection);
+    throw new RejectedRequestError('authentication', rejection);
   }
 
   /** Handles SaslHandshake. If `usesRawTokens` is set (v0), the tokens that follow have no Kafka request headers. */
-  handshake(name: string, isBare: boolean): HandshakeResponse {
+  handshake(name: string, usesRawTokens: boolean): HandshakeResponse {
     const { sasl, world } = this.#options;
     const errorCode = this.#state.onHandshake(name, world.clock.monotonic());
     const mechanisms = sasl.mechanisms.map((mechanism) => mechanism.name);
     if (errorCode === ErrorCode.NONE) {
       this.#exchange = sasl.mechanisms.find((mechanism) => mechanism.name === name)?.begin();
-      this.isBare = isBare;
-    } else if (this.#state.isOver) {
+      this.usesRawTokens = usesRawTokens;
+    } else if (this.#state.hasFailed) {
       const isUnknown = errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM;
-      const offered = `the client requested mechanism ${shown(name)}, but sasl.enabled.mechanisms is ${mechanisms.join(', ')}`;
-      this.#complain(
-        isUnknown ? offered : 'unexpected SaslHandshake: an exchange is already in progress, or the mechanism changed',
+      const unsupported = `mechanism ${shown(name)} is not in sasl.enabled.mechanisms (${mechanisms.join(', ')})`;
+      this.#warn(
+        isUnknown
+          ? unsupported
+          : 'unexpected SaslHandshake: an exchange is already in progress, or the mechanism changed',
       );
       this.#options.end();
     }
@@ -106,7 +108,7 @@ export class InboundLogin implements PendingLogin {
 
   async authenticate(message: Buffer): Promise<AuthenticateResponse> {
     if (!this.#state.onMessage() || this.#exchange === undefined) {
-      this.#complain('the client sent SaslAuthenticate without a preceding SaslHandshake');
+      this.#warn('the client sent SaslAuthenticate without a preceding SaslHandshake');
       this.#options.end();
       const errorMessage = 'SaslAuthenticate must be preceded by a SaslHandshake that selects a mechanism';
       return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage, authBytes: noBytes };
@@ -119,44 +121,49 @@ export class InboundLogin implements PendingLogin {
 
   /** Stops tracking the connection as pending after it has closed. */
   onClosed(): void {
-    this.#options.logins.remove(this);
+    this.#options.pendingAuthentications.remove(this);
   }
 
-  dropLogin(reason: string): void {
-    this.#complain(`closed an unauthenticated connection (${reason})`);
+  abortAuthentication(reason: string): void {
+    this.#warn(`closed an unauthenticated connection (${reason})`);
     this.#options.close();
   }
 
   #succeed(step: Extract<ServerStep, { kind: 'authenticated' }>): AuthenticateResponse | Promise<AuthenticateResponse> {
-    const { world, metrics, peer, logins, onLoggedIn } = this.#options;
+    const { world, metrics, peer, pendingAuthentications, onAuthenticated } = this.#options;
     const { principal, expiresAt, bytes, isByToken = false } = step;
     const validity = expiresAt === undefined ? {} : { validMs: expiresAt - world.clock.wall() };
-    const lastsMs = this.#state.onSucceeded({ principal, ...validity }, world.clock.monotonic());
-    if (typeof lastsMs === 'string') return this.#fail({ detail: lastsMs });
-    metrics.successfulLogins.add(1, { listener: peer.listenerName });
-    logins.remove(this);
-    onLoggedIn({ principal, isByToken });
-    return { errorCode: ErrorCode.NONE, errorMessage: null, authBytes: bytes, sessionLifetimeMs: Math.floor(lastsMs) };
+    const lifetimeMs = this.#state.onSucceeded({ principal, ...validity }, world.clock.monotonic());
+    if (typeof lifetimeMs === 'string') return this.#fail({ detail: lifetimeMs });
+    metrics.successfulAuthentications.add(1, { listener: peer.listenerName });
+    pendingAuthentications.remove(this);
+    onAuthenticated({ principal, isByToken });
+    return {
+      errorCode: ErrorCode.NONE,
+      errorMessage: null,
+      authBytes: bytes,
+      sessionLifetimeMs: Math.floor(lifetimeMs),
+    };
   }
 
   #fail({ detail, user }: { readonly detail: string; readonly user?: string }): Promise<AuthenticateResponse> {
     const { sasl, deadlines, end, metrics, peer } = this.#options;
     const { mechanism } = this.#state;
     this.#state.onFailed();
-    metrics.failedLogins.add(1, { listener: peer.listenerName });
-    this.#complain(detail, { mechanism, ...(user !== undefined && { user: shown(user) }) });
+    metrics.failedAuthentications.add(1, { listener: peer.listenerName });
+    this.#warn(detail, { mechanism, ...(user !== undefined && { user: shown(user) }) });
     end();
-    const errorMessage = `Authentication failed with SASL mechanism ${mechanism}: check the user name and the password or token`;
-    const answer = { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, authBytes: noBytes };
-    return new Promise((resolve) => deadlines.after(sasl.failedDelayMs, () => resolve(answer)));
+    const errorMessage = `${mechanism} authentication failed: check the user name and the password or token`;
+    const response = { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, authBytes: noBytes };
+    return new Promise((resolve) => deadlines.after(sasl.failedDelayMs, () => resolve(response)));
   }
 
-  #complain(detail: string, fields: Readonly<Record<string, unknown>> = {}): void {
+  #warn(detail: string, fields: Readonly<Record<string, unknown>> = {}): void {
     const { log, peer } = this.#options;
     const { connectionId, listenerName, remoteAddress } = peer;
     log.write(
       'warn',
-      'login',
+      'authentication',
       { connectionId, listenerName, remoteAddress, ...fields },
       `SASL authentication failed: ${detail}`,
     );

@@ -5,7 +5,7 @@ export interface Flushable {
   flush(): void;
 }
 
-export class TurnFlush {
+export class FlushScheduler {
   readonly #timers: Timers;
   #waiting: Flushable[] = [];
 

@@ -68,12 +68,12 @@ test('a burst of writes cannot fill the disk between two periodic free space che
   await start(1);
   const broker = cluster.broker(1);
   setFree(broker, 500);
-  const answers: number[] = [];
+  const responses: number[] = [];
   for (const freeAfterIt of [330, 160, 90, 90]) {
     broker.world.disk.free = freeAfterIt;
-    answers.push((await produce(broker, { topicId, values: ['x'.repeat(100)] })).errorCode);
+    responses.push((await produce(broker, { topicId, values: ['x'.repeat(100)] })).errorCode);
   }
-  expect(answers).toEqual([0, 0, 0, ErrorCode.KAFKA_STORAGE_ERROR]);
+  expect(responses).toEqual([0, 0, 0, ErrorCode.KAFKA_STORAGE_ERROR]);
 });
 
 test('a follower stays in the ISR until free space drops below half of log.min.free.space', async () => {

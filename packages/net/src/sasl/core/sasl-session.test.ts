@@ -1,18 +1,21 @@
 import { ApiVersions, ErrorCode, Heartbeat, SaslAuthenticate, SaslHandshake } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { LoginState } from './login-state.ts';
+import { SaslSession } from './sasl-session.ts';
 
 const alice = { principal: 'User:alice' };
 
-function loggedIn(maxReauthMs = 0, login: { principal: string; validMs?: number } = alice): LoginState {
-  const state = new LoginState({ mechanisms: ['PLAIN', 'SCRAM-SHA-512'], maxReauthMs: () => maxReauthMs });
+function authenticatedSession(
+  maxReauthMs = 0,
+  credentials: { principal: string; validMs?: number } = alice,
+): SaslSession {
+  const state = new SaslSession({ mechanisms: ['PLAIN', 'SCRAM-SHA-512'], maxReauthMs: () => maxReauthMs });
   expect(state.onHandshake('PLAIN', 0)).toBe(ErrorCode.NONE);
-  state.onSucceeded(login, 0);
+  state.onSucceeded(credentials, 0);
   return state;
 }
 
 test('before authentication, only a limited number of ApiVersions and SASL requests is allowed', () => {
-  const state = new LoginState({ mechanisms: ['PLAIN'], maxReauthMs: () => 0 });
+  const state = new SaslSession({ mechanisms: ['PLAIN'], maxReauthMs: () => 0 });
   expect(state.rejectionOf(Heartbeat.key, 0)).toContain('has not authenticated');
   for (const api of [ApiVersions, SaslHandshake, SaslAuthenticate])
     expect(state.rejectionOf(api.key, 0)).toBeUndefined();
@@ -22,7 +25,7 @@ test('before authentication, only a limited number of ApiVersions and SASL reque
 
 test('a session expires with its credentials or after connections.max.reauth.ms, whichever is first', () => {
   const lasts = (maxReauthMs: number, validMs?: number) => {
-    const state = new LoginState({ mechanisms: ['PLAIN'], maxReauthMs: () => maxReauthMs });
+    const state = new SaslSession({ mechanisms: ['PLAIN'], maxReauthMs: () => maxReauthMs });
     return state.onSucceeded(validMs === undefined ? alice : { ...alice, validMs }, 0);
   };
   expect([lasts(0), lasts(5000), lasts(0, 3000), lasts(5000, 3000), lasts(1000, 3000)]).toEqual([
@@ -32,7 +35,7 @@ test('a session expires with its credentials or after connections.max.reauth.ms,
 });
 
 test('after the session expires, only re-authentication is allowed', () => {
-  const state = loggedIn(5000);
+  const state = authenticatedSession(5000);
   expect(state.rejectionOf(Heartbeat.key, 4999)).toBeUndefined();
   expect(state.rejectionOf(Heartbeat.key, 5000)).toContain('session expired');
   expect(state.rejectionOf(SaslHandshake.key, 6000)).toBeUndefined();
@@ -42,27 +45,27 @@ test('after the session expires, only re-authentication is allowed', () => {
 });
 
 test('re-authentication must keep the principal and mechanism, and is rejected within the first second', () => {
-  const early = loggedIn();
+  const early = authenticatedSession();
   expect(early.onHandshake('PLAIN', 999)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
-  expect(early.isOpen(999)).toBe(true);
-  const otherUser = loggedIn();
+  expect(early.isAuthenticated(999)).toBe(true);
+  const otherUser = authenticatedSession();
   expect(otherUser.onHandshake('PLAIN', 1000)).toBe(ErrorCode.NONE);
   expect(otherUser.onSucceeded({ principal: 'User:bob' }, 1000)).toContain('from User:alice to User:bob');
-  expect(otherUser.isOpen(1000)).toBe(false);
-  const otherMechanism = loggedIn();
+  expect(otherUser.isAuthenticated(1000)).toBe(false);
+  const otherMechanism = authenticatedSession();
   expect(otherMechanism.onHandshake('SCRAM-SHA-512', 1000)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
   expect(otherMechanism.rejectionOf(Heartbeat.key, 1000)).toContain('after failed authentication');
 });
 
 test('the session lifetime follows connections.max.reauth.ms of the chosen mechanism', () => {
   const maxReauthMs = (mechanism: string): number => (mechanism === 'PLAIN' ? 5000 : 0);
-  const state = new LoginState({ mechanisms: ['SCRAM-SHA-512', 'PLAIN'], maxReauthMs });
+  const state = new SaslSession({ mechanisms: ['SCRAM-SHA-512', 'PLAIN'], maxReauthMs });
   state.onHandshake('PLAIN', 0);
   expect(state.onSucceeded(alice, 0)).toBe(5000);
 });
 
 test('a session shorter than one second can be renewed before it expires', () => {
-  expect(loggedIn(0, { ...alice, validMs: 900 }).onHandshake('PLAIN', 765)).toBe(ErrorCode.NONE);
-  expect(loggedIn(500).onHandshake('PLAIN', 425)).toBe(ErrorCode.NONE);
-  expect(loggedIn(500).onHandshake('PLAIN', 10)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
+  expect(authenticatedSession(0, { ...alice, validMs: 900 }).onHandshake('PLAIN', 765)).toBe(ErrorCode.NONE);
+  expect(authenticatedSession(500).onHandshake('PLAIN', 425)).toBe(ErrorCode.NONE);
+  expect(authenticatedSession(500).onHandshake('PLAIN', 10)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
 });

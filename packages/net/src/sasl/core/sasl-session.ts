@@ -9,40 +9,40 @@
 import type { Millis } from '@tidelog/core';
 import { ApiVersions, ErrorCode, SaslAuthenticate, SaslHandshake } from '@tidelog/protocol';
 
-export interface LoginRules {
+export interface SaslSessionOptions {
   /** The enabled mechanisms, in the order in which they are advertised. */
   readonly mechanisms: readonly string[];
   /** connections.max.reauth.ms for a mechanism; 0 means no limit. */
   readonly maxReauthMs: (mechanism: string) => Millis;
 }
 
-export interface Login {
+export interface VerifiedCredentials {
   readonly principal: string;
   /** The remaining lifetime of the client's credentials. Undefined if they do not expire. */
   readonly validMs?: Millis;
 }
 
-const loginApis: ReadonlySet<number> = new Set([SaslHandshake.key, SaslAuthenticate.key]);
+const saslApis: ReadonlySet<number> = new Set([SaslHandshake.key, SaslAuthenticate.key]);
 /** Maximum number of requests before authentication. A client needs two ApiVersions, a handshake and a few tokens. */
-const requestsBeforeLogin = 20;
+const maxUnauthenticatedRequests = 20;
 /**
  * Minimum time before re-authentication, capped at half the session lifetime. A client that re-authenticates sooner has
  * misread the lifetime.
  */
-const loginAgainMinMs: Millis = 1000;
+const minReauthIntervalMs: Millis = 1000;
 
-export class LoginState {
-  readonly #rules: LoginRules;
+export class SaslSession {
+  readonly #rules: SaslSessionOptions;
   #mechanism = '';
   #isExchanging = false;
   #isOver = false;
   #principal: string | undefined;
-  #loggedInAt: Millis = 0;
+  #authenticatedAt: Millis = 0;
   /** The monotonic time at which the session expires. */
   #endsAt: Millis = Infinity;
   #requests = 0;
 
-  constructor(rules: LoginRules) {
+  constructor(rules: SaslSessionOptions) {
     this.#rules = rules;
   }
 
@@ -52,7 +52,7 @@ export class LoginState {
   }
 
   /** True if authentication has failed. The connection must then be closed. */
-  get isOver(): boolean {
+  get hasFailed(): boolean {
     return this.#isOver;
   }
 
@@ -61,22 +61,22 @@ export class LoginState {
   }
 
   /** Returns true if the client is authenticated and its session has not expired, so that any request is allowed. */
-  isOpen(now: Millis): boolean {
+  isAuthenticated(now: Millis): boolean {
     return this.#principal !== undefined && now < this.#endsAt && !this.#isOver;
   }
 
   /** Returns the reason to reject a request, for the broker log, or undefined if the request is allowed. */
   rejectionOf(apiKey: number, now: Millis): string | undefined {
     if (this.#isOver) return 'the client sent a request after failed authentication';
-    if (this.isOpen(now)) return undefined;
+    if (this.isAuthenticated(now)) return undefined;
     if (this.#principal !== undefined) {
-      if (loginApis.has(apiKey)) return undefined;
+      if (saslApis.has(apiKey)) return undefined;
       return 'the SASL session expired and the client did not re-authenticate in time';
     }
-    if (++this.#requests > requestsBeforeLogin) {
-      return `the client sent over ${requestsBeforeLogin} requests without authenticating`;
+    if (++this.#requests > maxUnauthenticatedRequests) {
+      return `the client sent over ${maxUnauthenticatedRequests} requests without authenticating`;
     }
-    if (loginApis.has(apiKey) || apiKey === ApiVersions.key) return undefined;
+    if (saslApis.has(apiKey) || apiKey === ApiVersions.key) return undefined;
     return "the client has not authenticated: this listener requires SASL. Check the client's security.protocol";
   }
 
@@ -84,8 +84,8 @@ export class LoginState {
   onHandshake(mechanism: string, now: Millis): ErrorCode {
     const isFirst = this.#principal === undefined;
     if (this.#isExchanging) return this.#end(ErrorCode.ILLEGAL_SASL_STATE);
-    const againMs = Math.min(loginAgainMinMs, (this.#endsAt - this.#loggedInAt) / 2);
-    if (!isFirst && now - this.#loggedInAt < againMs) return ErrorCode.ILLEGAL_SASL_STATE;
+    const minIntervalMs = Math.min(minReauthIntervalMs, (this.#endsAt - this.#authenticatedAt) / 2);
+    if (!isFirst && now - this.#authenticatedAt < minIntervalMs) return ErrorCode.ILLEGAL_SASL_STATE;
     if (!this.#rules.mechanisms.includes(mechanism)) return this.#end(ErrorCode.UNSUPPORTED_SASL_MECHANISM);
     if (!isFirst && mechanism !== this.#mechanism) return this.#end(ErrorCode.ILLEGAL_SASL_STATE);
     this.#mechanism = mechanism;
@@ -102,7 +102,7 @@ export class LoginState {
   /**
    * Completes an exchange. Returns the session lifetime (0 if unlimited), or the reason to reject the authentication.
    */
-  onSucceeded({ principal, validMs }: Login, now: Millis): Millis | string {
+  onSucceeded({ principal, validMs }: VerifiedCredentials, now: Millis): Millis | string {
     if (this.#principal !== undefined && principal !== this.#principal) {
       this.#isOver = true;
       return `cannot change the principal from ${this.#principal} to ${principal} during re-authentication`;
@@ -113,11 +113,11 @@ export class LoginState {
     }
     this.#principal = principal;
     this.#isExchanging = false;
-    this.#loggedInAt = now;
+    this.#authenticatedAt = now;
     const maxReauthMs = this.#rules.maxReauthMs(this.#mechanism);
-    const lastsMs = Math.min(validMs ?? Infinity, maxReauthMs > 0 ? maxReauthMs : Infinity);
-    this.#endsAt = now + lastsMs;
-    return lastsMs === Infinity ? 0 : lastsMs;
+    const lifetimeMs = Math.min(validMs ?? Infinity, maxReauthMs > 0 ? maxReauthMs : Infinity);
+    this.#endsAt = now + lifetimeMs;
+    return lifetimeMs === Infinity ? 0 : lifetimeMs;
   }
 
   onFailed(): void {

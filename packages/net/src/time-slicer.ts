@@ -17,7 +17,7 @@ interface Unfinished {
   advance(): boolean | Promise<unknown>;
 }
 
-export class Slices {
+export class TimeSlicer {
   readonly #world: Pick<World, 'clock' | 'timers'>;
   readonly #unfinished: Unfinished[] = [];
   #isDue = false;
@@ -43,20 +43,20 @@ export class Slices {
         return false;
       };
       if (first === undefined) this.#queue({ advance });
-      else void this.#goOnAfter(first, { advance });
+      else void this.#resumeAfter(first, { advance });
     });
   }
 
   /** Resumes work as soon as `wait` resolves. Like new work, it gets a slice immediately instead of being queued. */
-  async #goOnAfter(wait: Promise<unknown>, unfinished: Unfinished): Promise<void> {
+  async #resumeAfter(wait: Promise<unknown>, unfinished: Unfinished): Promise<void> {
     await wait;
-    this.#goOn(unfinished);
+    this.#resume(unfinished);
   }
 
-  #goOn(unfinished: Unfinished): void {
+  #resume(unfinished: Unfinished): void {
     const rest = unfinished.advance();
     if (rest === true) this.#queue(unfinished);
-    else if (rest instanceof Promise) void this.#goOnAfter(rest, unfinished);
+    else if (rest instanceof Promise) void this.#resumeAfter(rest, unfinished);
   }
 
   #queue(unfinished: Unfinished): void {
@@ -82,7 +82,7 @@ export class Slices {
     this.#world.timers.after(0, () => {
       this.#isDue = false;
       const next = this.#unfinished.shift();
-      if (next !== undefined) this.#goOn(next);
+      if (next !== undefined) this.#resume(next);
       this.#continueLater();
     });
   }

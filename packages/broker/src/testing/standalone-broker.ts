@@ -7,7 +7,7 @@ import { defaultGroupConfig } from '@tidelog/coordinator';
 import { Chunks, createNodeWorld, noMetrics, randomUuid, silentLogger, type World } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import { encodeRecord, MetadataLoader, type AnyMetadataRecord } from '@tidelog/metadata';
-import { Slices, type BoundHandler, type RequestContext } from '@tidelog/net';
+import { TimeSlicer, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
   AllocateProducerIds,
   BrokerHeartbeat,
@@ -28,7 +28,7 @@ import { defaultReplicationConfig } from './test-broker.ts';
 import { transactionConfig } from './transactions.ts';
 
 type HeartbeatRequest = RequestInputOf<typeof BrokerHeartbeat>;
-type HeartbeatAnswer = Partial<ResponseOf<typeof BrokerHeartbeat>>;
+type HeartbeatResponse = Partial<ResponseOf<typeof BrokerHeartbeat>>;
 
 /** The principal of inter-broker requests, which loop back to this broker. */
 const peer = { principal: 'User:admin' };
@@ -37,30 +37,30 @@ const brokerEpoch = 0;
 const incarnationId = 'AAAAAAAAAAAAAAAAAAAAAA';
 const dayMs = 86_400_000;
 
-interface LoneBrokerParts {
+interface StandaloneBrokerParts {
   readonly authorizer: Authorizer | StandardAuthorizer;
   readonly remove: () => void;
 }
 
-export class LoneBroker {
+export class StandaloneBroker {
   readonly broker: Broker;
   readonly store: LogStore;
   readonly heartbeats: HeartbeatRequest[] = [];
   /** The client requests that were forwarded to the controller. The fake controller rejects all of them. */
   readonly forwarded: { readonly apiKey: number; readonly principal: string }[] = [];
   /** The topics that the broker requested with CreateTopics. The fake controller does not create them. */
-  readonly wanted: RequestInputOf<typeof CreateTopics>['topics'][number][] = [];
+  readonly requestedTopics: RequestInputOf<typeof CreateTopics>['topics'][number][] = [];
   /** Produces the controller's response to a heartbeat. */
-  answer: (request: HeartbeatRequest) => HeartbeatAnswer = () => ({ isCaughtUp: true, isFenced: false });
+  onHeartbeat: (request: HeartbeatRequest) => HeartbeatResponse = () => ({ isCaughtUp: true, isFenced: false });
   readonly #loader = new MetadataLoader({ logger: silentLogger });
   readonly #remove: () => void;
-  readonly #slices: Slices;
+  readonly #slices: TimeSlicer;
   readonly #handlers: ReadonlyMap<number, BoundHandler>;
   #nextOffset = 0;
 
-  private constructor(world: World, store: LogStore, { authorizer, remove }: LoneBrokerParts) {
+  private constructor(world: World, store: LogStore, { authorizer, remove }: StandaloneBrokerParts) {
     this.store = store;
-    this.#slices = new Slices(world);
+    this.#slices = new TimeSlicer(world);
     this.#remove = remove;
     if ('onMetadata' in authorizer) this.#loader.addPublisher(authorizer);
     const quotas = quotasWith(world.clock);
@@ -68,7 +68,7 @@ export class LoneBroker {
     const controller = {
       send: async <A extends Api>(api: A, request: RequestInputOf<A>): Promise<ResponseOf<A>> => {
         await Promise.resolve();
-        return this.#answer(api, request) as ResponseOf<A>;
+        return this.#respond(api, request) as ResponseOf<A>;
       },
     };
     this.broker = new Broker({
@@ -88,15 +88,15 @@ export class LoneBroker {
     this.#handlers = new Map(this.broker.handlers().map((handler) => [handler.api.key, handler]));
   }
 
-  get served(): readonly BoundHandler[] {
+  get handlers(): readonly BoundHandler[] {
     return [...this.#handlers.values()];
   }
 
   /** Starts the broker and resolves when it is unfenced. */
   static async start(
     world: World = createNodeWorld(),
-    authorizer: LoneBrokerParts['authorizer'] = allowAll,
-  ): Promise<LoneBroker> {
+    authorizer: StandaloneBrokerParts['authorizer'] = allowAll,
+  ): Promise<StandaloneBroker> {
     const directory = `${tmpdir()}/tidelog-broker-${randomUuid(world.random)}`;
     world.disk.makeDirectory(directory);
     const logDirs = [{ path: directory, directoryId: 'EEEEEEEEEEEEEEEEEEEEEQ' }];
@@ -107,11 +107,11 @@ export class LoneBroker {
       config: { logDefaults: defaultLogConfig, cleaner: { backoffMs: 5 } },
     });
     const remove = (): void => world.disk.removeDirectory(directory);
-    const lone = new LoneBroker(world, store, { authorizer, remove });
+    const standalone = new StandaloneBroker(world, store, { authorizer, remove });
     const logDirIds = logDirs.map(({ directoryId }) => directoryId);
     const identity = { incarnationId, rack: null, listeners: [], features: [], previousBrokerEpoch: -1 };
-    lone.broker.start({ ...identity, logDirs: logDirIds });
-    lone.commit({
+    standalone.broker.start({ ...identity, logDirs: logDirIds });
+    standalone.commit({
       type: 'registerBroker',
       brokerId: nodeId,
       incarnationId,
@@ -124,8 +124,8 @@ export class LoneBroker {
       logDirs: logDirIds,
       cordonedLogDirs: [],
     });
-    await lone.broker.ready;
-    return lone;
+    await standalone.broker.ready;
+    return standalone;
   }
 
   /** Commits metadata records as one batch and returns the offset of the last one. */
@@ -151,8 +151,8 @@ export class LoneBroker {
   ): Promise<ResponseOf<A>> {
     const handler = this.#handlers.get(api.key);
     if (handler === undefined) throw new Error(`the broker has no handler for ${api.name}`);
-    const asked = api.request.decode(Chunks.of(api.request.encode(request, apiVersion).toBuffer()), apiVersion);
-    const response = await handler.handle(asked as never, {
+    const decoded = api.request.decode(Chunks.of(api.request.encode(request, apiVersion).toBuffer()), apiVersion);
+    const response = await handler.handle(decoded as never, {
       apiVersion,
       clientId: 'test',
       correlationId: 1,
@@ -178,17 +178,17 @@ export class LoneBroker {
   }
 
   async stop(): Promise<void> {
-    this.answer = () => ({ shouldShutDown: true });
+    this.onHeartbeat = () => ({ shouldShutDown: true });
     await this.broker.shutdown();
     await this.store.close({ brokerEpoch });
     this.#remove();
   }
 
-  #answer(api: Api, request: unknown): object {
+  #respond(api: Api, request: unknown): object {
     if (api.key === BrokerRegistration.key) return { errorCode: 0, brokerEpoch };
     if (api.key === AllocateProducerIds.key) return { errorCode: 0, producerIdStart: 0, producerIdLen: 1000 };
     if (api.key === CreateTopics.key) {
-      this.wanted.push(...(request as RequestInputOf<typeof CreateTopics>).topics);
+      this.requestedTopics.push(...(request as RequestInputOf<typeof CreateTopics>).topics);
       return { topics: [] };
     }
     if (api.key === Envelope.key) {
@@ -199,7 +199,7 @@ export class LoneBroker {
     if (api.key !== BrokerHeartbeat.key) return { errorCode: 0, directories: [] };
     const heartbeat = request as HeartbeatRequest;
     this.heartbeats.push(heartbeat);
-    const { isCaughtUp = true, isFenced = false, shouldShutDown = false } = this.answer(heartbeat);
+    const { isCaughtUp = true, isFenced = false, shouldShutDown = false } = this.onHeartbeat(heartbeat);
     return { errorCode: 0, isCaughtUp, isFenced, shouldShutDown };
   }
 }

@@ -16,7 +16,7 @@ async function start(options: TlsOptions = server, limits: KafkaListenerOptions[
     principalOf: ({ subject }) => (subject.includes('CN=alice') ? 'User:alice' : undefined),
   };
   const running = await startListener({ tls, limits });
-  const ask = async (with_?: ConnectionOptions): Promise<string> => {
+  const principalFor = async (with_?: ConnectionOptions): Promise<string> => {
     const connection = new Connection({
       world,
       host: '127.0.0.1',
@@ -32,15 +32,15 @@ async function start(options: TlsOptions = server, limits: KafkaListenerOptions[
       connection.close();
     }
   };
-  return { ...running, ask };
+  return { ...running, principalFor };
 }
 
 test('the principal comes from the client certificate, or is anonymous if none is requested', async () => {
-  const { ask, listener } = await start();
-  expect(await ask(client)).toBe('User:alice');
+  const { principalFor, listener } = await start();
+  expect(await principalFor(client)).toBe('User:alice');
   await listener.stop();
   const open = await start({ ...server, requestCert: false });
-  expect(await open.ask(client)).toBe('User:ANONYMOUS');
+  expect(await open.principalFor(client)).toBe('User:ANONYMOUS');
   await open.listener.stop();
 });
 
@@ -52,20 +52,20 @@ test.each([
   ['has an untrusted certificate', { ...server, ca: testNode.cert }, client, 'is not signed by a trusted CA'],
   ['matches no principal mapping rule', server, nameless, 'no rule in ssl.principal.mapping.rules matches'],
   ['supports only old TLS versions', server, old, 'supports none of the TLS versions in ssl.enabled.protocols'],
-])('a client that %s is rejected, and the reason is logged', async (_, options, mistaken, told) => {
-  const { ask, listener, log } = await start(options);
-  await expect(ask(mistaken)).rejects.toThrow();
+])('a client that %s is rejected, and the reason is logged', async (_, options, mistaken, expected) => {
+  const { principalFor, listener, log } = await start(options);
+  await expect(principalFor(mistaken)).rejects.toThrow();
   await until(() => log.lines.some(({ level }) => level === 'warn'));
-  expect(log.lines.find(({ level }) => level === 'warn')?.message).toContain(told);
+  expect(log.lines.find(({ level }) => level === 'warn')?.message).toContain(expected);
   await until(() => listener.connectionCount === 0);
   await listener.stop();
 });
 
 test('the oldest stalled handshake is closed to admit a new client', async () => {
-  const { ask, connect, listener } = await start(server, { pendingLoginsMaxPerIp: 3 });
+  const { principalFor, connect, listener } = await start(server, { maxPendingAuthenticationsPerIp: 3 });
   const silent = Array.from({ length: 3 }, () => connect());
   await until(() => listener.connectionCount === 3);
-  expect(await ask(client)).toBe('User:alice');
+  expect(await principalFor(client)).toBe('User:alice');
   await until(() => silent[0]?.closed === true);
   expect(silent.map(({ closed }) => closed)).toEqual([true, false, false]);
   await listener.stop();
@@ -73,38 +73,38 @@ test('the oldest stalled handshake is closed to admit a new client', async () =>
 });
 
 test('a plaintext connection to a TLS port is closed, and both sides report the likely cause', async () => {
-  const { ask, connect, listener, log } = await start();
+  const { principalFor, connect, listener, log } = await start();
   const plaintext = connect();
   plaintext.apiVersions(3, 1);
   await until(() => plaintext.closed && log.lines.some(({ level }) => level === 'warn'));
   expect(log.lines.find(({ level }) => level === 'warn')?.message).toContain('the client sent plaintext to a TLS port');
   expect(plaintext.frames).toEqual([]);
-  await expect(ask()).rejects.toThrow('closed the connection immediately: the listener may require TLS');
+  await expect(principalFor()).rejects.toThrow('closed the connection immediately: the listener may require TLS');
   await listener.stop();
 });
 
 test('a client can connect without SNI or with an unknown server name', async () => {
-  const { ask, listener } = await start();
+  const { principalFor, listener } = await start();
   const checkServerIdentity = (): undefined => undefined;
   for (const servername of ['', 'elsewhere.example']) {
-    expect(await ask({ ...client, servername, checkServerIdentity })).toBe('User:alice');
+    expect(await principalFor({ ...client, servername, checkServerIdentity })).toBe('User:alice');
   }
   await listener.stop();
 });
 
 test('an incomplete handshake times out', async () => {
-  const { ask, connect, listener, log } = await start({ ...server, handshakeTimeout: 200 });
+  const { principalFor, connect, listener, log } = await start({ ...server, handshakeTimeout: 200 });
   const half = connect();
   // The first few bytes of a 512-byte ClientHello.
   half.send(Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, 0xfc, 0x03, 0x03]));
-  await until(() => half.closed && log.complaints.length > 0);
-  expect(log.complaints[0]).toContain('did not complete the handshake in time');
-  expect(await ask(client)).toBe('User:alice');
+  await until(() => half.closed && log.warnings.length > 0);
+  expect(log.warnings[0]).toContain('did not complete the handshake in time');
+  expect(await principalFor(client)).toBe('User:alice');
   await listener.stop();
 });
 
 test('TLS renegotiation is rejected (CVE-2011-1473)', async () => {
-  const { ask, listener, log } = await start();
+  const { principalFor, listener, log } = await start();
   const stream = connectTls({ ...client, host: '127.0.0.1', port: listener.port, maxVersion: 'TLSv1.2' });
   await once(stream, 'secureConnect');
   const outcome = new Promise((resolve) => {
@@ -113,14 +113,14 @@ test('TLS renegotiation is rejected (CVE-2011-1473)', async () => {
   });
   expect(await outcome).toBe('rejected');
   await until(() => listener.connectionCount === 0);
-  expect(log.complaints).toEqual(['connection closed: the client attempted TLS renegotiation, which is not allowed']);
-  expect(await ask(client)).toBe('User:alice');
+  expect(log.warnings).toEqual(['connection closed: the client attempted TLS renegotiation, which is not allowed']);
+  expect(await principalFor(client)).toBe('User:alice');
   stream.destroy();
   await listener.stop();
 });
 
 test('a handshake above the connection rate is delayed, and a client that disconnects is released', async () => {
-  const { ask, connect, listener } = await start(server, { maxConnectionCreationRate: 5 });
+  const { principalFor, connect, listener } = await start(server, { maxConnectionCreationRate: 5 });
   const before = world.clock.monotonic();
   // The limiter allows a burst of one second's worth of connections (5), plus one.
   const hasty = Array.from({ length: 6 }, () => connect());
@@ -128,7 +128,7 @@ test('a handshake above the connection rate is delayed, and a client that discon
   const gone = connect();
   await until(() => listener.connectionCount === 7);
   gone.socket.destroy(new Error('reset'));
-  expect(await ask(client)).toBe('User:alice');
+  expect(await principalFor(client)).toBe('User:alice');
   expect(world.clock.monotonic() - before).toBeGreaterThan(390);
   for (const { socket } of hasty) socket.destroy();
   await until(() => listener.connectionCount === 0);
