@@ -11,7 +11,7 @@ afterEach(async () => {
   world.disk.removeDirectory('/a');
 });
 
-/** A node that leads in epoch 1, its log with so many batches of one record behind the one of the election. */
+/** Opens a leader in epoch 1 whose log has the LeaderChange batch followed by `batches` single-record batches. */
 async function leaderWith(batches: number): Promise<Fixture> {
   fixture = await openNode({ world, directory: '/a' });
   const recorder = new Recorder();
@@ -28,7 +28,7 @@ function busyFor(ms: number): void {
   while (world.clock.monotonic() < end);
 }
 
-/** Writes what it hears as lines, and takes its time about each batch. */
+/** A listener that records its callbacks as lines and runs a slow handler for each batch. */
 class SlowListener implements RaftListener {
   readonly lines: string[] = [];
   readonly #take: (batch: CommittedBatch, lines: string[]) => Steps | void;
@@ -47,7 +47,7 @@ class SlowListener implements RaftListener {
   }
 
   onLeaderChange({ isLeader }: { readonly isLeader: boolean }): void {
-    this.lines.push(isLeader ? 'leads' : 'leads not');
+    this.lines.push(isLeader ? 'leader' : 'not leader');
   }
 
   async until(line: string): Promise<void> {
@@ -55,21 +55,21 @@ class SlowListener implements RaftListener {
   }
 }
 
-test('what takes long is handed on in slices: others have their turns between, and the order is kept', async () => {
+test('delivery to a slow listener yields to the event loop and keeps batches in order', async () => {
   const { node } = await leaderWith(10);
   const listener = new SlowListener((_, lines) => {
     busyFor(3);
-    if (lines.length === 1) setTimeout(() => lines.push('another turn'), 0);
+    if (lines.length === 1) setTimeout(() => lines.push('timer fired'), 0);
   });
   node.subscribe(listener);
   await listener.until('batch 10');
-  expect(listener.lines.indexOf('another turn')).toBeLessThan(listener.lines.indexOf('batch 10'));
+  expect(listener.lines.indexOf('timer fired')).toBeLessThan(listener.lines.indexOf('batch 10'));
   expect(listener.lines.filter((line) => line.startsWith('batch'))).toEqual(
     Array.from({ length: 11 }, (_, offset) => `batch ${offset}`),
   );
 });
 
-test('a batch that is taken in steps is over before anything else is told, the leadership included', async () => {
+test('a listener finishes the steps of a batch before it receives the next batch or leadership', async () => {
   const { node } = await leaderWith(1);
   const listener = new SlowListener(({ baseOffset }, lines) =>
     (function* () {
@@ -82,10 +82,10 @@ test('a batch that is taken in steps is over before anything else is told, the l
   );
   node.subscribe(listener);
   await listener.until('1c');
-  expect(listener.lines).toEqual(['batch 0', '0a', '0b', '0c', 'leads', 'batch 1', '1a', '1b', '1c']);
+  expect(listener.lines).toEqual(['batch 0', '0a', '0b', '0c', 'leader', 'batch 1', '1a', '1b', '1c']);
 });
 
-test('a listener that is in the middle of a batch hears at once that its node does not lead any more', async () => {
+test('a listener is notified of lost leadership immediately, even in the middle of a batch', async () => {
   const { node } = await leaderWith(1);
   const listener = new SlowListener(({ baseOffset }, lines) =>
     (function* () {
@@ -97,20 +97,20 @@ test('a listener that is in the middle of a batch hears at once that its node do
     })(),
   );
   node.subscribe(listener);
-  await listener.until('leads');
+  await listener.until('leader');
   node.resign({ epoch: 1, reason: 'test' });
   await listener.until('1 done');
-  // By now it may lead again.
-  expect(listener.lines.slice(0, 6)).toEqual(['batch 0', '0 done', 'leads', 'batch 1', 'leads not', '1 done']);
+  // The node may have been re-elected by now, so check only the first lines.
+  expect(listener.lines.slice(0, 6)).toEqual(['batch 0', '0 done', 'leader', 'batch 1', 'not leader', '1 done']);
 });
 
-test('nothing is handed on once the node has stopped', async () => {
+test('no batches are delivered after shutdown', async () => {
   const { node } = await leaderWith(10);
   const listener = new SlowListener(() => busyFor(3));
   node.subscribe(listener);
   await node.shutdown();
-  const heard = listener.lines.length;
-  expect(heard).toBeLessThan(11);
+  const delivered = listener.lines.length;
+  expect(delivered).toBeLessThan(11);
   await new Promise((resolve) => setTimeout(resolve, 20));
-  expect(listener.lines.length).toBe(heard);
+  expect(listener.lines.length).toBe(delivered);
 });

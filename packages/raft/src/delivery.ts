@@ -1,14 +1,13 @@
 /**
- * Committed batches to listeners: each has a position of its own, sees every batch once and in order, and gets the
- * newest snapshot first when it is fresh or behind the log's start. What this node itself appended is handed on from
- * memory.
+ * Delivers committed batches to listeners. Each listener has its own position and receives every batch once, in order.
+ * A listener that is new or behind the log start offset first receives the latest snapshot. Batches that this node
+ * appended as the leader are delivered from memory.
  *
- * What there is to hand on is handed on at once as far as a slice of time goes, the rest in later turns: ten thousand
- * records are a tenth of a second for two listeners. A batch whose listener takes it in steps counts when the last is
- * done.
+ * Delivery yields to the event loop after each time slice, because 10,000 records take about 100 ms with two listeners.
+ * If a listener processes a batch in steps, the batch counts as delivered after the last step.
  *
- * A leader change waits in line: "you lead epoch 7" comes when everything up to the LeaderChange record of epoch 7
- * has been delivered, "you do not" at once.
+ * A listener learns that this node is the leader only after it has received all records up to that epoch's LeaderChange
+ * record. Any other leader change is reported immediately.
  */
 import type { Millis, Steps, Timer, World } from '@tidelog/core';
 import { batchesOf } from '@tidelog/protocol';
@@ -34,15 +33,15 @@ export interface DeliveryOptions {
 interface Subscription {
   readonly listener: RaftListener;
   nextOffset: number;
-  /** Nothing was delivered yet. */
+  /** True until the first delivery attempt, which checks for a snapshot. */
   isFresh: boolean;
   isReading: boolean;
   isEnded: boolean;
-  /** What was read and is not handed on yet. */
+  /** Batches that were read from the log but not yet delivered. */
   batches: ReadBatches | undefined;
-  /** What the listener has left to do about the batch before `nextOffset`. */
+  /** The listener's remaining steps for the batch before `nextOffset`. */
   steps: Steps | undefined;
-  /** A leadership that waits for the batches before it. */
+  /** A leader change that has not been reported yet, because earlier batches must be delivered first. */
   pending: (LeaderChange & { readonly epochStartOffset: number }) | undefined;
 }
 
@@ -54,10 +53,10 @@ interface ReadBatches {
 export class Delivery {
   readonly #options: DeliveryOptions;
   readonly #subscriptions = new Set<Subscription>();
-  /** Own batches that are not delivered to everybody yet, by base offset. */
+  /** Batches that this node appended and that some listener has not yet received, by base offset. */
   readonly #recent = new Map<number, CommittedBatch>();
   #leader: (LeaderChange & { readonly epochStartOffset: number }) | undefined;
-  /** The next slice; until then nothing is handed on. */
+  /** The timer for the next time slice. No batches are delivered while it is set. */
   #later: Timer | undefined;
 
   constructor(options: DeliveryOptions) {
@@ -82,7 +81,7 @@ export class Delivery {
     };
   }
 
-  /** A batch that this node appended as the leader: it need not be read back. */
+  /** Caches a batch that this node appended as the leader, so that it need not be read back from the log. */
   remember(batch: CommittedBatch): void {
     if (this.#subscriptions.size > 0) this.#recent.set(batch.baseOffset, batch);
   }
@@ -101,14 +100,14 @@ export class Delivery {
     for (const { listener } of this.#subscriptions) listener.onSnapshotDue?.(due);
   }
 
-  /** Brings every listener as far as possible: now as far as the slice goes. */
+  /** Delivers committed batches to all listeners until they have caught up or the time slice ends. */
   pump(): void {
     const until = this.#sliceEnd();
     for (const subscription of this.#subscriptions) this.#pump(subscription, until);
     this.#forgetDelivered();
   }
 
-  /** Nothing more is handed on. */
+  /** Stops delivery and removes all listeners. */
   stop(): void {
     this.#later?.cancel();
     for (const subscription of this.#subscriptions) subscription.isEnded = true;
@@ -130,7 +129,7 @@ export class Delivery {
         const outcome = this.#advance(subscription);
         if (outcome === 'done') return;
         if (outcome === 'again') {
-          if (this.#options.world.clock.monotonic() >= until) this.#goOnLater();
+          if (this.#options.world.clock.monotonic() >= until) this.#scheduleNextSlice();
           continue;
         }
         subscription.isReading = true;
@@ -145,7 +144,7 @@ export class Delivery {
     }
   }
 
-  #goOnLater(): void {
+  #scheduleNextSlice(): void {
     this.#later = this.#options.world.timers.after(0, () => {
       this.#later = undefined;
       this.pump();
@@ -171,7 +170,7 @@ export class Delivery {
       if (steps.next().done === true) subscription.steps = undefined;
       return 'again';
     }
-    if (batches !== undefined) return this.#handOnNext(subscription, batches);
+    if (batches !== undefined) return this.#deliverNext(subscription, batches);
     const { highWatermark, logStartOffset } = this.#options.position();
     if (subscription.isFresh || subscription.nextOffset < logStartOffset) {
       const snapshot = this.#options.latestSnapshot();
@@ -187,7 +186,7 @@ export class Delivery {
     if (subscription.nextOffset >= highWatermark) return 'done';
     const own = this.#recent.get(subscription.nextOffset);
     if (own !== undefined && own.lastOffset < highWatermark) {
-      handOn(subscription, own);
+      deliver(subscription, own);
       return 'again';
     }
     const range = { offset: subscription.nextOffset, upTo: highWatermark, maxBytes: readBytes };
@@ -196,26 +195,27 @@ export class Delivery {
     return this.#take(subscription, outcome) ? 'again' : 'done';
   }
 
-  /** False when there is nothing to hand on. */
+  /** Stores the result of a log read. Returns false if there is nothing to deliver. */
   #take(subscription: Subscription, outcome: ReadOutcome): boolean {
-    if (outcome.kind === 'error') throw new Error(`committed records can not be read: ${outcome.detail}`);
-    // The log's start has moved on meanwhile: the next look finds the snapshot.
+    if (outcome.kind === 'error')
+      throw new Error(`failed to read committed records from the metadata log: ${outcome.detail}`);
+    // If the log start offset advanced during the read, the next attempt delivers the snapshot.
     if (outcome.kind === 'outOfRange') return this.#options.position().logStartOffset > subscription.nextOffset;
     subscription.batches = { from: subscription.nextOffset, rest: batchesOf(outcome.records) };
     return true;
   }
 
-  #handOnNext(subscription: Subscription, { from, rest }: ReadBatches): 'done' | 'again' {
-    // Not for-of, which would end what is left with the first batch.
+  #deliverNext(subscription: Subscription, { from, rest }: ReadBatches): 'done' | 'again' {
+    // A for-of loop would close the iterator on the early return, dropping the remaining batches.
     for (let next = rest.next(); next.done !== true; next = rest.next()) {
       const { header, bytes } = next.value;
       if (header.lastOffset < subscription.nextOffset) continue;
       if (header.lastOffset >= this.#options.position().highWatermark) break;
-      handOn(subscription, committedBatch(bytes, header));
+      deliver(subscription, committedBatch(bytes, header));
       return 'again';
     }
     subscription.batches = undefined;
-    // When there was nothing, what is committed is not written here yet.
+    // No progress means that the committed records have not been written locally yet.
     return subscription.nextOffset > from ? 'again' : 'done';
   }
 
@@ -240,7 +240,7 @@ export class Delivery {
   }
 }
 
-function handOn(subscription: Subscription, batch: CommittedBatch): void {
+function deliver(subscription: Subscription, batch: CommittedBatch): void {
   subscription.nextOffset = batch.lastOffset + 1;
   subscription.steps = subscription.listener.onCommitted(batch) ?? undefined;
 }

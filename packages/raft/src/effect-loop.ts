@@ -1,26 +1,27 @@
 /**
- * Runs the core: steps it the moment an input arrives, performs the effects of a turn together and in order at the end
- * of the turn, and wakes it at its deadline.
+ * Drives the Raft core. It applies each input immediately, performs the resulting effects in order at the end of the
+ * event loop iteration, and sets a timer for the core's next deadline.
  *
- *   step(input) ──▶ core ──▶ [ effects of this turn ] ── end of turn ──▶ perform, one after the other
+ *   step(input) ──▶ core ──▶ [ queued effects ] ── end of iteration ──▶ perform in order
  *
- * It differs from core's Driver in that stepping is immediate, because `append` must say at once which offsets it got.
- * An effect that takes time (a truncation) holds up those behind it: what is sent must not overtake what it relies on.
- * So does one that finds the disk full, or no descriptor left: it is tried again until there is one, and the node is
- * silent until then.
+ * Unlike the Driver in @tidelog/core it steps synchronously, because `append` must return the assigned offsets.
+ *
+ * An asynchronous effect, such as a truncation, blocks the effects after it, so that no message is sent before the
+ * state that it depends on is persisted. An effect that fails for lack of disk space or file descriptors also blocks
+ * the queue and is retried until it succeeds. The node sends nothing in the meantime.
  */
 import { DiskError, type Timer, type World } from '@tidelog/core';
 import type { RaftEffect, RaftInput } from './core/events.ts';
 import type { LogBatch } from './core/log-batch.ts';
 import type { RaftCore } from './core/raft-core.ts';
 
-const roomRetryMs = 500;
+const resourceRetryMs = 500;
 
 export interface EffectLoopOptions {
   readonly world: World;
   readonly core: RaftCore;
   readonly perform: (effect: RaftEffect) => Promise<void> | undefined;
-  readonly onNoRoom: (error: DiskError) => void;
+  readonly onResourceExhausted: (error: DiskError) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -29,8 +30,8 @@ export class EffectLoop {
   readonly #queue: RaftEffect[] = [];
   #scheduled = false;
   #waiting = false;
-  #lacksRoom = false;
-  #hasToldOfNoRoom = false;
+  #isResourceExhausted = false;
+  #hasReportedExhaustion = false;
   #stopped = false;
   #timer: Timer | undefined;
   #timerAt = Infinity;
@@ -39,13 +40,13 @@ export class EffectLoop {
     this.#options = options;
   }
 
-  /** Nothing leaves this node for now; whoever asks it something should be turned away. */
-  get lacksRoom(): boolean {
-    return this.#lacksRoom;
+  /** True while effects are blocked by a lack of disk space or file descriptors. Callers should reject requests. */
+  get isResourceExhausted(): boolean {
+    return this.#isResourceExhausted;
   }
 
   step(input: RaftInput): void {
-    if (this.#stopped || (this.#lacksRoom && input.kind === 'tick')) return;
+    if (this.#stopped || (this.#isResourceExhausted && input.kind === 'tick')) return;
     const { core, world } = this.#options;
     this.#guard(() => core.step(input, world.clock.monotonic(), this.#queue));
     this.#schedule();
@@ -85,23 +86,23 @@ export class EffectLoop {
       try {
         const pending = this.#options.perform(effect);
         this.#queue.shift();
-        this.#hasToldOfNoRoom = false;
+        this.#hasReportedExhaustion = false;
         if (pending !== undefined) this.#wait(pending);
       } catch (error) {
-        if (error instanceof DiskError && error.isResourceExhausted) this.#waitForRoom(error);
+        if (error instanceof DiskError && error.isResourceExhausted) this.#waitForResources(error);
         else this.#fail(error);
       }
     }
   }
 
-  #waitForRoom(error: DiskError): void {
+  #waitForResources(error: DiskError): void {
     this.#waiting = true;
-    this.#lacksRoom = true;
-    if (!this.#hasToldOfNoRoom) this.#options.onNoRoom(error);
-    this.#hasToldOfNoRoom = true;
-    this.#options.world.timers.after(roomRetryMs, () => {
+    this.#isResourceExhausted = true;
+    if (!this.#hasReportedExhaustion) this.#options.onResourceExhausted(error);
+    this.#hasReportedExhaustion = true;
+    this.#options.world.timers.after(resourceRetryMs, () => {
       this.#waiting = false;
-      this.#lacksRoom = false;
+      this.#isResourceExhausted = false;
       this.#drain();
       this.#arm();
     });
@@ -124,14 +125,14 @@ export class EffectLoop {
   }
 
   #arm(): void {
-    if (this.#stopped || this.#lacksRoom) return;
+    if (this.#stopped || this.#isResourceExhausted) return;
     const { core, world } = this.#options;
     const at = core.nextDeadline();
     if (at === this.#timerAt) return;
     this.#timer?.cancel();
     this.#timerAt = at;
     if (at === Infinity) return;
-    // Timers may fire a fraction early by the monotonic clock; a core that is not due yet would only be asked again.
+    // Round up, because a timer can fire slightly early by the monotonic clock and cause a useless tick.
     this.#timer = world.timers.after(Math.max(0, Math.ceil(at - world.clock.monotonic())), () => {
       this.#timerAt = Infinity;
       this.step({ kind: 'tick' });
@@ -146,7 +147,7 @@ export class EffectLoop {
     }
   }
 
-  /** A broken invariant, or a disk that can not be relied on: nothing more leaves this node. */
+  /** Stops the loop after an invariant violation or a disk failure. The node sends no further messages. */
   #fail(error: unknown): void {
     if (this.#stopped) return;
     this.stop();

@@ -1,16 +1,16 @@
 /**
- * Performs what the core decides, one effect at a time and in its order: quorum-state and log first, peers and
- * listeners after. Every result that takes time goes back to the core as an input.
+ * Performs the core's effects on the `quorum-state` file, the log, the snapshots, peers and listeners. The result of an
+ * asynchronous effect is fed back to the core as an input.
  */
 import { unreachable, type Logger, type World } from '@tidelog/core';
-import type { Answer, SentRequest } from './core/messages.ts';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState, RaftEffect, RaftInput } from './core/events.ts';
 import type { LogBatch } from './core/log-batch.ts';
+import type { OutboundResponse, SentRequest } from './core/messages.ts';
 import type { PeerAddress } from './core/replica-key.ts';
 import type { Delivery } from './delivery.ts';
-import { ask, type AskOptions } from './rpc/ask.ts';
-import type { SnapshotKeeper } from './snapshot-keeper.ts';
+import { sendRequest, type SendOptions } from './rpc/send-request.ts';
+import type { SnapshotManager } from './snapshot-manager.ts';
 import type { MetadataLog } from './storage/metadata-log.ts';
 import type { SnapshotStore } from './storage/snapshot-store.ts';
 
@@ -19,12 +19,12 @@ export interface EffectPerformerOptions {
   readonly logger: Logger;
   readonly log: MetadataLog;
   readonly snapshots: SnapshotStore;
-  readonly keeper: SnapshotKeeper;
+  readonly snapshotManager: SnapshotManager;
   readonly delivery: Delivery;
-  readonly peers: AskOptions;
+  readonly peers: SendOptions;
   readonly step: (input: RaftInput) => void;
   readonly persist: (state: QuorumState) => void;
-  readonly answer: (token: number, answer: Answer) => void;
+  readonly respond: (token: number, response: OutboundResponse) => void;
   readonly finish: () => void;
 }
 
@@ -35,9 +35,9 @@ export class EffectPerformer {
     this.#options = options;
   }
 
-  /** A promise where the next effect must wait. */
+  /** Performs one effect. Returns a promise if the next effect must wait for it. */
   perform(effect: RaftEffect): Promise<void> | undefined {
-    const { log, snapshots, delivery, logger, persist, answer, finish } = this.#options;
+    const { log, snapshots, delivery, logger, persist, respond, finish } = this.#options;
     switch (effect.kind) {
       case 'persistQuorumState':
         persist(effect.state);
@@ -53,8 +53,8 @@ export class EffectPerformer {
       case 'send':
         this.#send(effect.correlation, effect.to, effect.request);
         return undefined;
-      case 'answer':
-        answer(effect.token, effect.answer);
+      case 'respond':
+        respond(effect.token, effect.response);
         return undefined;
       case 'commit':
         this.#commit(effect.highWatermark);
@@ -74,7 +74,7 @@ export class EffectPerformer {
       case 'discardSnapshotPart':
         snapshots.discardPart(effect.id);
         return undefined;
-      case 'note':
+      case 'log':
         logger[effect.level](effect.fields, effect.message);
         return undefined;
       case 'finishShutdown':
@@ -88,10 +88,10 @@ export class EffectPerformer {
   }
 
   #append(batch: LogBatch): void {
-    const { log, delivery, keeper } = this.#options;
+    const { log, delivery, snapshotManager } = this.#options;
     const appended = log.append(batch);
     if (appended === undefined) return;
-    keeper.onAppended(appended.sizeInBytes);
+    snapshotManager.onAppended(appended.sizeInBytes);
     const { payload, baseOffset, lastOffset, epoch } = batch;
     if (payload.kind !== 'values') return;
     const records = payload.values.map((value, i) => ({ offset: baseOffset + i, value }));
@@ -100,26 +100,26 @@ export class EffectPerformer {
   }
 
   async #restartLog(id: OffsetAndEpoch): Promise<void> {
-    const { log, delivery, keeper } = this.#options;
+    const { log, delivery, snapshotManager } = this.#options;
     delivery.forgetFrom(0);
     await log.restartAt(id);
-    keeper.onRestarted(id);
+    snapshotManager.onRestarted(id);
   }
 
   #commit(highWatermark: number): void {
-    const { log, delivery, keeper } = this.#options;
+    const { log, delivery, snapshotManager } = this.#options;
     log.commit(highWatermark);
     delivery.pump();
-    keeper.onCommitted();
+    snapshotManager.onCommitted();
   }
 
   #send(correlation: number, to: PeerAddress, request: SentRequest): void {
     const { peers, step, logger } = this.#options;
-    ask(peers, to, request).then(
+    sendRequest(peers, to, request).then(
       (response) => step({ kind: 'responseReceived', correlation, response }),
       (error: unknown) => {
         const detail = error instanceof Error ? error.message : String(error);
-        logger.debug({ ...to, request: request.kind, detail }, 'a request to a member of the quorum failed');
+        logger.debug({ ...to, request: request.kind, detail }, 'request to a quorum peer failed');
         step({ kind: 'requestFailed', correlation, detail });
       },
     );

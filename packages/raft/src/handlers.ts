@@ -1,6 +1,6 @@
 /**
- * The RPCs that a node answers, one function each, as the server's dispatch calls them. The same `fetch` serves voters
- * and observers. Requests of another cluster, or about another partition, do not reach the core.
+ * The handlers for the Raft RPCs, which the server's dispatcher calls. `fetch` serves both voters and observers.
+ * Requests with the wrong cluster ID or for another partition are rejected before they reach the core.
  */
 import { Chunks } from '@tidelog/core';
 import {
@@ -18,7 +18,7 @@ import {
   type UpdateRaftVoter,
   type Vote,
 } from '@tidelog/protocol';
-import type { Answer, ReadRange, ServedRequest } from './core/messages.ts';
+import type { OutboundResponse, ReadRange, ServedRequest } from './core/messages.ts';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import { isDescribeRequestFor, writeDescribeResponse } from './rpc/describe-quorum.ts';
 import { readSnapshotRequest, writeSnapshotResponse } from './rpc/fetch-snapshot.ts';
@@ -35,7 +35,7 @@ import {
 
 export interface RaftRequestContext {
   readonly apiVersion: number;
-  /** By which the request came: the answer says where the leader is for those who use the listener of that name. */
+  /** The listener that received the request. The response gives the leader's address on the same listener. */
   readonly listenerName: string;
 }
 
@@ -56,21 +56,21 @@ export interface RaftHandlers {
   readonly describeQuorum: RaftHandler<typeof DescribeQuorum>;
 }
 
-/** What the handlers need of their node. */
+/** The operations that the handlers need from the Raft node. */
 export interface RequestServer {
   readonly clusterId: string;
   wallNow(): number;
-  /** Hands a request to the core; resolves with its answer. */
+  /** Passes a request to the core and resolves with its response. */
   serve<K extends ServedRequest['kind']>(
     request: Extract<ServedRequest, { kind: K }>,
     listenerName: string,
-  ): Promise<AnswerTo<K>>;
-  /** Records that the answer names; undefined when the epoch is another one by now, or they can not be read. */
+  ): Promise<ResponseTo<K>>;
+  /** Reads the records for a Fetch response. Resolves to undefined if leadership was lost or the read failed. */
   readRecords(range: ReadRange, epoch: number): Promise<Chunks | undefined>;
   readSnapshot(range: { id: OffsetAndEpoch; position: number; maxBytes: number }): Promise<SnapshotBytes>;
 }
 
-export type AnswerTo<K extends ServedRequest['kind']> = Extract<Answer, { kind: K }>;
+export type ResponseTo<K extends ServedRequest['kind']> = Extract<OutboundResponse, { kind: K }>;
 
 export interface SnapshotBytes {
   readonly error: ErrorCode;
@@ -84,35 +84,38 @@ export function createHandlers(server: RequestServer): RaftHandlers {
   const isForeign = (clusterId: string | null): boolean => clusterId !== null && clusterId !== server.clusterId;
   const rejection = (clusterId: string | null): ErrorCode =>
     isForeign(clusterId) ? ErrorCode.INCONSISTENT_CLUSTER_ID : ErrorCode.INVALID_REQUEST;
-  const foreign = { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage: 'this is another cluster' };
+  const foreign = {
+    errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID,
+    errorMessage: 'the cluster ID in the request does not match the cluster ID of this node',
+  };
   return {
     async vote(request, { listenerName }) {
-      const asked = isForeign(request.clusterId) ? undefined : readVoteRequest(request);
-      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
-      return writeVoteResponse(await server.serve(asked, listenerName));
+      const parsed = isForeign(request.clusterId) ? undefined : readVoteRequest(request);
+      if (parsed === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
+      return writeVoteResponse(await server.serve(parsed, listenerName));
     },
     async beginQuorumEpoch(request, { listenerName }) {
-      const asked = isForeign(request.clusterId) ? undefined : readBeginRequest(request);
-      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
-      return writeEpochResponse(await server.serve(asked, listenerName));
+      const parsed = isForeign(request.clusterId) ? undefined : readBeginRequest(request);
+      if (parsed === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
+      return writeEpochResponse(await server.serve(parsed, listenerName));
     },
     async endQuorumEpoch(request, { listenerName }) {
-      const asked = isForeign(request.clusterId) ? undefined : readEndRequest(request);
-      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
-      return writeEpochResponse(await server.serve(asked, listenerName));
+      const parsed = isForeign(request.clusterId) ? undefined : readEndRequest(request);
+      if (parsed === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
+      return writeEpochResponse(await server.serve(parsed, listenerName));
     },
     async fetch(request, { apiVersion, listenerName }) {
-      const asked = isForeign(request.clusterId) ? undefined : readFetchRequest(request, apiVersion);
-      if (asked === undefined) return { errorCode: rejection(request.clusterId), responses: [] };
-      return answerFetch(server, await server.serve(asked, listenerName), apiVersion);
+      const parsed = isForeign(request.clusterId) ? undefined : readFetchRequest(request, apiVersion);
+      if (parsed === undefined) return { errorCode: rejection(request.clusterId), responses: [] };
+      return buildFetchResponse(server, await server.serve(parsed, listenerName), apiVersion);
     },
     async fetchSnapshot(request, { listenerName }) {
-      const asked = isForeign(request.clusterId) ? undefined : readSnapshotRequest(request);
-      if (asked === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
-      const answer = await server.serve(asked, listenerName);
-      const bytes = answer.error === ErrorCode.NONE ? await server.readSnapshot(answer) : noBytes;
-      const error = answer.error === ErrorCode.NONE ? bytes.error : answer.error;
-      return writeSnapshotResponse({ ...answer, error }, bytes);
+      const parsed = isForeign(request.clusterId) ? undefined : readSnapshotRequest(request);
+      if (parsed === undefined) return { errorCode: rejection(request.clusterId), topics: [] };
+      const response = await server.serve(parsed, listenerName);
+      const bytes = response.error === ErrorCode.NONE ? await server.readSnapshot(response) : noBytes;
+      const error = response.error === ErrorCode.NONE ? bytes.error : response.error;
+      return writeSnapshotResponse({ ...response, error }, bytes);
     },
     async addRaftVoter(request, { listenerName }) {
       if (isForeign(request.clusterId)) return foreign;
@@ -135,13 +138,13 @@ export function createHandlers(server: RequestServer): RaftHandlers {
   };
 }
 
-async function answerFetch(
+async function buildFetchResponse(
   server: RequestServer,
-  answer: AnswerTo<'fetch'>,
+  response: ResponseTo<'fetch'>,
   apiVersion: number,
 ): Promise<ResponseInputOf<typeof Fetch>> {
-  if (answer.read === undefined) return writeFetchResponse(answer, Chunks.empty, apiVersion);
-  const records = await server.readRecords(answer.read, answer.leaderEpoch);
-  if (records !== undefined) return writeFetchResponse(answer, records, apiVersion);
-  return writeFetchResponse({ ...answer, error: ErrorCode.NOT_LEADER_OR_FOLLOWER }, Chunks.empty, apiVersion);
+  if (response.read === undefined) return writeFetchResponse(response, Chunks.empty, apiVersion);
+  const records = await server.readRecords(response.read, response.leaderEpoch);
+  if (records !== undefined) return writeFetchResponse(response, records, apiVersion);
+  return writeFetchResponse({ ...response, error: ErrorCode.NOT_LEADER_OR_FOLLOWER }, Chunks.empty, apiVersion);
 }

@@ -17,7 +17,7 @@ export type { RoleName as RaftRole } from './core/states.ts';
 export { supportedKraftVersions } from './core/voter-set.ts';
 export { RaftCore } from './core/raft-core.ts';
 export { createRaftNode, RaftNode } from './raft-node.ts';
-export { rejectionsIn, type ToldRejection } from './rpc/describe-quorum.ts';
+export { parseRejectedVotes, type ReportedRejection } from './rpc/describe-quorum.ts';
 export type { QuorumSource, RaftNodeOptions, RaftNodeState } from './raft-options.ts';
 export { formatMetadataDirectory, type FormatOptions } from './storage/format.ts';
 export type { Destination, Transport, TransportCall } from './transport.ts';

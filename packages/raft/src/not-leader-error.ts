@@ -1,7 +1,7 @@
-/** An append or another leader's act was asked of a node that does not lead in that epoch (any more). */
+/** Thrown when a leader-only operation, such as an append, is called on a node that does not lead the given epoch. */
 export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError';
-  /** -1 while nobody is known to lead. */
+  /** The current leader's node ID, or -1 if unknown. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
 
@@ -12,7 +12,7 @@ export class NotLeaderError extends Error {
   }
 }
 
-/** The values do not fit into one batch (internal.metadata.max.batch.size.in.bytes). */
+/** Thrown when the appended records exceed `internal.metadata.max.batch.size.in.bytes`. */
 export class BatchTooLargeError extends Error {
   override readonly name = 'BatchTooLargeError';
 }

@@ -23,9 +23,9 @@ interface Member {
   recorder: Recorder;
 }
 
-const quick = { electionTimeoutMs: 200, fetchTimeoutMs: 400, requestTimeoutMs: 400 };
-/** What happens here happens at once: whoever waited for silence to last would wait for longer than a test may take. */
-const patient = { ...quick, fetchTimeoutMs: 60_000, requestTimeoutMs: 60_000 };
+const shortTimeouts = { electionTimeoutMs: 200, fetchTimeoutMs: 400, requestTimeoutMs: 400 };
+/** Timeouts longer than the test timeout, which prove that a failover does not depend on them. */
+const longTimeouts = { ...shortTimeouts, fetchTimeoutMs: 60_000, requestTimeoutMs: 60_000 };
 const dirId = (id: number): string => `${'A'.repeat(19)}B${id}A`;
 
 class Quorum {
@@ -34,7 +34,7 @@ class Quorum {
   readonly voters: QuorumSource;
   readonly config: Parameters<typeof openNode>[0]['config'];
 
-  constructor(voters: QuorumSource, config: Parameters<typeof openNode>[0]['config'] = quick) {
+  constructor(voters: QuorumSource, config: Parameters<typeof openNode>[0]['config'] = shortTimeouts) {
     this.voters = voters;
     this.config = config;
   }
@@ -44,7 +44,7 @@ class Quorum {
     const options = { world, directory: '/a', nodeId: id, directoryId: dirId(id), voters, transport };
     const fixture = await openNode({ ...options, ...(config && { config }), ...more });
     transport.nodes.set(9090 + id, fixture.node);
-    transport.cut.delete(9090 + id);
+    transport.unreachable.delete(9090 + id);
     const recorder = new Recorder();
     fixture.node.subscribe(recorder);
     const member = { id, world, fixture, recorder };
@@ -53,9 +53,9 @@ class Quorum {
     return member;
   }
 
-  /** As SIGKILL does: nothing is handed over, and what was not synced is gone. */
+  /** Simulates a crash: the member does not resign, and its unsynced data is lost. */
   kill(member: Member): void {
-    this.transport.cut.add(9090 + member.id);
+    this.transport.unreachable.add(9090 + member.id);
     this.members.delete(member.id);
     opened.splice(opened.indexOf(member), 1);
     member.world.disk.crash(new SeededRandom(member.id));
@@ -71,7 +71,7 @@ class Quorum {
     }
   }
 
-  async everybodyHas(value: string): Promise<void> {
+  async replicatedToAll(value: string): Promise<void> {
     const has = ({ recorder }: Member): Promise<void> => recorder.until(({ values }) => values.includes(value));
     await Promise.all([...this.members.values()].map(has));
   }
@@ -81,44 +81,44 @@ function staticVoters(...ids: number[]): QuorumSource {
   return { kind: 'static', voters: ids.map((id) => ({ id, host: 'localhost', port: 9090 + id })) };
 }
 
-test('three voters elect quickly, replicate, and replace a killed leader', async () => {
-  const quorum = new Quorum(staticVoters(1, 2, 3), patient);
+test('three voters elect a leader, replicate, and fail over without waiting for a timeout', async () => {
+  const quorum = new Quorum(staticVoters(1, 2, 3), longTimeouts);
   await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)]);
   const observer = await quorum.open(4, memoryWorld(), { canBeVoter: false });
   const first = await quorum.leader();
   first.fixture.node.append([Buffer.from('a')], { epoch: first.epoch });
-  await quorum.everybodyHas('a');
+  await quorum.replicatedToAll('a');
   expect(observer.fixture.node.state()).toMatchObject({ role: 'follower', isVoter: false, leaderId: first.id });
 
   quorum.kill(must(quorum.members.get(first.id)));
   const second = await quorum.leader(first.epoch);
   second.fixture.node.append([Buffer.from('b')], { epoch: second.epoch });
-  await quorum.everybodyHas('b');
+  await quorum.replicatedToAll('b');
   await quorum.open(first.id, first.world);
-  await quorum.everybodyHas('b');
+  await quorum.replicatedToAll('b');
   expect(quorum.members.get(first.id)?.recorder.values).toEqual(['a', 'b']);
 });
 
-test('a leader that stops hands over at once', async () => {
-  const quorum = new Quorum(staticVoters(1, 2, 3), patient);
+test('a leader that shuts down hands over leadership immediately', async () => {
+  const quorum = new Quorum(staticVoters(1, 2, 3), longTimeouts);
   await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)]);
   const first = await quorum.leader();
   first.fixture.node.append([Buffer.from('a')], { epoch: first.epoch });
-  await quorum.everybodyHas('a');
+  await quorum.replicatedToAll('a');
   quorum.members.delete(first.id);
   await first.fixture.node.shutdown();
   const second = await quorum.leader(first.epoch);
   expect(second.epoch).toBe(first.epoch + 1);
 });
 
-describe.each(['static', 'dynamic'])('while a %s quorum moves to another listener', (kind) => {
+describe.each(['static', 'dynamic'])('while a %s quorum migrates to another controller listener', (kind) => {
   const portOf = (id: number, listenerName: string): number => (listenerName === 'SECURE' ? 9190 : 9090) + id;
   const endpointOn = (id: number) => (name: string) => ({ name, host: 'localhost', port: portOf(id, name) });
   const voters = [1, 2, 3].map((id) => {
     return { id, directoryId: dirId(id), endpoints: ['CONTROLLER', 'SECURE'].map(endpointOn(id)) };
   });
 
-  /** It reaches the others by the listener of that name, and they may use either. */
+  /** Opens a member that connects to its peers on `listenerName`. Voters accept connections on both listeners. */
   async function open(quorum: Quorum, id: number, listenerName: string): Promise<Member> {
     const world = memoryWorld();
     const addresses = voters.map((voter) => ({
@@ -145,25 +145,25 @@ describe.each(['static', 'dynamic'])('while a %s quorum moves to another listene
   test.each([
     { first: 'CONTROLLER', second: 'SECURE' },
     { first: 'SECURE', second: 'CONTROLLER' },
-  ])('a controller and a broker on $second find a leader there that uses $first', async ({ first, second }) => {
-    const quorum = new Quorum(staticVoters(), patient);
+  ])('a controller and a broker on $second discover a leader that uses $first', async ({ first, second }) => {
+    const quorum = new Quorum(staticVoters(), longTimeouts);
     await Promise.all([open(quorum, 1, first), open(quorum, 2, first)]);
     const { fixture, epoch, id } = await quorum.leader();
     const others = await Promise.all([open(quorum, 3, second), open(quorum, 4, second)]);
     fixture.node.append([Buffer.from('a')], { epoch });
-    await quorum.everybodyHas('a');
+    await quorum.replicatedToAll('a');
     for (const other of others) {
       expect(other.fixture.node.leaderEndpoint()).toEqual({ nodeId: id, host: 'localhost', port: portOf(id, second) });
     }
   });
 });
 
-test('a full disk on a follower costs no records and no process', async () => {
+test('a follower with a full disk backs off, then catches up when space is available', async () => {
   const quorum = new Quorum(staticVoters(1, 2, 3));
   await Promise.all([quorum.open(1), quorum.open(2)]);
   const { fixture, epoch } = await quorum.leader();
   fixture.node.append([Buffer.from('a')], { epoch });
-  await quorum.everybodyHas('a');
+  await quorum.replicatedToAll('a');
   let isFull = true;
   let failedWrites = 0;
   const world = memoryWorld();
@@ -172,17 +172,17 @@ test('a full disk on a follower costs no records and no process', async () => {
     failedWrites++;
     return 'ENOSPC';
   };
-  // What it fetches is committed by the others already.
+  // The other two voters have already committed the records that this follower fetches.
   const follower = await quorum.open(3, world);
   await expect.poll(() => failedWrites, { timeout: 20_000 }).toBeGreaterThan(0);
   await new Promise((resolve) => setTimeout(resolve, 300));
   expect(failedWrites).toBeLessThan(5);
   isFull = false;
-  await quorum.everybodyHas('a');
+  await quorum.replicatedToAll('a');
   expect(follower.fixture.failures).toEqual([]);
 });
 
-test('a voter joins a dynamic quorum from a snapshot, and the first voter leaves it', async () => {
+test('a new voter joins a dynamic quorum from a snapshot, and the original voter is removed', async () => {
   const quorum = new Quorum({
     kind: 'bootstrap',
     servers: [
@@ -227,7 +227,7 @@ test('a voter joins a dynamic quorum from a snapshot, and the first voter leaves
   const second = await quorum.leader(epoch);
   expect(second.id).toBe(2);
   second.fixture.node.append([Buffer.from('d')], { epoch: second.epoch });
-  await quorum.everybodyHas('d');
+  await quorum.replicatedToAll('d');
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const described = await second.fixture.node.handlers.describeQuorum(
     { topics },
@@ -239,9 +239,9 @@ test('a voter joins a dynamic quorum from a snapshot, and the first voter leaves
   expect(partition?.observers.map(({ replicaId }) => replicaId)).toEqual([1]);
 });
 
-test('a controller that may join by itself becomes a voter, also when its disk was replaced', async () => {
+test('with auto-join, a controller becomes a voter, and rejoins after its disk is replaced', async () => {
   const servers = [{ host: 'localhost', port: 9091 }];
-  const quorum = new Quorum({ kind: 'bootstrap', servers }, { ...quick, autoJoin: true });
+  const quorum = new Quorum({ kind: 'bootstrap', servers }, { ...shortTimeouts, autoJoin: true });
   const world = memoryWorld();
   const endpoints = [{ name: 'CONTROLLER', host: 'localhost', port: 9091 }];
   const voters = [{ id: 1, directoryId: dirId(1), endpoints }];
@@ -267,7 +267,7 @@ test('a controller that may join by itself becomes a voter, also when its disk w
   await until([`1:${dirId(1)}`, `2:${dirId(9)}`, `3:${dirId(3)}`]);
 });
 
-test('kraft.version is raised once all static voters have told their directory ids', async () => {
+test('kraft.version can be upgraded once all static voters have reported their directory IDs', async () => {
   const quorum = new Quorum(staticVoters(1, 2, 3));
   await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)]);
   const { fixture, epoch } = await quorum.leader();
@@ -276,14 +276,14 @@ test('kraft.version is raised once all static voters have told their directory i
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
   fixture.node.append([Buffer.from('a')], { epoch });
-  await quorum.everybodyHas('a');
+  await quorum.replicatedToAll('a');
   for (const { fixture: member } of quorum.members.values()) {
     expect(member.node.state().kraftVersion).toBe(1);
     expect(member.node.state().voters.map(({ directoryId }) => directoryId)).toEqual([dirId(1), dirId(2), dirId(3)]);
   }
 });
 
-test('a voter that came back with another disk, at kraft.version 1, is described with that disk', async () => {
+test('DescribeQuorum reports the new directory ID of a voter that was re-added with a new disk', async () => {
   const quorum = new Quorum(staticVoters(1, 2, 3));
   await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)]);
   const { fixture, epoch, id: leaderId } = await quorum.leader();
@@ -292,7 +292,7 @@ test('a voter that came back with another disk, at kraft.version 1, is described
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
   fixture.node.append([Buffer.from('a')], { epoch });
-  await quorum.everybodyHas('a');
+  await quorum.replicatedToAll('a');
   const id = leaderId === 3 ? 2 : 3;
   quorum.kill(must(quorum.members.get(id)));
   const voter = { clusterId: 'test-cluster', voterId: id };
@@ -316,7 +316,7 @@ test('a voter that came back with another disk, at kraft.version 1, is described
   expect(voters?.find(({ replicaId }) => replicaId === id)?.replicaDirectoryId).toBe(dirId(9));
 });
 
-test('requests of another cluster or about another partition do not reach the quorum', async () => {
+test('a Vote request with the wrong cluster ID or topic is rejected without changing the epoch', async () => {
   const quorum = new Quorum(staticVoters(1));
   const { fixture } = await quorum.open(1);
   const { epoch } = await quorum.leader();

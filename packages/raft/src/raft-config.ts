@@ -1,9 +1,9 @@
 /**
- * What an operator can set about the quorum: `controller.quorum.*` and the snapshot and retention part of
- * `metadata.*`, in camel case and milliseconds. The defaults are Kafka's (QuorumConfig, MetadataLogConfig).
+ * The quorum configuration: `controller.quorum.*` and the snapshot and retention settings of `metadata.*`. Times are in
+ * milliseconds, and the defaults match Kafka's QuorumConfig and MetadataLogConfig.
  *
- * `controller.quorum.append.linger.ms` has no counterpart here: appends are batched by turn of the loop, so waiting
- * would only add latency (25 ms to each step of a cold start) without making the batches any better under load.
+ * `controller.quorum.append.linger.ms` is not used. Appends are batched per event loop iteration, so lingering would
+ * only add latency (25 ms per step of a cold start) without improving batching under load.
  */
 import type { CoreConfig } from './core/member.ts';
 
@@ -12,7 +12,7 @@ export interface RaftConfig extends CoreConfig {
   readonly maxBatchSizeInBytes: number;
   /** metadata.log.max.record.bytes.between.snapshots */
   readonly maxBytesBetweenSnapshots: number;
-  /** metadata.log.max.snapshot.interval.ms; 0 for never */
+  /** metadata.log.max.snapshot.interval.ms; 0 disables time-based snapshots */
   readonly maxSnapshotIntervalMs: number;
   /** metadata.max.retention.bytes; -1 for no limit */
   readonly retentionBytes: number;

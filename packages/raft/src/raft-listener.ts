@@ -1,23 +1,26 @@
 /**
- * What the replicated log tells its readers (the controller, the metadata loader). Every listener sees every committed
- * batch exactly once and in order, from its own position; one that is behind the log's start gets the snapshot first.
- * A new leader hears that it leads only after it has been given everything that former epochs committed, so that it
- * decides on complete state.
+ * The callbacks through which the controller and the metadata loader read the replicated log.
+ *
+ * Each listener receives every committed batch exactly once and in order. A listener that is behind the log start
+ * offset first receives a snapshot. A new leader is notified of its leadership only after it has received all records
+ * committed in earlier epochs, so that it acts on complete state.
  */
 import type { Steps } from '@tidelog/core';
 
 export interface RaftListener {
   /**
-   * A committed batch. One appended by `append` arrives whole. Control batches come with no records, for the offset.
-   * What takes long about it may be given back as steps: all are taken before anything else is delivered but the news
-   * that this node does not lead.
+   * Called for each committed batch. A batch written by `append` is never split. A control batch arrives without
+   * records, so that the listener can track the offset.
+   *
+   * The listener can return slow work as steps. They all run before the next callback, except that a loss of leadership
+   * is reported immediately.
    */
   onCommitted(batch: CommittedBatch): Steps | void;
-  /** State up to (not including) `snapshot.offset`, replacing everything delivered so far. */
+  /** Called with a snapshot of the state before `snapshot.offset`. It replaces everything delivered so far. */
   onSnapshot(snapshot: SnapshotReader): void;
-  /** The leader or its epoch is another one. */
+  /** Called when the leader or the leader epoch changes. */
   onLeaderChange(change: LeaderChange): void;
-  /** Enough has been committed since the last snapshot, or it is old: call `createSnapshot` when convenient. */
+  /** Called when the size or age threshold for a snapshot is reached. The listener should call `createSnapshot`. */
   onSnapshotDue?(reason: SnapshotDue): void;
 }
 
@@ -25,7 +28,7 @@ export interface CommittedBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly epoch: number;
-  /** Milliseconds since 1970, by the leader's clock. */
+  /** The append time on the leader's clock, in milliseconds since the Unix epoch. */
   readonly appendTimestamp: number;
   readonly sizeInBytes: number;
   readonly records: readonly CommittedRecord[];
@@ -37,7 +40,7 @@ export interface CommittedRecord {
 }
 
 export interface LeaderChange {
-  /** -1 while nobody is known to lead. */
+  /** The current leader's node ID, or -1 if unknown. */
   readonly leaderId: number;
   readonly epoch: number;
   readonly isLeader: boolean;
@@ -50,12 +53,12 @@ export interface SnapshotDue {
 
 /** A snapshot whose checksums have been verified. */
 export interface SnapshotReader {
-  /** The first offset that the snapshot does not contain. */
+  /** The end offset of the snapshot (exclusive). */
   readonly offset: number;
-  /** The epoch of the last record that it contains. */
+  /** The epoch of the last record in the snapshot. */
   readonly epoch: number;
   readonly lastContainedLogTimestamp: number;
   readonly sizeInBytes: number;
-  /** The values of the data records, read from the file batch by batch. */
+  /** Iterates over the values of the data records, reading the file one batch at a time. */
   records(): Iterable<Buffer>;
 }

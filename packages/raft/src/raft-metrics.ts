@@ -1,11 +1,11 @@
-/** Kafka's raft-metrics: who leads, in which epoch, how far this node has come, and how long a commit takes. */
+/** The equivalent of Kafka's raft-metrics: leader, epoch, log offsets, commit latency and record rates. */
 import type { Clock, Metrics, Millis } from '@tidelog/core';
 import type { RaftNodeState } from './raft-options.ts';
 
-/** Averages and rates are those since the look before last that was at least so long ago. */
+/** The minimum length of a sample window. Rates cover the current window and the previous one. */
 const windowMs: Millis = 30_000;
 
-interface Look {
+interface Sample {
   readonly at: Millis;
   readonly appended: number;
   readonly fetched: number;
@@ -16,35 +16,35 @@ export class RaftMetrics {
   readonly #state: () => RaftNodeState;
   readonly #firstEndOffset: number;
   #appended = 0;
-  /** Batches that this node has appended as the leader and that are not committed yet. */
+  /** The uncommitted batches that this node appended as the leader, with their append times. */
   #uncommitted: { readonly lastOffset: number; readonly at: Millis }[] = [];
   #commits = { count: 0, sumMs: 0, maxMs: 0, since: 0 };
-  #looks: readonly [Look, Look];
+  #samples: readonly [Sample, Sample];
 
   constructor(metrics: Metrics, clock: Clock, state: () => RaftNodeState) {
     this.#clock = clock;
     this.#state = state;
     this.#firstEndOffset = state().logEndOffset;
     const first = { at: clock.monotonic(), appended: 0, fetched: 0 };
-    this.#looks = [first, first];
+    this.#samples = [first, first];
     const gauge = (name: string, help: string, read: (now: RaftNodeState) => number): void =>
       metrics.gaugeOf({ name: `kafka_server_raftmetrics_${name}`, help }, () => read(state()));
-    gauge('current_leader', 'Node id of the leader of the quorum, -1 while unknown', ({ leaderId }) => leaderId);
+    gauge('current_leader', 'Node ID of the quorum leader, or -1 if unknown', ({ leaderId }) => leaderId);
     gauge(
       'current_vote',
-      'Node id that this node has voted for in this epoch, -1 for nobody',
+      'Node ID that this node voted for in the current epoch, or -1 if it has not voted',
       ({ votedId }) => votedId,
     );
-    gauge('current_epoch', 'Epoch of the quorum as this node knows it', ({ leaderEpoch }) => leaderEpoch);
-    gauge('high_watermark', 'First offset of the metadata log that is not committed', (now) => now.highWatermark);
-    gauge('log_end_offset', 'End of the metadata log of this node', ({ logEndOffset }) => logEndOffset);
-    gauge('number_of_voters', 'Voters of the quorum as this node knows it', ({ voters }) => voters.length);
-    gauge('commit_latency_avg', 'Milliseconds until a batch of this leader was committed', () => this.#commit().avgMs);
-    gauge('commit_latency_max', 'The longest of them', () => this.#commit().maxMs);
-    gauge('append_records_rate', 'Records a second that this node has appended as the leader', () => this.#rates()[0]);
-    gauge('fetch_records_rate', 'Records a second that this node has fetched from the leader', () => this.#rates()[1]);
+    gauge('current_epoch', 'Current quorum epoch on this node', ({ leaderEpoch }) => leaderEpoch);
+    gauge('high_watermark', 'High watermark of the metadata log on this node', (now) => now.highWatermark);
+    gauge('log_end_offset', 'End offset of the metadata log on this node', ({ logEndOffset }) => logEndOffset);
+    gauge('number_of_voters', 'Number of voters in the current voter set', ({ voters }) => voters.length);
+    gauge('commit_latency_avg', 'Average commit latency on the leader, in milliseconds', () => this.#commit().avgMs);
+    gauge('commit_latency_max', 'Maximum commit latency on the leader, in milliseconds', () => this.#commit().maxMs);
+    gauge('append_records_rate', 'Records per second appended by this node as the leader', () => this.#rates()[0]);
+    gauge('fetch_records_rate', 'Records per second fetched from the leader', () => this.#rates()[1]);
     metrics.gaugeOf(
-      { name: 'kafka_server_raftmetrics_current_state', help: '1 for the part that this node has in the quorum' },
+      { name: 'kafka_server_raftmetrics_current_state', help: 'Raft state of this node, as a label with value 1' },
       () => [[{ current_state: stateName(state()) }, 1]],
     );
   }
@@ -54,10 +54,10 @@ export class RaftMetrics {
     this.#uncommitted.push({ lastOffset, at: this.#clock.monotonic() });
   }
 
-  /** The high watermark may have moved. */
+  /** Records the commit latency of the batches that are now below the high watermark. */
   onProgress(highWatermark: number, isLeader: boolean): void {
     if (this.#uncommitted.length === 0) return;
-    // What another leader commits, or cuts off, says nothing of how long it takes here.
+    // After a loss of leadership, another leader commits or truncates these batches, so do not measure them.
     if (!isLeader) this.#uncommitted = [];
     const now = this.#clock.monotonic();
     const committed = this.#uncommitted.filter(({ lastOffset }) => lastOffset < highWatermark);
@@ -76,12 +76,12 @@ export class RaftMetrics {
     return { avgMs: count === 0 ? 0 : sumMs / count, maxMs };
   }
 
-  /** Appended and fetched, a second each. */
+  /** Returns the append rate and the fetch rate, in records per second. */
   #rates(): readonly [number, number] {
     const at = this.#clock.monotonic();
     const fetched = Math.max(0, this.#state().logEndOffset - this.#firstEndOffset - this.#appended);
-    const [before, last] = this.#looks;
-    if (at - last.at >= windowMs) this.#looks = [last, { at, appended: this.#appended, fetched }];
+    const [before, last] = this.#samples;
+    if (at - last.at >= windowMs) this.#samples = [last, { at, appended: this.#appended, fetched }];
     const seconds = Math.max(1, (at - before.at) / 1000);
     return [(this.#appended - before.appended) / seconds, Math.max(0, fetched - before.fetched) / seconds];
   }

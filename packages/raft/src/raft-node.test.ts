@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { metadataTopicId, randomUuid, SeededRandom, silentLogger, zeroUuid, type LogFields } from '@tidelog/core';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import type { RequestOf, Vote } from '@tidelog/protocol';
-import { rejectionsIn } from './rpc/describe-quorum.ts';
+import { parseRejectedVotes } from './rpc/describe-quorum.ts';
 import { writeVoteRequest } from './rpc/vote.ts';
 import { NotLeaderError } from './not-leader-error.ts';
 import { encodeBatch } from './storage/batch-codec.ts';
@@ -11,7 +11,7 @@ import { memoryWorld, openNode, Recorder } from './testing/node-fixture.ts';
 const directory = '/a';
 const file = (name: string): string => `${directory}/__cluster_metadata-0/${name}`;
 
-test('a single voter leads at once, commits, and has everything after a restart', async () => {
+test('a single voter becomes leader immediately and keeps committed records across a restart', async () => {
   const world = memoryWorld();
   const first = await openNode({ world, directory, config: { electionTimeoutMs: 60_000, fetchTimeoutMs: 60_000 } });
   const recorder = new Recorder();
@@ -45,7 +45,7 @@ test('a single voter leads at once, commits, and has everything after a restart'
   await second.close();
 });
 
-test('a snapshot that is finished after the node has stopped holds up nobody, however old the others are', async () => {
+test('snapshot retention terminates when a snapshot completes after shutdown', async () => {
   const memory = memoryWorld();
   let jumpMs = 0;
   const clock = { monotonic: () => memory.clock.monotonic(), wall: () => memory.clock.wall() + jumpMs };
@@ -67,7 +67,7 @@ test('a snapshot that is finished after the node has stopped holds up nobody, ho
   await fixture.close();
 });
 
-test('a snapshot takes the place of the log for a listener that comes later', async () => {
+test('a new listener receives the latest snapshot and then the records after it', async () => {
   const world = memoryWorld();
   const first = await openNode({ world, directory, config: { maxBytesBetweenSnapshots: 200 } });
   const recorder = new Recorder();
@@ -77,7 +77,9 @@ test('a snapshot takes the place of the log for a listener that comes later', as
   await recorder.until(({ snapshotsDue }) => snapshotsDue === 1);
   expect(await first.node.createSnapshot({ offset: 3, epoch: 1 }, [Buffer.from('all')])).toBe(true);
   expect(await first.node.createSnapshot({ offset: 3, epoch: 1 }, [])).toBe(false);
-  await expect(first.node.createSnapshot({ offset: 9, epoch: 1 }, [])).rejects.toThrow('no snapshot at 9');
+  await expect(first.node.createSnapshot({ offset: 9, epoch: 1 }, [])).rejects.toThrow(
+    'cannot create a snapshot at offset 9',
+  );
   first.node.append([Buffer.from('c')], { epoch: 1 });
   await recorder.until(({ values }) => values.length === 3);
   await first.close();
@@ -92,7 +94,7 @@ test('a snapshot takes the place of the log for a listener that comes later', as
   await second.close();
 });
 
-test('on a full disk a snapshot is tried once a minute, and not with each commit', async () => {
+test('on a full disk a snapshot is retried once a minute, not on every commit', async () => {
   const memory = memoryWorld();
   let jumpMs = 0;
   const clock = { wall: () => memory.clock.wall(), monotonic: () => memory.clock.monotonic() + jumpMs };
@@ -119,7 +121,7 @@ test('on a full disk a snapshot is tried once a minute, and not with each commit
   await fixture.close();
 });
 
-test('a listener that has read nothing when a snapshot is due is asked again', async () => {
+test('onSnapshotDue is called again if the listener had no new records to snapshot', async () => {
   const fixture = await openNode({ world: memoryWorld(), directory, config: { maxBytesBetweenSnapshots: 200 } });
   const recorder = new Recorder();
   fixture.node.subscribe(recorder);
@@ -132,7 +134,7 @@ test('a listener that has read nothing when a snapshot is due is asked again', a
   await fixture.close();
 });
 
-test('a full disk costs a leader its place, and nothing that was committed; room brings it back', async () => {
+test('a leader with a full disk resigns, keeps committed records and is re-elected later', async () => {
   const world = memoryWorld();
   const config = { electionTimeoutMs: 20 };
   const fixture = await openNode({ world, directory, config });
@@ -157,20 +159,20 @@ test('a full disk costs a leader its place, and nothing that was committed; room
   await fixture.close();
 });
 
-test('what is asked before the node has its log is answered when it has', async () => {
+test('a request that arrives before the log is loaded is served after startup', async () => {
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
-  let answer: Promise<{ readonly errorCode: number }> | undefined;
+  let response: Promise<{ readonly errorCode: number }> | undefined;
   const fixture = await openNode({
     world: memoryWorld(),
     directory,
     beforeStart: ({ handlers }) =>
-      void (answer = handlers.describeQuorum({ topics }, { apiVersion: 2, listenerName: 'CONTROLLER' })),
+      void (response = handlers.describeQuorum({ topics }, { apiVersion: 2, listenerName: 'CONTROLLER' })),
   });
-  expect(await answer).toMatchObject({ errorCode: 0 });
+  expect(await response).toMatchObject({ errorCode: 0 });
   await fixture.close();
 });
 
-test('a vote that was rejected is told with its reason, in the log and beside the quorum', async () => {
+test('the reason for a rejected vote is logged and reported by DescribeQuorum', async () => {
   const lines: LogFields[] = [];
   const logger = { ...silentLogger, info: (fields: LogFields) => void lines.push(fields) };
   const fixture = await openNode({ world: memoryWorld(), directory, logger });
@@ -185,43 +187,40 @@ test('a vote that was rejected is told with its reason, in the log and beside th
   await node.handlers.vote({ ...request, clusterId: null } as RequestOf<typeof Vote>, context);
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const described = await node.handlers.describeQuorum({ topics }, context);
-  const rejected = { candidate: 2, voter: 1, epoch: 1, reason: 'this node leads' };
-  expect(rejectionsIn(described.topics[0]?.partitions[0]?.errorMessage ?? null)).toMatchObject([rejected]);
+  const rejected = { candidate: 2, voter: 1, epoch: 1, reason: 'the voter is the current leader' };
+  expect(parseRejectedVotes(described.topics[0]?.partitions[0]?.errorMessage ?? null)).toMatchObject([rejected]);
   expect(lines).toContainEqual(rejected);
   await fixture.close();
 });
 
 test.each([
-  ['a full disk', 'ENOSPC', `make room on ${directory}/__cluster_metadata-0`],
-  ['the lack of descriptors', 'EMFILE', 'let this process open more files'],
-] as const)(
-  '%s keeps a voter from voting, and not from living: it is silent until it ends',
-  async (_, code, advice) => {
-    const world = memoryWorld();
-    const lines: string[] = [];
-    const logger = { ...silentLogger, error: (_: LogFields, message: string) => void lines.push(message) };
-    world.disk.makeDirectory(directory);
-    let isFull = true;
-    world.disk.fault = (operation, path) =>
-      isFull && operation === 'write' && path.includes('quorum-state') ? code : undefined;
-    const fixture = await openNode({ world, directory, logger });
-    const { node, failures } = fixture;
-    const recorder = new Recorder();
-    node.subscribe(recorder);
-    while (lines.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
-    expect(lines[0]).toContain(advice);
-    const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
-    const described = node.handlers.describeQuorum({ topics }, { apiVersion: 2, listenerName: 'CONTROLLER' });
-    await expect(described).rejects.toThrow('no room');
-    expect(recorder.leaders).toEqual([]);
-    isFull = false;
-    await recorder.until(({ leaders }) => leaders.at(-1)?.isLeader === true);
-    expect(failures).toEqual([]);
-    await fixture.close();
-  },
-);
+  ['a full disk', 'ENOSPC', `free disk space in ${directory}/__cluster_metadata-0`],
+  ['running out of file descriptors', 'EMFILE', 'raise the open file limit (ulimit -n)'],
+] as const)('%s suspends a voter until the condition clears, without stopping the process', async (_, code, advice) => {
+  const world = memoryWorld();
+  const lines: string[] = [];
+  const logger = { ...silentLogger, error: (_: LogFields, message: string) => void lines.push(message) };
+  world.disk.makeDirectory(directory);
+  let isFull = true;
+  world.disk.fault = (operation, path) =>
+    isFull && operation === 'write' && path.includes('quorum-state') ? code : undefined;
+  const fixture = await openNode({ world, directory, logger });
+  const { node, failures } = fixture;
+  const recorder = new Recorder();
+  node.subscribe(recorder);
+  while (lines.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+  expect(lines[0]).toContain(advice);
+  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
+  const described = node.handlers.describeQuorum({ topics }, { apiVersion: 2, listenerName: 'CONTROLLER' });
+  await expect(described).rejects.toThrow('out of disk space or file descriptors');
+  expect(recorder.leaders).toEqual([]);
+  isFull = false;
+  await recorder.until(({ leaders }) => leaders.at(-1)?.isLeader === true);
+  expect(failures).toEqual([]);
+  await fixture.close();
+});
 
-test('a sync that fails stops the node: what it was asked to keep can not be trusted any more', async () => {
+test('a failed fsync stops the node and the unsynced record is not committed', async () => {
   const world = memoryWorld();
   const { node, failures } = await openNode({ world, directory });
   const recorder = new Recorder();
@@ -234,7 +233,7 @@ test('a sync that fails stops the node: what it was asked to keep can not be tru
   expect(failures).toHaveLength(1);
 });
 
-test('what a killed process had written and not synced is synced before it is claimed', async () => {
+test('a node syncs the unsynced records of a killed process at startup', async () => {
   const world = memoryWorld();
   const topic = '__cluster_metadata';
   const logDirs = [{ path: directory, directoryId: randomUuid(world.random) }];

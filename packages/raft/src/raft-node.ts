@@ -1,22 +1,23 @@
 /**
- * One member of the metadata quorum, voter or observer: the shell that runs the pure core over the real log, the
- * `quorum-state` file, the snapshots and a transport, and hands committed batches to listeners.
+ * A member of the metadata quorum, either a voter or an observer. This is the shell around the pure Raft core: it
+ * connects the core to the log, the `quorum-state` file, snapshots and the transport, and delivers committed batches to
+ * listeners.
  */
 import { assert, noMetrics, type Chunks, type DiskError } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import type { Answer, ReadRange, ServedRequest } from './core/messages.ts';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
+import type { OutboundResponse, ReadRange, ServedRequest } from './core/messages.ts';
 import { RaftCore } from './core/raft-core.ts';
 import { staticVoter, VoterSet } from './core/voter-set.ts';
 import { Delivery } from './delivery.ts';
 import { EffectLoop } from './effect-loop.ts';
 import { EffectPerformer } from './effect-performer.ts';
-import { createHandlers, type AnswerTo, type RaftHandlers, type SnapshotBytes } from './handlers.ts';
+import { createHandlers, type RaftHandlers, type ResponseTo, type SnapshotBytes } from './handlers.ts';
 import { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
-import { RaftMetrics } from './raft-metrics.ts';
 import type { RaftListener } from './raft-listener.ts';
+import { RaftMetrics } from './raft-metrics.ts';
 import type { RaftNodeOptions, RaftNodeState } from './raft-options.ts';
-import { SnapshotKeeper } from './snapshot-keeper.ts';
+import { SnapshotManager } from './snapshot-manager.ts';
 import { loadLog } from './storage/load-log.ts';
 import { MetadataLog } from './storage/metadata-log.ts';
 import { QuorumStateFile } from './storage/quorum-state-file.ts';
@@ -27,19 +28,19 @@ interface Running {
   readonly core: RaftCore;
   readonly loop: EffectLoop;
   readonly log: MetadataLog;
-  readonly keeper: SnapshotKeeper;
+  readonly snapshotManager: SnapshotManager;
 }
 
 interface Waiting {
   readonly listenerName: string;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (response: OutboundResponse) => void;
   readonly reject: (error: Error) => void;
 }
 
 const joining =
-  'this controller knows of no voters: it joins the quorum of controller.quorum.bootstrap.servers. To begin a new ' +
-  'quorum, stop its first controller, empty its log directories and format them: tidelog storage format --standalone ' +
-  '-t $(tidelog storage random-uuid) -c server.properties';
+  'this controller has no voter set and will join the existing quorum at controller.quorum.bootstrap.servers. ' +
+  'To create a new quorum instead, stop its first controller, empty its log directories and run: tidelog ' +
+  'storage format --standalone -t $(tidelog storage random-uuid) -c server.properties';
 
 export class RaftNode {
   readonly handlers: RaftHandlers;
@@ -59,10 +60,10 @@ export class RaftNode {
     this.#snapshots = new SnapshotStore(options.world, options.metadataDir);
     this.#delivery = new Delivery({
       world: options.world,
-      log: { read: (range) => this.#run().log.read(range) },
+      log: { read: (range) => this.#requireRunning().log.read(range) },
       snapshots: this.#snapshots,
-      position: () => this.#run().core.log.position,
-      latestSnapshot: () => this.#run().core.log.latestSnapshot,
+      position: () => this.#requireRunning().core.log.position,
+      latestSnapshot: () => this.#requireRunning().core.log.latestSnapshot,
       onError: (error) => this.#fail(error),
     });
     this.handlers = createHandlers({
@@ -74,24 +75,24 @@ export class RaftNode {
     });
   }
 
-  /** The level of kraft.version in the log; 0 before the start. */
+  /** The kraft.version level in the log, or 0 before `start`. */
   get kraftVersion(): number {
     return this.#running?.core.log.kraftVersion ?? 0;
   }
 
-  /** -1 while unknown. */
+  /** The offset after the last committed record, or -1 if unknown. */
   get highWatermark(): number {
     return this.#running?.core.log.highWatermark ?? -1;
   }
 
-  /** Reads quorum-state, the log and the snapshots. A single voter leads by the end of the turn, without a timeout. */
+  /** Loads the `quorum-state` file, the log and the snapshots. A sole voter becomes the leader without any timeout. */
   async start(): Promise<void> {
-    assert(this.#running === undefined, 'a node is started once');
+    assert(this.#running === undefined, 'the Raft node is already started');
     const { world, metadataDir, log, config, listenerName, clusterId, transport, logger } = this.#options;
     const storage = { log, snapshots: this.#snapshots, configuredVoters: votersOf(this.#options) };
     const { initial, bytesSinceSnapshot } = await loadLog(storage);
-    // A process that was killed leaves records that are in the page cache alone; the core takes all that it finds for
-    // safe, and says so to the leader.
+    // A killed process can leave records that exist only in the page cache. Sync them now, because the core treats the
+    // whole initial log as durable and acknowledges it to the leader.
     await log.flush();
     const stateFile = new QuorumStateFile(world.disk, metadataDir);
     const core = new RaftCore({
@@ -115,7 +116,7 @@ export class RaftNode {
     const metadataLog = new MetadataLog({ world, log, step, onProgress, onLost, onOffline: onError });
     const snapshots = this.#snapshots;
     const delivery = this.#delivery;
-    const keeper = new SnapshotKeeper({
+    const snapshotManager = new SnapshotManager({
       world,
       logger,
       log,
@@ -131,7 +132,7 @@ export class RaftNode {
       logger,
       log: metadataLog,
       snapshots,
-      keeper,
+      snapshotManager,
       delivery,
       step,
       peers: { transport, clusterId, timeoutMs: config.requestTimeoutMs },
@@ -139,15 +140,24 @@ export class RaftNode {
         const voterIds = core.log.voters.voters.map(({ id }) => id);
         stateFile.write(state, { kraftVersion: core.log.kraftVersion, voterIds });
       },
-      answer: (token, answer) => this.#answer(token, answer),
+      respond: (token, response) => this.#respond(token, response),
       finish: () => this.#finish(),
     });
-    const onNoRoom = ({ path, code }: DiskError): void => {
-      const what = code === 'EMFILE' ? 'let this process open more files' : `make room on ${metadataDir}`;
-      logger.error({ path, code }, `this node is silent in the quorum until there is room: ${what}`);
+    const onResourceExhausted = ({ path, code }: DiskError): void => {
+      const remedy = code === 'EMFILE' ? 'raise the open file limit (ulimit -n)' : `free disk space in ${metadataDir}`;
+      logger.error(
+        { path, code },
+        `cannot write Raft state; this node is suspended from the quorum until you ${remedy}`,
+      );
     };
-    const loop = new EffectLoop({ world, core, perform: (effect) => performer.perform(effect), onNoRoom, onError });
-    this.#running = { core, loop, log: metadataLog, keeper };
+    const loop = new EffectLoop({
+      world,
+      core,
+      perform: (effect) => performer.perform(effect),
+      onResourceExhausted,
+      onError,
+    });
+    this.#running = { core, loop, log: metadataLog, snapshotManager };
     const { metrics = noMetrics } = this.#options;
     this.#metrics = new RaftMetrics(metrics, world.clock, () => this.state());
     if (this.#options.canBeVoter && core.log.voters.size === 0) logger.info({}, joining);
@@ -156,16 +166,16 @@ export class RaftNode {
     this.#delivery.pump();
   }
 
-  /** Hands leadership over (EndQuorumEpoch) and stops. */
+  /** Stops the node gracefully. A leader first resigns and sends EndQuorumEpoch to the voters. */
   async shutdown(): Promise<void> {
     if (this.#running === undefined || this.#isStopped) return;
     this.#running.loop.step({ kind: 'shutdownRequested' });
-    if (this.#running.loop.lacksRoom) this.#finish();
+    if (this.#running.loop.isResourceExhausted) this.#finish();
     await this.#stopped.promise;
   }
 
   state(): RaftNodeState {
-    const { core } = this.#run();
+    const { core } = this.#requireRunning();
     const { role, log, isVoter } = core;
     const { nodeId } = this.#options;
     return {
@@ -186,45 +196,54 @@ export class RaftNode {
     return this.#running?.core.leaderAddress;
   }
 
-  /** The core as the invariants look at it; undefined before the start. */
+  /** Returns a view of the core for invariant checks, or undefined before `start`. */
   inspect(): Pick<RaftCore, 'role' | 'log' | 'leaderId'> | undefined {
     return this.#running?.core;
   }
 
-  /** Appends one atomic batch. Throws NotLeaderError unless this node leads in that epoch, or BatchTooLargeError. */
+  /**
+   * Appends the values as one atomic batch and returns its offsets.
+   * @throws {NotLeaderError} If this node is not the leader of `epoch`.
+   * @throws {BatchTooLargeError} If the batch exceeds `internal.metadata.max.batch.size.in.bytes`.
+   */
   append(values: readonly Buffer[], { epoch }: { readonly epoch: number }): { baseOffset: number; lastOffset: number } {
-    assert(values.length > 0, 'a batch has at least one record');
-    const { core, loop } = this.#run();
-    const most = this.#options.config.maxBatchSizeInBytes;
-    // Per record: length, attributes, deltas, null key, value length, header count.
+    assert(values.length > 0, 'cannot append an empty batch');
+    const { core, loop } = this.#requireRunning();
+    const maxSize = this.#options.config.maxBatchSizeInBytes;
+    // Allow 61 bytes for the batch header and 24 per record for its lengths, attributes, deltas and header count.
     const size = values.reduce((sum, value) => sum + value.length + 24, 61);
-    if (size > most) throw new BatchTooLargeError(`${values.length} records of ${size} bytes; a batch holds ${most}`);
+    if (size > maxSize)
+      throw new BatchTooLargeError(
+        `a batch of ${values.length} metadata records (${size} bytes) exceeds the limit of ${maxSize} bytes`,
+      );
     const batch = loop.propose({ values, epoch });
     if (batch !== undefined) {
       this.#metrics?.onAppended(batch);
       return { baseOffset: batch.baseOffset, lastOffset: batch.lastOffset };
     }
     const { leaderId, role } = core;
-    const detail = `node ${this.#options.nodeId} does not lead the quorum in epoch ${epoch}; it is in ${role.epoch}`;
+    const detail = `node ${this.#options.nodeId} is not the leader of epoch ${epoch} (current epoch: ${role.epoch})`;
     throw new NotLeaderError({ leaderId, leaderEpoch: role.epoch, detail });
   }
 
-  /** Gives leadership up, if this node still leads in that epoch. */
+  /** Resigns leadership. Does nothing unless this node is the leader of `epoch`. */
   resign({ epoch, reason }: { readonly epoch: number; readonly reason: string }): void {
-    this.#run().loop.step({ kind: 'resigned', epoch, reason });
+    this.#requireRunning().loop.step({ kind: 'resigned', epoch, reason });
   }
 
-  /** Why kraft.version can not be raised to that as the leader of that epoch; undefined when it can (KIP-853). */
+  /** Returns the reason why this node cannot upgrade kraft.version in that epoch, or undefined if it can (KIP-853). */
   rejectKraftVersion(proposal: { readonly epoch: number; readonly version: number }): string | undefined {
-    return this.#run().core.rejectKraftVersion(proposal);
+    return this.#requireRunning().core.rejectKraftVersion(proposal);
   }
 
-  /** Raises kraft.version as the leader of that epoch; has no effect where it is rejected. */
+  /** Upgrades kraft.version as the leader of `epoch`. Does nothing if `rejectKraftVersion` would return a reason. */
   upgradeKraftVersion({ epoch, version }: { readonly epoch: number; readonly version: number }): void {
-    this.#run().loop.step({ kind: 'kraftVersionProposed', epoch, version });
+    this.#requireRunning().loop.step({ kind: 'kraftVersionProposed', epoch, version });
   }
 
-  /** Delivers from the beginning; the function that comes back ends the subscription. */
+  /**
+   * Registers a listener, starting from the latest snapshot or the start of the log. Returns an unsubscribe function.
+   */
   subscribe(listener: RaftListener): () => void {
     const end = this.#delivery.subscribe(listener);
     if (this.#running !== undefined) this.#delivery.pump();
@@ -232,41 +251,43 @@ export class RaftNode {
   }
 
   /**
-   * Writes the state as of `offset` (which must be committed); resolves when it is durable, false when it is not news.
+   * Writes a snapshot of the state before `id.offset`, which must be committed. Resolves to true once it is durable, or
+   * to false if it is not newer than the latest snapshot or another one is being written.
    */
   createSnapshot(id: OffsetAndEpoch, records: Iterable<Buffer>): Promise<boolean> {
-    return this.#run().keeper.create({ offset: id.offset, epoch: id.epoch }, records);
+    return this.#requireRunning().snapshotManager.create({ offset: id.offset, epoch: id.epoch }, records);
   }
 
   #serve<K extends ServedRequest['kind']>(
     request: Extract<ServedRequest, { kind: K }>,
     listenerName: string,
-  ): Promise<AnswerTo<K>> {
-    // Peers that wait for this node ask as soon as its listener is open, which may be seconds before it has its log.
+  ): Promise<ResponseTo<K>> {
+    // Peers send requests as soon as the listener is open, which can be seconds before the log is loaded.
     if (this.#running === undefined) return this.#started.promise.then(() => this.#serve(request, listenerName));
     const { loop } = this.#running;
-    if (this.#isStopped) return Promise.reject(new Error('this node has left the quorum'));
-    if (loop.lacksRoom) return Promise.reject(new Error('this node has no room for its part in the quorum'));
+    if (this.#isStopped) return Promise.reject(new Error('the Raft node has shut down'));
+    if (loop.isResourceExhausted)
+      return Promise.reject(new Error('the Raft node is suspended: out of disk space or file descriptors'));
     const token = this.#nextToken++;
-    return new Promise<AnswerTo<K>>((resolve, reject) => {
-      // The core answers a request with an answer of its kind.
-      this.#waiting.set(token, { listenerName, resolve: (answer) => resolve(answer as AnswerTo<K>), reject });
+    return new Promise<ResponseTo<K>>((resolve, reject) => {
+      // The cast is safe because the core's response always has the same kind as the request.
+      this.#waiting.set(token, { listenerName, resolve: (response) => resolve(response as ResponseTo<K>), reject });
       loop.step({ kind: 'requestReceived', token, request });
     });
   }
 
-  #answer(token: number, answer: Answer): void {
+  #respond(token: number, response: OutboundResponse): void {
     const waiting = this.#waiting.get(token);
     this.#waiting.delete(token);
-    waiting?.resolve({ ...answer, leader: this.#run().core.leaderAddressOn(waiting.listenerName) });
+    waiting?.resolve({ ...response, leader: this.#requireRunning().core.leaderAddressOn(waiting.listenerName) });
   }
 
   async #readRecords(range: ReadRange, epoch: number): Promise<Chunks | undefined> {
-    const { core, log } = this.#run();
+    const { core, log } = this.#requireRunning();
     const leads = (): boolean => core.role.role === 'leader' && core.role.epoch === epoch;
     if (!leads()) return undefined;
     const outcome = await log.read(range);
-    // Meanwhile another leader may have had this log cut and filled with other records.
+    // Check leadership again: during the read, a new leader may have caused the log to be truncated and rewritten.
     return outcome.kind === 'data' && leads() ? outcome.records : undefined;
   }
 
@@ -277,7 +298,10 @@ export class RaftNode {
       const error = read.bytes.length === 0 ? ErrorCode.POSITION_OUT_OF_RANGE : ErrorCode.NONE;
       return { ...read, error };
     } catch (error) {
-      this.#options.logger.warn({ offset: range.id.offset, error: String(error) }, 'a snapshot can not be read');
+      this.#options.logger.warn(
+        { offset: range.id.offset, error: String(error) },
+        'failed to read a metadata snapshot',
+      );
       return { ...nothing, error: ErrorCode.SNAPSHOT_NOT_FOUND };
     }
   }
@@ -292,15 +316,18 @@ export class RaftNode {
       .map(({ host, port }, i) => ({ nodeId: -2 - i, host, port }));
   }
 
-  #run(): Running {
-    if (this.#running === undefined) throw new Error('the node is not started');
+  #requireRunning(): Running {
+    if (this.#running === undefined) throw new Error('the Raft node has not been started');
     return this.#running;
   }
 
   #fail(error: unknown): void {
     if (this.#isStopped) return;
     const cause = error instanceof Error ? error : new Error(String(error));
-    this.#options.logger.error({ error: cause.message, stack: cause.stack }, 'the quorum member can not go on');
+    this.#options.logger.error(
+      { error: cause.message, stack: cause.stack },
+      'stopping the Raft node after a fatal error',
+    );
     this.#finish();
     this.#options.onFatal(cause);
   }
@@ -309,7 +336,7 @@ export class RaftNode {
     this.#isStopped = true;
     this.#running?.loop.stop();
     this.#delivery.stop();
-    for (const { reject } of this.#waiting.values()) reject(new Error('this node has left the quorum'));
+    for (const { reject } of this.#waiting.values()) reject(new Error('the Raft node has shut down'));
     this.#waiting.clear();
     this.#stopped.resolve();
   }

@@ -1,4 +1,4 @@
-/** What a node is made of, and what it shows of itself. */
+/** The constructor options and the observable state of a RaftNode. */
 import type { Logger, Metrics, Uuid, World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
 import type { Endpoint } from './core/replica-key.ts';
@@ -18,32 +18,32 @@ export interface RaftNodeOptions {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly directoryId: Uuid;
-  /** The log of `__cluster_metadata-0`, configured with flushBeforeAck and without retention of its own. */
+  /** The log of `__cluster_metadata-0`. It must have `flushBeforeAck` enabled and its own retention disabled. */
   readonly log: PartitionLog;
-  /** The directory of that log, where quorum-state and the snapshots live too. */
+  /** The directory of the metadata log, which also holds `quorum-state` and the snapshots. */
   readonly metadataDir: string;
   readonly voters: QuorumSource;
-  /** Whether process.roles has `controller`: others observe only. */
+  /** True if `process.roles` includes `controller`. Other nodes are always observers. */
   readonly canBeVoter: boolean;
-  /** The controller listener by which the nodes reach each other: the first of controller.listener.names. */
+  /** The listener used to connect to controllers: the first entry of `controller.listener.names`. */
   readonly listenerName: string;
-  /** This node's own controller listeners as peers reach them; empty for an observer. */
+  /** This node's advertised controller listeners. Empty on a broker-only node. */
   readonly listeners: readonly Endpoint[];
   readonly transport: Transport;
   readonly config: RaftConfig;
-  /** The node can not go on (its disk failed, an invariant broke); the process should stop. */
+  /** Called after a disk failure or an invariant violation has stopped the node. The process should exit. */
   readonly onFatal: (error: Error) => void;
 }
 
 export interface RaftNodeState {
   readonly role: RoleName;
   readonly isVoter: boolean;
-  /** -1 while nobody is known to lead. */
+  /** The current leader's node ID, or -1 if unknown. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
-  /** Whom this node has voted for in this epoch; -1 for nobody. */
+  /** The node that this node voted for in the current epoch, or -1 if it has not voted. */
   readonly votedId: number;
-  /** -1 while unknown. */
+  /** The offset after the last committed record, or -1 if unknown. */
   readonly highWatermark: number;
   readonly logStartOffset: number;
   readonly logEndOffset: number;

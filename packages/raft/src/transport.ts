@@ -1,12 +1,14 @@
 /**
- * How a node reaches its peers. The server gives one over its connection pool, the simulator one over its network.
- * It negotiates the version (Fetch needs at least 15); a promise that rejects means that the outcome is unknown (the
- * peer may have acted on it).
+ * The interface through which a Raft node sends requests to its peers. The server implements it on its connection pool,
+ * and the simulator on its simulated network.
+ *
+ * The transport negotiates API versions; Fetch needs version 15 or later. A rejected promise means that the outcome is
+ * unknown, because the peer may have processed the request.
  */
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
 import type { PeerAddress } from './core/replica-key.ts';
 
-/** A negative node id is a bootstrap server, whose id is not known yet. */
+/** The address of a peer. A negative node ID denotes a bootstrap server whose ID is not known yet. */
 export type Destination = PeerAddress;
 
 export interface Transport {

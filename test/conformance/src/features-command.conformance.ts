@@ -22,7 +22,9 @@ test('a kraft.version upgrade is finalized by the time the command exits', async
   expect(await levels()).toMatchObject({ 'metadata.version': 30, 'kraft.version': 0 });
   await features('upgrade', '--feature', 'kraft.version=1');
   expect(await levels()).toMatchObject({ 'kraft.version': 1 });
-  await expect(features('downgrade', '--feature', 'kraft.version=0')).rejects.toThrow('can not be lowered to 0');
+  await expect(features('downgrade', '--feature', 'kraft.version=0')).rejects.toThrow(
+    'cannot downgrade kraft.version from 1 to 0',
+  );
 });
 
 test('--release-version sets the levels of all features', async () => {

@@ -65,7 +65,7 @@ test('UpdateFeatures raises kraft.version, after which the voters have directory
   };
   const beyond = await raise(2);
   expect(beyond).toMatchObject({ errorCode: 95 });
-  expect(beyond.errorMessage).toContain('the highest is 1');
+  expect(beyond.errorMessage).toContain('the maximum is 1');
   expect(await raise(1)).toMatchObject({ errorCode: 0 });
   await untilVoters([node], [`1:${nodes.directoryId(1)}`]);
   const { finalizedFeatures } = await admin.send(ApiVersions, {

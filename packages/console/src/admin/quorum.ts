@@ -2,7 +2,7 @@
 import { throwIfError, routeTo, type Cluster } from '@tidelog/client';
 import type { QuorumMember, QuorumView } from '@tidelog/operations/views';
 import { DescribeQuorum, ErrorCode, type ResponseOf } from '@tidelog/protocol';
-import { rejectionsIn } from '@tidelog/raft';
+import { parseRejectedVotes } from '@tidelog/raft';
 
 type State = ResponseOf<typeof DescribeQuorum>['topics'][number]['partitions'][number];
 
@@ -26,7 +26,7 @@ export async function readQuorum(cluster: Cluster): Promise<QuorumView> {
     epoch,
     highWatermark,
     members: members.toSorted((a, b) => a.nodeId - b.nodeId),
-    rejectedVotes: rejectionsIn(errorMessage).toSorted((a, b) => b.time - a.time),
+    rejectedVotes: parseRejectedVotes(errorMessage).toSorted((a, b) => b.time - a.time),
   };
 }
 

@@ -1,4 +1,4 @@
-/** DescribeQuorum: how far every voter and observer has come, as the leader knows it. */
+/** Handles DescribeQuorum, which reports the leader's view of the replication progress of voters and observers. */
 import { zeroUuid } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Member } from './member.ts';
@@ -12,15 +12,15 @@ export function handleDescribeQuorum(member: Member, token: number): void {
   const nodes = log.voters.voters.map(({ id, endpoints }) => ({ id, endpoints }));
   if (role.role !== 'leader') {
     const info = member.leaderInfo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    const nobody = { highWatermark: -1, voters: [], observers: [], nodes, rejectedVotes };
-    member.answer(token, { ...info, ...nobody, kind: 'describeQuorum' });
+    const empty = { highWatermark: -1, voters: [], observers: [], nodes, rejectedVotes };
+    member.respond(token, { ...info, ...empty, kind: 'describeQuorum' });
     return;
   }
   const voters = log.voters.voters.map((voter) => describeReplica(member, role, voter));
   const observers = [...role.replicas.values()]
     .filter(({ key }) => !log.voters.has(key))
     .map(({ key }) => describeReplica(member, role, key));
-  const answer: DescribeQuorumResponse = {
+  const response: DescribeQuorumResponse = {
     ...member.leaderInfo(),
     kind: 'describeQuorum',
     highWatermark: log.highWatermark,
@@ -29,7 +29,7 @@ export function handleDescribeQuorum(member: Member, token: number): void {
     nodes,
     rejectedVotes,
   };
-  member.answer(token, answer);
+  member.respond(token, response);
 }
 
 function describeReplica(member: Member, role: Leader, { id, directoryId }: ReplicaKey): DescribedReplica {
@@ -47,7 +47,7 @@ function describeReplica(member: Member, role: Leader, { id, directoryId }: Repl
   };
 }
 
-/** While kraft.version is 0 the voters' own reports say which directory they have. */
+/** Returns a voter's directory ID. At kraft.version 0 it is known only from the voter's UpdateRaftVoter request. */
 function directoryOf(role: Leader, { id, directoryId }: ReplicaKey): string {
   return directoryId === zeroUuid ? (role.voterUpdates.get(id)?.directoryId ?? zeroUuid) : directoryId;
 }

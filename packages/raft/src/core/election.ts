@@ -1,12 +1,15 @@
 /**
- * Elections: pre-votes (KIP-996), votes (Raft 5.2, 5.4.1), and what is learnt from an answer of another epoch. A
- * pre-vote asks "would you?" without touching anybody's epoch, so a member may ask early and often: a voter whose
- * leader lives rejects, and nothing is disturbed. That is why a start, or a leader whose connection broke, leads to an
- * election within milliseconds here, where Kafka waits for its timeouts.
+ * Leader election: pre-votes (KIP-996), votes (Raft 5.2 and 5.4.1), and discovery of a newer epoch or leader from
+ * responses.
+ *
+ * A pre-vote does not bump the epoch, and a voter that is in contact with its leader rejects it. Requesting pre-votes
+ * early therefore cannot disrupt a healthy quorum. Tidelog uses this to start an election within milliseconds of
+ * startup or of losing the connection to the leader, whereas Kafka waits for a timeout.
  */
 import { ErrorCode, errorName } from '@tidelog/protocol';
-import type { Call } from './calls.ts';
-import { onLogSeen, preVotesNeeded, whyNoVote } from './fresh-voter.ts';
+import { canRunForElection } from './eligibility.ts';
+import { freshVoterRejectionReason, onLogSeen, preVotesNeeded } from './fresh-voter.ts';
+import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { LeaderInfo, VoteRequest, VoteResponse } from './messages.ts';
 import { mayBeReplica, sameReplica, type Endpoint } from './replica-key.ts';
@@ -19,74 +22,80 @@ import {
   becomeProspective,
   becomeUnattached,
 } from './transitions.ts';
-import { mayStand } from './standing.ts';
 
 export function handleVote(member: Member, token: number, request: VoteRequest): void {
-  member.answer(token, answerVote(member, request));
+  member.respond(token, decideVote(member, request));
 }
 
-function answerVote(member: Member, request: VoteRequest): VoteResponse {
+function decideVote(member: Member, request: VoteRequest): VoteResponse {
   const rejection = (error?: ErrorCode): VoteResponse => ({
     ...member.leaderInfo(error),
     kind: 'vote',
     granted: false,
   });
   const rejected = (reason: string): void =>
-    member.noteRejectedVote({ candidate: request.candidate.id, voter: member.local.id, reason });
+    member.recordRejectedVote({ candidate: request.candidate.id, voter: member.local.id, reason });
   if (request.epoch < member.epoch) return rejection(ErrorCode.FENCED_LEADER_EPOCH);
-  // A candidate's epoch is above its log's; somebody who asks for a pre-vote may still be in the epoch of its log.
+  // A candidate has bumped its epoch, so it exceeds the last epoch in its log. For a pre-vote the two may be equal.
   const epochsFit = request.preVote ? request.lastEpoch <= request.epoch : request.lastEpoch < request.epoch;
   if (!epochsFit || request.candidate.id < 0 || request.lastOffset < 0) return rejection(ErrorCode.INVALID_REQUEST);
   if (request.epoch > member.epoch) becomeUnattached(member, { epoch: request.epoch });
   if (request.voter !== undefined && !mayBeReplica(request.voter, member.local)) {
-    rejected('it means another disk than this node has: the voters have to be changed');
+    rejected('the request is for a different directory ID than the voter has; update the voter set');
     return rejection(ErrorCode.INVALID_VOTER_KEY);
   }
   onLogSeen(member, request.candidate.id, request.lastOffset === 0);
-  const reason = whyNot(member, request) ?? whyNoVote(member, request);
+  const reason = voteRejectionReason(member, request) ?? freshVoterRejectionReason(member, request);
   if (reason !== undefined) {
     rejected(reason);
     return rejection();
   }
-  if (!request.preVote) giveVote(member, request);
+  if (!request.preVote) grantVote(member, request);
   return { ...member.leaderInfo(), kind: 'vote', granted: true };
 }
 
-/** Undefined where nothing is in the way of this candidate. */
-function whyNot(member: Member, { candidate, preVote, lastEpoch, lastOffset }: VoteRequest): string | undefined {
+/** Returns the reason to reject this vote or pre-vote request, or undefined if it can be granted. */
+function voteRejectionReason(
+  member: Member,
+  { candidate, preVote, lastEpoch, lastOffset }: VoteRequest,
+): string | undefined {
   const { role, log } = member;
-  if (candidate.id === member.local.id) return 'it has the node.id of this node: each needs its own';
-  if (role.role === 'leader') return 'this node leads';
+  if (candidate.id === member.local.id)
+    return 'the candidate has the same node.id as the voter; node IDs must be unique';
+  if (role.role === 'leader') return 'the voter is the current leader';
   const isBehind = !log.isUpToDate({ epoch: lastEpoch, offset: lastOffset });
-  const mine = `${log.endOffset} in epoch ${log.lastEpoch}`;
-  const behind = `its log ends at ${lastOffset} in epoch ${lastEpoch}, and that of this node at ${mine}`;
+  const behind =
+    `the candidate's log (end offset ${lastOffset}, epoch ${lastEpoch}) is behind ` +
+    `the voter's log (end offset ${log.endOffset}, epoch ${log.lastEpoch})`;
   if (role.role === 'follower') {
-    // A leader that asks to be elected has lost its place, as after a restart: nobody need wait for it.
-    if (preVote && candidate.id === role.leader.nodeId) role.leaderGone = true;
-    if (!preVote || (role.hasFetched && !role.leaderGone))
-      return `this node hears from its leader ${role.leader.nodeId}`;
+    // A pre-vote request from the leader shows that it has lost leadership, for example by restarting.
+    if (preVote && candidate.id === role.leader.nodeId) role.isLeaderLost = true;
+    if (!preVote || (role.hasFetched && !role.isLeaderLost))
+      return `the voter is following leader ${role.leader.nodeId}`;
     return isBehind ? behind : undefined;
   }
   if (preVote) return isBehind ? behind : undefined;
-  if (role.role === 'candidate') return 'this node asks to be elected itself';
-  if (role.role === 'resigned') return 'this node has led in that epoch';
+  if (role.role === 'candidate') return 'the voter is itself a candidate';
+  if (role.role === 'resigned') return 'the voter was the leader in this epoch';
   if (role.voted !== undefined) {
-    return sameReplica(role.voted, candidate) ? undefined : `this node has voted for ${role.voted.id} in that epoch`;
+    return sameReplica(role.voted, candidate)
+      ? undefined
+      : `the voter already voted for ${role.voted.id} in this epoch`;
   }
   const knowsLeader = role.role === 'prospective' ? role.leader !== undefined : role.leaderId >= 0;
-  if (knowsLeader) return 'this node knows who leads in that epoch';
+  if (knowsLeader) return 'the voter already knows the leader of this epoch';
   return isBehind ? behind : undefined;
 }
 
-function giveVote(member: Member, { candidate }: VoteRequest): void {
+function grantVote(member: Member, { candidate }: VoteRequest): void {
   const { role } = member;
   if (role.role !== 'unattached' && role.role !== 'prospective') return;
   role.voted = candidate;
-  member.hasTakenPart = true;
-  if (mayStand(member)) role.electionDeadline = member.randomDeadline(member.config.electionTimeoutMs);
+  member.hasParticipated = true;
+  if (canRunForElection(member)) role.electionDeadline = member.randomDeadline(member.config.electionTimeoutMs);
 }
 
-/** Asks those who have not answered yet; goes on, or gives up, by what is known. */
+/** Ends the election if its outcome is known. Otherwise sends Vote requests to the voters that have not responded. */
 export function pollElection(member: Member, role: Prospective | Candidate): void {
   if (decide(member, role)) return;
   const preVote = role.role === 'prospective';
@@ -105,9 +114,9 @@ export function pollElection(member: Member, role: Prospective | Candidate): voi
   }
 }
 
-/** True when the state has changed. */
+/** Transitions to the next state if the election is won, lost or timed out. Returns whether the state changed. */
 function decide(member: Member, role: Prospective | Candidate): boolean {
-  if (!mayStand(member)) {
+  if (!canRunForElection(member)) {
     becomeUnattached(member, { epoch: role.epoch });
     return true;
   }
@@ -119,7 +128,7 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
     else becomeLeader(member);
     return true;
   }
-  // A candidate that has lost waits as well: those who lose together and start over at once would tie for ever.
+  // A candidate that has lost still waits for its deadline. Immediate retries could split the vote indefinitely.
   const lost = role.role === 'prospective' && count(role.votes.rejected) > voters.size - voters.majority;
   if (!lost && member.now < role.electionDeadline) return false;
   member.lostElections++;
@@ -129,12 +138,12 @@ function decide(member: Member, role: Prospective | Candidate): boolean {
   return true;
 }
 
-export function onVoteResponse(member: Member, call: Call, response: VoteResponse): void {
+export function onVoteResponse(member: Member, call: InFlightRequest, response: VoteResponse): void {
   const { role } = member;
   if (call.request.kind !== 'vote' || response.kind !== 'vote') return;
   if (learnLeader(member, response)) return;
-  const asked = role.role === 'prospective' ? call.request.preVote : role.role === 'candidate';
-  if (!asked || (role.role !== 'prospective' && role.role !== 'candidate')) return;
+  const isExpected = role.role === 'prospective' ? call.request.preVote : role.role === 'candidate';
+  if (!isExpected || (role.role !== 'prospective' && role.role !== 'candidate')) return;
   if (role.epoch !== call.request.epoch || response.leaderEpoch > role.epoch) return;
   const peer = call.to.nodeId;
   if (response.error === ErrorCode.NONE && response.granted) {
@@ -144,23 +153,26 @@ export function onVoteResponse(member: Member, call: Call, response: VoteRespons
     return;
   }
   role.votes.rejected.add(peer);
-  member.noteRejectedVote({ candidate: member.local.id, voter: peer, reason: reasonIn(response) });
+  member.recordRejectedVote({ candidate: member.local.id, voter: peer, reason: inferRejectionReason(response) });
   if (role.role === 'candidate') {
-    // Two candidates have split the votes, or one is behind: rather than for the whole timeout, wait a random moment.
+    // The vote is split or this candidate's log is behind. Retry after a random backoff instead of the full timeout.
     role.electionDeadline = Math.min(role.electionDeadline, member.electionBackoff(member.lostElections + 1));
   }
 }
 
-/** As far as it can be told from here. */
-function reasonIn({ error, leaderId }: VoteResponse): string {
-  if (error === ErrorCode.INVALID_VOTER_KEY) return 'it has another disk than the voters say: they have to be changed';
+/** Infers the likely reason for a rejected vote from the response, which has no field for it. */
+function inferRejectionReason({ error, leaderId }: VoteResponse): string {
+  if (error === ErrorCode.INVALID_VOTER_KEY)
+    return "the voter's directory ID differs from the one in the voter set; update the voter set";
   if (error !== ErrorCode.NONE) return errorName(error);
-  return leaderId >= 0 ? `it hears from its leader ${leaderId}` : 'it votes for another one, or has more in its log';
+  return leaderId >= 0
+    ? `the voter is following leader ${leaderId}`
+    : 'the voter voted for another candidate or has a more up-to-date log';
 }
 
 /**
- * What an answer (or a rejection) tells about epoch and leader. True when it made the member change its state, after
- * which the answer itself is of no more use.
+ * Applies the leader and epoch reported in a response. Returns true if this caused a state transition, in which case
+ * the caller must ignore the rest of the response.
  */
 export function learnLeader(member: Member, info: LeaderInfo, endpoints?: readonly Endpoint[]): boolean {
   const { role, local } = member;
@@ -173,7 +185,7 @@ export function learnLeader(member: Member, info: LeaderInfo, endpoints?: readon
     return true;
   }
   if (!known || address === undefined) return false;
-  // In one epoch there is one leader; one's own resignation from it is not undone by somebody who has not heard of it.
+  // An epoch has at most one leader. A stale response must not undo this node's resignation from the epoch.
   if (role.role === 'leader' || role.role === 'resigned' || role.role === 'follower') return false;
   if (role.role === 'prospective' && role.leader !== undefined) return false;
   follow(member, { epoch: info.leaderEpoch, leader: address, endpoints });

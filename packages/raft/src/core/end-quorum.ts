@@ -1,21 +1,21 @@
 /**
- * The end of a leadership: a leader that stops or resigns tells the voters (EndQuorumEpoch), the most advanced of
- * which stands for election at once and the others a little later each, should it fail. A node that was asked to stop
- * is done when everybody has heard, or has proven to be out of reach.
+ * Leader resignation (KIP-595). A leader that resigns or shuts down sends EndQuorumEpoch to the voters. The most
+ * up-to-date voter starts an election immediately, and the others follow at increasing delays in case it fails. A
+ * graceful shutdown completes once every voter has acknowledged the request or is unreachable.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Call } from './calls.ts';
 import { learnLeader } from './election.ts';
+import { canRunForElection } from './eligibility.ts';
+import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { EndQuorumEpochRequest, EndQuorumEpochResponse } from './messages.ts';
 import { mayBeReplica } from './replica-key.ts';
 import type { Resigned } from './states.ts';
 import { becomeProspective, becomeResigned, becomeUnattached } from './transitions.ts';
-import { mayStand } from './standing.ts';
 
 export function handleEndQuorumEpoch(member: Member, token: number, request: EndQuorumEpochRequest): void {
   const error = acceptEnd(member, request);
-  member.answer(token, { ...member.leaderInfo(error), kind: 'endQuorumEpoch' });
+  member.respond(token, { ...member.leaderInfo(error), kind: 'endQuorumEpoch' });
 }
 
 function acceptEnd(member: Member, { leaderId, epoch, preferredCandidates }: EndQuorumEpochRequest): ErrorCode {
@@ -27,25 +27,25 @@ function acceptEnd(member: Member, { leaderId, epoch, preferredCandidates }: End
   const at = successionTime(member, rank < 0 ? preferredCandidates.length : rank);
   const { role } = member;
   if (role.role === 'follower') {
-    role.leaderGone = true;
+    role.isLeaderLost = true;
     role.fetchDeadline = Math.min(role.fetchDeadline, at);
-  } else if (role.role === 'unattached' && mayStand(member)) {
+  } else if (role.role === 'unattached' && canRunForElection(member)) {
     role.electionDeadline = Math.min(role.electionDeadline, at);
   }
   return ErrorCode.NONE;
 }
 
-/** The first stands at once, each further one after twice the time of the one before. */
+/** Returns when a successor starts its election: immediately for rank 0, otherwise after an exponential backoff. */
 function successionTime({ now, config, random }: Member, rank: number): number {
   if (rank === 0) return now;
-  const most = config.electionBackoffMaxMs;
-  return now + Math.min(most, config.retryBackoffMs * 2 ** rank) + random.below(config.retryBackoffMs + 1);
+  const maxMs = config.electionBackoffMaxMs;
+  return now + Math.min(maxMs, config.retryBackoffMs * 2 ** rank) + random.below(config.retryBackoffMs + 1);
 }
 
 export function requestShutdown(member: Member): void {
   if (member.shutdownDeadline !== undefined) return;
   member.shutdownDeadline = member.now + member.config.requestTimeoutMs;
-  if (member.role.role === 'leader' && member.peers.length > 0) becomeResigned(member, 'it is shutting down');
+  if (member.role.role === 'leader' && member.peers.length > 0) becomeResigned(member, 'the node is shutting down');
 }
 
 export function pollResigned(member: Member, role: Resigned): void {
@@ -56,27 +56,32 @@ export function pollResigned(member: Member, role: Resigned): void {
     member.send(peer, { kind: 'endQuorumEpoch', leaderId: member.local.id, epoch, preferredCandidates, endpoints });
   }
   if (member.shutdownDeadline !== undefined) return;
-  // Nobody tells a leader that was removed who the next one is: it asks around once a majority can elect one.
+  // A leader that was removed from the voter set receives no BeginQuorumEpoch from its successor. It starts leader
+  // discovery once enough voters have acknowledged its resignation.
   const { size, majority } = member.log.voters;
-  const isLet = !mayStand(member) && role.unacknowledged.size <= size - majority;
-  if (member.now < role.electionDeadline && !isLet) return;
-  if (mayStand(member)) becomeProspective(member);
+  const isAcknowledged = !canRunForElection(member) && role.unacknowledged.size <= size - majority;
+  if (member.now < role.electionDeadline && !isAcknowledged) return;
+  if (canRunForElection(member)) becomeProspective(member);
   else becomeUnattached(member, { epoch: role.epoch });
 }
 
-/** True once nothing is left to do but to stop. */
+/** Returns true once a requested shutdown has no more acknowledgments to wait for, or has timed out. */
 export function isShutdownDone({ role, now, shutdownDeadline }: Member): boolean {
   if (shutdownDeadline === undefined) return false;
   return now >= shutdownDeadline || role.role !== 'resigned' || role.unacknowledged.size === 0;
 }
 
-export function onEndQuorumEpochResponse(member: Member, call: Call, response: EndQuorumEpochResponse): void {
+export function onEndQuorumEpochResponse(
+  member: Member,
+  call: InFlightRequest,
+  response: EndQuorumEpochResponse,
+): void {
   if (learnLeader(member, response)) return;
   const { role } = member;
-  // Fenced or not a voter: either way it needs no leader's farewell.
+  // Any response counts as an acknowledgment. After an error (fenced, or not a voter) a retry would not help.
   if (role.role === 'resigned') role.unacknowledged.delete(call.to.nodeId);
 }
 
-export function onEndQuorumEpochFailed({ role, shutdownDeadline }: Member, call: Call): void {
+export function onEndQuorumEpochFailed({ role, shutdownDeadline }: Member, call: InFlightRequest): void {
   if (role.role === 'resigned' && shutdownDeadline !== undefined) role.unacknowledged.delete(call.to.nodeId);
 }

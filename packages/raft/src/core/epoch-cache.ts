@@ -1,11 +1,11 @@
 /**
- * Which epoch each offset of the log belongs to (KIP-101), as the list of offsets at which epochs begin.
+ * The leader epoch cache (KIP-101): the start offset of each epoch in the log.
  *
  *   base epoch 2 | 10: epoch 3 | 25: epoch 5 |          endOffsetFor(4) with log end 40 is (3, 25)
  *   ─────────────┴─────────────┴─────────────┴─▶        endOffsetFor(5) is (5, 40)
  *
- * `baseEpoch` is that of the record before the log's start (0 for an empty log): where the log begins at a snapshot,
- * the epoch of the snapshot. Epochs below it can not be answered for.
+ * `baseEpoch` is the epoch of the record before the log start offset: the snapshot's epoch if the log starts at a
+ * snapshot, or 0 for an empty log. The cache has no information about earlier epochs.
  */
 import { assert } from '@tidelog/core';
 
@@ -14,7 +14,7 @@ export interface EpochEntry {
   readonly startOffset: number;
 }
 
-/** An offset and the epoch of the record before it: the end of a log, the id of a snapshot. */
+/** An exclusive end offset and the epoch of the record before it. Identifies the end of a log, or a snapshot. */
 export interface OffsetAndEpoch {
   readonly offset: number;
   readonly epoch: number;
@@ -33,21 +33,24 @@ export class EpochCache {
     return this.#baseEpoch;
   }
 
-  /** The epoch of the last record, or the base epoch. */
+  /** The epoch of the last record, or the base epoch if the log is empty. */
   get latest(): number {
     return this.#entries.at(-1)?.epoch ?? this.#baseEpoch;
   }
 
-  /** Records of the epoch begin at the offset, unless it is the latest epoch already. */
+  /** Records that `epoch` starts at `startOffset`. Does nothing if it is already the latest epoch. */
   append(epoch: number, startOffset: number): void {
     const last = this.#entries.at(-1);
     if (last?.epoch === epoch) return;
-    assert(epoch > this.latest || last === undefined, () => `epoch ${epoch} after ${this.latest} at ${startOffset}`);
-    assert(epoch >= this.#baseEpoch, () => `epoch ${epoch} below the base ${this.#baseEpoch}`);
+    assert(
+      epoch > this.latest || last === undefined,
+      () => `epoch ${epoch} at offset ${startOffset} must be greater than the latest epoch ${this.latest}`,
+    );
+    assert(epoch >= this.#baseEpoch, () => `epoch ${epoch} is less than the base epoch ${this.#baseEpoch}`);
     this.#entries.push({ epoch, startOffset });
   }
 
-  /** The epoch of the record at an offset. */
+  /** Returns the epoch of the record at an offset. */
   epochAt(offset: number): number {
     let epoch = this.#baseEpoch;
     for (const entry of this.#entries) {
@@ -57,7 +60,7 @@ export class EpochCache {
     return epoch;
   }
 
-  /** The largest known epoch that is not above the asked one, and where it ends. */
+  /** Returns the largest known epoch that is less than or equal to `epoch`, with its end offset. */
   endOffsetFor(epoch: number, logEndOffset: number): OffsetAndEpoch {
     let floor = this.#baseEpoch;
     for (const entry of this.#entries) {
@@ -71,7 +74,7 @@ export class EpochCache {
     this.#entries = this.#entries.filter((entry) => entry.startOffset < endOffset);
   }
 
-  /** The log now starts at the offset. */
+  /** Removes the entries before the new log start offset. */
   truncateFromStart(startOffset: number): void {
     this.#baseEpoch = this.epochAt(startOffset - 1);
     const rest = this.#entries.filter((entry) => entry.startOffset >= startOffset);

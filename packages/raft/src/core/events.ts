@@ -1,19 +1,19 @@
 /**
- * What goes into the core (past tense) and what comes out of it (imperatives).
+ * The inputs (named in the past tense) and effects (named as imperatives) of the Raft core.
  *
- * The order of the effects is the contract: one that persists (`persistQuorumState`, `append`, `truncate`,
- * `restartLog`) comes before everything that relies on it, and a shell performs them in order. An append counts
- * as durable only when `appended` has come back; the core waits for that where it matters.
+ * The shell must perform effects in order. An effect that persists state (`persistQuorumState`, `append`, `truncate`,
+ * `restartLog`) precedes every effect that depends on it. An append is durable only once the shell reports `appended`,
+ * and the core waits for that input wherever safety requires it.
  */
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
-import type { Answer, SentRequest, SentResponse, ServedRequest } from './messages.ts';
+import type { OutboundResponse, SentRequest, SentResponse, ServedRequest } from './messages.ts';
 import type { PeerAddress, ReplicaKey } from './replica-key.ts';
 import type { VoterSet } from './voter-set.ts';
 
-/** What must survive a crash: the content of Kafka's `quorum-state` file. */
+/** The election state that must survive a crash. It is stored in the `quorum-state` file, as in Kafka. */
 export interface QuorumState {
-  /** -1 for none. */
+  /** The leader of `leaderEpoch`, or -1 if unknown. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly voted: ReplicaKey | undefined;
@@ -22,20 +22,20 @@ export interface QuorumState {
 export type RaftInput =
   | { readonly kind: 'started' }
   | { readonly kind: 'tick' }
-  /** Asks for a graceful end: leadership is handed over first. */
+  /** Starts a graceful shutdown. A leader resigns first. */
   | { readonly kind: 'shutdownRequested' }
-  /** The leader's owner gives leadership up. (It appends through RaftCore.propose, which says where.) */
+  /** The controller asked the leader to resign. Appends are not inputs: `RaftCore.propose` returns their offsets. */
   | { readonly kind: 'resigned'; readonly epoch: number; readonly reason: string }
   | { readonly kind: 'kraftVersionProposed'; readonly epoch: number; readonly version: number }
-  /** Everything below the offset can be read from the log, though a crash may still lose it. */
+  /** Records before `endOffset` are readable from the log but may not be synced yet. */
   | { readonly kind: 'written'; readonly endOffset: number }
-  /** Everything below the offset is on stable storage. */
+  /** Records before `endOffset` are synced to stable storage. */
   | { readonly kind: 'appended'; readonly endOffset: number }
-  /** Accepted records at and above the offset are lost. */
+  /** Writing failed, and the records from `endOffset` onward are lost. */
   | { readonly kind: 'appendFailed'; readonly endOffset: number; readonly detail: string }
   | { readonly kind: 'requestReceived'; readonly token: number; readonly request: ServedRequest }
   | { readonly kind: 'responseReceived'; readonly correlation: number; readonly response: SentResponse }
-  /** The request may or may not have been acted on. */
+  /** A request failed. The peer may or may not have processed it. */
   | { readonly kind: 'requestFailed'; readonly correlation: number; readonly detail: string }
   | { readonly kind: 'snapshotCreated'; readonly id: OffsetAndEpoch }
   | { readonly kind: 'logCleaned'; readonly startOffset: number }
@@ -52,12 +52,12 @@ export type RaftEffect =
   | { readonly kind: 'persistQuorumState'; readonly state: QuorumState }
   | { readonly kind: 'append'; readonly batch: LogBatch }
   | { readonly kind: 'truncate'; readonly endOffset: number }
-  /** Drops the whole log, which begins anew behind the snapshot. */
+  /** Deletes the whole log and restarts it at the snapshot's end offset. */
   | { readonly kind: 'restartLog'; readonly id: OffsetAndEpoch }
   | { readonly kind: 'send'; readonly correlation: number; readonly to: PeerAddress; readonly request: SentRequest }
-  | { readonly kind: 'answer'; readonly token: number; readonly answer: Answer }
+  | { readonly kind: 'respond'; readonly token: number; readonly response: OutboundResponse }
   | { readonly kind: 'commit'; readonly highWatermark: number }
-  /** `epochStartOffset`: a new leader may act only once everything up to it has been delivered. */
+  /** Notifies listeners of a leader change. A new leader may act only after `epochStartOffset` is delivered. */
   | {
       readonly kind: 'announceLeader';
       readonly leaderId: number;
@@ -65,7 +65,7 @@ export type RaftEffect =
       readonly isLeader: boolean;
       readonly epochStartOffset: number;
     }
-  /** Opens or goes on with the partial file of a snapshot; `snapshotPartOpened` comes back. */
+  /** Creates or reopens the partial file of a snapshot. The shell responds with `snapshotPartOpened`. */
   | { readonly kind: 'openSnapshotPart'; readonly id: OffsetAndEpoch }
   | {
       readonly kind: 'writeSnapshotPart';
@@ -73,12 +73,17 @@ export type RaftEffect =
       readonly position: number;
       readonly bytes: Buffer;
     }
-  /** Syncs, verifies and publishes it; `snapshotInstalled` or `snapshotRejected` comes back. */
+  /** Syncs, verifies and renames a fetched snapshot. The result is `snapshotInstalled` or `snapshotRejected`. */
   | { readonly kind: 'installSnapshot'; readonly id: OffsetAndEpoch; readonly size: number }
   | { readonly kind: 'discardSnapshotPart'; readonly id: OffsetAndEpoch }
-  | { readonly kind: 'note'; readonly level: 'info' | 'warn'; readonly message: string; readonly fields: NoteFields }
+  | {
+      readonly kind: 'log';
+      readonly level: 'info' | 'warn';
+      readonly message: string;
+      readonly fields: LogEffectFields;
+    }
   | { readonly kind: 'finishShutdown' }
-  /** The node must stop: to go on would break a promise. */
+  /** The node must stop, because continuing would violate a safety guarantee. */
   | { readonly kind: 'fail'; readonly detail: string };
 
-export type NoteFields = Readonly<Record<string, string | number | boolean>>;
+export type LogEffectFields = Readonly<Record<string, string | number | boolean>>;

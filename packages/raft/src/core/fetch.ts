@@ -1,7 +1,7 @@
 /**
- * Serving Fetch and FetchSnapshot as the leader: to voters, whose fetches move the high watermark, and to observers. A
- * fetch that has nothing to bring waits until there are records, until the high watermark passes what the replica knows
- * (KIP-1166), or until its time is up.
+ * Handles Fetch and FetchSnapshot requests on the leader. Both voters and observers fetch, but only voters advance the
+ * high watermark. A Fetch with nothing to return is delayed until new records arrive, the high watermark exceeds the
+ * one that the replica reported (KIP-1166), or its maximum wait time elapses.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
@@ -14,59 +14,59 @@ export function handleFetch(member: Member, token: number, request: FetchRequest
   const error = checkLeaderRequest(member, request.currentLeaderEpoch);
   const { role, log, config } = member;
   if (error !== ErrorCode.NONE || role.role !== 'leader') {
-    answerFetch(member, token, { error: error === ErrorCode.NONE ? ErrorCode.NOT_LEADER_OR_FOLLOWER : error });
+    respondToFetch(member, token, { error: error === ErrorCode.NONE ? ErrorCode.NOT_LEADER_OR_FOLLOWER : error });
     return;
   }
   if (request.fetchOffset < 0 || request.lastFetchedEpoch < 0 || request.lastFetchedEpoch > role.epoch) {
-    answerFetch(member, token, { error: ErrorCode.INVALID_REQUEST });
+    respondToFetch(member, token, { error: ErrorCode.INVALID_REQUEST });
     return;
   }
   const position = log.positionOf({ offset: request.fetchOffset, epoch: request.lastFetchedEpoch });
   if (position.kind === 'diverging') {
-    answerFetch(member, token, { diverging: position.end });
+    respondToFetch(member, token, { diverging: position.end });
     return;
   }
   if (position.kind === 'snapshot') {
     recordContact(member, role, request.replica);
-    answerFetch(member, token, { snapshotId: position.id });
+    respondToFetch(member, token, { snapshotId: position.id });
     return;
   }
   if (request.replica.id >= 0 && request.replica.id !== member.local.id) {
     recordFetch(member, role, request.replica, request.fetchOffset);
     advanceHighWatermark(member, role);
   }
-  if (tryAnswer(member, token, request)) return;
+  if (tryCompleteFetch(member, token, request)) return;
   const maxWaitMs = Math.min(request.maxWaitMs, config.fetchMaxWaitMs);
-  if (maxWaitMs <= 0) answerWithRecords(member, token, request);
-  else role.parked.push({ token, request, deadline: member.now + maxWaitMs });
+  if (maxWaitMs <= 0) respondWithRecords(member, token, request);
+  else role.delayedFetches.push({ token, request, deadline: member.now + maxWaitMs });
 }
 
-/** Answers the fetches that wait, where there is something for them or their time is up. */
-export function releaseFetches(member: Member, role: Leader): void {
-  if (role.parked.length === 0) return;
-  const parked = role.parked.splice(0);
-  for (const fetch of parked) {
-    if (tryAnswer(member, fetch.token, fetch.request)) continue;
-    if (fetch.deadline <= member.now) answerWithRecords(member, fetch.token, fetch.request);
-    else role.parked.push(fetch);
+/** Completes the delayed fetches that now have new data or have timed out. */
+export function completeDelayedFetches(member: Member, role: Leader): void {
+  if (role.delayedFetches.length === 0) return;
+  const delayedFetches = role.delayedFetches.splice(0);
+  for (const fetch of delayedFetches) {
+    if (tryCompleteFetch(member, fetch.token, fetch.request)) continue;
+    if (fetch.deadline <= member.now) respondWithRecords(member, fetch.token, fetch.request);
+    else role.delayedFetches.push(fetch);
   }
 }
 
-function tryAnswer(member: Member, token: number, request: FetchRequest): boolean {
+function tryCompleteFetch(member: Member, token: number, request: FetchRequest): boolean {
   const { log } = member;
-  const news = log.readableOffset > request.fetchOffset || log.highWatermark > request.highWatermark;
-  if (news) answerWithRecords(member, token, request);
-  return news;
+  const hasNewData = log.readableOffset > request.fetchOffset || log.highWatermark > request.highWatermark;
+  if (hasNewData) respondWithRecords(member, token, request);
+  return hasNewData;
 }
 
-function answerWithRecords(member: Member, token: number, { fetchOffset, maxBytes, replica }: FetchRequest): void {
-  // Who is no replica (a tool that reads the log) sees committed records only.
+function respondWithRecords(member: Member, token: number, { fetchOffset, maxBytes, replica }: FetchRequest): void {
+  // A client that is not a replica, such as a tool that reads the log, may read only committed records.
   const upTo = replica.id < 0 ? Math.max(member.log.highWatermark, 0) : member.log.readableOffset;
   const read = upTo > fetchOffset ? { offset: fetchOffset, upTo, maxBytes } : undefined;
-  answerFetch(member, token, { read });
+  respondToFetch(member, token, { read });
 }
 
-function answerFetch(
+function respondToFetch(
   member: Member,
   token: number,
   {
@@ -82,7 +82,7 @@ function answerFetch(
   },
 ): void {
   const { log } = member;
-  member.answer(token, {
+  member.respond(token, {
     ...member.leaderInfo(error),
     kind: 'fetch',
     highWatermark: log.highWatermark,
@@ -93,7 +93,7 @@ function answerFetch(
   });
 }
 
-/** What every request to a leader is checked for first. */
+/** Checks that this node is the leader of the request's epoch. Returns the error code, or NONE if it is. */
 export function checkLeaderRequest(member: Member, epoch: number): ErrorCode {
   if (epoch >= 0 && epoch < member.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
   if (epoch > member.epoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
@@ -109,8 +109,8 @@ export function handleFetchSnapshot(member: Member, token: number, request: Fetc
   let error = checkLeaderRequest(member, request.currentLeaderEpoch);
   if (error === ErrorCode.NONE && (id.offset === 0 || !log.hasSnapshot(id))) error = ErrorCode.SNAPSHOT_NOT_FOUND;
   if (error === ErrorCode.NONE && position < 0) error = ErrorCode.POSITION_OUT_OF_RANGE;
-  // A voter that gets a snapshot can not fetch records meanwhile, but it is there.
+  // A voter does not fetch records during a snapshot transfer, so FetchSnapshot also counts for check-quorum.
   if (error === ErrorCode.NONE && role.role === 'leader') recordContact(member, role, request.replica);
   const maxBytes = Math.min(request.maxBytes, member.config.fetchSnapshotMaxBytes);
-  member.answer(token, { ...member.leaderInfo(error), kind: 'fetchSnapshot', id, position, maxBytes });
+  member.respond(token, { ...member.leaderInfo(error), kind: 'fetchSnapshot', id, position, maxBytes });
 }

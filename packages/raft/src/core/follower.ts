@@ -1,39 +1,43 @@
 /**
- * Following: fetches from the leader as soon as everything fetched before is on stable storage, cuts what the
- * leader's log does not have (KIP-595, KIP-320), and notices when the leader is gone: at once when it says so, soon
- * when it can not be reached, and after controller.quorum.fetch.timeout.ms when it is silent.
+ * The follower role. A follower sends its next Fetch once the previously fetched records are synced, and truncates its
+ * log where it has diverged from the leader's (KIP-595, KIP-320).
+ *
+ * It treats the leader as lost immediately if the leader says so, after a few failed fetches if the leader is
+ * unreachable, and after `controller.quorum.fetch.timeout.ms` otherwise.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Call } from './calls.ts';
 import { learnLeader } from './election.ts';
-import { takePartOnceCaughtUp } from './fresh-voter.ts';
+import { canRunForElection } from './eligibility.ts';
+import { participateOnceCaughtUp } from './fresh-voter.ts';
+import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { FetchRequest, FetchResponse, SentRequest } from './messages.ts';
 import { beginTransfer, onLeaderSeen, pollTransfer } from './snapshot-fetch.ts';
-import { mayStand } from './standing.ts';
 import type { Follower, Unattached } from './states.ts';
 import { becomeProspective, becomeUnattached } from './transitions.ts';
 import { pollVoterUpdate } from './voter-update.ts';
 
-/** Failures in a row after which the leader counts as gone; one may be no more than a connection that was closed. */
-const failuresUntilGone = 3;
+/**
+ * Consecutive failed fetches after which the leader is considered lost. One failure may be just a closed connection.
+ */
+const maxFetchFailures = 3;
 
 export function pollUnattached(member: Member, role: Unattached): void {
-  if (mayStand(member) && member.now >= role.electionDeadline) {
+  if (canRunForElection(member) && member.now >= role.electionDeadline) {
     becomeProspective(member);
     return;
   }
-  // The one who is asked may be the leader, and takes the offset for what is safe here.
-  if (member.calls.has('fetch') || member.log.syncedOffset < member.log.endOffset) return;
+  // Fetch only from a fully synced log: the peer may be the leader, which treats the fetch offset as durable.
+  if (member.inFlight.has('fetch') || member.log.syncedOffset < member.log.endOffset) return;
   const peer = member.anyPeer();
   if (peer !== undefined) member.send(peer, fetchRequest(member));
 }
 
 export function pollFollower(member: Member, role: Follower): void {
-  // What is accepted and not written yet may still be lost to a full disk: nobody is told of it.
+  // Do not commit past the written records. A pending write can still fail on a full disk.
   member.commitTo(Math.min(role.leaderHighWatermark, member.log.readableOffset));
   if (member.now >= role.fetchDeadline) {
-    if (mayStand(member)) becomeProspective(member);
+    if (canRunForElection(member)) becomeProspective(member);
     else becomeUnattached(member, { epoch: role.epoch });
     return;
   }
@@ -41,9 +45,9 @@ export function pollFollower(member: Member, role: Follower): void {
     pollTransfer(member, role, role.snapshot);
     return;
   }
-  // What is not synced yet must not be claimed: a fetch from an offset says that everything below is safe here.
+  // A Fetch acknowledges all records before its offset as durable, so wait until they are synced.
   if (member.log.syncedOffset < member.log.endOffset) return;
-  takePartOnceCaughtUp(member, role);
+  participateOnceCaughtUp(member, role);
   pollVoterUpdate(member, role);
   member.send(role.leader, fetchRequest(member));
 }
@@ -56,13 +60,13 @@ function fetchRequest({ local, log, role, config }: Member): FetchRequest {
     fetchOffset: log.endOffset,
     lastFetchedEpoch: log.lastEpoch,
     maxBytes: config.fetchMaxBytes,
-    // Who only looks for the leader wants an answer, not records.
+    // A Fetch that only serves to discover the leader must not be delayed.
     maxWaitMs: role.role === 'follower' ? config.fetchMaxWaitMs : 0,
     highWatermark: log.highWatermark,
   };
 }
 
-export function onFetchResponse(member: Member, call: Call, response: FetchResponse): void {
+export function onFetchResponse(member: Member, call: InFlightRequest, response: FetchResponse): void {
   if (call.request.kind !== 'fetch') return;
   const changed = learnLeader(member, response);
   const { role } = member;
@@ -72,16 +76,16 @@ export function onFetchResponse(member: Member, call: Call, response: FetchRespo
   }
   if (response.error !== ErrorCode.NONE) {
     pause(member, call);
-    // The leader itself says that it does not lead this epoch: it never will again.
+    // The leader reports that it no longer leads this epoch, and it can never regain leadership in the same epoch.
     if (response.error === ErrorCode.NOT_LEADER_OR_FOLLOWER && response.leaderEpoch === role.epoch)
-      giveUpLeader(member, role);
+      markLeaderLost(member, role);
     return;
   }
   onLeaderSeen(member, role);
   if (call.request.fetchOffset !== member.log.endOffset) return;
   if (response.diverging !== undefined) truncate(member, response);
   else if (response.snapshotId !== undefined) beginTransfer(member, role, response.snapshotId);
-  else takeBatches(member, role, response);
+  else appendBatches(member, role, response);
 }
 
 function truncate(member: Member, { diverging }: FetchResponse): void {
@@ -90,24 +94,31 @@ function truncate(member: Member, { diverging }: FetchResponse): void {
   const point = log.truncationPoint(diverging);
   if (point < log.highWatermark) {
     const detail =
-      `the leader's log leaves ours at ${point}, below the high watermark ${log.highWatermark}: committed records ` +
-      'would be lost. A voter was probably restarted with an older or an empty disk; restore it, or remove that voter.';
+      `cannot truncate the metadata log to offset ${point}, below the high watermark ${log.highWatermark}: ` +
+      'committed records would be lost. A voter was probably restarted with an outdated or empty disk. Restore ' +
+      'its disk or remove that voter.';
     member.emit({ kind: 'fail', detail });
     return;
   }
-  member.note('info', 'cutting the log where it differs from the leader', { endOffset: log.endOffset, cutTo: point });
+  member.logMessage('info', 'truncating the metadata log because it diverged from the leader', {
+    endOffset: log.endOffset,
+    truncateTo: point,
+  });
   log.truncateTo(point);
   member.emit({ kind: 'truncate', endOffset: point });
 }
 
-function takeBatches(member: Member, role: Follower, { batches, highWatermark, leaderEpoch }: FetchResponse): void {
+function appendBatches(member: Member, role: Follower, { batches, highWatermark, leaderEpoch }: FetchResponse): void {
   const { log } = member;
   for (const batch of batches) {
-    // A batch of a later epoch than the leader's was appended by somebody who came after this answer.
+    // A batch with a higher epoch than the response was appended by a later leader and must not be accepted.
     const fits = batch.baseOffset === log.endOffset && batch.epoch <= leaderEpoch && batch.epoch >= log.lastEpoch;
     if (!fits) {
       const { baseOffset, epoch } = batch;
-      member.note('warn', 'the leader sent a batch that does not continue the log', { baseOffset, batchEpoch: epoch });
+      member.logMessage('warn', 'ignoring a fetched batch whose offset or epoch does not follow the end of the log', {
+        baseOffset,
+        batchEpoch: epoch,
+      });
       break;
     }
     member.append(batch);
@@ -115,29 +126,29 @@ function takeBatches(member: Member, role: Follower, { batches, highWatermark, l
   role.leaderHighWatermark = highWatermark;
 }
 
-/** There was no room for what was fetched: it is fetched again, but not at the pace of the network. */
+/** Backs off after fetched records could not be written, so that a full disk does not cause a tight fetch loop. */
 export function pauseFetching(member: Member, role: Follower): void {
   const fetch = { to: role.leader, request: { kind: 'fetch' } } as const;
-  member.calls.pause(fetch, member.now + member.config.fetchMaxWaitMs);
+  member.inFlight.pause(fetch, member.now + member.config.fetchMaxWaitMs);
 }
 
-/** A request that got no answer, or none that helps. */
-export function onLeaderUnreachable(member: Member, call: Call): void {
+/** Handles a request that failed or timed out: backs off, and counts failed fetches to the leader. */
+export function onLeaderUnreachable(member: Member, call: InFlightRequest): void {
   pause(member, call);
   const { role, now } = member;
   if (role.role !== 'follower' || call.to.nodeId !== role.leader.nodeId || call.request.kind !== 'fetch') return;
   if (role.failures++ === 0) role.failingSince = now;
-  if (role.failures >= failuresUntilGone && !role.leaderGone) giveUpLeader(member, role);
+  if (role.failures >= maxFetchFailures && !role.isLeaderLost) markLeaderLost(member, role);
 }
 
-function giveUpLeader(member: Member, role: Follower): void {
-  role.leaderGone = true;
+function markLeaderLost(member: Member, role: Follower): void {
+  role.isLeaderLost = true;
   const { now, config } = member;
-  // An observer asks around for the next leader instead; until there is one it is sent back here, at this pace.
+  // An observer starts leader discovery instead. Until a new leader exists, it retries once per retry backoff.
   const soon = member.isVoter ? member.electionBackoff(member.lostElections) : now + config.retryBackoffMs;
   role.fetchDeadline = Math.min(role.fetchDeadline, soon);
 }
 
-function pause(member: Member, call: { readonly request: SentRequest } & Call): void {
-  member.calls.pause(call, member.now + member.config.retryBackoffMs);
+function pause(member: Member, call: { readonly request: SentRequest } & InFlightRequest): void {
+  member.inFlight.pause(call, member.now + member.config.retryBackoffMs);
 }

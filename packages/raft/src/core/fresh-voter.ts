@@ -1,47 +1,55 @@
 /**
- * A voter that finds no quorum-state: a new node, or one whose disk was replaced by an empty one. Where the voters'
- * directory ids are known (kraft.version 1) the latter is another replica and no voter. Where they are not, it has
- * forgotten what it voted for and what it acknowledged: with its vote a majority need not meet the one that committed a
- * record, and one epoch could get two leaders. So it takes part, and writes its first quorum-state, only
+ * Restricts voting by a fresh voter: one that has no `quorum-state` file because it is new or its disk was replaced.
  *
- *  - once its log reaches what a leader has committed in its own epoch: from then on it holds all that it can have
- *    acknowledged before, in an epoch that is no older;
- *  - in the first election of a quorum: epoch 1, between members that have nothing and are all as new;
- *  - or when all the other voters have shown that their logs are empty too: what was committed, one of them would have.
+ * At kraft.version 1 a replaced disk has a new directory ID, so the node is a different replica and not a voter. At
+ * kraft.version 0 it is still a voter, but it has lost its votes and the records that it acknowledged. If it voted, the
+ * new majority might not overlap the one that committed a record, and an epoch could have two leaders. A fresh voter
+ * therefore votes, and writes its first `quorum-state`, only in these cases:
  *
- * The operator's promise remains: that one disk is lost at a time, not before every voter has taken part, and that to
- * replace it takes longer than what the node had sent is under way, and than a leader lasts without a majority.
+ * - Its log has reached a high watermark that a leader committed in that leader's own epoch. It then has every record
+ *   that it could have acknowledged before, and its epoch is at least as new.
+ * - This is the quorum's first election: epoch 1, with empty logs on both the voter and the candidate.
+ * - All other voters have shown that their logs are empty too. If any record were committed, one of them would have it.
+ *
+ * Safety still assumes that only one disk is lost at a time, and only after every voter has participated. Replacing a
+ * disk must also take longer than the node's in-flight messages and the check-quorum timeout.
  */
 import type { Member } from './member.ts';
 import type { VoteRequest } from './messages.ts';
 import type { Follower } from './states.ts';
 
-/** Why this member has no vote at all; everything else about the request is looked at elsewhere. */
-export function whyNoVote(member: Member, { epoch, preVote, lastOffset }: VoteRequest): string | undefined {
+/** Returns the reason why a fresh voter must reject this request, or undefined if the normal voting rules apply. */
+export function freshVoterRejectionReason(
+  member: Member,
+  { epoch, preVote, lastOffset }: VoteRequest,
+): string | undefined {
   if (!member.isFreshVoter) return undefined;
   const isFirst = epoch === (preVote ? 0 : 1);
   if (isFirst && member.log.endOffset === 0 && lastOffset === 0) return undefined;
-  return 'this node finds no quorum-state, and must first catch up with a leader';
+  return 'the voter has no quorum-state file and must first catch up with a leader';
 }
 
-/** How many pre-votes, its own among them, let this member stand. Its asking shows the others that its log is empty. */
+/**
+ * Returns the number of pre-votes, including its own, that this member needs to become a candidate. A fresh voter past
+ * epoch 0 can never win, but its pre-vote requests show the other voters that its log is empty.
+ */
 export function preVotesNeeded({ isFreshVoter, log, epoch }: Member): number {
   return isFreshVoter && epoch > 0 ? Infinity : log.voters.majority;
 }
 
-/** Another voter has asked for a vote, or has found an empty log up to date. */
+/** Records whether another voter's log is empty, as revealed by its Vote request or by its vote for an empty log. */
 export function onLogSeen(member: Member, id: number, isEmpty: boolean): void {
   if (!member.isFreshVoter) return;
   const { log, local, emptyLogs } = member;
   if (isEmpty) emptyLogs.add(id);
   else emptyLogs.delete(id);
   const others = log.voters.voters.filter((voter) => voter.id !== local.id);
-  if (log.endOffset === 0 && others.every((voter) => emptyLogs.has(voter.id))) member.hasTakenPart = true;
+  if (log.endOffset === 0 && others.every((voter) => emptyLogs.has(voter.id))) member.hasParticipated = true;
 }
 
-/** Everything in the log is on stable storage, and the leader was heard. */
-export function takePartOnceCaughtUp(member: Member, { epoch, leaderHighWatermark }: Follower): void {
+/** Allows a fresh voter to vote once it has caught up. The caller must ensure that the whole log is synced. */
+export function participateOnceCaughtUp(member: Member, { epoch, leaderHighWatermark }: Follower): void {
   const { log } = member;
   if (!member.isFreshVoter || leaderHighWatermark <= 0 || leaderHighWatermark > log.endOffset) return;
-  if (log.epochs.epochAt(leaderHighWatermark - 1) === epoch) member.hasTakenPart = true;
+  if (log.epochs.epochAt(leaderHighWatermark - 1) === epoch) member.hasParticipated = true;
 }

@@ -1,4 +1,4 @@
-/** Appends batches to the leader's log in the leader's epoch. */
+/** Appends batches to the leader's log, stamped with the leader's epoch. */
 import type { BatchPayload, ControlRecord, LogBatch } from './log-batch.ts';
 import type { Member } from './member.ts';
 import type { Leader } from './states.ts';

@@ -1,13 +1,15 @@
 /**
- * How far each replica has come, as its fetches tell: the high watermark, check-quorum and DescribeQuorum are derived
- * from it. Raft 5.3 and 5.4.2: a record is committed once a majority of the voters has it on stable storage and a
- * record of the leader's own epoch is among what they have.
+ * The leader's view of each replica's progress, as reported by its fetches. The high watermark, check-quorum and
+ * DescribeQuorum are derived from it.
+ *
+ * A record is committed once a majority of the voters has synced it and that majority also has a record from the
+ * leader's own epoch (Raft 5.3 and 5.4.2).
  */
 import type { Member } from './member.ts';
 import { replicaName, type ReplicaKey } from './replica-key.ts';
 import type { Leader, ReplicaProgress } from './states.ts';
 
-/** Observers that have not fetched for so long are forgotten. */
+/** The leader stops tracking an observer that has not fetched for this long. */
 const observerSessionMs = 300_000;
 
 export function addProgress(leader: Leader, { id, directoryId }: ReplicaKey): ReplicaProgress {
@@ -20,7 +22,7 @@ export function addProgress(leader: Leader, { id, directoryId }: ReplicaKey): Re
   return progress;
 }
 
-/** A replica fetches from this offset on: everything below is safe with it. */
+/** Updates a replica's progress from a Fetch. The replica has synced all records before `fetchOffset`. */
 export function recordFetch(member: Member, leader: Leader, replica: ReplicaKey, fetchOffset: number): void {
   const { now, log } = member;
   const progress = addProgress(leader, progressKey(member, leader, replica));
@@ -35,7 +37,7 @@ export function recordFetch(member: Member, leader: Leader, replica: ReplicaKey,
   recordContact(member, leader, replica);
 }
 
-/** A voter is there: check-quorum counts it, and BeginQuorumEpoch need not be repeated. */
+/** Records a request from a voter. It counts toward check-quorum and stops further BeginQuorumEpoch requests. */
 export function recordContact(member: Member, leader: Leader, replica: ReplicaKey): void {
   const { log, now, config, local } = member;
   if (!log.voters.has(replica)) return;
@@ -48,7 +50,7 @@ export function recordContact(member: Member, leader: Leader, replica: ReplicaKe
   leader.checkQuorumDeadline = now + config.fetchTimeoutMs * 1.5;
 }
 
-/** The leader's own part, and then the majority's. */
+/** Updates the leader's own progress, then advances the high watermark to the offset that a majority has synced. */
 export function advanceHighWatermark(member: Member, leader: Leader): void {
   const { log, local } = member;
   addProgress(leader, progressKey(member, leader, local)).endOffset = log.syncedOffset;
@@ -58,26 +60,26 @@ export function advanceHighWatermark(member: Member, leader: Leader): void {
   if (majorityEnd > leader.epochStartOffset) member.commitTo(majorityEnd);
 }
 
-/** Whether the leader knows what is committed: nothing about voters is decided before. */
+/** Returns true once the leader has committed a record in its own epoch. It must not change the voter set before. */
 export function isHighWatermarkKnown({ log }: Member, leader: Leader): boolean {
   return log.highWatermark > leader.epochStartOffset;
 }
 
-export function forgetSilentObservers(member: Member, leader: Leader): void {
+export function expireObservers(member: Member, leader: Leader): void {
   const { log, now } = member;
   for (const [name, { key, lastFetchAt }] of leader.replicas) {
     if (!log.voters.has(key) && now - lastFetchAt > observerSessionMs) leader.replicas.delete(name);
   }
 }
 
-/** Caught up at some time, and still fetching within the session: it may become a voter. */
+/** Returns true if the replica has caught up at least once and is still fetching, so that it can become a voter. */
 export function isCaughtUp(member: Member, leader: Leader, replica: ReplicaKey): boolean {
   const progress = leader.replicas.get(replicaName(replica));
   if (progress === undefined) return false;
   return progress.lastCaughtUpAt > -Infinity && member.now - progress.lastFetchAt <= member.config.fetchTimeoutMs;
 }
 
-/** A voter whose directory id is not in the voter set (kraft.version 0) is tracked without it. */
+/** Returns the key under which a replica is tracked. At kraft.version 0 voters are tracked without a directory ID. */
 function progressKey({ log }: Member, leader: Leader, replica: ReplicaKey): ReplicaKey {
   const voter = log.voters.get(replica.id);
   return voter !== undefined && log.voters.has(replica) && leader.replicas.has(replicaName(voter)) ? voter : replica;

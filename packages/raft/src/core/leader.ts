@@ -1,14 +1,16 @@
 /**
- * Leading: appends what is proposed, tells the voters of the new epoch until each has answered, answers waiting fetches
- * as soon as there is something for them, and resigns when a majority has not fetched for 1.5 fetch timeouts, so that
- * a leader that is cut off does not go on for ever (check-quorum, Raft dissertation 6.2).
+ * The leader role. The leader appends proposed records, sends BeginQuorumEpoch until every voter has acknowledged it,
+ * and completes delayed fetches when new data arrives.
+ *
+ * It resigns if a majority of the voters has not fetched within 1.5 times the fetch timeout, so that a partitioned
+ * leader does not stay leader indefinitely (check-quorum, Raft dissertation 6.2).
  */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Call } from './calls.ts';
 import { learnLeader } from './election.ts';
-import { releaseFetches } from './fetch.ts';
+import { completeDelayedFetches } from './fetch.ts';
+import type { InFlightRequest } from './in-flight-requests.ts';
 import { appendBatch } from './leader-append.ts';
-import { advanceHighWatermark, forgetSilentObservers } from './leader-progress.ts';
+import { advanceHighWatermark, expireObservers } from './leader-progress.ts';
 import type { LogBatch } from './log-batch.ts';
 import type { Member } from './member.ts';
 import type { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from './messages.ts';
@@ -21,20 +23,23 @@ export function pollLeader(member: Member, role: Leader): void {
   advanceHighWatermark(member, role);
   pollVoterChange(member, role);
   if (!member.isVoter && member.log.highWatermark > member.log.voterSets.latest.offset) {
-    becomeResigned(member, 'it was removed from the voters');
+    becomeResigned(member, 'the node was removed from the voter set');
     return;
   }
   if (member.now >= role.checkQuorumDeadline && !member.log.voters.isOnly(member.local)) {
-    becomeResigned(member, 'a majority of the voters has not fetched within 1.5 times the fetch timeout');
+    becomeResigned(
+      member,
+      'a majority of the voters did not fetch within 1.5 times controller.quorum.fetch.timeout.ms',
+    );
     return;
   }
-  releaseFetches(member, role);
+  completeDelayedFetches(member, role);
   if (member.now >= role.beginQuorumDeadline) beginQuorum(member, role);
 }
 
 function beginQuorum(member: Member, role: Leader): void {
   const { log, config, local, now, options } = member;
-  forgetSilentObservers(member, role);
+  expireObservers(member, role);
   const waiting = member.peers.filter((peer) => !role.acknowledged.has(peer.nodeId));
   role.beginQuorumDeadline = waiting.length === 0 ? now + config.fetchTimeoutMs : now + config.fetchTimeoutMs / 2;
   for (const peer of waiting) {
@@ -49,18 +54,18 @@ function beginQuorum(member: Member, role: Leader): void {
   }
 }
 
-/** A leader of this or a later epoch makes itself known. */
+/** Handles BeginQuorumEpoch, with which the leader of the current or a later epoch announces its election. */
 export function handleBeginQuorumEpoch(member: Member, token: number, request: BeginQuorumEpochRequest): void {
   const error = acceptLeader(member, request);
-  member.answer(token, { ...member.leaderInfo(error), kind: 'beginQuorumEpoch' });
+  member.respond(token, { ...member.leaderInfo(error), kind: 'beginQuorumEpoch' });
 }
 
 function acceptLeader(member: Member, { voter, leaderId, epoch, endpoints }: BeginQuorumEpochRequest): ErrorCode {
   if (epoch < member.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
   if (leaderId < 0 || leaderId === member.local.id) return ErrorCode.INVALID_REQUEST;
   if (epoch === member.epoch && member.leaderId >= 0 && member.leaderId !== leaderId) return ErrorCode.INVALID_REQUEST;
-  const told = addressOn(member.options.listenerName, { id: leaderId, endpoints });
-  const leader = told ?? member.addressOf(leaderId);
+  const advertised = addressOn(member.options.listenerName, { id: leaderId, endpoints });
+  const leader = advertised ?? member.addressOf(leaderId);
   const { role } = member;
   const knows =
     epoch === member.epoch && (role.role === 'follower' || role.role === 'leader' || role.role === 'resigned');
@@ -70,21 +75,25 @@ function acceptLeader(member: Member, { voter, leaderId, epoch, endpoints }: Beg
   return ErrorCode.NONE;
 }
 
-export function onBeginQuorumEpochResponse(member: Member, call: Call, response: BeginQuorumEpochResponse): void {
+export function onBeginQuorumEpochResponse(
+  member: Member,
+  call: InFlightRequest,
+  response: BeginQuorumEpochResponse,
+): void {
   if (learnLeader(member, response)) return;
   const { role, now, config } = member;
   if (role.role !== 'leader') return;
   const voter = member.log.voters.get(call.to.nodeId);
   if (response.error === ErrorCode.NONE && voter !== undefined) {
-    // An answer to Begin is no fetch: check-quorum wants to see that the voter replicates.
+    // This response does not count for check-quorum, which requires the voter to fetch.
     role.acknowledged.add(voter.id);
     return;
   }
-  member.calls.pause(call, now + config.retryBackoffMs);
+  member.inFlight.pause(call, now + config.retryBackoffMs);
   role.beginQuorumDeadline = Math.min(role.beginQuorumDeadline, now + config.retryBackoffMs);
 }
 
-/** Appends one atomic batch; the caller has checked that this member leads in the epoch. */
+/** Appends the values as one atomic batch. The caller must have checked that this member is the leader. */
 export function append(member: Member, role: Leader, values: readonly Buffer[]): LogBatch {
   return appendBatch(member, role, { kind: 'values', values }, values.length);
 }

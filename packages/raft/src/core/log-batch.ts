@@ -1,6 +1,6 @@
 /**
- * A batch of the log as the core sees it: offsets, epoch, and the control records that consensus itself reads. The
- * payload is the shell's business and passes through untouched.
+ * The core's view of a record batch: its offsets, its epoch and the control records that Raft itself reads. The core
+ * passes the payload to the shell without inspecting it.
  */
 import type { Chunks } from '@tidelog/core';
 import type { ReplicaKey } from './replica-key.ts';
@@ -10,17 +10,17 @@ export interface LogBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly epoch: number;
-  /** In a control batch: all of its records. */
+  /** The records of a control batch. Empty for a data batch. */
   readonly controls: readonly ControlRecord[];
   readonly payload: BatchPayload;
 }
 
 export type BatchPayload =
-  /** To be built from the control records. */
+  /** The shell encodes the batch from `controls`. */
   | { readonly kind: 'controls' }
-  /** To be built from the values. */
+  /** The shell encodes the batch from these record values. */
   | { readonly kind: 'values'; readonly values: readonly Buffer[] }
-  /** As it came from the leader. */
+  /** The batch is already encoded, as fetched from the leader. */
   | { readonly kind: 'encoded'; readonly bytes: Chunks };
 
 export type ControlRecord = { readonly offset: number } & (

@@ -1,27 +1,26 @@
 /**
- * What the core knows of the log: where it starts and ends, its epochs, its voter sets and its snapshots. The records
- * themselves stay with the shell.
+ * The core's view of the log: its offsets, epochs, voter sets and snapshots. The shell holds the records themselves.
  *
  *   startOffset ◀──── epochs ────▶ highWatermark ≤ syncedOffset ≤ readableOffset ≤ endOffset
- *                                  (of a leader)    (stable)       (written)        (accepted)
+ *                                  (on a leader)    (synced)       (written)        (accepted)
  */
 import { assert } from '@tidelog/core';
 import { EpochCache, type EpochEntry, type OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
 import { History, VoterSet, type At } from './voter-set.ts';
 
-/** A snapshot that only seeds a fresh log: it is never transferred. */
+/** The ID of the bootstrap snapshot that formatting writes. It is never transferred to another replica. */
 export const bootstrapSnapshot: OffsetAndEpoch = { offset: 0, epoch: 0 };
 
-/** The log as the shell found it at start. */
+/** The state of the log that the shell loaded at startup. */
 export interface InitialLog {
   readonly startOffset: number;
   readonly endOffset: number;
-  /** Epoch of the record before startOffset: that of the snapshot there, or 0. */
+  /** The epoch of the record before `startOffset`: the epoch of the snapshot at that offset, or 0. */
   readonly baseEpoch: number;
   readonly epochs: readonly EpochEntry[];
   readonly snapshots: readonly OffsetAndEpoch[];
-  /** Ascending by offset; the first is the configured or the snapshot's (offset -1 when it is in neither). */
+  /** In offset order. The first entry comes from the latest snapshot, or from the configuration with offset -1. */
   readonly voterSets: readonly At<VoterSet>[];
   readonly kraftVersions: readonly At<number>[];
 }
@@ -36,7 +35,7 @@ export class LogView {
   endOffset: number;
   readableOffset: number;
   syncedOffset: number;
-  /** -1 until a leader has told, or a majority has shown. */
+  /** The offset after the last committed record, or -1 until the leader reports it or a majority confirms it. */
   highWatermark = -1;
   snapshots: OffsetAndEpoch[];
   epochs: EpochCache;
@@ -80,14 +79,17 @@ export class LogView {
     return this.snapshots.some((other) => other.offset === id.offset && other.epoch === id.epoch);
   }
 
-  /** Whether a log that ends like that holds at least what this one holds (Raft 5.4.1). */
+  /** Returns true if a log that ends at `other` is at least as up-to-date as this log (Raft 5.4.1). */
   isUpToDate(other: OffsetAndEpoch): boolean {
     if (other.epoch !== this.lastEpoch) return other.epoch > this.lastEpoch;
     return other.offset >= this.endOffset;
   }
 
   append(batch: LogBatch): void {
-    assert(batch.baseOffset === this.endOffset, () => `batch at ${batch.baseOffset}, log ends at ${this.endOffset}`);
+    assert(
+      batch.baseOffset === this.endOffset,
+      () => `cannot append a batch at offset ${batch.baseOffset}: the log end offset is ${this.endOffset}`,
+    );
     this.epochs.append(batch.epoch, batch.baseOffset);
     this.endOffset = batch.lastOffset + 1;
     for (const control of batch.controls) {
@@ -99,8 +101,14 @@ export class LogView {
   }
 
   truncateTo(endOffset: number): void {
-    assert(endOffset >= this.highWatermark, () => `truncation to ${endOffset}, below ${this.highWatermark}`);
-    assert(endOffset >= this.startOffset, () => `truncation to ${endOffset}, before ${this.startOffset}`);
+    assert(
+      endOffset >= this.highWatermark,
+      () => `cannot truncate to offset ${endOffset}: the high watermark is ${this.highWatermark}`,
+    );
+    assert(
+      endOffset >= this.startOffset,
+      () => `cannot truncate to offset ${endOffset}: the log start offset is ${this.startOffset}`,
+    );
     if (endOffset >= this.endOffset) return;
     this.endOffset = endOffset;
     this.readableOffset = Math.min(this.readableOffset, endOffset);
@@ -110,7 +118,7 @@ export class LogView {
     this.kraftVersions.truncateFromEnd(endOffset);
   }
 
-  /** The log begins anew at a snapshot, which holds all that came before. */
+  /** Resets the view to an empty log that starts at the snapshot's end offset. */
   restartAt(id: OffsetAndEpoch, state: { readonly voters: VoterSet; readonly kraftVersion: number }): void {
     this.startOffset = id.offset;
     this.endOffset = id.offset;
@@ -123,7 +131,9 @@ export class LogView {
     this.kraftVersions = new History({ offset: id.offset - 1, value: state.kraftVersion });
   }
 
-  /** Retention took away what is below the offset, which is that of the oldest snapshot left. */
+  /**
+   * Advances the log start offset after retention. `startOffset` is the end offset of the oldest remaining snapshot.
+   */
   cleanedTo(startOffset: number): void {
     this.snapshots = this.snapshots.filter((id) => id.offset >= startOffset);
     if (startOffset <= this.startOffset) return;
@@ -138,7 +148,7 @@ export class LogView {
     this.snapshots = [...this.snapshots, id].sort((a, b) => a.offset - b.offset);
   }
 
-  /** What a replica whose log ends at this offset and epoch needs next. */
+  /** Validates a fetch offset and epoch. The replica can either fetch records, or must truncate or fetch a snapshot. */
   positionOf(fetch: OffsetAndEpoch): FetchPosition {
     const snapshot = this.latestSnapshot;
     if (snapshot !== undefined && this.#needsSnapshot(fetch, snapshot)) return { kind: 'snapshot', id: snapshot };
@@ -151,7 +161,7 @@ export class LogView {
     return this.epochs.endOffsetFor(epoch, this.endOffset);
   }
 
-  /** Where to cut after the leader has said where its log leaves ours: never more than is proven to differ. */
+  /** Returns the offset to truncate to for the leader's diverging epoch. Only records known to diverge are removed. */
   truncationPoint(diverging: OffsetAndEpoch): number {
     const own = this.endOffsetFor(diverging.epoch);
     const point = own.epoch === diverging.epoch ? Math.min(own.offset, diverging.offset) : own.offset;
@@ -159,7 +169,7 @@ export class LogView {
   }
 
   #needsSnapshot(fetch: OffsetAndEpoch, snapshot: OffsetAndEpoch): boolean {
-    // A replica with nothing gets the snapshot even where the log still goes back to the beginning: less to replay.
+    // An empty replica fetches the snapshot even if the log still starts at 0, because it then has less to replay.
     if (fetch.offset === 0 && snapshot.offset > 0) return true;
     if (this.startOffset === 0) return false;
     if (fetch.offset < this.startOffset || fetch.epoch < this.epochs.baseEpoch) return true;

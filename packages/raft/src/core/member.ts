@@ -1,14 +1,15 @@
 /**
- * One member of the quorum: the state that all the handlers of this folder share, and the few words by which they
- * change it. It keeps the order of effects: what must survive a crash is persisted before anything that relies on it.
+ * The state of one quorum member, shared by all handlers in this directory, with the methods that change it and emit
+ * effects. It guarantees that a changed quorum state is persisted before any effect that depends on it.
  */
 import { SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import { Calls } from './calls.ts';
-import type { NoteFields, QuorumState, RaftEffect } from './events.ts';
+import type { LogEffectFields, QuorumState, RaftEffect } from './events.ts';
+import { InFlightRequests } from './in-flight-requests.ts';
 import type { LogBatch } from './log-batch.ts';
 import { LogView, type InitialLog } from './log-view.ts';
-import type { Answer, LeaderInfo, SentRequest } from './messages.ts';
+import type { LeaderInfo, OutboundResponse, SentRequest } from './messages.ts';
+import { RejectedVotes, type RejectedVote } from './rejected-votes.ts';
 import {
   addressOn,
   replicaName,
@@ -17,10 +18,9 @@ import {
   type PeerAddress,
   type ReplicaKey,
 } from './replica-key.ts';
-import { RejectedVotes, type RejectedVote } from './rejected-votes.ts';
 import type { RoleState } from './states.ts';
 
-/** What the core takes of the RaftConfig. */
+/** The subset of RaftConfig that the core uses. */
 export interface CoreConfig {
   /** controller.quorum.election.timeout.ms */
   readonly electionTimeoutMs: number;
@@ -36,7 +36,7 @@ export interface CoreConfig {
   readonly fetchMaxBytes: number;
   /** controller.quorum.fetch.snapshot.max.bytes */
   readonly fetchSnapshotMaxBytes: number;
-  /** How long a leader may hold a Fetch that has nothing to bring. */
+  /** The maximum time that the leader delays a Fetch when it has no new data. */
   readonly fetchMaxWaitMs: number;
   /** controller.quorum.auto.join.enable */
   readonly autoJoin: boolean;
@@ -44,18 +44,18 @@ export interface CoreConfig {
 
 export interface CoreOptions {
   readonly local: ReplicaKey;
-  /** By which listener of theirs this node reaches the others: the first of controller.listener.names. */
+  /** The listener used to connect to controllers: the first entry of `controller.listener.names`. */
   readonly listenerName: string;
-  /** Own listeners as peers reach them. */
+  /** This node's advertised controller listeners. */
   readonly endpoints: readonly Endpoint[];
   readonly canBeVoter: boolean;
-  /** Whom to ask for the leader while no voter is known. */
+  /** The addresses at which to discover the leader, in addition to the known voters. */
   readonly bootstrapServers: readonly PeerAddress[];
-  /** Undefined where there is none. */
+  /** The persisted election state, or undefined if there is no `quorum-state` file. */
   readonly quorumState: QuorumState | undefined;
   readonly log: InitialLog;
   readonly config: CoreConfig;
-  /** All randomness of the core derives from it. */
+  /** The seed for all randomness in the core, which makes it deterministic. */
   readonly seed: number;
 }
 
@@ -66,18 +66,20 @@ export class Member {
   readonly config: CoreConfig;
   readonly local: ReplicaKey;
   readonly log: LogView;
-  readonly calls = new Calls();
+  readonly inFlight = new InFlightRequests();
   readonly random: SeededRandom;
   role: RoleState;
   now = 0;
-  /** Elections lost in a row, for the backoff. */
+  /** The number of consecutive lost elections, which determines the election backoff. */
   lostElections = 0;
-  /** Set once a graceful end was asked for: when to end anyway. */
+  /**
+   * The time at which a graceful shutdown completes regardless of acknowledgments. Undefined until one is requested.
+   */
   shutdownDeadline: number | undefined;
   isShutDown = false;
-  /** Whether there was a quorum-state, or there is something now that must be remembered in one. */
-  hasTakenPart: boolean;
-  /** Voters whose logs were empty when they were last heard of; kept by a fresh voter only. */
+  /** True if a `quorum-state` file existed at startup or the member has since become eligible to vote. */
+  hasParticipated: boolean;
+  /** The voters whose logs were empty when last observed. Only a fresh voter maintains this set. */
   readonly emptyLogs = new Set<number>();
   readonly rejectedVotes = new RejectedVotes();
   #out: RaftEffect[] = [];
@@ -92,7 +94,7 @@ export class Member {
     this.log = new LogView(options.log);
     this.random = new SeededRandom(options.seed);
     this.#persisted = options.quorumState ?? noQuorumState;
-    this.hasTakenPart = options.quorumState !== undefined;
+    this.hasParticipated = options.quorumState !== undefined;
     const { leaderEpoch, voted } = this.#persisted;
     this.role = { role: 'unattached', epoch: leaderEpoch, leaderId: -1, voted, electionDeadline: Infinity };
   }
@@ -105,13 +107,15 @@ export class Member {
     return this.options.canBeVoter && this.log.voters.has(this.local);
   }
 
-  /** Whether this voter may have forgotten what it did on another disk: see fresh-voter.ts. */
+  /** True if this voter may have lost its earlier votes with a replaced disk. See fresh-voter.ts. */
   get isFreshVoter(): boolean {
     const { voters } = this.log;
-    return !this.hasTakenPart && this.isVoter && !voters.isOnly(this.local) && !voters.isDirectoryKnown(this.local.id);
+    return (
+      !this.hasParticipated && this.isVoter && !voters.isOnly(this.local) && !voters.isDirectoryKnown(this.local.id)
+    );
   }
 
-  /** -1 while unknown. */
+  /** The current leader's ID, or -1 if unknown. */
   get leaderId(): number {
     const { role } = this;
     if (role.role === 'leader') return this.local.id;
@@ -120,15 +124,15 @@ export class Member {
     return -1;
   }
 
-  /** Where those reach the leader who use the listener of that name. */
+  /** Returns the leader's address on the given listener, or undefined if it is unknown. */
   leaderAddressOn(listenerName: string): PeerAddress | undefined {
     const { role, log, local, options } = this;
     if (role.role === 'leader') return addressOn(listenerName, { id: local.id, endpoints: options.endpoints });
     if (role.role !== 'follower') return undefined;
     const { leader, leaderEndpoints } = role;
     if (listenerName === options.listenerName) return leader;
-    const told = addressOn(listenerName, { id: leader.nodeId, endpoints: leaderEndpoints });
-    return told ?? log.voters.addressOf(leader.nodeId, listenerName);
+    const advertised = addressOn(listenerName, { id: leader.nodeId, endpoints: leaderEndpoints });
+    return advertised ?? log.voters.addressOf(leader.nodeId, listenerName);
   }
 
   get leaderAddress(): PeerAddress | undefined {
@@ -139,7 +143,7 @@ export class Member {
     return this.log.voters.addressOf(voterId, this.options.listenerName);
   }
 
-  /** The voters but oneself. */
+  /** The addresses of the other voters. */
   get peers(): PeerAddress[] {
     const { voters } = this.log.voters;
     return voters.flatMap(({ id }) => (id === this.local.id ? [] : (this.addressOf(id) ?? [])));
@@ -150,7 +154,7 @@ export class Member {
     this.#out = out;
   }
 
-  /** Persists what changed, if nothing did so yet, and tells of a new leader. */
+  /** Ends a step: persists the quorum state if it changed, and announces any leader change. */
   end(): void {
     this.#persist();
     this.#announce();
@@ -161,14 +165,14 @@ export class Member {
     this.#out.push(effect);
   }
 
-  answer(token: number, answer: Answer): void {
-    this.emit({ kind: 'answer', token, answer });
+  respond(token: number, response: OutboundResponse): void {
+    this.emit({ kind: 'respond', token, response });
   }
 
-  /** Sends unless a request of that kind is under way to that peer, or one has failed a moment ago. */
+  /** Sends a request and returns true, unless one of the same kind is in flight to that peer or is backing off. */
   send(to: PeerAddress, request: SentRequest): boolean {
-    if (!this.calls.isIdle(request.kind, to.nodeId, this.now)) return false;
-    const call = this.calls.begin({ to, request, now: this.now, timeoutMs: this.config.requestTimeoutMs });
+    if (!this.inFlight.isIdle(request.kind, to.nodeId, this.now)) return false;
+    const call = this.inFlight.begin({ to, request, now: this.now, timeoutMs: this.config.requestTimeoutMs });
     this.emit({ kind: 'send', correlation: call.correlation, to, request });
     return true;
   }
@@ -178,45 +182,45 @@ export class Member {
     this.emit({ kind: 'append', batch });
   }
 
-  /** Everything below the offset is committed. */
+  /** Advances the high watermark. It never moves backward. */
   commitTo(highWatermark: number): void {
     if (highWatermark <= this.log.highWatermark) return;
     this.log.highWatermark = highWatermark;
     this.emit({ kind: 'commit', highWatermark });
   }
 
-  note(level: 'info' | 'warn', message: string, fields: NoteFields = {}): void {
-    this.emit({ kind: 'note', level, message, fields: { epoch: this.epoch, ...fields } });
+  logMessage(level: 'info' | 'warn', message: string, fields: LogEffectFields = {}): void {
+    this.emit({ kind: 'log', level, message, fields: { epoch: this.epoch, ...fields } });
   }
 
-  /** This member was asked for its vote, or asked for one. */
-  noteRejectedVote(rejected: Pick<RejectedVote, 'candidate' | 'voter' | 'reason'>): void {
+  /** Records and logs a vote that this member rejected, or that was denied to it. */
+  recordRejectedVote(rejected: Pick<RejectedVote, 'candidate' | 'voter' | 'reason'>): void {
     if (!this.rejectedVotes.add({ ...rejected, epoch: this.epoch }, this.now)) return;
-    this.note('info', 'a vote was rejected', rejected);
+    this.logMessage('info', 'vote request rejected', rejected);
   }
 
-  /** An answer's words about who leads. */
+  /** Returns the current leader and epoch, which every response includes. */
   leaderInfo(error: ErrorCode = ErrorCode.NONE): LeaderInfo {
     return { error, leaderId: this.leaderId, leaderEpoch: this.epoch, leader: this.leaderAddress };
   }
 
-  /** A time from now that differs from member to member, in [from, 2 from). */
+  /** Returns a random deadline that is between `fromMs` (inclusive) and twice `fromMs` (exclusive) from now. */
   randomDeadline(fromMs: number): number {
     return this.now + fromMs + this.random.below(Math.max(1, fromMs));
   }
 
-  /** When to try again after `lost` elections in a row: exponential, and random so that two do not tie for ever. */
+  /** Returns the next election time after `lost` losses: exponential backoff, with jitter to break split votes. */
   electionBackoff(lost: number): number {
-    const most = Math.min(this.config.electionBackoffMaxMs, this.config.retryBackoffMs * 2 ** Math.min(lost, 10));
-    return this.now + 1 + this.random.below(Math.max(1, most));
+    const maxMs = Math.min(this.config.electionBackoffMaxMs, this.config.retryBackoffMs * 2 ** Math.min(lost, 10));
+    return this.now + 1 + this.random.below(Math.max(1, maxMs));
   }
 
-  /** Somebody to ask for the leader: the voters in turn, or the bootstrap servers while no voter is known. */
+  /** Picks the next peer for leader discovery, round-robin among the voters and bootstrap servers. */
   anyPeer(): PeerAddress | undefined {
     const candidates = [...this.peers, ...this.options.bootstrapServers];
     for (let i = 0; i < candidates.length; i++) {
       const peer = candidates[(this.#nextPeer + i) % candidates.length];
-      if (peer === undefined || !this.calls.isIdle('fetch', peer.nodeId, this.now)) continue;
+      if (peer === undefined || !this.inFlight.isIdle('fetch', peer.nodeId, this.now)) continue;
       this.#nextPeer = (this.#nextPeer + i + 1) % candidates.length;
       return peer;
     }

@@ -1,6 +1,6 @@
 /**
- * The quorum's RPCs as the core sees them: one partition, no wire versions. The shell checks the cluster id and the
- * topic before a request comes here, and translates both ways (../rpc).
+ * The Raft requests and responses as the core sees them, for a single partition and without wire versions. The shell
+ * validates the cluster ID and topic, and converts to and from the wire format (see ../rpc).
  */
 import type { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
@@ -9,7 +9,7 @@ import type { RejectedVotes } from './rejected-votes.ts';
 import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
 import type { VersionRange } from './voter-set.ts';
 
-/** What every answer says about who leads; ids and epochs are -1 where unknown. */
+/** The error code and current leader, which every response includes. The ID and epoch are -1 if unknown. */
 export interface LeaderInfo {
   readonly error: ErrorCode;
   readonly leaderId: number;
@@ -21,7 +21,7 @@ export interface VoteRequest {
   readonly kind: 'vote';
   readonly epoch: number;
   readonly candidate: ReplicaKey;
-  /** Whom the candidate believes to be asking; absent before v1. */
+  /** The voter that the candidate intends to reach. Undefined before version 1. */
   readonly voter: ReplicaKey | undefined;
   readonly lastEpoch: number;
   readonly lastOffset: number;
@@ -49,7 +49,7 @@ export interface EndQuorumEpochRequest {
   readonly kind: 'endQuorumEpoch';
   readonly leaderId: number;
   readonly epoch: number;
-  /** The best successor first. */
+  /** The successors in order of preference, most up-to-date first. */
   readonly preferredCandidates: readonly ReplicaKey[];
   readonly endpoints: readonly Endpoint[];
 }
@@ -60,14 +60,14 @@ export interface EndQuorumEpochResponse extends LeaderInfo {
 
 export interface FetchRequest {
   readonly kind: 'fetch';
-  /** A negative id reads without being tracked. */
+  /** The fetching replica. A negative ID denotes a client whose progress the leader does not track. */
   readonly replica: ReplicaKey;
   readonly currentLeaderEpoch: number;
   readonly fetchOffset: number;
   readonly lastFetchedEpoch: number;
   readonly maxBytes: number;
   readonly maxWaitMs: number;
-  /** What the replica knows to be committed; Infinity when it does not say (before v18). */
+  /** The high watermark that the replica knows, or Infinity before version 18, which does not report it. */
   readonly highWatermark: number;
 }
 
@@ -129,7 +129,7 @@ export interface DescribeQuorumRequest {
 
 export interface DescribedReplica extends ReplicaKey {
   readonly logEndOffset: number;
-  /** Milliseconds ago; Infinity for never. */
+  /** Milliseconds since the last fetch, or Infinity if the replica has never fetched. */
   readonly lastFetchAgeMs: number;
   readonly lastCaughtUpAgeMs: number;
 }
@@ -143,7 +143,7 @@ export interface DescribeQuorumResponse extends LeaderInfo {
   readonly rejectedVotes: ReturnType<RejectedVotes['asOf']>;
 }
 
-/** Asks a node that wants to be a voter which levels of kraft.version it speaks. */
+/** Sent by the leader to learn which kraft.version levels a new voter supports. */
 export interface ApiVersionsRequest {
   readonly kind: 'apiVersions';
 }
@@ -154,7 +154,7 @@ export interface ApiVersionsResponse {
   readonly kraftVersions: VersionRange;
 }
 
-/** What a node answers. */
+/** The requests that a node handles. */
 export type ServedRequest =
   | VoteRequest
   | BeginQuorumEpochRequest
@@ -166,7 +166,7 @@ export type ServedRequest =
   | UpdateVoterRequest
   | DescribeQuorumRequest;
 
-/** What a node asks. */
+/** The requests that a node sends. */
 export type SentRequest = Exclude<ServedRequest, DescribeQuorumRequest> | ApiVersionsRequest;
 
 export type SentResponse =
@@ -179,11 +179,13 @@ export type SentResponse =
   | ApiVersionsResponse;
 
 /**
- * What the core has the shell answer. Bytes are named, not carried: the shell reads them when it sends.
- *  - fetchRecords: complete the Fetch with what the log holds from the offset on (readable when this was decided)
- *  - snapshotBytes: complete the FetchSnapshot with the bytes at a position of a snapshot
+ * A response that the core instructs the shell to send. It refers to data by position, and the shell reads the data
+ * when it sends the response:
+ *
+ * - For Fetch, the records in the `read` range, which were readable when the core chose it.
+ * - For FetchSnapshot, up to `maxBytes` of the snapshot, starting at `position`.
  */
-export type Answer =
+export type OutboundResponse =
   | VoteResponse
   | BeginQuorumEpochResponse
   | EndQuorumEpochResponse

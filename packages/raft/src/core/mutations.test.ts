@@ -1,4 +1,4 @@
-/** Negative controls: a quorum that breaks a rule on purpose must be found out, or the invariants prove nothing. */
+/** Mutation tests for the invariant checkers: each deliberately broken Raft rule must cause a violation. */
 import { expect, test } from 'vitest';
 import { defaultRaftConfig } from '../raft-config.ts';
 import { runSeed } from '../testing/sim-run.ts';
@@ -6,12 +6,12 @@ import type { SimMutation } from '../testing/sim-cluster.ts';
 
 const seeds = 150;
 
-/** The first complaint of so many seeds. */
-function firstComplaint(mutation: SimMutation, firstSeed: number): string | undefined {
+/** Runs consecutive seeds with the mutation and returns the first failure message. */
+function firstViolation(mutation: SimMutation, firstSeed: number): string | undefined {
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     try {
       const isStatic = mutation === 'freshVotersVote';
-      // What is not synced yet is lost only by a crash that comes before it would have been.
+      // Slow syncs make it likely that a crash loses unsynced records.
       const slow = mutation === 'syncsNotAwaited' ? { maxSyncMs: 400 } : {};
       runSeed({ seed, config: defaultRaftConfig, mutation, isStatic, faultyMs: 30_000, ...slow });
     } catch (error) {
@@ -21,12 +21,19 @@ function firstComplaint(mutation: SimMutation, firstSeed: number): string | unde
   return undefined;
 }
 
-/** With the seed that finds it today; the search goes on from there when it does no more. */
+/** Each case starts at a seed that currently detects the mutation. If it stops doing so, later seeds are tried. */
 test.each([
   ['votesNotPersisted', 8, /election safety|leader completeness|state machine safety|log matching/],
   ['syncsNotAwaited', 2, /leader completeness|state machine safety|committed records would be lost|log matching/],
-  ['truncationSkipped', 1, /leader completeness|state machine safety|log matching|does not reach everybody|batch at/],
+  [
+    'truncationSkipped',
+    1,
+    /leader completeness|state machine safety|log matching|not committed on all members|batch at/,
+  ],
   ['freshVotersVote', 14, /election safety|leader completeness|state machine safety|log matching/],
-] satisfies [SimMutation, number, RegExp][])('%s is found out', (mutation, firstSeed, complaint) => {
-  expect(firstComplaint(mutation, firstSeed)).toMatch(complaint);
-});
+] satisfies [SimMutation, number, RegExp][])(
+  'the simulation detects the mutation %s',
+  (mutation, firstSeed, expected) => {
+    expect(firstViolation(mutation, firstSeed)).toMatch(expected);
+  },
+);

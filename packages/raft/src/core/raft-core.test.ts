@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { defaultRaftConfig } from '../raft-config.ts';
 import { runSeed } from '../testing/sim-run.ts';
 
-test('crashes, lost messages, cuts and voter changes keep every invariant and leave progress', () => {
+test('the quorum stays safe and live under crashes, message loss, partitions and voter changes', () => {
   const seeds = modelSeeds(30);
   let committed = 0;
   for (const seed of seeds) {
@@ -16,7 +16,7 @@ test('crashes, lost messages, cuts and voter changes keep every invariant and le
   expect(committed).toBeGreaterThan(seeds.length * 5);
 });
 
-test('a seed gives the same run twice', () => {
+test('the same seed produces the same trace', () => {
   const run = (): string[] => {
     const lines: string[] = [];
     runSeed({ seed: 7, config: defaultRaftConfig, trace: (line) => lines.push(line) });
@@ -25,6 +25,6 @@ test('a seed gives the same run twice', () => {
   expect(run()).toEqual(run());
 });
 
-test.each([1208, 1544, 1692])('static voters of whom most are fresh find a leader (seed %i)', (seed) => {
+test.each([1208, 1544, 1692])('a static quorum of mostly fresh voters elects a leader (seed %i)', (seed) => {
   expect(runSeed({ seed, config: defaultRaftConfig, isStatic: true, faultyMs: 20_000 }).committed).toBeGreaterThan(0);
 });

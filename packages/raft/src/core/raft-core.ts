@@ -1,13 +1,12 @@
 /**
- * The pure state machine of KRaft: pull-based Raft (KIP-595) with snapshots (KIP-630), pre-votes (KIP-996) and
- * dynamic voters (KIP-853). It only routes: what is decided is in the file of each concern, the states and their
- * transitions are in states.ts and transitions.ts, what goes in and comes out in events.ts.
+ * The pure state machine of KRaft: pull-based Raft (KIP-595) with snapshots (KIP-630), pre-votes (KIP-996) and dynamic
+ * voters (KIP-853). This class only dispatches inputs to the handlers in this directory. The states are defined in
+ * states.ts and transitions.ts, and the inputs and effects in events.ts.
  *
- * Every step looks at the clock before it looks at its input: a leader that was paused for longer than a majority
- * waits resigns before it serves anything.
+ * Every step checks timeouts before it handles its input. A leader that was paused past its check-quorum deadline
+ * therefore resigns before it serves any request.
  */
 import { assert, unreachable, type Core } from '@tidelog/core';
-import type { Call } from './calls.ts';
 import { handleDescribeQuorum } from './describe.ts';
 import { handleVote, onVoteResponse, pollElection } from './election.ts';
 import {
@@ -21,19 +20,20 @@ import {
 import type { RaftEffect, RaftInput } from './events.ts';
 import { handleFetch, handleFetchSnapshot } from './fetch.ts';
 import { onFetchResponse, onLeaderUnreachable, pauseFetching, pollFollower, pollUnattached } from './follower.ts';
+import type { InFlightRequest } from './in-flight-requests.ts';
 import { append, handleBeginQuorumEpoch, onBeginQuorumEpochResponse, pollLeader } from './leader.ts';
 import type { LogBatch } from './log-batch.ts';
 import type { LogView } from './log-view.ts';
 import { Member, type CoreOptions } from './member.ts';
 import type { SentResponse, ServedRequest } from './messages.ts';
 import type { PeerAddress } from './replica-key.ts';
+import { restore } from './restore.ts';
 import {
   onFetchSnapshotResponse,
   onSnapshotInstalled,
   onSnapshotPartOpened,
   onSnapshotRejected,
 } from './snapshot-fetch.ts';
-import { restore } from './restore.ts';
 import type { Leader, RoleState } from './states.ts';
 import { becomeResigned } from './transitions.ts';
 import {
@@ -46,8 +46,8 @@ import {
 } from './voter-change.ts';
 import { onVoterChangeResponse } from './voter-update.ts';
 
-/** More transitions than that in one step mean that two states hand a member to and fro. */
-const mostTransitions = 10;
+/** The limit on state transitions in one step. Exceeding it indicates a transition loop. */
+const maxTransitions = 10;
 
 export class RaftCore implements Core<RaftInput, RaftEffect> {
   readonly #member: Member;
@@ -91,7 +91,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     this.#finish();
   }
 
-  /** Appends values as one batch; undefined when this member does not lead in that epoch (any more). */
+  /** Appends the values as one batch. Returns undefined if this member is not the leader of that epoch. */
   propose(
     { values, epoch }: { values: readonly Buffer[]; epoch: number },
     now: number,
@@ -108,10 +108,10 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     return batch;
   }
 
-  /** Why kraft.version can not be raised to that in the epoch; undefined when it can, or is there already. */
+  /** Returns the reason why kraft.version cannot be upgraded, or undefined if it can or is already at that level. */
   rejectKraftVersion({ epoch, version }: { readonly epoch: number; readonly version: number }): string | undefined {
     const leader = this.#leaderOf(epoch);
-    if (leader === undefined) return `this node does not lead the quorum in epoch ${epoch}`;
+    if (leader === undefined) return `this node is not the quorum leader in epoch ${epoch}`;
     const plan = planKraftVersion(this.#member, leader, version);
     return typeof plan === 'string' ? plan : undefined;
   }
@@ -119,8 +119,8 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
   nextDeadline(): number {
     const member = this.#member;
     if (member.isShutDown) return Infinity;
-    const deadlines = [...roleDeadlines(member), member.shutdownDeadline ?? Infinity, member.calls.nextDeadline()];
-    // What is due was looked at in the last step; where it waits for something else, an input will tell.
+    const deadlines = [...roleDeadlines(member), member.shutdownDeadline ?? Infinity, member.inFlight.nextDeadline()];
+    // Ignore past deadlines. The last step handled them, and any that remain are waiting for an input.
     return Math.min(...deadlines.map((deadline) => (deadline > member.now ? deadline : Infinity)));
   }
 
@@ -155,12 +155,12 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
       case 'requestReceived':
         return this.#serve(input.token, input.request);
       case 'responseReceived': {
-        const call = member.calls.finish(input.correlation);
+        const call = member.inFlight.finish(input.correlation);
         if (call !== undefined) this.#onResponse(call, input.response);
         return;
       }
       case 'requestFailed': {
-        const call = member.calls.finish(input.correlation);
+        const call = member.inFlight.finish(input.correlation);
         if (call !== undefined) this.#onFailure(call);
         return;
       }
@@ -205,7 +205,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     }
   }
 
-  #onResponse(call: Call, response: SentResponse): void {
+  #onResponse(call: InFlightRequest, response: SentResponse): void {
     const member = this.#member;
     switch (response.kind) {
       case 'vote':
@@ -229,7 +229,7 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
     }
   }
 
-  #onFailure(call: Call): void {
+  #onFailure(call: InFlightRequest): void {
     onLeaderUnreachable(this.#member, call);
     if (call.request.kind === 'endQuorumEpoch') onEndQuorumEpochFailed(this.#member, call);
   }
@@ -240,9 +240,9 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
       member.emit({ kind: 'fail', detail: `committed records were lost: ${detail}` });
       return;
     }
-    member.note('warn', 'an append to the metadata log failed', { endOffset, detail });
-    // What was lost may have been fetched already: this epoch must not put other records in its place.
-    if (member.role.role === 'leader') becomeResigned(member, `its log could not be written: ${detail}`);
+    member.logMessage('warn', 'failed to append to the metadata log', { endOffset, detail });
+    // Followers may already have fetched the lost records, so the leader must not reuse their offsets in this epoch.
+    if (member.role.role === 'leader') becomeResigned(member, `failed to write to the metadata log: ${detail}`);
     if (endOffset < member.log.endOffset) member.log.truncateTo(endOffset);
     if (member.role.role === 'follower') pauseFetching(member, member.role);
   }
@@ -254,21 +254,21 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
 
   #expire(): void {
     const member = this.#member;
-    for (const call of member.calls.takeExpired(member.now)) this.#onFailure(call);
+    for (const call of member.inFlight.takeExpired(member.now)) this.#onFailure(call);
     const { role, log, local, now } = member;
     if (role.role === 'leader' && now >= role.checkQuorumDeadline && !log.voters.isOnly(local)) this.#poll();
   }
 
-  /** Acts on what is due, until nothing changes any more. */
+  /** Polls the current role repeatedly until the state stops changing. */
   #poll(): void {
     const member = this.#member;
-    member.calls.dropEndedPauses(member.now);
-    for (let n = 0; n < mostTransitions; n++) {
+    member.inFlight.dropEndedPauses(member.now);
+    for (let n = 0; n < maxTransitions; n++) {
       const before = member.role;
       pollRole(member);
       if (member.role === before) return;
     }
-    assert(false, () => `${member.describe()} finds no rest`);
+    assert(false, () => `${member.describe()} exceeded ${maxTransitions} state transitions in one step`);
   }
 
   #finish(): void {
@@ -311,9 +311,9 @@ function roleDeadlines({ role, log, local }: Member): number[] {
     case 'follower':
       return [role.fetchDeadline, role.voterUpdateDeadline];
     case 'leader': {
-      const parked = role.parked.map(({ deadline }) => deadline);
+      const delayedFetches = role.delayedFetches.map(({ deadline }) => deadline);
       const checkQuorum = log.voters.isOnly(local) ? Infinity : role.checkQuorumDeadline;
-      return [role.beginQuorumDeadline, checkQuorum, role.voterChange?.deadline ?? Infinity, ...parked];
+      return [role.beginQuorumDeadline, checkQuorum, role.voterChange?.deadline ?? Infinity, ...delayedFetches];
     }
     default:
       return unreachable(role);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { RejectedVotes } from './rejected-votes.ts';
 
-test('a vote that is rejected again for the same reason is no news, and stays with its newest time', () => {
+test('a repeated vote rejection is stored once with its latest time, and only 20 are kept', () => {
   const rejected = new RejectedVotes();
-  const first = { candidate: 3, voter: 1, epoch: 2, reason: 'this node leads' };
+  const first = { candidate: 3, voter: 1, epoch: 2, reason: 'the voter is the current leader' };
   expect(rejected.add(first, 100)).toBe(true);
   expect(rejected.add({ ...first, epoch: 3 }, 200)).toBe(true);
   expect(rejected.add(first, 300)).toBe(false);

@@ -1,6 +1,6 @@
 /**
- * Votes that were rejected lately, by this member or to it. The protocol has no field for the reason, and who wants to
- * know why another node leads, or none, has to find it in the log and beside the quorum.
+ * Keeps the most recent vote rejections, both by and of this member. The Vote response has no field for the reason, so
+ * Tidelog reports it in the log and in DescribeQuorum to help operators diagnose elections.
  */
 import type { Millis } from '@tidelog/core';
 
@@ -11,13 +11,13 @@ export interface RejectedVote {
   readonly reason: string;
 }
 
-const mostKept = 20;
+const maxKept = 20;
 
 export class RejectedVotes {
-  /** The newest last. */
+  /** Ordered from oldest to newest. */
   #kept: readonly (RejectedVote & { readonly at: Millis })[] = [];
 
-  /** False where it is only asked again: a node that is cut off asks every few seconds. */
+  /** Records a rejection. Returns false for a repeat, which a partitioned node causes every few seconds. */
   add(rejected: RejectedVote, now: Millis): boolean {
     const isSame = ({ candidate, voter, epoch, reason }: RejectedVote): boolean =>
       candidate === rejected.candidate &&
@@ -26,7 +26,7 @@ export class RejectedVotes {
       reason === rejected.reason;
     const others = this.#kept.filter((one) => !isSame(one));
     const isNew = others.length === this.#kept.length;
-    this.#kept = [...others, { ...rejected, at: now }].slice(-mostKept);
+    this.#kept = [...others, { ...rejected, at: now }].slice(-maxKept);
     return isNew;
   }
 

@@ -1,6 +1,6 @@
 /**
- * Who a replica is: a node id together with the id of the directory that holds its log (KIP-853), so that a node whose
- * disk was replaced is another replica. The zero UUID stands for "not known", as for statically configured voters.
+ * Identifies a replica by its node ID and the ID of its log directory (KIP-853), so a node with a replaced disk is a
+ * different replica. The zero UUID means that the directory is unknown, as for statically configured voters.
  */
 import { zeroUuid, type Uuid } from '@tidelog/core';
 
@@ -10,20 +10,20 @@ export interface ReplicaKey {
 }
 
 export interface Endpoint {
-  /** The listener's name, as in controller.listener.names. */
+  /** The listener name, as in `controller.listener.names`. */
   readonly name: string;
   readonly host: string;
   readonly port: number;
 }
 
-/** Where to reach a node. A negative id is a bootstrap server, whose id is not known yet. */
+/** The address of a node. A negative ID denotes a bootstrap server whose ID is not known yet. */
 export interface PeerAddress {
   readonly nodeId: number;
   readonly host: string;
   readonly port: number;
 }
 
-/** Where a node is reached by the listener of that name: another one may speak another protocol. */
+/** Returns a node's address on the named listener. Other listeners may use a different security protocol. */
 export function addressOn(
   listenerName: string,
   { id, endpoints }: { readonly id: number; readonly endpoints: readonly Endpoint[] },
@@ -36,14 +36,14 @@ export function sameReplica(a: ReplicaKey, b: ReplicaKey): boolean {
   return a.id === b.id && a.directoryId === b.directoryId;
 }
 
-/** Whether the key may mean this replica: an unknown directory id on either side matches any. */
+/** Returns true if the node IDs are equal and the directory IDs are equal or either one is unknown. */
 export function mayBeReplica(key: ReplicaKey, replica: ReplicaKey): boolean {
   if (key.id !== replica.id) return false;
   const known = key.directoryId !== zeroUuid && replica.directoryId !== zeroUuid;
   return !known || key.directoryId === replica.directoryId;
 }
 
-/** For maps and logs. */
+/** Formats a replica key for use as a map key and in log messages. */
 export function replicaName(key: ReplicaKey): string {
   return key.directoryId === zeroUuid ? String(key.id) : `${key.id}:${key.directoryId}`;
 }

@@ -1,7 +1,8 @@
 /**
- * The first state after a start, from what quorum-state and the log say. A member that led does not go on leading the
- * epoch: records that it had not synced may be gone, and others may have them. A lone voter needs nobody and leads at
- * once, in a new epoch.
+ * Chooses the initial state after startup from the `quorum-state` file and the log.
+ *
+ * A former leader must not resume its epoch, because it may have lost unsynced records that its followers have. The
+ * only voter of a quorum becomes the leader of a new epoch immediately.
  */
 import { zeroUuid } from '@tidelog/core';
 import { noQuorumState, type Member } from './member.ts';
@@ -11,9 +12,11 @@ export function restore(member: Member): void {
   const { options, log, local } = member;
   const quorumState = options.quorumState ?? noQuorumState;
   if (log.lastEpoch > quorumState.leaderEpoch) {
-    // quorum-state is lost or older than the log. Whom this node voted for in that epoch is not known, so it votes for
-    // nobody else in it.
-    member.note('warn', 'quorum-state is behind the log: taking the epoch of the log', { logEpoch: log.lastEpoch });
+    // The quorum-state file is missing or older than the log. This node's vote in the log's last epoch is unknown, so
+    // it records a vote for itself to avoid voting twice.
+    member.logMessage('warn', 'quorum-state has an older epoch than the metadata log; using the epoch of the log', {
+      logEpoch: log.lastEpoch,
+    });
     member.role = {
       role: 'unattached',
       epoch: log.lastEpoch,
@@ -37,7 +40,7 @@ export function restore(member: Member): void {
   else becomeUnattached(member, { epoch, leaderId, deadline: firstElection(member) });
 }
 
-/** Voters that start together stand one after the other, so that the first one is elected before the next one tries. */
+/** Staggers the first election by voter rank, so that voters that start together do not split the vote. */
 function firstElection({ log, local, now, config }: Member): number {
   const rank = log.voters.voters.findIndex(({ id }) => id === local.id);
   return now + 1 + Math.max(0, rank) * 2 * config.retryBackoffMs;

@@ -1,12 +1,13 @@
 /**
- * Getting a snapshot from the leader, piece by piece into a partial file (KIP-630). A transfer goes on where an
- * earlier one ended; nothing of it counts before the shell has verified all of it. Then the log begins anew behind it.
+ * Fetches a snapshot from the leader in chunks into a partial file (KIP-630). An interrupted transfer resumes where it
+ * stopped. The snapshot takes effect only after the shell has verified the whole file, and the log then restarts at the
+ * snapshot's end offset.
  */
 import { assert } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import type { Call } from './calls.ts';
 import { learnLeader } from './election.ts';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
+import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { FetchSnapshotResponse } from './messages.ts';
 import type { Follower, SnapshotTransfer } from './states.ts';
@@ -14,7 +15,7 @@ import type { VoterSet } from './voter-set.ts';
 
 export function beginTransfer(member: Member, role: Follower, id: OffsetAndEpoch): void {
   if (id.offset < 0 || id.epoch < 0 || id.offset < member.log.highWatermark || id.epoch > role.epoch) {
-    member.note('warn', 'the leader offers a snapshot that can not be of use', {
+    member.logMessage('warn', 'ignoring a snapshot from the leader with an invalid offset or epoch', {
       offset: id.offset,
       ofEpoch: id.epoch,
     });
@@ -42,7 +43,7 @@ export function onSnapshotPartOpened(member: Member, id: OffsetAndEpoch, positio
   if (transfer !== undefined && transfer.position < 0) transfer.position = position;
 }
 
-export function onFetchSnapshotResponse(member: Member, call: Call, response: FetchSnapshotResponse): void {
+export function onFetchSnapshotResponse(member: Member, call: InFlightRequest, response: FetchSnapshotResponse): void {
   if (learnLeader(member, response)) return;
   const { role, now, config } = member;
   if (role.role !== 'follower' || call.request.kind !== 'fetchSnapshot') return;
@@ -50,17 +51,21 @@ export function onFetchSnapshotResponse(member: Member, call: Call, response: Fe
   if (transfer === undefined || transfer.position !== call.request.position) return;
   const { error, size, bytes } = response;
   if (error !== ErrorCode.NONE) {
-    member.calls.pause(call, now + config.retryBackoffMs);
-    // The leader has a newer one, or the partial file is longer than the snapshot: ask again what to get.
+    member.inFlight.pause(call, now + config.retryBackoffMs);
+    // The leader has a newer snapshot, or the partial file is too long. Send a Fetch to learn which snapshot to get.
     if (error === ErrorCode.POSITION_OUT_OF_RANGE) member.emit({ kind: 'discardSnapshotPart', id: transfer.id });
     role.snapshot = undefined;
     return;
   }
   onLeaderSeen(member, role);
   if (response.position !== transfer.position || bytes.length === 0 || transfer.position + bytes.length > size) {
-    member.note('warn', 'the leader sent a piece of a snapshot that was not asked for', {
-      position: response.position,
-    });
+    member.logMessage(
+      'warn',
+      'discarding the partial snapshot: the leader sent a chunk with an unexpected position or size',
+      {
+        position: response.position,
+      },
+    );
     member.emit({ kind: 'discardSnapshotPart', id: transfer.id });
     role.snapshot = undefined;
     return;
@@ -69,7 +74,7 @@ export function onFetchSnapshotResponse(member: Member, call: Call, response: Fe
   transfer.position += bytes.length;
   if (transfer.position < size) return;
   transfer.installing = true;
-  // Verifying takes as long as it takes; the leader has done its part.
+  // Suspend the fetch timeout during verification, whose duration says nothing about the leader's health.
   role.fetchDeadline = Infinity;
   member.emit({ kind: 'installSnapshot', id: transfer.id, size });
 }
@@ -80,7 +85,7 @@ export function onSnapshotInstalled(
 ): void {
   const { log, role } = member;
   const alreadyHeld = log.endOffset >= id.offset && log.epochs.epochAt(id.offset - 1) === id.epoch;
-  // Whoever leads by now, the file holds committed state: a log without it is behind, or has gone astray.
+  // The snapshot is committed state regardless of the current leader. A log that lacks it is behind or has diverged.
   if (alreadyHeld || role.role === 'leader') log.addSnapshot(id);
   else restartLog(member, { id, voters, kraftVersion });
   if (role.role !== 'follower') return;
@@ -95,7 +100,7 @@ function restartLog(
   const { log } = member;
   assert(
     id.offset >= log.highWatermark,
-    () => `snapshot at ${id.offset} below the high watermark ${log.highWatermark}`,
+    () => `snapshot end offset ${id.offset} is below the high watermark ${log.highWatermark}`,
   );
   log.restartAt(id, { voters: voters ?? log.voters, kraftVersion });
   member.emit({ kind: 'restartLog', id });
@@ -103,7 +108,10 @@ function restartLog(
 }
 
 export function onSnapshotRejected(member: Member, id: OffsetAndEpoch, detail: string): void {
-  member.note('warn', 'a fetched snapshot was rejected; it will be fetched anew', { offset: id.offset, detail });
+  member.logMessage('warn', 'a fetched snapshot failed verification and will be fetched again', {
+    offset: id.offset,
+    detail,
+  });
   const { role, now, config } = member;
   if (transferOf(member, id) === undefined || role.role !== 'follower') return;
   role.snapshot = undefined;
@@ -116,10 +124,10 @@ function transferOf({ role }: Member, id: OffsetAndEpoch): SnapshotTransfer | un
   return snapshot.id.offset === id.offset && snapshot.id.epoch === id.epoch ? snapshot : undefined;
 }
 
-/** The leader answered: it lives. */
+/** Resets the fetch timeout and the failure count after a successful response from the leader. */
 export function onLeaderSeen(member: Member, role: Follower): void {
   role.fetchDeadline = member.now + member.config.fetchTimeoutMs;
   role.hasFetched = true;
-  role.leaderGone = false;
+  role.isLeaderLost = false;
   role.failures = 0;
 }

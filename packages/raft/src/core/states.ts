@@ -1,20 +1,20 @@
 /**
- * One type per state of a member. Common to all: the epoch, and the voted key where a vote was given in it. A state is
- * replaced only by the functions of transitions.ts, where the transitions are drawn.
+ * The states of a quorum member (KIP-595, KIP-996). Each has the current epoch and, where applicable, the vote cast in
+ * it. Only the functions in transitions.ts change the state; that file has the state diagram.
  */
 import type { FetchRequest } from './messages.ts';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { PeerAddress, ReplicaKey, Endpoint } from './replica-key.ts';
 import type { VersionRange } from './voter-set.ts';
 
-/** Knows the epoch, but no leader that it could fetch from. */
+/** The member knows the current epoch but has no leader to fetch from. */
 export interface Unattached {
   readonly role: 'unattached';
   readonly epoch: number;
-  /** The leader of the epoch where its id is known but not how to reach it; -1 otherwise. */
+  /** The leader of the epoch if its ID is known but its address is not; otherwise -1. */
   readonly leaderId: number;
   voted: ReplicaKey | undefined;
-  /** When to stand for election; Infinity for an observer. */
+  /** The time at which to start an election. Infinity for an observer. */
   electionDeadline: number;
 }
 
@@ -24,43 +24,43 @@ export interface Follower {
   readonly leader: PeerAddress;
   readonly leaderEndpoints: readonly Endpoint[];
   readonly voted: ReplicaKey | undefined;
-  /** When the leader counts as lost. */
+  /** The time at which the leader is considered lost unless a fetch succeeds first. */
   fetchDeadline: number;
-  /** From then on it rejects pre-votes: its leader lives. */
+  /** True once a fetch from this leader has succeeded. The follower then rejects pre-votes. */
   hasFetched: boolean;
-  /** Fetches that failed since the last one that worked, and since when. */
+  /** The number of consecutive failed fetches. `failingSince` is the time of the first one. */
   failures: number;
   failingSince: number;
-  /** The leader has said that it resigns, or can not be reached: pre-votes are granted and an election comes early. */
-  leaderGone: boolean;
-  /** What the leader said that is committed, of a log that ours is a beginning of; -1 before it has. */
+  /** True if the leader resigned or is unreachable. The follower then grants pre-votes and starts an election early. */
+  isLeaderLost: boolean;
+  /** The leader's high watermark from the last fetch in which the logs matched, or -1 before the first such fetch. */
   leaderHighWatermark: number;
   snapshot: SnapshotTransfer | undefined;
-  /** When to tell the leader of own endpoints (UpdateRaftVoter) or to join (AddRaftVoter) next. */
+  /** The earliest time for the next UpdateRaftVoter request or auto-join (AddRaftVoter) request. */
   voterUpdateDeadline: number;
   hasUpdatedVoter: boolean;
 }
 
 export interface SnapshotTransfer {
   readonly id: OffsetAndEpoch;
-  /** -1 until the partial file is open. */
+  /** The next byte position to fetch, or -1 until the partial file is open. */
   position: number;
-  /** All bytes are there; the shell is verifying. */
+  /** True while the shell verifies the completely fetched file. */
   installing: boolean;
 }
 
-/** Asks whether it would be voted for, in the epoch that it is in (KIP-996). */
+/** The member is requesting pre-votes, without having bumped its epoch (KIP-996). */
 export interface Prospective {
   readonly role: 'prospective';
   readonly epoch: number;
-  /** The leader it followed and may go back to. */
+  /** The previous follower state, to which the member returns if the pre-vote fails. */
   readonly leader: Follower | undefined;
   voted: ReplicaKey | undefined;
   readonly votes: Votes;
   electionDeadline: number;
 }
 
-/** Has voted for itself in an epoch of its own making. */
+/** The member has bumped the epoch, voted for itself and is requesting votes. */
 export interface Candidate {
   readonly role: 'candidate';
   readonly epoch: number;
@@ -76,19 +76,19 @@ export interface Votes {
 export interface Leader {
   readonly role: 'leader';
   readonly epoch: number;
-  /** Offset of the LeaderChange record: nothing counts as committed in this epoch until a majority is beyond it. */
+  /** The offset of this epoch's LeaderChange record. The high watermark advances only once a majority has it. */
   readonly epochStartOffset: number;
-  /** Voters and observers, by replicaName. */
+  /** The progress of voters and observers, keyed by `replicaName`. */
   readonly replicas: Map<string, ReplicaProgress>;
-  /** Voters that have answered BeginQuorumEpoch or have fetched. */
+  /** The voters that have acknowledged this leader, by responding to BeginQuorumEpoch or by fetching. */
   readonly acknowledged: Set<number>;
   beginQuorumDeadline: number;
-  /** Voters that fetched since the deadline was set anew. */
+  /** The voters that have fetched since `checkQuorumDeadline` was last reset. */
   readonly fetchedVoters: Set<number>;
   checkQuorumDeadline: number;
-  readonly parked: ParkedFetch[];
+  readonly delayedFetches: DelayedFetch[];
   voterChange: VoterChange | undefined;
-  /** What voters told of themselves while kraft.version is 0: in memory only. */
+  /** The UpdateRaftVoter data of each voter at kraft.version 0, which is kept only in memory. */
   readonly voterUpdates: Map<number, VoterUpdate>;
 }
 
@@ -99,21 +99,21 @@ export interface VoterUpdate extends ReplicaKey {
 
 export interface ReplicaProgress {
   readonly key: ReplicaKey;
-  /** Everything below is on the replica's stable storage; -1 while unknown. */
+  /** The offset up to which the replica has synced its log, or -1 if unknown. */
   endOffset: number;
   lastFetchAt: number;
   lastCaughtUpAt: number;
-  /** Where the leader's log ended at the last fetch. */
+  /** The leader's log end offset at the time of the replica's last fetch. */
   leaderEndAtLastFetch: number;
 }
 
-export interface ParkedFetch {
+export interface DelayedFetch {
   readonly token: number;
   readonly request: FetchRequest;
   readonly deadline: number;
 }
 
-/** An AddRaftVoter or RemoveRaftVoter that is under way; there is one at a time. */
+/** An AddRaftVoter or RemoveRaftVoter request in progress. The leader handles only one at a time. */
 export interface VoterChange {
   readonly kind: 'addVoter' | 'removeVoter';
   readonly token: number;
@@ -121,13 +121,13 @@ export interface VoterChange {
   readonly endpoints: readonly Endpoint[];
   readonly ackWhenCommitted: boolean;
   readonly deadline: number;
-  /** What the new voter speaks; undefined until it has answered. */
+  /** The kraft.version range that the new voter supports. Undefined until its ApiVersions response arrives. */
   kraftVersions: VersionRange | undefined;
-  /** Offset of the VotersRecord; -1 before it is appended. */
+  /** The offset of the VotersRecord, or -1 until it is appended. */
   offset: number;
 }
 
-/** Was the leader of this epoch and will not be again: waits for somebody else to be elected. */
+/** The member has resigned as the leader of this epoch and is waiting for a new election. */
 export interface Resigned {
   readonly role: 'resigned';
   readonly epoch: number;

@@ -1,28 +1,29 @@
 /**
- * The only places where a member's state becomes another one.
+ * The state transitions of a quorum member. All role changes after startup go through this file.
  *
- *                        ┌────────────── rejected, or time is up ─────────────┐
- *                        ▼                                                    │
- *   Unattached ──▶ Prospective ── majority of pre-votes ──▶ Candidate ────────┤
- *     ▲    │ time     ▲   │ rejected                            │ majority     │
- *     │    │ is up    │   ▼                                    ▼              │
- *     │    └──────▶ Follower (where it had a leader)         Leader            │
- *     │ leader found  ▲                                        │ quorum lost,  │
- *     │               │                                        ▼ shutdown      │
- *     └─── a higher epoch, from every state                 Resigned ── time is up ──▶ Prospective
+ *   Unattached  ── election timeout ───────────────▶ Prospective
+ *   Unattached  ── leader discovered ──────────────▶ Follower
+ *   Follower    ── fetch timeout ──────────────────▶ Prospective
+ *   Prospective ── majority of pre-votes ──────────▶ Candidate
+ *   Prospective ── rejected, or election timeout ──▶ Follower (if it had a leader) or Unattached
+ *   Candidate   ── majority of votes ──────────────▶ Leader
+ *   Candidate   ── election timeout ───────────────▶ Prospective
+ *   Leader      ── quorum lost, or shutdown ───────▶ Resigned
+ *   Resigned    ── election timeout ───────────────▶ Prospective
+ *   any state   ── higher epoch ───────────────────▶ Unattached, or Follower if the leader is known
  *
- * An observer is only ever Unattached or Follower; one that was the leader until its removal, Resigned for a while.
+ * An observer is always Unattached or Follower, except that a leader removed from the voter set is briefly Resigned.
  */
 import { assert } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
-import type { ControlRecord } from './log-batch.ts';
+import { canRunForElection } from './eligibility.ts';
 import { addProgress } from './leader-progress.ts';
+import type { ControlRecord } from './log-batch.ts';
 import type { Member } from './member.ts';
 import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
 import type { Follower, Leader, RoleState } from './states.ts';
-import { mayStand } from './standing.ts';
 
-/** How much longer than a follower's fetch timeout a leader lasts without a majority's fetches. */
+/** The check-quorum timeout as a multiple of the fetch timeout. */
 const checkQuorumFactor = 1.5;
 
 export function becomeUnattached(
@@ -30,10 +31,10 @@ export function becomeUnattached(
   { epoch, leaderId = -1, deadline }: { epoch: number; leaderId?: number; deadline?: number },
 ): void {
   const { role } = member;
-  assert(epoch >= role.epoch, () => `${member.describe()} can not go back to epoch ${epoch}`);
+  assert(epoch >= role.epoch, () => `${member.describe()} cannot transition to the older epoch ${epoch}`);
   const voted = epoch === role.epoch ? voteOf(member) : undefined;
   const known = leaderId === member.local.id ? -1 : leaderId;
-  const electionDeadline = mayStand(member)
+  const electionDeadline = canRunForElection(member)
     ? (deadline ?? member.randomDeadline(member.config.electionTimeoutMs))
     : Infinity;
   become(member, { role: 'unattached', epoch, leaderId: known, voted, electionDeadline });
@@ -44,8 +45,8 @@ export function becomeFollower(
   { epoch, leader, endpoints = [] }: { epoch: number; leader: PeerAddress; endpoints?: readonly Endpoint[] },
 ): void {
   const { role, now, config } = member;
-  assert(leader.nodeId !== member.local.id, () => `${member.describe()} can not follow itself`);
-  assert(epoch >= role.epoch, () => `${member.describe()} can not go back to epoch ${epoch}`);
+  assert(leader.nodeId !== member.local.id, () => `${member.describe()} cannot follow itself`);
+  assert(epoch >= role.epoch, () => `${member.describe()} cannot transition to the older epoch ${epoch}`);
   const voted = epoch === role.epoch ? voteOf(member) : undefined;
   member.lostElections = 0;
   become(member, {
@@ -58,7 +59,7 @@ export function becomeFollower(
     hasFetched: false,
     failures: 0,
     failingSince: now,
-    leaderGone: false,
+    isLeaderLost: false,
     leaderHighWatermark: -1,
     snapshot: undefined,
     voterUpdateDeadline: now,
@@ -66,11 +67,11 @@ export function becomeFollower(
   });
 }
 
-/** Back to the leader that it followed before it asked for pre-votes. */
+/** Returns to following the previous leader after a failed pre-vote. */
 export function becomeFollowerAgain(member: Member, follower: Follower): void {
   const { now, config } = member;
-  // A leader that is known to be gone is not waited for again; but others' elections are no longer in its way either.
-  const fetchDeadline = follower.leaderGone
+  // If the leader is known to be lost, wait only for an election backoff instead of a full fetch timeout.
+  const fetchDeadline = follower.isLeaderLost
     ? member.electionBackoff(member.lostElections)
     : now + config.fetchTimeoutMs;
   become(member, { ...follower, fetchDeadline, hasFetched: false, snapshot: undefined });
@@ -78,7 +79,7 @@ export function becomeFollowerAgain(member: Member, follower: Follower): void {
 
 export function becomeProspective(member: Member): void {
   const { role, local } = member;
-  assert(mayStand(member), () => `${member.describe()} is no voter`);
+  assert(canRunForElection(member), () => `${member.describe()} cannot become prospective: it is not a voter`);
   become(member, {
     role: 'prospective',
     epoch: role.epoch,
@@ -91,8 +92,8 @@ export function becomeProspective(member: Member): void {
 
 export function becomeCandidate(member: Member): void {
   const { role, local } = member;
-  assert(role.role === 'prospective', () => `${member.describe()} has not asked for pre-votes`);
-  member.hasTakenPart = true;
+  assert(role.role === 'prospective', () => `${member.describe()} cannot become a candidate: it is not prospective`);
+  member.hasParticipated = true;
   become(member, {
     role: 'candidate',
     epoch: role.epoch + 1,
@@ -101,10 +102,10 @@ export function becomeCandidate(member: Member): void {
   });
 }
 
-/** Begins its epoch with a LeaderChange record, and with the voters where no log holds them yet (KIP-853). */
+/** Becomes the leader and appends a LeaderChange record, plus the bootstrap voter set if it is not in the log yet. */
 export function becomeLeader(member: Member): void {
   const { role, log, now, config } = member;
-  assert(role.role === 'candidate', () => `${member.describe()} can not lead: it is no candidate`);
+  assert(role.role === 'candidate', () => `${member.describe()} cannot become the leader: it is not a candidate`);
   const { voters } = log;
   const epochStartOffset = log.endOffset;
   const leader: Leader = {
@@ -116,7 +117,7 @@ export function becomeLeader(member: Member): void {
     beginQuorumDeadline: now,
     fetchedVoters: new Set(),
     checkQuorumDeadline: now + config.fetchTimeoutMs * checkQuorumFactor,
-    parked: [],
+    delayedFetches: [],
     voterChange: undefined,
     voterUpdates: new Map(),
   };
@@ -141,15 +142,15 @@ export function becomeLeader(member: Member): void {
   member.append({ baseOffset: epochStartOffset, lastOffset, epoch: leader.epoch, controls, payload });
 }
 
-/** The leader hands over to its most advanced voters, the best first. */
+/** Resigns leadership and ranks the other voters as successors by their log end offsets. */
 export function becomeResigned(member: Member, reason: string): void {
   const { role, log, local } = member;
-  assert(role.role === 'leader', () => `${member.describe()} has nothing to resign from`);
+  assert(role.role === 'leader', () => `${member.describe()} cannot resign: it is not the leader`);
   const successors = [...role.replicas.values()]
     .filter(({ key }) => key.id !== local.id && log.voters.has(key))
     .sort((a, b) => b.endOffset - a.endOffset)
     .map(({ key }): ReplicaKey => key);
-  member.note('warn', 'resigned from leading the quorum', { reason });
+  member.logMessage('warn', 'resigned as quorum leader', { reason });
   become(member, {
     role: 'resigned',
     epoch: role.epoch,
@@ -159,7 +160,7 @@ export function becomeResigned(member: Member, reason: string): void {
   });
 }
 
-/** A member that led this epoch before it was restarted: the records that it may have lost keep it from going on. */
+/** Starts a former leader as Resigned. It must not resume its epoch, because it may have lost unsynced records. */
 export function becomeResignedAfterRestart(member: Member, epoch: number): void {
   become(member, {
     role: 'resigned',
@@ -173,20 +174,20 @@ export function becomeResignedAfterRestart(member: Member, epoch: number): void 
 function become(member: Member, next: RoleState): void {
   const before = member.role;
   member.role = next;
-  member.calls.forgetAll();
+  member.inFlight.clear();
   if (before.role !== 'leader') return;
-  // Those who wait for the former leader hear at once that they must look elsewhere.
+  // Fail the pending requests now, so that their senders can look for the new leader.
   const info = member.leaderInfo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  for (const { token, request } of before.parked) {
+  for (const { token, request } of before.delayedFetches) {
     const logStartOffset = member.log.startOffset;
     const none = { diverging: undefined, snapshotId: undefined, read: undefined };
     const highWatermark = request.replica.id < 0 ? -1 : member.log.highWatermark;
-    member.answer(token, { ...info, ...none, kind: 'fetch', highWatermark, logStartOffset });
+    member.respond(token, { ...info, ...none, kind: 'fetch', highWatermark, logStartOffset });
   }
   const change = before.voterChange;
   if (change !== undefined && change.token >= 0) {
-    const detail = 'the leader resigned before the change of voters was committed; it may still come about';
-    member.answer(change.token, { ...info, kind: change.kind, detail });
+    const detail = 'the leader resigned before the voter change was committed; the change may still take effect';
+    member.respond(change.token, { ...info, kind: change.kind, detail });
   }
 }
 

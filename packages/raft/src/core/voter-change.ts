@@ -1,11 +1,13 @@
 /**
- * Changing the voters as the leader (KIP-853): one change at a time, each a VotersRecord that takes effect when it is
- * appended. A new voter must be reachable, must speak the kraft.version in force and must have caught up as an
- * observer, so that the larger majority does not have to wait for it.
+ * Handles voter changes on the leader (KIP-853). Only one change is in progress at a time, and its VotersRecord takes
+ * effect as soon as it is appended.
+ *
+ * A new voter must be reachable, support the current kraft.version and have caught up as an observer. Otherwise the
+ * larger majority could stall while waiting for it.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Call } from './calls.ts';
 import { checkLeaderRequest } from './fetch.ts';
+import type { InFlightRequest } from './in-flight-requests.ts';
 import { appendControl } from './leader-append.ts';
 import { addProgress, isCaughtUp, isHighWatermarkKnown } from './leader-progress.ts';
 import type { Member } from './member.ts';
@@ -30,10 +32,10 @@ export function handleAddVoter(member: Member, token: number, request: AddVoterR
   const rejection = rejectChange(member, role);
   if (rejection !== undefined) return respond(member, token, 'addVoter', rejection);
   if (voter.id < 0 || !isReachable(member, request)) {
-    return respond(member, token, 'addVoter', invalid(`a voter needs an id and ${neededListener(member)}`));
+    return respond(member, token, 'addVoter', invalid(`a voter requires a node ID and ${neededListener(member)}`));
   }
   if (log.voters.get(voter.id) !== undefined) {
-    const detail = `node ${voter.id} is a voter already; remove its old directory id first`;
+    const detail = `node ${voter.id} is already a voter; to replace its directory ID, remove the voter first`;
     return respond(member, token, 'addVoter', { error: ErrorCode.DUPLICATE_VOTER, detail });
   }
   const deadline = member.now + Math.max(0, request.timeoutMs);
@@ -52,24 +54,27 @@ export function handleRemoveVoter(member: Member, token: number, { voter }: Remo
     const detail = `${replicaName(voter)} is not a voter`;
     return respond(member, token, 'removeVoter', { error: ErrorCode.VOTER_NOT_FOUND, detail });
   }
-  if (log.voters.size === 1) return respond(member, token, 'removeVoter', invalid('the last voter can not be removed'));
+  if (log.voters.size === 1) return respond(member, token, 'removeVoter', invalid('cannot remove the last voter'));
   const offset = appendVoters(member, role, log.voters.without(voter));
   const deadline = member.now + member.config.requestTimeoutMs;
   const change = { token, voter, endpoints: [], ackWhenCommitted: true, deadline, kraftVersions: undefined, offset };
   role.voterChange = { kind: 'removeVoter', ...change };
 }
 
-/** Answered when appended: the voter will hear of it by fetching, and asks again when the record got lost. */
+/** Handles UpdateRaftVoter. The leader responds before the commit; the voter retries if it never fetches the update. */
 export function handleUpdateVoter(member: Member, token: number, request: UpdateVoterRequest): void {
   const { voter, endpoints, kraftVersions } = request;
   const { log } = member;
   const error = checkLeaderRequest(member, request.currentLeaderEpoch);
   const { role } = member;
   if (error !== ErrorCode.NONE || role.role !== 'leader') {
-    return respond(member, token, 'updateVoter', { error, detail: 'this node does not lead in that epoch' });
+    return respond(member, token, 'updateVoter', {
+      error,
+      detail: 'this node is not the quorum leader in the requested epoch',
+    });
   }
   if (!isReachable(member, request) || kraftVersions.min > kraftVersions.max) {
-    const detail = `a voter needs ${neededListener(member)} and a range of versions`;
+    const detail = `a voter requires ${neededListener(member)} and a valid kraft.version range`;
     return respond(member, token, 'updateVoter', invalid(detail));
   }
   const known = log.voters.get(voter.id);
@@ -88,34 +93,37 @@ export function handleUpdateVoter(member: Member, token: number, request: Update
   respond(member, token, 'updateVoter');
 }
 
-/** Whether the quorum can reach the voter by the listener that its leader uses. */
+/** Returns true if the voter has an endpoint on the listener that the leader uses to connect to controllers. */
 function isReachable({ options }: Member, { voter, endpoints }: AddVoterRequest | UpdateVoterRequest): boolean {
   return addressOn(options.listenerName, { id: voter.id, endpoints }) !== undefined;
 }
 
 function neededListener({ options }: Member): string {
-  return `an endpoint of the listener ${options.listenerName}, by which the controllers reach each other`;
+  return `an endpoint for the controller listener ${options.listenerName}`;
 }
 
-/** What the voters become with that kraft.version; a text when it can not be had. */
+/** Returns the voter set for the given kraft.version, or an error message if the upgrade is not possible. */
 export function planKraftVersion({ log, local, options }: Member, role: Leader, version: number): Voter[] | string {
   const { max } = supportedKraftVersions;
-  if (version < log.kraftVersion) return `kraft.version is ${log.kraftVersion} and can not be lowered to ${version}`;
-  if (version > max) return `kraft.version ${version} is not known here: the highest is ${max}`;
+  if (version < log.kraftVersion) return `cannot downgrade kraft.version from ${log.kraftVersion} to ${version}`;
+  if (version > max) return `kraft.version ${version} is not supported: the maximum is ${max}`;
   if (version === log.kraftVersion) return [...log.voters.voters];
   const own: Voter = { ...local, endpoints: options.endpoints, kraftVersions: supportedKraftVersions };
   const voters: Voter[] = [];
   for (const voter of log.voters.voters) {
-    const told = voter.id === local.id ? own : role.voterUpdates.get(voter.id);
-    if (told === undefined || told.kraftVersions.max < version) {
-      return `voter ${voter.id} does not speak kraft.version ${version}, or has not said so yet: does it run?`;
+    const reported = voter.id === local.id ? own : role.voterUpdates.get(voter.id);
+    if (reported === undefined || reported.kraftVersions.max < version) {
+      return (
+        `voter ${voter.id} has not reported support for kraft.version ${version}; check that it is running and up ` +
+        'to date'
+      );
     }
-    voters.push(told);
+    voters.push(reported);
   }
   return voters;
 }
 
-/** kraft.version 0 to 1: possible once every voter has told its directory id (UpdateRaftVoter). */
+/** Upgrades kraft.version from 0 to 1, provided that every voter has reported its directory ID (UpdateRaftVoter). */
 export function upgradeKraftVersion(member: Member, role: Leader, version: number): void {
   const { log } = member;
   const voters = planKraftVersion(member, role, version);
@@ -130,7 +138,7 @@ export function upgradeKraftVersion(member: Member, role: Leader, version: numbe
   ]);
 }
 
-/** Progress that was kept under the id alone goes on under id and directory. */
+/** Re-keys the progress of each voter from its node ID to its node ID and directory ID. */
 function renameProgress(role: Leader, voters: readonly Voter[]): void {
   for (const voter of voters) {
     const unnamed = role.replicas.get(String(voter.id));
@@ -141,14 +149,19 @@ function renameProgress(role: Leader, voters: readonly Voter[]): void {
   }
 }
 
-/** Moves the change that is under way on, and answers it when it is done. */
+/** Advances the pending voter change, and responds to its request when it completes or times out. */
 export function pollVoterChange(member: Member, role: Leader): void {
   const change = role.voterChange;
   if (change === undefined) return;
   if (change.offset >= 0) {
     if (member.log.highWatermark > change.offset) finish(member, role, change);
     else if (member.now >= change.deadline) {
-      finish(member, role, change, timedOut('the change is not committed yet; it may still be'));
+      finish(
+        member,
+        role,
+        change,
+        timedOut('timed out waiting for the voter change to be committed; it may still take effect'),
+      );
     }
     return;
   }
@@ -157,8 +170,8 @@ export function pollVoterChange(member: Member, role: Leader): void {
   if (member.now >= change.deadline) {
     const detail =
       change.kraftVersions === undefined
-        ? 'the new voter could not be reached in time'
-        : 'the new voter has not caught up with the log in time; is it running, and does it fetch from this leader?';
+        ? 'timed out waiting for an ApiVersions response from the new voter'
+        : 'timed out waiting for the new voter to catch up; check that it is running and fetching from this leader';
     finish(member, role, change, timedOut(detail));
     return;
   }
@@ -166,26 +179,31 @@ export function pollVoterChange(member: Member, role: Leader): void {
   if (change.kraftVersions === undefined && to !== undefined) member.send(to, { kind: 'apiVersions' });
 }
 
-export function onApiVersionsResponse(member: Member, call: Call, response: ApiVersionsResponse): void {
+export function onApiVersionsResponse(member: Member, call: InFlightRequest, response: ApiVersionsResponse): void {
   const { role } = member;
   if (role.role !== 'leader') return;
   const change = role.voterChange;
   if (change === undefined || change.offset >= 0 || call.to.nodeId !== change.voter.id) return;
   if (response.error !== ErrorCode.NONE) {
-    finish(member, role, change, invalid(`the new voter answered ApiVersions with error ${response.error}`));
+    finish(
+      member,
+      role,
+      change,
+      invalid(`the ApiVersions request to the new voter failed with error code ${response.error}`),
+    );
     return;
   }
   change.kraftVersions = response.kraftVersions;
   pollVoterChange(member, role);
 }
 
-/** Appends the new voters once the new one has caught up as an observer; its fetches bring this here again. */
+/** Appends the new voter set if the new voter has caught up. The leader calls this again after each fetch. */
 function tryAdd(member: Member, role: Leader, change: VoterChange & { readonly kraftVersions: VersionRange }): void {
   const { voter, endpoints, kraftVersions } = change;
   const pending = role.voterChange;
   if (pending === undefined) return;
-  const unfit = rejectVersions(member, kraftVersions) ?? rejectChange(member, role, pending);
-  if (unfit !== undefined) return finish(member, role, pending, unfit);
+  const rejection = rejectVersions(member, kraftVersions) ?? rejectChange(member, role, pending);
+  if (rejection !== undefined) return finish(member, role, pending, rejection);
   if (!isCaughtUp(member, role, voter)) return;
   pending.offset = appendVoters(member, role, member.log.voters.with({ ...voter, endpoints, kraftVersions }));
   addProgress(role, voter);
@@ -199,31 +217,32 @@ function finish(member: Member, role: Leader, change: VoterChange, rejection?: R
 
 function appendVoters(member: Member, role: Leader, voters: VoterSet): number {
   const offset = member.log.endOffset;
-  member.note('info', 'changing the voters', { voters: voters.voters.map(replicaName).join(' ') });
+  member.logMessage('info', 'changing the voter set', { voters: voters.voters.map(replicaName).join(' ') });
   appendControl(member, role, [{ kind: 'voters', offset, voters }]);
   role.beginQuorumDeadline = member.now;
-  // The new majority gets a full period to show that it is there.
+  // Give the new majority a full check-quorum period to fetch.
   role.checkQuorumDeadline = member.now + member.config.fetchTimeoutMs * 1.5;
   return offset;
 }
 
 function rejectChange(member: Member, role: Leader, own?: VoterChange): Rejection {
   const { log } = member;
-  if (!isHighWatermarkKnown(member, role)) return timedOut('the leader does not know yet what is committed');
+  if (!isHighWatermarkKnown(member, role))
+    return timedOut('the leader has not yet committed a record in its epoch; retry later');
   if (log.kraftVersion < 1) {
-    const detail = `kraft.version is ${log.kraftVersion}; changing voters needs 1`;
+    const detail = `changing the voter set requires kraft.version 1, but the current level is ${log.kraftVersion}`;
     return { error: ErrorCode.UNSUPPORTED_VERSION, detail };
   }
   const pending = log.voterSets.latest.offset >= log.highWatermark;
   if (pending || (role.voterChange !== undefined && role.voterChange !== own)) {
-    return timedOut('another change of voters is under way');
+    return timedOut('another voter change is in progress');
   }
   return undefined;
 }
 
 function rejectVersions({ log }: Member, { min, max }: { min: number; max: number }): Rejection {
   if (min <= log.kraftVersion && log.kraftVersion <= max) return undefined;
-  return invalid(`the voter speaks kraft.version ${min} to ${max}, in force is ${log.kraftVersion}`);
+  return invalid(`the voter supports kraft.version ${min} to ${max}, but the current level is ${log.kraftVersion}`);
 }
 
 function timedOut(detail: string): Rejection {
@@ -237,10 +256,10 @@ function invalid(detail: string): Rejection {
 function rejectAsNoLeader(member: Member, token: number, kind: ChangeKind): void {
   respond(member, token, kind, {
     error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
-    detail: 'this node does not lead the quorum',
+    detail: 'this node is not the quorum leader',
   });
 }
 
 function respond(member: Member, token: number, kind: ChangeKind, rejection?: Rejection): void {
-  member.answer(token, { ...member.leaderInfo(rejection?.error), kind, detail: rejection?.detail });
+  member.respond(token, { ...member.leaderInfo(rejection?.error), kind, detail: rejection?.detail });
 }

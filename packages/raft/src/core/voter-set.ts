@@ -1,7 +1,9 @@
 /**
- * The voters of the quorum: an immutable value, and the history of values that the log holds. A voter set takes effect
- * when its record is appended, committed or not, and is taken back when the record is truncated (KIP-853; one voter
- * is added or removed at a time, Raft dissertation 4.1, so that old and new majorities overlap).
+ * The immutable voter set, and the history of voter sets in the log (KIP-853).
+ *
+ * A voter set takes effect when its record is appended, even before it is committed, and is reverted if the record is
+ * truncated. Voters are added or removed one at a time so that the old and new majorities overlap (Raft dissertation
+ * 4.1).
  */
 import { assert, zeroUuid, type Uuid } from '@tidelog/core';
 import {
@@ -18,7 +20,7 @@ export interface VersionRange {
   readonly max: number;
 }
 
-/** The levels of kraft.version that this code speaks. */
+/** The kraft.version levels that this implementation supports. */
 export const supportedKraftVersions: VersionRange = { min: 0, max: 1 };
 
 export interface Voter extends ReplicaKey {
@@ -32,7 +34,10 @@ export class VoterSet {
   readonly voters: readonly Voter[];
 
   constructor(voters: readonly Voter[]) {
-    assert(new Set(voters.map((voter) => voter.id)).size === voters.length, 'two voters have the same id');
+    assert(
+      new Set(voters.map((voter) => voter.id)).size === voters.length,
+      'the voter set contains duplicate node IDs',
+    );
     this.voters = [...voters].sort((a, b) => a.id - b.id);
   }
 
@@ -40,7 +45,7 @@ export class VoterSet {
     return this.voters.length;
   }
 
-  /** How many make a majority. */
+  /** The number of voters that form a majority. */
   get majority(): number {
     return Math.floor(this.voters.length / 2) + 1;
   }
@@ -49,13 +54,13 @@ export class VoterSet {
     return this.voters.find((voter) => voter.id === id);
   }
 
-  /** Whether the replica is one of the voters. A voter whose directory id is not known is any directory's. */
+  /** Returns true if the replica is a voter. A voter with an unknown directory ID matches any directory. */
   has(replica: ReplicaKey): boolean {
     const voter = this.get(replica.id);
     return voter !== undefined && (voter.directoryId === zeroUuid || voter.directoryId === replica.directoryId);
   }
 
-  /** Whether the voter of that id is one directory's only. */
+  /** Returns true if the voter set has a directory ID for this voter. */
   isDirectoryKnown(id: number): boolean {
     return (this.get(id)?.directoryId ?? zeroUuid) !== zeroUuid;
   }
@@ -97,12 +102,14 @@ export interface At<T> {
   readonly value: T;
 }
 
-/** Values that records of the log set; the initial one (from the configuration or a snapshot) is never taken back. */
+/**
+ * The history of a value that log records set. The initial value, from the configuration or a snapshot, is permanent.
+ */
 export class History<T> {
   #initial: At<T>;
   #later: At<T>[] = [];
 
-  /** `offset` is -1 for a value that is in no log and no snapshot. */
+  /** `initial.offset` is -1 if the value comes from neither the log nor a snapshot. */
   constructor(initial: At<T>) {
     this.#initial = initial;
   }
@@ -111,13 +118,16 @@ export class History<T> {
     return this.#later.at(-1) ?? this.#initial;
   }
 
-  /** The value that is in force for a reader who has everything below the offset. */
+  /** Returns the value in effect after applying all records before `offset`. */
   before(offset: number): At<T> {
     return this.#later.findLast((at) => at.offset < offset) ?? this.#initial;
   }
 
   append(at: At<T>): void {
-    assert(at.offset > this.latest.offset, () => `value at ${at.offset} after one at ${this.latest.offset}`);
+    assert(
+      at.offset > this.latest.offset,
+      () => `offset ${at.offset} must be greater than the latest offset ${this.latest.offset} in the history`,
+    );
     this.#later.push(at);
   }
 
@@ -125,7 +135,7 @@ export class History<T> {
     this.#later = this.#later.filter((at) => at.offset < endOffset);
   }
 
-  /** Values replaced below the offset are forgotten. */
+  /** Discards the values that were superseded before `startOffset`. */
   truncateFromStart(startOffset: number): void {
     const kept = this.before(startOffset);
     this.#later = this.#later.filter((at) => at.offset >= startOffset);
@@ -133,7 +143,7 @@ export class History<T> {
   }
 }
 
-/** One of controller.quorum.voters, which are where the listener of that name is. */
+/** Creates a voter from an entry of `controller.quorum.voters`, whose address belongs to the given listener. */
 export function staticVoter(
   { id, host, port }: { id: number; host: string; port: number },
   listenerName: string,

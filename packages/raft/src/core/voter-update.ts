@@ -1,8 +1,9 @@
 /**
- * What a follower asks of its leader about itself: a voter reports other endpoints or versions than the voter set has
- * of it (UpdateRaftVoter; while kraft.version is 0, once to every leader, who keeps it in memory), and a controller
- * that is no voter joins when controller.quorum.auto.join.enable is set, after removing what its old disk left behind
- * (KIP-853).
+ * The requests with which a follower maintains its own entry in the voter set (KIP-853).
+ *
+ * A voter sends UpdateRaftVoter if its endpoints or supported versions differ from its entry. At kraft.version 0 it
+ * sends one to each new leader, which keeps the data in memory. With `controller.quorum.auto.join.enable`, a controller
+ * that is not a voter adds itself, after removing any entry with its old directory ID.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import { learnLeader } from './election.ts';
@@ -48,10 +49,14 @@ export function onVoterChangeResponse(member: Member, response: VoterChangeRespo
   if (role.role !== 'follower') return;
   if (response.error === ErrorCode.NONE) {
     if (response.kind === 'updateVoter') role.hasUpdatedVoter = true;
-    // The next step (a removal is followed by a join) may come as soon as this one has been fetched.
+    // After removing its stale entry, the follower can rejoin as soon as it has fetched the removal.
     if (response.kind === 'removeVoter') role.voterUpdateDeadline = member.now + member.config.retryBackoffMs;
     return;
   }
   const { error, detail = '' } = response;
-  member.note('info', 'the leader did not change the voters as asked', { asked: response.kind, error, detail });
+  member.logMessage('info', 'the leader rejected a voter change request from this node', {
+    request: response.kind,
+    error,
+    detail,
+  });
 }

@@ -1,4 +1,4 @@
-/** What all the quorum's messages have in common: one topic, one partition, and who leads. */
+/** Helpers shared by the Raft RPC converters: the single metadata partition, error codes and leader information. */
 import { metadataTopicId } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { LeaderInfo } from '../core/messages.ts';
@@ -6,7 +6,7 @@ import type { Endpoint } from '../core/replica-key.ts';
 
 export const metadataTopic = '__cluster_metadata';
 
-/** The one partition of a request or a response; undefined when it is about something else, or about more. */
+/** Returns the only partition in a message, or undefined unless it has exactly one partition of the metadata topic. */
 export function onlyPartition<T>(
   topics: readonly { readonly topicName: string; readonly partitions: readonly T[] }[],
 ): T | undefined {
@@ -23,7 +23,7 @@ export function nodeEndpoints({ leader }: LeaderInfo): { nodeId: number; host: s
   return leader === undefined || leader.nodeId < 0 ? [] : [{ ...leader }];
 }
 
-/** Reads back what nodeEndpoints wrote. An error of the whole response stands for the partition's. */
+/** Extracts the leader information from a response. A top-level error overrides the partition's error. */
 export function leaderInfoOf(
   response: {
     readonly errorCode: number;
@@ -49,7 +49,7 @@ export function leaderInfoOf(
 
 const knownErrors: ReadonlySet<number> = new Set(Object.values(ErrorCode));
 
-/** A code that a newer peer may know and this version does not counts as an unknown error. */
+/** Converts a wire error code. An unrecognized code, for example from a newer peer, becomes UNKNOWN_SERVER_ERROR. */
 export function errorOf(code: number): ErrorCode {
   return isKnown(code) ? code : ErrorCode.UNKNOWN_SERVER_ERROR;
 }

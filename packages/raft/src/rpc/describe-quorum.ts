@@ -1,4 +1,4 @@
-/** DescribeQuorum v0-2 on the wire. Ages, which are on the monotonic clock, become times of day here. */
+/** Converts DescribeQuorum v0-2 between the core and the wire format. Monotonic ages become wall-clock timestamps. */
 import { ErrorCode, errorName, type DescribeQuorum, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { RejectedVote, RejectedVotes } from '../core/rejected-votes.ts';
 import type { DescribedReplica, DescribeQuorumResponse } from '../core/messages.ts';
@@ -9,10 +9,10 @@ export function isDescribeRequestFor(request: RequestOf<typeof DescribeQuorum>):
 }
 
 export function writeDescribeResponse(
-  answer: DescribeQuorumResponse,
+  response: DescribeQuorumResponse,
   wallNow: number,
 ): ResponseInputOf<typeof DescribeQuorum> {
-  const { error, leaderId, leaderEpoch, highWatermark, voters, observers, nodes, rejectedVotes } = answer;
+  const { error, leaderId, leaderEpoch, highWatermark, voters, observers, nodes, rejectedVotes } = response;
   const timeOf = (ageMs: number): number => (ageMs === Infinity ? -1 : Math.floor(wallNow - ageMs));
   const replica = ({ id, directoryId, logEndOffset, lastFetchAgeMs, lastCaughtUpAgeMs }: DescribedReplica) => ({
     replicaId: id,
@@ -39,20 +39,20 @@ export function writeDescribeResponse(
   };
 }
 
-export interface ToldRejection extends RejectedVote {
-  /** Milliseconds since 1970. */
+export interface ReportedRejection extends RejectedVote {
+  /** The time of the rejection, in milliseconds since the Unix epoch. */
   readonly time: number;
 }
 
-/** Kafka has no field for them, and shows this one only with an error. */
+/** Encodes rejected votes as JSON for `errorMessage`. There is no field for them, and Kafka ignores it on success. */
 function rejectionsText(rejected: ReturnType<RejectedVotes['asOf']>, wallNow: number): string | null {
   if (rejected.length === 0) return null;
   return JSON.stringify(
-    rejected.map(({ ageMs, ...one }): ToldRejection => ({ ...one, time: Math.floor(wallNow - ageMs) })),
+    rejected.map(({ ageMs, ...one }): ReportedRejection => ({ ...one, time: Math.floor(wallNow - ageMs) })),
   );
 }
 
-/** From the message of a partition that is described without an error; a quorum of Kafka tells none. */
-export function rejectionsIn(message: string | null): readonly ToldRejection[] {
-  return message?.startsWith('[') === true ? (JSON.parse(message) as readonly ToldRejection[]) : [];
+/** Parses the rejected votes from the `errorMessage` of a successful DescribeQuorum. Apache Kafka reports none. */
+export function parseRejectedVotes(message: string | null): readonly ReportedRejection[] {
+  return message?.startsWith('[') === true ? (JSON.parse(message) as readonly ReportedRejection[]) : [];
 }

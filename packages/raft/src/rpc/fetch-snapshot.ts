@@ -1,4 +1,4 @@
-/** FetchSnapshot v0-1 between the wire and the core. */
+/** Converts FetchSnapshot v0-1 between the wire format and the core. */
 import { Chunks } from '@tidelog/core';
 import {
   ErrorCode,
@@ -8,10 +8,10 @@ import {
   type ResponseInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import type { Answer, FetchSnapshotRequest, FetchSnapshotResponse } from '../core/messages.ts';
+import type { OutboundResponse, FetchSnapshotRequest, FetchSnapshotResponse } from '../core/messages.ts';
 import { leaderInfoOf, metadataTopic, nodeEndpoints, onlyPartition } from './common.ts';
 
-export type SnapshotAnswer = Extract<Answer, { kind: 'fetchSnapshot' }>;
+export type OutboundSnapshotResponse = Extract<OutboundResponse, { kind: 'fetchSnapshot' }>;
 
 export function readSnapshotRequest(request: RequestOf<typeof FetchSnapshot>): FetchSnapshotRequest | undefined {
   const partition = onlyPartition(request.topics.map(({ name, partitions }) => ({ topicName: name, partitions })));
@@ -43,10 +43,10 @@ export function writeSnapshotRequest(
 }
 
 export function writeSnapshotResponse(
-  answer: SnapshotAnswer,
+  response: OutboundSnapshotResponse,
   { size, bytes }: { size: number; bytes: Buffer },
 ): ResponseInputOf<typeof FetchSnapshot> {
-  const { error, id, leaderId, leaderEpoch, position } = answer;
+  const { error, id, leaderId, leaderEpoch, position } = response;
   const partition = {
     index: 0,
     errorCode: error,
@@ -59,7 +59,7 @@ export function writeSnapshotResponse(
   return {
     errorCode: ErrorCode.NONE,
     topics: [{ name: metadataTopic, partitions: [partition] }],
-    nodeEndpoints: nodeEndpoints(answer),
+    nodeEndpoints: nodeEndpoints(response),
   };
 }
 

@@ -1,4 +1,4 @@
-/** Fetch v4-18 on the metadata partition between the wire and the core; from v13 on the topic is named by its id. */
+/** Converts Fetch v4-18 for the metadata partition between the wire format and the core. v13+ uses the topic ID. */
 import { Chunks, metadataTopicId, zeroUuid } from '@tidelog/core';
 import {
   ErrorCode,
@@ -8,11 +8,11 @@ import {
   type ResponseInputOf,
   type ResponseOf,
 } from '@tidelog/protocol';
-import type { Answer, FetchRequest, FetchResponse } from '../core/messages.ts';
+import type { OutboundResponse, FetchRequest, FetchResponse } from '../core/messages.ts';
 import { decodeBatches } from '../storage/batch-codec.ts';
 import { errorOf, isMetadataTopic, leaderInfoOf, metadataTopic, nodeEndpoints } from './common.ts';
 
-export type FetchAnswer = Extract<Answer, { kind: 'fetch' }>;
+export type OutboundFetchResponse = Extract<OutboundResponse, { kind: 'fetch' }>;
 
 export function readFetchRequest(request: RequestOf<typeof Fetch>, apiVersion: number): FetchRequest | undefined {
   const topic = request.topics[0];
@@ -25,7 +25,7 @@ export function readFetchRequest(request: RequestOf<typeof Fetch>, apiVersion: n
     replica: { id, directoryId: apiVersion >= 17 ? partition.replicaDirectoryId : zeroUuid },
     currentLeaderEpoch: partition.currentLeaderEpoch,
     fetchOffset: partition.fetchOffset,
-    // Before v12 a reader does not say; it is no replica and is served what is committed.
+    // This field is absent before v12, where the sender is a client and not a replica.
     lastFetchedEpoch: partition.lastFetchedEpoch,
     maxBytes: Math.min(request.maxBytes, partition.partitionMaxBytes),
     maxWaitMs: request.maxWaitMs,
@@ -55,11 +55,11 @@ export function writeFetchRequest(request: FetchRequest, clusterId: string): Req
 }
 
 export function writeFetchResponse(
-  answer: FetchAnswer,
+  response: OutboundFetchResponse,
   records: Chunks,
   apiVersion: number,
 ): ResponseInputOf<typeof Fetch> {
-  const { error, highWatermark, logStartOffset, diverging, snapshotId, leaderId, leaderEpoch } = answer;
+  const { error, highWatermark, logStartOffset, diverging, snapshotId, leaderId, leaderEpoch } = response;
   const partition = {
     partitionIndex: 0,
     errorCode: error,
@@ -76,11 +76,11 @@ export function writeFetchResponse(
   return {
     errorCode: ErrorCode.NONE,
     responses: [{ topic: metadataTopic, topicId: metadataTopicId, ...topic, partitions: [partition] }],
-    nodeEndpoints: nodeEndpoints(answer),
+    nodeEndpoints: nodeEndpoints(response),
   };
 }
 
-/** Throws ProtocolError when the records are corrupt. */
+/** Converts a Fetch response. Throws a ProtocolError if its records are corrupt. */
 export function readFetchResponse(response: ResponseOf<typeof Fetch>): FetchResponse {
   const partition = response.responses[0]?.partitions[0];
   const error = partition === undefined ? response.errorCode : partition.errorCode;

@@ -1,4 +1,4 @@
-/** BeginQuorumEpoch v0-1 and EndQuorumEpoch v0-1 between the wire and the core. */
+/** Converts BeginQuorumEpoch v0-1 and EndQuorumEpoch v0-1 between the wire format and the core. */
 import { zeroUuid } from '@tidelog/core';
 import {
   ErrorCode,
@@ -81,16 +81,16 @@ export function writeEndRequest(
   return { clusterId, topics, leaderEndpoints: listenersOf(endpoints) };
 }
 
-/** The responses of both are alike. */
+/** Builds a BeginQuorumEpoch or EndQuorumEpoch response. Both have the same fields. */
 export function writeEpochResponse(
-  answer: BeginQuorumEpochResponse | EndQuorumEpochResponse,
+  response: BeginQuorumEpochResponse | EndQuorumEpochResponse,
 ): ResponseInputOf<typeof BeginQuorumEpoch> & ResponseInputOf<typeof EndQuorumEpoch> {
-  const { error, leaderId, leaderEpoch } = answer;
+  const { error, leaderId, leaderEpoch } = response;
   const partition = { partitionIndex: 0, errorCode: error, leaderId, leaderEpoch };
   return {
     errorCode: ErrorCode.NONE,
     topics: [{ topicName: metadataTopic, partitions: [partition] }],
-    nodeEndpoints: nodeEndpoints(answer),
+    nodeEndpoints: nodeEndpoints(response),
   };
 }
 

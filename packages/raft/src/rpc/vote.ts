@@ -1,4 +1,4 @@
-/** Vote v0-2 between the wire and the core. */
+/** Converts Vote v0-2 between the wire format and the core. */
 import { zeroUuid } from '@tidelog/core';
 import {
   ErrorCode,
@@ -42,13 +42,13 @@ export function writeVoteRequest(request: VoteRequest, clusterId: string): Reque
   return { clusterId, voterId: voter?.id ?? -1, topics: [{ topicName: metadataTopic, partitions: [partition] }] };
 }
 
-export function writeVoteResponse(answer: VoteResponse): ResponseInputOf<typeof Vote> {
-  const { error, leaderId, leaderEpoch, granted } = answer;
+export function writeVoteResponse(response: VoteResponse): ResponseInputOf<typeof Vote> {
+  const { error, leaderId, leaderEpoch, granted } = response;
   const partition = { partitionIndex: 0, errorCode: error, leaderId, leaderEpoch, voteGranted: granted };
   return {
     errorCode: ErrorCode.NONE,
     topics: [{ topicName: metadataTopic, partitions: [partition] }],
-    nodeEndpoints: nodeEndpoints(answer),
+    nodeEndpoints: nodeEndpoints(response),
   };
 }
 

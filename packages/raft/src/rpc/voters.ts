@@ -1,4 +1,4 @@
-/** AddRaftVoter v0-1, RemoveRaftVoter v0 and UpdateRaftVoter v0 between the wire and the core (KIP-853). */
+/** Converts AddRaftVoter v0-1, RemoveRaftVoter v0 and UpdateRaftVoter v0 (KIP-853) to and from the wire format. */
 import {
   type AddRaftVoter,
   type RemoveRaftVoter,
@@ -82,9 +82,9 @@ export function readChangeResponse(
   kind: VoterChangeResponse['kind'],
   { errorCode, errorMessage }: ResponseOf<typeof AddRaftVoter> | ResponseOf<typeof RemoveRaftVoter>,
 ): VoterChangeResponse {
-  // These responses do not say who leads.
-  const nobody = { leaderId: -1, leaderEpoch: -1, leader: undefined };
-  return { kind, error: errorOf(errorCode), ...nobody, detail: errorMessage ?? undefined };
+  // AddRaftVoter and RemoveRaftVoter responses carry no leader information.
+  const unknownLeader = { leaderId: -1, leaderEpoch: -1, leader: undefined };
+  return { kind, error: errorOf(errorCode), ...unknownLeader, detail: errorMessage ?? undefined };
 }
 
 export function readUpdateResponse({

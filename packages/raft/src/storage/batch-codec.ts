@@ -1,6 +1,6 @@
 /**
- * Batches of the metadata log between bytes and what the core and the listeners see. Bytes that came from a peer are
- * checked (length, magic, checksum) before anything of them is believed.
+ * Encodes and decodes the record batches of the metadata log. Batches from a peer are validated (length, magic and CRC)
+ * before they are used.
  */
 import { Chunks, unreachable } from '@tidelog/core';
 import {
@@ -16,7 +16,7 @@ import type { LogBatch } from '../core/log-batch.ts';
 import type { CommittedBatch } from '../raft-listener.ts';
 import { buildControls, readControls } from './control-codec.ts';
 
-/** The bytes of a batch that goes into the log. */
+/** Encodes a batch for appending to the log. */
 export function encodeBatch({ baseOffset, epoch, controls, payload }: LogBatch, timestamp: number): Chunks {
   switch (payload.kind) {
     case 'encoded':
@@ -32,12 +32,15 @@ export function encodeBatch({ baseOffset, epoch, controls, payload }: LogBatch, 
   }
 }
 
-/** What the leader sent, as whole batches; a cut-off tail is left out. Throws ProtocolError on anything corrupt. */
+/** Decodes the batches of a Fetch response, ignoring a partial last one. Throws a ProtocolError if one is corrupt. */
 export function decodeBatches(records: Chunks): LogBatch[] {
   const batches: LogBatch[] = [];
   for (const { header, bytes } of batchesOf(records)) {
     if (header.magic !== 2 || !verifyCrc(bytes, 0, header)) {
-      throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `batch at offset ${header.baseOffset} has a wrong checksum`);
+      throw new ProtocolError(
+        ErrorCode.CORRUPT_MESSAGE,
+        `the batch at offset ${header.baseOffset} has an invalid CRC or magic byte`,
+      );
     }
     batches.push(describeBatch(bytes, header));
   }

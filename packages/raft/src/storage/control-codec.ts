@@ -1,4 +1,4 @@
-/** Control records of the metadata log between the core's words and Kafka's record formats. */
+/** Converts the metadata log's control records between the core's types and Kafka's record formats. */
 import { Chunks, unreachable, type Uuid } from '@tidelog/core';
 import {
   buildControlBatch,
@@ -74,7 +74,7 @@ function encodeVoters({ voters }: VoterSet): Buffer {
   return VotersRecord.encode(message, 0).toBuffer();
 }
 
-/** The control records of a batch; ones that this version does not know are left out. Throws ProtocolError. */
+/** Decodes the control records of a batch, skipping unknown types. Throws a ProtocolError if one is malformed. */
 export function readControls(bytes: Chunks, header: BatchHeader): ControlRecord[] {
   const controls: ControlRecord[] = [];
   for (const { offset, key, value } of recordsOf(bytes, header)) {

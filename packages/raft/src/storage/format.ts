@@ -1,7 +1,7 @@
 /**
- * What formatting a controller's storage leaves for its first start: the bootstrap snapshot 0-0, with kraft.version 1
- * and the first voters where the quorum is dynamic (KIP-853: --standalone, --initial-controllers), and the first
- * metadata records. It is never transferred between nodes.
+ * Formats a controller's metadata directory by writing the bootstrap snapshot (offset 0, epoch 0), which is never
+ * transferred between nodes. It holds the initial metadata records and, for a dynamic quorum, kraft.version 1 and the
+ * initial voters (KIP-853: `--standalone`, `--initial-controllers`).
  */
 import type { World } from '@tidelog/core';
 import { bootstrapSnapshot } from '../core/log-view.ts';
@@ -11,13 +11,13 @@ import { SnapshotStore } from './snapshot-store.ts';
 
 export interface FormatOptions {
   readonly world: World;
-  /** The directory of `__cluster_metadata-0`; made when missing. */
+  /** The directory of `__cluster_metadata-0`. It is created if it does not exist. */
   readonly metadataDir: string;
-  /** The first voters of a dynamic quorum; none where controller.quorum.voters names them, or for a node that joins. */
+  /** The initial voters of a dynamic quorum. Empty for a static quorum or a node that joins an existing quorum. */
   readonly voters: readonly (ReplicaKey & { readonly endpoints: readonly Endpoint[] })[];
-  /** Whether the quorum is dynamic: kraft.version 1. */
+  /** True for a dynamic quorum (kraft.version 1). */
   readonly isDynamic: boolean;
-  /** Values of the first metadata records, such as feature levels. */
+  /** The encoded initial metadata records, such as feature levels. */
   readonly records: readonly Buffer[];
 }
 

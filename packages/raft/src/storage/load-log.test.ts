@@ -8,14 +8,14 @@ import { loadLog } from './load-log.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
 const topic = '__cluster_metadata';
-// A segment for each batch: those below the recovery point are not read by a start.
+// Use one segment per batch, so that startup skips the segments before the recovery point.
 const config = { ...defaultLogConfig, retentionMs: -1, segmentBytes: 1 };
 const logDirs = [{ path: '/a', directoryId: zeroUuid }];
 
 test.each([
-  ['that is its end', [1, 1, 2, 2]],
-  ['within it', [1, 1, 2, 2, 2, 3]],
-])('a start of the log %s, which a killed process had not noted, goes back with its epochs', async (_, epochs) => {
+  ['at the log end', [1, 1, 2, 2]],
+  ['inside the log', [1, 1, 2, 2, 2, 3]],
+])('epochs are restored when a crash reverts a log start offset %s', async (_, epochs) => {
   const world = memoryWorld();
   const open = (): Promise<LogStore> =>
     LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
@@ -29,19 +29,19 @@ test.each([
   const id = { offset: 4, epoch: 2 };
   await snapshots.create({ id, lastContainedLogTimestamp: 0, kraftVersion: 0, voters: VoterSet.none, records: [] });
   log.updateHighWatermark(4);
-  log.incrementLogStartOffset(4, 'a snapshot holds what came before');
+  log.incrementLogStartOffset(4, 'covered by a snapshot');
   await log.flush();
   world.disk.killProcess();
 
   const again = (await open()).get(topic, 0);
-  if (again === undefined) throw new Error('no log');
+  if (again === undefined) throw new Error('the metadata log is missing after the restart');
   expect(again.logStartOffset).toBe(0);
   const { initial } = await loadLog({ log: again, snapshots, configuredVoters: VoterSet.none });
   expect(initial).toMatchObject({ startOffset: 0, endOffset: epochs.length, snapshots: [id] });
   expect(initial.epochs).toEqual([...new Set(epochs)].map((epoch) => ({ epoch, startOffset: epochs.indexOf(epoch) })));
 });
 
-test('a start does not ask for every epoch that a vote has skipped', async () => {
+test('loading the log does not iterate over epochs that have no records', async () => {
   const world = memoryWorld();
   const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
   const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });
@@ -49,9 +49,9 @@ test('a start does not ask for every epoch that a vote has skipped', async () =>
   for (const [offset, epoch] of [1, 1, 3, far].entries()) append(log, offset, epoch);
   while (log.logEndOffset < 4) await new Promise((resolve) => setTimeout(resolve, 1));
   const endOffsetForEpoch = log.endOffsetForEpoch.bind(log);
-  let asked = 0;
+  let lookups = 0;
   log.endOffsetForEpoch = (epoch) => {
-    expect(++asked).toBeLessThan(100);
+    expect(++lookups).toBeLessThan(100);
     return endOffsetForEpoch(epoch);
   };
   const snapshots = new SnapshotStore(world, '/a/__cluster_metadata-0');
@@ -63,7 +63,7 @@ test('a start does not ask for every epoch that a vote has skipped', async () =>
   ]);
 });
 
-test('a log that ends where a fetched snapshot does, in a later epoch, begins anew behind it', async () => {
+test('a log that ends at a fetched snapshot but in a later epoch restarts at the snapshot', async () => {
   const world = memoryWorld();
   const store = await LogStore.open({ world, logger: silentLogger, logDirs, config: { logDefaults: config } });
   const log = store.create({ topic, topicId: metadataTopicId, partition: 0, config });

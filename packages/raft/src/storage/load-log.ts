@@ -1,6 +1,6 @@
 /**
- * What a start finds: the log's epochs, the snapshots, and the voters and kraft.version that their control records set.
- * A log that does not reach its newest snapshot (a crash came between the two) begins anew behind it.
+ * Loads the Raft state at startup: the log's epochs, the snapshots, and the voter sets and kraft.version from their
+ * control records. If a crash left the log behind its latest snapshot, the log restarts at the snapshot's end offset.
  */
 import type { EpochEndOffset, PartitionLog } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
@@ -15,13 +15,13 @@ const scanBytes = 1 << 20;
 export interface LoadOptions {
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
-  /** The voters that the configuration names; none where it names bootstrap servers. */
+  /** The voters in `controller.quorum.voters`. Empty if the node uses bootstrap servers. */
   readonly configuredVoters: VoterSet;
 }
 
 export interface LoadedLog {
   readonly initial: InitialLog;
-  /** Bytes of the log behind the newest snapshot. */
+  /** The size of the log after the latest snapshot. */
   readonly bytesSinceSnapshot: number;
 }
 
@@ -33,15 +33,15 @@ export async function loadLog({ log, snapshots, configuredVoters }: LoadOptions)
   }
   const oldest = ids.find((id) => id.offset >= log.logStartOffset);
   if (log.logStartOffset > 0 && oldest !== undefined && oldest.offset > log.logStartOffset) {
-    // The snapshot of the start is gone, and a crash took the start back. What a snapshot holds is committed.
+    // Retention deleted a snapshot, but a crash reverted the log start offset. Records in a snapshot are committed.
     log.updateHighWatermark(oldest.offset);
-    log.incrementLogStartOffset(oldest.offset, 'the snapshot before is gone');
+    log.incrementLogStartOffset(oldest.offset, 'the previous snapshot was deleted');
   }
   const base = ids.find((id) => id.offset === log.logStartOffset);
   if (log.logStartOffset > 0 && base === undefined) {
     throw new Error(
-      `the metadata log starts at offset ${log.logStartOffset} and no snapshot holds what came before it; ` +
-        'restore the missing .checkpoint file, or remove this replica from the voters and format it anew',
+      `the metadata log starts at offset ${log.logStartOffset}, but no snapshot covers the earlier records. ` +
+        'Restore the missing .checkpoint file, or remove this replica from the voter set and reformat it',
     );
   }
   const voterSets: At<VoterSet>[] = [{ offset: -1, value: configuredVoters }];
@@ -70,12 +70,12 @@ export async function loadLog({ log, snapshots, configuredVoters }: LoadOptions)
 
 function isBehind(log: PartitionLog, snapshot: OffsetAndEpoch): boolean {
   if (snapshot.offset === 0) return false;
-  // Records of a later epoch up to where the snapshot ends are not what it holds: they were never committed.
+  // The log ends at the snapshot's offset but in a later epoch, so its last records were never committed.
   if (log.logEndOffset === snapshot.offset && log.latestEpoch > snapshot.epoch) return true;
   return log.logEndOffset < snapshot.offset || (log.latestEpoch >= 0 && log.latestEpoch < snapshot.epoch);
 }
 
-/** The log answers where each epoch ends; where it begins follows from the one before. Votes may skip any number. */
+/** Derives each epoch's start offset from the previous epoch's end offset. Failed elections can leave large gaps. */
 function epochsOf(log: PartitionLog): EpochEntry[] {
   const entries: EpochEntry[] = [];
   if (log.earliestEpoch < 0 || log.logEndOffset === log.logStartOffset) return entries;
@@ -102,7 +102,7 @@ async function scanControls(
   let scannedBytes = 0;
   while (offset < log.logEndOffset) {
     const outcome = await log.read({ offset, maxBytes: scanBytes, minOneBatch: true, upTo: log.logEndOffset });
-    if (outcome.kind !== 'data') throw new Error(`the metadata log can not be read at offset ${offset}`);
+    if (outcome.kind !== 'data') throw new Error(`failed to read the metadata log at offset ${offset}`);
     const before = offset;
     for (const { header, bytes } of batchesOf(outcome.records)) {
       offset = header.lastOffset + 1;
@@ -115,7 +115,7 @@ async function scanControls(
         }
       }
     }
-    if (offset === before) throw new Error(`the metadata log holds no whole batch at offset ${offset}`);
+    if (offset === before) throw new Error(`the metadata log has no complete batch at offset ${offset}`);
   }
   return scannedBytes;
 }

@@ -1,6 +1,6 @@
 /**
- * The core's log over log's PartitionLog: turns batches into bytes, tells the core when they are on stable storage, and
- * keeps appends that were decided before a failure, and come after it, out of the log.
+ * Adapts a PartitionLog for the Raft core. It encodes batches, reports when they are written and synced, and drops
+ * appends that were queued before a write failure and no longer follow the log end.
  */
 import { assert, type World } from '@tidelog/core';
 import type { PartitionLog, ReadOutcome } from '@tidelog/log';
@@ -13,9 +13,9 @@ export interface MetadataLogOptions {
   readonly world: World;
   readonly log: PartitionLog;
   readonly step: (input: RaftInput) => void;
-  /** There is more to read, or more is on stable storage. */
+  /** Called when more records have been written or synced. */
   readonly onProgress: () => void;
-  /** Accepted batches from the offset on will never be there. */
+  /** Called when the accepted batches from `endOffset` onward are lost. */
   readonly onLost: (endOffset: number) => void;
   readonly onOffline: (error: Error) => void;
 }
@@ -28,7 +28,7 @@ export interface AppendedBytes {
 export class MetadataLog {
   readonly #options: MetadataLogOptions;
   readonly #log: PartitionLog;
-  /** Where the next batch must begin: behind all that was accepted, written or not. */
+  /** The required base offset of the next batch: the end of all accepted batches, including unwritten ones. */
   #acceptedEnd: number;
 
   constructor(options: MetadataLogOptions) {
@@ -42,13 +42,16 @@ export class MetadataLog {
     };
   }
 
-  /** Undefined when an earlier failure has made the batch obsolete. */
+  /** Appends a batch. Returns undefined if the log rejects it or an earlier failure has made it obsolete. */
   append(batch: LogBatch): AppendedBytes | undefined {
     if (batch.baseOffset !== this.#acceptedEnd) return undefined;
     const timestamp = this.#options.world.clock.wall();
     const bytes = encodeBatch(batch, timestamp);
     const outcome = this.#log.append(bytes, { origin: 'raft', leaderEpoch: batch.epoch, wallNow: timestamp });
-    assert(outcome.kind !== 'duplicate', 'the metadata log has no idempotent producers');
+    assert(
+      outcome.kind !== 'duplicate',
+      'the metadata log reported a duplicate batch, but it has no idempotent producers',
+    );
     if (outcome.kind === 'rejected') {
       this.#lose(batch.baseOffset, outcome.detail);
       return undefined;
@@ -87,7 +90,7 @@ export class MetadataLog {
 
   #onFailed(detail: string): void {
     const { offline, path, logEndOffset } = this.#log;
-    this.#lose(logEndOffset, offline === undefined ? `${detail}; make room on ${path}` : detail);
+    this.#lose(logEndOffset, offline === undefined ? `${detail}; free disk space in ${path}` : detail);
     if (offline !== undefined) this.#options.onOffline(offline);
   }
 

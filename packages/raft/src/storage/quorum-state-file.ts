@@ -1,6 +1,8 @@
 /**
- * The file `quorum-state`: epoch, leader and vote, in Kafka's JSON. Replaced as a whole and synced before anything that
- * relies on it leaves the node. Version 0 (kraft.version 0) names the voters, version 1 the directory voted for.
+ * Reads and writes the `quorum-state` file, which holds the epoch, leader and vote in Kafka's JSON format. The file is
+ * replaced atomically and synced before the node sends any message that depends on it.
+ *
+ * Version 0 (kraft.version 0) lists the voters. Version 1 has the directory ID of the voted candidate instead.
  */
 import { DiskError, isUuid, zeroUuid, type Disk } from '@tidelog/core';
 import type { QuorumState } from '../core/events.ts';
@@ -16,7 +18,7 @@ export class QuorumStateFile {
     this.#path = `${metadataDir}/${fileName}`;
   }
 
-  /** Undefined when there is no file: a fresh node. Throws when there is one that can not be understood. */
+  /** Returns the stored state, or undefined if the file does not exist. Throws if the file is corrupt. */
   read(): QuorumState | undefined {
     let text: string;
     try {
@@ -49,25 +51,25 @@ export class QuorumStateFile {
 
 function parse(text: string, path: string): QuorumState {
   const bad = (what: string): Error =>
-    new Error(`${path} ${what}; restore it from a backup, or remove this replica from the voters and format it anew`);
+    new Error(`${path} ${what}. Restore it from a backup, or remove this replica from the voter set and reformat it`);
   let content: unknown;
   try {
     content = JSON.parse(text);
   } catch {
-    throw bad('is no JSON');
+    throw bad('is not valid JSON');
   }
-  if (typeof content !== 'object' || content === null) throw bad('is no object');
+  if (typeof content !== 'object' || content === null) throw bad('is not a JSON object');
   const fields = new Map(Object.entries(content));
   const version = fields.get('data_version');
-  if (version !== 0 && version !== 1) throw bad(`has data_version ${String(version)}, known are 0 and 1`);
+  if (version !== 0 && version !== 1) throw bad(`has data_version ${String(version)}; expected 0 or 1`);
   const integer = (name: string): number => {
     const value: unknown = fields.get(name) ?? -1;
-    if (typeof value !== 'number' || !Number.isInteger(value) || value < -1) throw bad(`has no valid ${name}`);
+    if (typeof value !== 'number' || !Number.isInteger(value) || value < -1) throw bad(`has an invalid ${name}`);
     return value;
   };
   const votedId = integer('votedId');
   const directoryId: unknown = fields.get('votedDirectoryId') ?? zeroUuid;
-  if (typeof directoryId !== 'string' || !isUuid(directoryId)) throw bad('has no valid votedDirectoryId');
+  if (typeof directoryId !== 'string' || !isUuid(directoryId)) throw bad('has an invalid votedDirectoryId');
   return {
     leaderId: integer('leaderId'),
     leaderEpoch: Math.max(0, integer('leaderEpoch')),

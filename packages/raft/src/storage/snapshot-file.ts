@@ -1,7 +1,7 @@
 /**
- * Reading a snapshot: record batches one after the other, the first framed by a SnapshotHeader, the last by a
- * SnapshotFooter (KIP-630). A file that is cut off, has a wrong checksum, lacks header or footer, or goes on behind the
- * footer is rejected as a whole.
+ * Reads snapshot files (KIP-630): record batches that begin with a SnapshotHeader and end with a SnapshotFooter. The
+ * whole file is rejected if it is truncated, has an invalid CRC, lacks the header or footer, or has data after the
+ * footer.
  */
 import { Chunks, type Disk } from '@tidelog/core';
 import { batchHeaderLength, readBatchHeader, recordsOf, verifyCrc, type BatchHeader } from '@tidelog/protocol';
@@ -12,7 +12,7 @@ import { readControls } from './control-codec.ts';
 
 const readAheadBytes = 1 << 20;
 
-/** A snapshot that can not be trusted. The detail says why and where. */
+/** Thrown for a corrupt or incomplete snapshot. The message gives the file and the cause. */
 export class SnapshotError extends Error {
   override readonly name = 'SnapshotError';
 }
@@ -30,7 +30,7 @@ interface SnapshotBatch {
   readonly position: number;
 }
 
-/** Reads all of the file and checks it. Throws SnapshotError. */
+/** Reads and verifies the whole file and returns its control data. Throws a SnapshotError if it is corrupt. */
 export function verifySnapshot(disk: Disk, path: string): SnapshotContent {
   let state: 'start' | 'open' | 'ended' = 'start';
   let voters: VoterSet | undefined;
@@ -38,7 +38,7 @@ export function verifySnapshot(disk: Disk, path: string): SnapshotContent {
   let lastContainedLogTimestamp = -1;
   let sizeInBytes = 0;
   for (const { header, bytes, position } of snapshotBatches(disk, path)) {
-    if (state === 'ended') throw new SnapshotError(`${path} goes on behind its footer, at byte ${position}`);
+    if (state === 'ended') throw new SnapshotError(`${path} has data after the snapshot footer, at byte ${position}`);
     sizeInBytes = position + header.sizeInBytes;
     if (!header.isControl) {
       if (state === 'start') throw new SnapshotError(`${path} does not begin with a snapshot header`);
@@ -56,11 +56,11 @@ export function verifySnapshot(disk: Disk, path: string): SnapshotContent {
       else if (control.kind === 'kraftVersion') kraftVersion = control.version;
     }
   }
-  if (state !== 'ended') throw new SnapshotError(`${path} has no snapshot footer: it is not complete`);
+  if (state !== 'ended') throw new SnapshotError(`${path} is incomplete: the snapshot footer is missing`);
   return { lastContainedLogTimestamp, voters, kraftVersion, sizeInBytes };
 }
 
-/** For listeners; the file has been verified. */
+/** Creates the reader that is passed to listeners. The file must already be verified. */
 export function snapshotReader(
   disk: Disk,
   path: string,
@@ -95,16 +95,17 @@ function* snapshotBatches(disk: Disk, path: string): Generator<SnapshotBatch> {
       return buffer.subarray(position - bufferAt, position - bufferAt + length);
     };
     for (let position = 0; position < size;) {
-      const cutOff = new SnapshotError(`${path} is cut off in the batch at byte ${position}`);
-      if (size - position < batchHeaderLength) throw cutOff;
+      const truncated = new SnapshotError(`${path} is truncated in the batch at byte ${position}`);
+      if (size - position < batchHeaderLength) throw truncated;
       const header = readBatchHeader(Chunks.of(at(position, batchHeaderLength)));
       if (header === undefined || header.sizeInBytes < batchHeaderLength || header.magic !== 2) {
-        throw new SnapshotError(`${path} has no record batch at byte ${position}`);
+        throw new SnapshotError(`${path} has an invalid record batch header at byte ${position}`);
       }
-      if (header.sizeInBytes > size - position) throw cutOff;
+      if (header.sizeInBytes > size - position) throw truncated;
       const bytes = Chunks.of(at(position, header.sizeInBytes));
-      if (bytes.byteLength < header.sizeInBytes) throw cutOff;
-      if (!verifyCrc(bytes, 0, header)) throw new SnapshotError(`${path} has a wrong checksum at byte ${position}`);
+      if (bytes.byteLength < header.sizeInBytes) throw truncated;
+      if (!verifyCrc(bytes, 0, header))
+        throw new SnapshotError(`${path} has an invalid CRC in the batch at byte ${position}`);
       yield { header, bytes, position };
       position += header.sizeInBytes;
     }

@@ -1,9 +1,9 @@
 /**
- * The snapshots in the metadata log's directory:
+ * Manages the snapshot files in the metadata log directory:
  *
  *   00000000000000001234-0000000007.checkpoint            complete, synced and verified
- *   00000000000000001234-0000000007.checkpoint.part       being fetched from the leader; a later start goes on with it
- *   00000000000000001234-0000000007.checkpoint.new.part   being written here; a start removes it
+ *   00000000000000001234-0000000007.checkpoint.part       being fetched from the leader; resumed after a restart
+ *   00000000000000001234-0000000007.checkpoint.new.part   being written locally; deleted at startup
  */
 import type { Disk, World } from '@tidelog/core';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
@@ -30,7 +30,7 @@ export class SnapshotStore {
     this.#directory = directory;
   }
 
-  /** Complete snapshots by offset, the oldest first. Removes what a crash left half written. */
+  /** Returns the IDs of the complete snapshots, oldest first. Deletes temporary files left by a crash. */
   load(): OffsetAndEpoch[] {
     const ids: OffsetAndEpoch[] = [];
     for (const name of this.#disk.list(this.#directory)) {
@@ -42,7 +42,7 @@ export class SnapshotStore {
     return ids.sort((a, b) => a.offset - b.offset || a.epoch - b.epoch);
   }
 
-  /** What the control records of a snapshot say. Throws SnapshotError when it is damaged. */
+  /** Verifies a snapshot once and returns its control data. Throws a SnapshotError if it is corrupt. */
   content(id: OffsetAndEpoch): SnapshotContent {
     const name = snapshotName(id);
     let content = this.#contents.get(name);
@@ -78,7 +78,7 @@ export class SnapshotStore {
     if (this.#disk.stat(this.#path(name)) !== undefined) this.#disk.remove(this.#path(name));
   }
 
-  /** Bytes of a snapshot for a replica that fetches it. */
+  /** Reads a chunk of a snapshot for a FetchSnapshot response. Also returns the total file size. */
   async readBytes(id: OffsetAndEpoch, position: number, maxBytes: number): Promise<{ size: number; bytes: Buffer }> {
     const file = this.#disk.open(this.#path(snapshotName(id)), 'read');
     try {
@@ -90,7 +90,7 @@ export class SnapshotStore {
     }
   }
 
-  /** How much of a snapshot is here already. Partial files of others are of no more use. */
+  /** Returns the number of bytes already fetched for a snapshot. Deletes the partial files of other snapshots. */
   openPart(id: OffsetAndEpoch): number {
     const wanted = `${snapshotName(id)}.part`;
     for (const name of this.#disk.list(this.#directory)) {
@@ -113,7 +113,7 @@ export class SnapshotStore {
     if (this.#disk.stat(path) !== undefined) this.#disk.remove(path);
   }
 
-  /** Syncs and verifies a fetched snapshot, then gives it its name. Throws SnapshotError, having removed it. */
+  /** Syncs, verifies and renames a fetched snapshot. If it is corrupt, deletes it and throws a SnapshotError. */
   async install(id: OffsetAndEpoch, size: number): Promise<SnapshotContent> {
     const name = snapshotName(id);
     const part = this.#path(`${name}.part`);
@@ -129,7 +129,7 @@ export class SnapshotStore {
       content = verifySnapshot(this.#disk, part);
     } catch (error) {
       this.#disk.remove(part);
-      throw error instanceof SnapshotError ? error : new SnapshotError(`${part} can not be read: ${String(error)}`);
+      throw error instanceof SnapshotError ? error : new SnapshotError(`failed to read ${part}: ${String(error)}`);
     }
     this.#disk.rename(part, this.#path(name));
     await this.#disk.syncDirectory(this.#directory);

@@ -1,7 +1,7 @@
 /**
- * Writing a snapshot: a header batch (SnapshotHeader, and KRaftVersion and Voters where they are in the log), the
- * records in batches of bounded size, a footer batch. It goes into a `.part` file that is synced and renamed at the
- * end, and gives the loop back between slices, so that a large image does not hold up elections.
+ * Writes a snapshot: a header batch (SnapshotHeader, plus KRaftVersion and Voters at kraft.version 1), the records in
+ * batches of limited size, and a footer batch. The data goes to a `.part` file that is synced and then renamed. The
+ * writer yields to the event loop between batches, so that a large metadata image does not delay elections.
  */
 import type { World } from '@tidelog/core';
 import { buildBatch } from '@tidelog/protocol';
@@ -10,7 +10,7 @@ import type { ControlRecord } from '../core/log-batch.ts';
 import type { VoterSet } from '../core/voter-set.ts';
 import { buildControls } from './control-codec.ts';
 
-/** Bytes of values per batch, and per slice of the loop. */
+/** The target size of a batch, which is also the amount written per event loop iteration. */
 const batchBytes = 256 * 1024;
 
 export interface SnapshotInput {
@@ -21,7 +21,7 @@ export interface SnapshotInput {
   readonly records: Iterable<Buffer>;
 }
 
-/** The batches of a snapshot, in order. */
+/** Generates the encoded batches of a snapshot in file order. */
 export function* snapshotBytes(input: SnapshotInput): Generator<Buffer> {
   const { id, lastContainedLogTimestamp: timestamp, kraftVersion, voters } = input;
   let offset = 0;
@@ -52,7 +52,7 @@ export function* snapshotBytes(input: SnapshotInput): Generator<Buffer> {
   yield buildControls({ baseOffset: offset, epoch: id.epoch, timestamp, controls: footer });
 }
 
-/** Writes the file under its temporary name and syncs it. */
+/** Writes a snapshot to `path` and syncs it. The caller renames the file. */
 export async function writeSnapshot(world: World, path: string, input: SnapshotInput): Promise<void> {
   const file = world.disk.open(path, 'write');
   try {

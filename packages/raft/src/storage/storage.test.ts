@@ -14,7 +14,7 @@ function emptyDisk(): ReturnType<typeof memoryWorld> {
   return world;
 }
 
-test('quorum-state is written in Kafka’s JSON and read back, in both versions', () => {
+test('quorum-state round-trips through the JSON format of Kafka in versions 0 and 1', () => {
   const { disk } = emptyDisk();
   const file = new QuorumStateFile(disk, directory);
   expect(file.read()).toBeUndefined();
@@ -42,15 +42,15 @@ test('quorum-state is written in Kafka’s JSON and read back, in both versions'
 });
 
 test.each([
-  ['', 'is no JSON'],
+  ['', 'is not valid JSON'],
   ['[]', 'data_version'],
   ['{"leaderEpoch":1,"data_version":9}', 'data_version 9'],
   ['{"leaderEpoch":"x","data_version":1}', 'leaderEpoch'],
   ['{"votedId":1,"votedDirectoryId":"?","data_version":1}', 'votedDirectoryId'],
-])('a damaged quorum-state %j is rejected', (text, complaint) => {
+])('a corrupt quorum-state file %j is rejected', (text, expected) => {
   const { disk } = emptyDisk();
   disk.replaceFile('/a/quorum-state', Buffer.from(text));
-  expect(() => new QuorumStateFile(disk, directory).read()).toThrow(complaint);
+  expect(() => new QuorumStateFile(disk, directory).read()).toThrow(expected);
 });
 
 async function someSnapshot(): Promise<{ bytes: Buffer; id: { offset: number; epoch: number } }> {
@@ -67,7 +67,7 @@ async function someSnapshot(): Promise<{ bytes: Buffer; id: { offset: number; ep
   return { id, bytes: world.disk.readFile('/a/00000000000000000012-0000000003.checkpoint') };
 }
 
-test('a fetched snapshot is put together from its pieces, goes on after a restart, and is installed', async () => {
+test('a snapshot transfer resumes after a restart and the snapshot is installed', async () => {
   const { id, bytes } = await someSnapshot();
   const world = emptyDisk();
   const first = new SnapshotStore(world, directory);
@@ -81,7 +81,7 @@ test('a fetched snapshot is put together from its pieces, goes on after a restar
   expect(second.load()).toEqual([id]);
 });
 
-test('a snapshot that is cut off, changed anywhere or longer than it says is rejected and removed', async () => {
+test('a truncated, modified or overlong snapshot is rejected and deleted', async () => {
   const { id, bytes } = await someSnapshot();
   const world = emptyDisk();
   const store = new SnapshotStore(world, directory);
@@ -91,13 +91,13 @@ test('a snapshot that is cut off, changed anywhere or longer than it says is rej
     return store.install(id, content.length);
   };
   for (const length of [1, 60, 61, 1000, bytes.length - 80, bytes.length - 1]) {
-    await expect(install(bytes.subarray(0, length)), `cut to ${length}`).rejects.toThrow('/a/');
+    await expect(install(bytes.subarray(0, length)), `truncated to ${length} bytes`).rejects.toThrow('/a/');
   }
   for (let at = 17; at < bytes.length; at += 9973) {
     const changed = Buffer.from(bytes);
     changed[at] = (changed[at] ?? 0) ^ 0x10;
-    await expect(install(changed), `changed at ${at}`).rejects.toThrow('/a/');
+    await expect(install(changed), `modified at byte ${at}`).rejects.toThrow('/a/');
   }
-  await expect(install(Buffer.concat([bytes, bytes]))).rejects.toThrow('behind its footer');
+  await expect(install(Buffer.concat([bytes, bytes]))).rejects.toThrow('after the snapshot footer');
   expect(world.disk.list(directory)).toEqual([]);
 });

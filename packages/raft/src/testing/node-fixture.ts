@@ -1,6 +1,4 @@
-/**
- * A RaftNode over a real LogStore, for tests: on any world, with a transport that calls the peers' handlers directly.
- */
+/** Test fixtures: a RaftNode on a real LogStore, and a transport that calls the peers' handlers directly. */
 import {
   createNodeWorld,
   MemoryDisk,
@@ -22,7 +20,7 @@ import { RaftNode } from '../raft-node.ts';
 import type { QuorumSource } from '../raft-options.ts';
 import type { Transport, TransportCall } from '../transport.ts';
 
-/** Real time, a disk in memory. */
+/** Creates a world with the real clock and an in-memory disk. */
 export function memoryWorld(): World & { readonly disk: MemoryDisk } {
   const world = createNodeWorld();
   const disk = new MemoryDisk({ wall: () => world.clock.wall() });
@@ -36,7 +34,7 @@ export interface FixtureOptions {
   readonly directoryId?: string;
   readonly voters?: QuorumSource;
   readonly canBeVoter?: boolean;
-  /** By which it reaches the others. */
+  /** The listener on which the node connects to its peers. Defaults to CONTROLLER. */
   readonly listenerName?: string;
   readonly listeners?: readonly Endpoint[];
   readonly transport?: Transport;
@@ -91,26 +89,26 @@ export async function openNode(options: FixtureOptions): Promise<Fixture> {
   };
 }
 
-const unreachablePeers: Transport = { send: () => Promise.reject(new Error('nobody is there')) };
+const unreachablePeers: Transport = { send: () => Promise.reject(new Error('no peers are reachable')) };
 
-/** Peers by port, reached through their codecs: every message is encoded and decoded as on the wire. */
+/** A transport that calls peers directly by port. Every message is still encoded and decoded as on the wire. */
 export class DirectTransport implements Transport {
   readonly nodes = new Map<number, RaftNode>();
-  /** Ports that can not be reached now. */
-  readonly cut = new Set<number>();
-  /** Of the listeners that have another name than CONTROLLER. */
+  /** The ports that are currently unreachable. */
+  readonly unreachable = new Set<number>();
+  /** The listener name of each port. Ports that are not listed use CONTROLLER. */
   readonly listenerNames = new Map<number, string>();
 
   async send<A extends Api>({ to, api, request }: TransportCall<A>): Promise<ResponseOf<A>> {
     const node = this.nodes.get(to.port);
-    if (node === undefined || this.cut.has(to.port)) throw new Error(`port ${to.port} rejects connections`);
+    if (node === undefined || this.unreachable.has(to.port)) throw new Error(`connection refused on port ${to.port}`);
     const apiVersion = api.latestStable;
     const decoded = api.request.decode(api.request.encode(request, apiVersion), apiVersion);
-    const response = await answer(node, api, decoded, {
+    const response = await dispatch(node, api, decoded, {
       apiVersion,
       listenerName: this.listenerNames.get(to.port) ?? 'CONTROLLER',
     });
-    if (this.cut.has(to.port)) throw new Error('connection lost');
+    if (this.unreachable.has(to.port)) throw new Error('connection lost');
     return api.response.decode(api.response.encode(response, apiVersion), apiVersion) as ResponseOf<A>;
   }
 }
@@ -126,7 +124,7 @@ const handlerNames = {
   UpdateRaftVoter: 'updateRaftVoter',
 } as const;
 
-function answer(node: RaftNode, api: Api, request: unknown, context: RaftRequestContext): Promise<unknown> {
+function dispatch(node: RaftNode, api: Api, request: unknown, context: RaftRequestContext): Promise<unknown> {
   if (api.name === 'ApiVersions') {
     const supportedFeatures = [{ name: 'kraft.version', minVersion: 0, maxVersion: 1 }];
     return Promise.resolve({ errorCode: ErrorCode.NONE, apiKeys: [], supportedFeatures });
@@ -136,7 +134,7 @@ function answer(node: RaftNode, api: Api, request: unknown, context: RaftRequest
   return handle(request, context);
 }
 
-/** Remembers what it is told, in order. */
+/** A listener that records all callbacks in order. */
 export class Recorder implements RaftListener {
   readonly batches: CommittedBatch[] = [];
   readonly leaders: LeaderChange[] = [];

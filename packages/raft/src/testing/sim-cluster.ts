@@ -1,14 +1,14 @@
 /**
- * A quorum of pure cores under virtual time: no promise, no timer, no disk. Messages are lost, delayed, reordered and
- * duplicated, syncs take a while, members crash and lose what they had not synced. The invariants are checked after
- * every step. A seed decides everything.
+ * Simulates a quorum of pure Raft cores in virtual time, without promises, timers or real disks. Messages are lost,
+ * delayed, reordered and duplicated, syncs take time, and crashed members lose unsynced data. The invariants are
+ * checked after every step, and the seed determines the whole run.
  */
 import { assert, DeadlineQueue, must, SeededRandom } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
 import type { RaftEffect, RaftInput } from '../core/events.ts';
 import type { LogBatch } from '../core/log-batch.ts';
 import { noQuorumState, type CoreConfig } from '../core/member.ts';
-import type { Answer, SentResponse, ServedRequest } from '../core/messages.ts';
+import type { OutboundResponse, SentResponse, ServedRequest } from '../core/messages.ts';
 import type { PeerAddress } from '../core/replica-key.ts';
 import { staticVoter, VoterSet, type Voter } from '../core/voter-set.ts';
 import type { Invariant } from '../core/invariants/invariant.ts';
@@ -16,32 +16,32 @@ import { directoryIdOf, SimMember, type SimSnapshot } from './sim-member.ts';
 import { describeEffect } from './trace-lines.ts';
 
 export interface SimNetwork {
-  /** Of a thousand messages. */
+  /** The number of messages lost per thousand. */
   lostPerMille: number;
   duplicatedPerMille: number;
   minDelayMs: number;
   maxDelayMs: number;
-  /** How long a sync takes at most. */
+  /** The maximum duration of a sync. */
   maxSyncMs: number;
 }
 
-/** A rule that the shell breaks on purpose. */
+/** A deliberate bug in the simulated shell, used to test that the invariant checkers detect it. */
 export type SimMutation =
-  /** quorum-state is not written, so that a restart forgets the vote. */
+  /** The quorum state is not persisted, so a restart loses the vote. */
   | 'votesNotPersisted'
-  /** Appends count as durable before they are. */
+  /** Appends are reported as durable before they are synced. */
   | 'syncsNotAwaited'
-  /** What the leader does not have stays in the log. */
+  /** A follower keeps the records that diverge from the leader's log. */
   | 'truncationSkipped'
-  /** A static voter whose disk was replaced votes as if it had never been there before. */
+  /** A static voter whose disk was replaced votes without first catching up. */
   | 'freshVotersVote';
 
 export interface SimClusterOptions {
   readonly seed: number;
   readonly members: number;
-  /** The first so many are voters from the beginning. */
+  /** The number of initial voters. They are the members with the lowest IDs. */
   readonly voters: number;
-  /** Whether only the voters' ids are known, as from controller.quorum.voters (kraft.version 0). */
+  /** True for a static quorum (`controller.quorum.voters`, kraft.version 0), whose directory IDs are unknown. */
   readonly isStatic?: boolean;
   readonly config: CoreConfig;
   readonly invariants: readonly Invariant[];
@@ -50,10 +50,10 @@ export interface SimClusterOptions {
   readonly trace?: (line: string) => void;
 }
 
-interface Asked {
+interface PendingRequest {
   readonly from: SimMember;
   readonly to: SimMember;
-  readonly life: number;
+  readonly incarnation: number;
   readonly correlation: number;
 }
 
@@ -61,17 +61,17 @@ export class SimCluster {
   readonly random: SeededRandom;
   readonly members: SimMember[];
   readonly network: SimNetwork;
-  /** Pairs `from>to` that hear nothing. */
-  readonly cuts = new Set<string>();
+  /** The directed links, written as `from>to`, that drop all messages. */
+  readonly blockedLinks = new Set<string>();
   readonly isStatic: boolean;
   now = 0;
   steps = 0;
   readonly #options: SimClusterOptions;
   readonly #events = new DeadlineQueue<() => void>();
-  /** Every snapshot ever written: whoever has fetched all of one need not find it with anybody else. */
+  /** Every snapshot ever written, so that a completed transfer can be installed after the leader has deleted it. */
   readonly #written = new Map<string, SimSnapshot>();
-  readonly #asked = new Map<number, Asked>();
-  readonly #answers = new Map<number, (answer: Answer) => void>();
+  readonly #inFlight = new Map<number, PendingRequest>();
+  readonly #callbacks = new Map<number, (response: OutboundResponse) => void>();
   #nextToken = 1;
   #nextValue = 1;
 
@@ -94,7 +94,7 @@ export class SimCluster {
   }
 
   member(id: number): SimMember {
-    return must(this.members[id - 1], `no member ${id}`);
+    return must(this.members[id - 1], `unknown member ${id}`);
   }
 
   start(id: number): void {
@@ -115,18 +115,19 @@ export class SimCluster {
     this.#breakConnections(member);
   }
 
-  /** Who waits for an answer of the dead hears of it, unless the network swallows that too. */
+  /** Fails the requests that are in flight to a crashed member. The network can lose these notifications too. */
   #breakConnections(member: SimMember): void {
-    for (const [token, { from, to, life, correlation }] of this.#asked) {
+    for (const [token, { from, to, incarnation, correlation }] of this.#inFlight) {
       if (to !== member) continue;
-      this.#asked.delete(token);
+      this.#inFlight.delete(token);
       this.#transmit(to, from, () => {
-        if (from.life === life) this.step(from, { kind: 'requestFailed', correlation, detail: 'connection lost' });
+        if (from.incarnation === incarnation)
+          this.step(from, { kind: 'requestFailed', correlation, detail: 'connection lost' });
       });
     }
   }
 
-  /** The member that leads the highest epoch of all that believe so. */
+  /** Returns the leader with the highest epoch among the members that consider themselves leader. */
   leader(): SimMember | undefined {
     const leading = this.members.filter((member) => member.core?.role.role === 'leader');
     return leading.sort((a, b) => (b.core?.role.epoch ?? 0) - (a.core?.role.epoch ?? 0))[0];
@@ -141,14 +142,18 @@ export class SimCluster {
     return batch;
   }
 
-  /** A request of somebody who is no member: a tool that changes voters. */
-  request(member: SimMember, request: ServedRequest, onAnswer: (answer: Answer) => void = () => undefined): void {
+  /** Sends a request from outside the quorum, as an admin tool does to change the voters. */
+  request(
+    member: SimMember,
+    request: ServedRequest,
+    onResponse: (response: OutboundResponse) => void = () => undefined,
+  ): void {
     const token = this.#nextToken++;
-    this.#answers.set(token, onAnswer);
+    this.#callbacks.set(token, onResponse);
     this.step(member, { kind: 'requestReceived', token, request });
   }
 
-  /** A member writes a snapshot of what it knows to be committed, and may drop its log below. */
+  /** Makes a member snapshot its committed records. If `drop` is true, it also deletes the log before the snapshot. */
   snapshot(member: SimMember, drop: boolean): void {
     const { core } = member;
     if (core === undefined) return;
@@ -172,7 +177,7 @@ export class SimCluster {
     this.#after(member, effects);
   }
 
-  /** Runs until that time. */
+  /** Runs the simulation until the given virtual time. */
   runUntil(time: number): void {
     for (;;) {
       const due = this.#nextDue();
@@ -183,7 +188,7 @@ export class SimCluster {
     this.now = time;
   }
 
-  /** Runs until the condition holds; false when the time is up first. */
+  /** Runs the simulation while `condition` holds. Returns false if it still holds after `limitMs`. */
   runWhile(condition: () => boolean, limitMs: number): boolean {
     const end = this.now + limitMs;
     while (condition()) {
@@ -210,8 +215,8 @@ export class SimCluster {
   #after(member: SimMember, effects: readonly RaftEffect[]): void {
     this.steps++;
     for (const effect of effects) this.#perform(member, effect);
-    const views = this.members.flatMap(({ core, id, life, batches, startOffset }) =>
-      core === undefined ? [] : [{ name: `${id}`, life, core, batches, startOffset }],
+    const views = this.members.flatMap(({ core, id, incarnation, batches, startOffset }) =>
+      core === undefined ? [] : [{ name: `${id}`, incarnation, core, batches, startOffset }],
     );
     for (const invariant of this.#options.invariants) {
       const violation = invariant.check(views);
@@ -234,8 +239,8 @@ export class SimCluster {
         return member.restartLog(effect.id);
       case 'send':
         return this.#send(member, effect);
-      case 'answer':
-        return this.#answer(member, effect.token, effect.answer);
+      case 'respond':
+        return this.#respond(member, effect.token, effect.response);
       case 'openSnapshotPart': {
         const position = member.partBytes.get(`${effect.id.offset}`) ?? 0;
         return this.#at(member, 0, () => this.step(member, { kind: 'snapshotPartOpened', id: effect.id, position }));
@@ -250,13 +255,13 @@ export class SimCluster {
         member.partBytes.delete(`${effect.id.offset}`);
         const snapshot = must(
           this.#written.get(`${effect.id.offset}-${effect.id.epoch}`),
-          'nobody wrote that snapshot',
+          'the installed snapshot was never written',
         );
         member.addSnapshot(snapshot);
         return this.#at(member, 1, () => this.step(member, { kind: 'snapshotInstalled', ...snapshot }));
       }
       case 'fail':
-        throw new Error(`member ${member.id} gives up: ${effect.detail}`);
+        throw new Error(`member ${member.id} failed: ${effect.detail}`);
       case 'finishShutdown':
         member.crash(member.batches.length);
         return;
@@ -266,75 +271,81 @@ export class SimCluster {
 
   #append(member: SimMember, batch: LogBatch): void {
     member.batches.push(batch);
-    const { cuts } = member;
+    const { truncations } = member;
     const endOffset = batch.lastOffset + 1;
     const isEarly = this.#options.mutation === 'syncsNotAwaited';
     this.#at(member, 0, () => {
-      if (member.cuts === cuts) this.step(member, { kind: isEarly ? 'appended' : 'written', endOffset });
+      if (member.truncations === truncations) this.step(member, { kind: isEarly ? 'appended' : 'written', endOffset });
     });
     this.#at(member, this.#between(0, this.network.maxSyncMs), () => {
-      if (member.cuts !== cuts) return;
+      if (member.truncations !== truncations) return;
       member.syncedEnd = Math.max(member.syncedEnd, endOffset);
       this.step(member, { kind: 'appended', endOffset: member.syncedEnd });
     });
   }
 
   #send(member: SimMember, { to, correlation, request }: Extract<RaftEffect, { kind: 'send' }>): void {
-    const { life } = member;
+    const { incarnation } = member;
     if (request.kind === 'apiVersions') {
       const kraftVersions = { min: 0, max: 1 };
-      return this.#reply(member, life, correlation, { kind: 'apiVersions', error: ErrorCode.NONE, kraftVersions }, to);
+      return this.#reply(
+        member,
+        incarnation,
+        correlation,
+        { kind: 'apiVersions', error: ErrorCode.NONE, kraftVersions },
+        to,
+      );
     }
     const target = this.#target(to);
     this.#transmit(member, target, () => {
       if (target.core === undefined) {
         const rejected = { kind: 'requestFailed', correlation, detail: 'rejected' } as const;
-        this.#at(member, 1, () => this.step(member, rejected), life);
+        this.#at(member, 1, () => this.step(member, rejected), incarnation);
         return;
       }
       const token = this.#nextToken++;
-      this.#asked.set(token, { from: member, to: target, life, correlation });
+      this.#inFlight.set(token, { from: member, to: target, incarnation, correlation });
       this.step(target, { kind: 'requestReceived', token, request });
     });
   }
 
-  #answer(member: SimMember, token: number, answer: Answer): void {
-    this.#answers.get(token)?.(answer);
-    this.#answers.delete(token);
-    const asked = this.#asked.get(token);
-    if (asked === undefined) return;
-    this.#asked.delete(token);
-    const response = this.#complete(member, answer);
-    if (response === undefined) return;
+  #respond(member: SimMember, token: number, response: OutboundResponse): void {
+    this.#callbacks.get(token)?.(response);
+    this.#callbacks.delete(token);
+    const sent = this.#inFlight.get(token);
+    if (sent === undefined) return;
+    this.#inFlight.delete(token);
+    const completed = this.#complete(member, response);
+    if (completed === undefined) return;
     const address = { nodeId: member.id, host: `n${member.id}`, port: 9093 };
-    this.#reply(asked.from, asked.life, asked.correlation, response, address);
+    this.#reply(sent.from, sent.incarnation, sent.correlation, completed, address);
   }
 
-  #reply(to: SimMember, life: number, correlation: number, response: SentResponse, from: PeerAddress): void {
+  #reply(to: SimMember, incarnation: number, correlation: number, response: SentResponse, from: PeerAddress): void {
     this.#transmit(this.#target(from), to, () => {
-      if (to.life === life) this.step(to, { kind: 'responseReceived', correlation, response });
+      if (to.incarnation === incarnation) this.step(to, { kind: 'responseReceived', correlation, response });
     });
   }
 
-  /** Puts the bytes in that the answer names. */
-  #complete(member: SimMember, answer: Answer): SentResponse | undefined {
-    if (answer.kind === 'describeQuorum') return undefined;
-    if (answer.kind === 'fetch') {
-      const { read, ...rest } = answer;
+  /** Completes a response with the records or snapshot bytes that it refers to. */
+  #complete(member: SimMember, response: OutboundResponse): SentResponse | undefined {
+    if (response.kind === 'describeQuorum') return undefined;
+    if (response.kind === 'fetch') {
+      const { read, ...rest } = response;
       const batches = member.batches.filter(
         ({ baseOffset, lastOffset }) => read !== undefined && baseOffset >= read.offset && lastOffset < read.upTo,
       );
       return { ...rest, batches: batches.slice(0, 1 + this.random.below(5)) };
     }
-    if (answer.kind === 'fetchSnapshot') {
-      const { maxBytes: _, ...rest } = answer;
+    if (response.kind === 'fetchSnapshot') {
+      const { maxBytes: _, ...rest } = response;
       return {
         ...rest,
         size: 3,
         bytes: Buffer.alloc(Math.min(1 + this.random.below(3), Math.max(0, 3 - rest.position))),
       };
     }
-    return answer;
+    return response;
   }
 
   #transmit(from: SimMember, to: SimMember, deliver: () => void): void {
@@ -343,7 +354,7 @@ export class SimCluster {
       if (this.random.below(1000) < this.network.lostPerMille) continue;
       const delay = this.#between(this.network.minDelayMs, this.network.maxDelayMs);
       this.#events.add(() => {
-        if (!this.cuts.has(`${from.id}>${to.id}`)) deliver();
+        if (!this.blockedLinks.has(`${from.id}>${to.id}`)) deliver();
       }, this.now + delay);
     }
   }
@@ -352,10 +363,10 @@ export class SimCluster {
     return this.member(Number(host.slice(1)));
   }
 
-  /** Runs unless the member has died meanwhile. */
-  #at(member: SimMember, delayMs: number, run: () => void, life = member.life): void {
+  /** Schedules `run` after a delay. It is skipped if the member crashes first. */
+  #at(member: SimMember, delayMs: number, run: () => void, incarnation = member.incarnation): void {
     this.#events.add(() => {
-      if (member.life === life) run();
+      if (member.incarnation === incarnation) run();
     }, this.now + delayMs);
   }
 

@@ -1,6 +1,4 @@
-/**
- * One simulated member: a pure core, and what its disk holds. Everything that is not synced may be gone after a crash.
- */
+/** A simulated quorum member: a pure Raft core and the contents of its disk. A crash can lose any unsynced data. */
 import { zeroUuid } from '@tidelog/core';
 import type { EpochEntry, OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { QuorumState } from '../core/events.ts';
@@ -31,13 +29,13 @@ export class SimMember {
   readonly id: number;
   readonly options: SimMemberOptions;
   key: ReplicaKey;
-  /** Undefined while it is down. */
+  /** The running core, or undefined while the member is down. */
   core: RaftCore | undefined;
-  /** Raised at every crash, so that what was on its way to the dead comes to nothing. */
-  life = 0;
-  /** The number of the last restart of the log, so that syncs of what was cut come to nothing. */
-  cuts = 0;
-  /** It stays down until then: its disk is being replaced. */
+  /** Incremented on every crash, so that events addressed to the previous process are dropped. */
+  incarnation = 0;
+  /** Incremented on every truncation or log restart, so that pending syncs of removed records are ignored. */
+  truncations = 0;
+  /** The earliest time at which the member can restart, while its disk is being replaced. */
   startsAt = 0;
   batches: LogBatch[] = [];
   syncedEnd = 0;
@@ -74,18 +72,18 @@ export class SimMember {
     return this.core;
   }
 
-  /** Keeps what is synced and `kept` batches more. */
+  /** Crashes the member. Its log keeps the synced batches and the first `kept` unsynced ones. */
   crash(kept: number): void {
     const synced = this.batches.filter((batch) => batch.lastOffset < this.syncedEnd).length;
     this.batches = this.batches.slice(0, synced + kept);
     this.syncedEnd = this.endOffset;
     this.core = undefined;
-    this.life++;
+    this.incarnation++;
   }
 
   /**
-   * The disk is replaced by an empty one: another replica from now on, as which it is no voter; a static voter remains
-   * one.
+   * Replaces the disk with an empty one. In a dynamic quorum the member becomes a new replica that is not a voter. A
+   * static voter remains a voter.
    */
   replaceDisk(directoryId: string): void {
     this.key = { id: this.id, directoryId };
@@ -104,7 +102,7 @@ export class SimMember {
   truncate(endOffset: number): void {
     this.batches = this.batches.filter((batch) => batch.lastOffset < endOffset);
     this.syncedEnd = Math.min(this.syncedEnd, this.endOffset);
-    this.cuts++;
+    this.truncations++;
   }
 
   restartLog({ offset }: OffsetAndEpoch): void {
@@ -112,10 +110,10 @@ export class SimMember {
     this.startOffset = offset;
     this.syncedEnd = offset;
     this.snapshots = this.snapshots.filter(({ id }) => id.offset >= offset);
-    this.cuts++;
+    this.truncations++;
   }
 
-  /** Drops everything below the newest snapshot. */
+  /** Deletes the log and snapshots before the latest snapshot. Returns the new log start offset, if it changed. */
   clean(): number | undefined {
     const newest = this.snapshots.at(-1);
     if (newest === undefined || newest.id.offset <= this.startOffset) return undefined;

@@ -1,4 +1,6 @@
-/** One seeded run: a safety phase with every fault, then everything heals and the quorum must make progress. */
+/**
+ * One seeded simulation run: a safety phase with random faults, then a liveness phase in which all faults are healed.
+ */
 import { assert } from '@tidelog/core';
 import { raftInvariants } from '../core/invariants/all.ts';
 import type { Invariant } from '../core/invariants/invariant.ts';
@@ -9,11 +11,11 @@ import { directoryIdOf, type SimMember } from './sim-member.ts';
 export interface SimRunOptions {
   readonly seed: number;
   readonly config: CoreConfig;
-  /** Whether the voters are static, and lose their disks; default: for every third seed. */
+  /** True for a static quorum whose voters can lose their disks. By default, true for every third seed. */
   readonly isStatic?: boolean;
-  /** What a sync takes at most; default: the seed's choice, below 20. */
+  /** The maximum duration of a sync. By default the seed picks a value below 20 ms. */
   readonly maxSyncMs?: number;
-  /** How long faults go on, in virtual milliseconds. */
+  /** The duration of the fault phase, in virtual milliseconds. */
   readonly faultyMs?: number;
   readonly invariants?: readonly Invariant[];
   readonly mutation?: SimMutation;
@@ -52,14 +54,14 @@ export function runSeed(options: SimRunOptions): SimRunResult {
   for (const { id } of members) cluster.start(id);
   while (cluster.now < faultyMs) {
     cluster.runUntil(cluster.now + random.below(120));
-    disturb(cluster);
+    injectFault(cluster);
   }
   heal(cluster);
   return { committed: cluster.leader()?.core?.log.highWatermark ?? 0, steps: cluster.steps, virtualMs: cluster.now };
 }
 
-function disturb(cluster: SimCluster): void {
-  const { random, members, cuts } = cluster;
+function injectFault(cluster: SimCluster): void {
+  const { random, members, blockedLinks } = cluster;
   const any = members[random.below(members.length)] ?? cluster.member(1);
   const other = members[random.below(members.length)] ?? cluster.member(1);
   const leader = cluster.leader();
@@ -69,21 +71,21 @@ function disturb(cluster: SimCluster): void {
     for (let i = 0; i < count; i++) if (leader !== undefined) cluster.propose(leader);
   } else if (choice < 50) cluster.crash(any.id);
   else if (choice < 65) cluster.start(any.id);
-  else if (choice < 71) cuts.add(`${any.id}>${other.id}`);
+  else if (choice < 71) blockedLinks.add(`${any.id}>${other.id}`);
   else if (choice < 75) isolate(cluster, any);
-  else if (choice < 83) cuts.clear();
+  else if (choice < 83) blockedLinks.clear();
   else if (choice < 88) cluster.snapshot(any, random.below(2) === 0);
   else if (choice < 92 && !cluster.isStatic) changeVoters(cluster, leader, any);
   else if (choice < 93) replaceDisk(cluster, any);
   else if (choice < 95 && leader?.core !== undefined) {
-    cluster.step(leader, { kind: 'resigned', epoch: leader.core.role.epoch, reason: 'the test says so' });
+    cluster.step(leader, { kind: 'resigned', epoch: leader.core.role.epoch, reason: 'requested by the simulation' });
   } else if (choice < 96) cluster.step(any, { kind: 'shutdownRequested' });
-  else if (choice < 97) powerCut(cluster);
+  else if (choice < 97) powerFailure(cluster);
   else for (const { id } of members) cluster.start(id);
 }
 
-/** Everybody at once, a moment after an append: what is committed by then must be on stable storage. */
-function powerCut(cluster: SimCluster): void {
+/** Crashes all members at once, shortly after an append. Any record committed by then must have been synced. */
+function powerFailure(cluster: SimCluster): void {
   const leader = cluster.leader();
   if (leader !== undefined) cluster.propose(leader);
   cluster.runUntil(cluster.now + cluster.random.below(40));
@@ -91,10 +93,10 @@ function powerCut(cluster: SimCluster): void {
   for (const { id } of cluster.members) if (cluster.random.below(4) > 0) cluster.start(id);
 }
 
-function isolate({ members, cuts }: SimCluster, { id }: SimMember): void {
+function isolate({ members, blockedLinks }: SimCluster, { id }: SimMember): void {
   for (const other of members) {
-    cuts.add(`${id}>${other.id}`);
-    cuts.add(`${other.id}>${id}`);
+    blockedLinks.add(`${id}>${other.id}`);
+    blockedLinks.add(`${other.id}>${id}`);
   }
 }
 
@@ -112,8 +114,8 @@ function changeVoters(cluster: SimCluster, leader: SimMember | undefined, any: S
 }
 
 /**
- * Of a static voter one disk at a time, while all the others have theirs and have taken part. Of a dynamic one only
- * when no voter set anywhere names the member: the majority that decides about it would be without its vote.
+ * Replaces a member's disk if Raft's assumptions allow it. In a static quorum, all other members must have their quorum
+ * state. In a dynamic quorum, the member must not be in any voter set, because a majority could need its vote.
  */
 function replaceDisk(cluster: SimCluster, member: SimMember): void {
   if (cluster.isStatic) {
@@ -121,8 +123,7 @@ function replaceDisk(cluster: SimCluster, member: SimMember): void {
     if (!others.every(({ quorumState }) => quorumState !== undefined)) return;
     cluster.crash(member.id);
     member.replaceDisk(member.key.directoryId);
-    // What it had sent is answered or lost by the time that a disk has been replaced, and who led with its help alone
-    // has resigned.
+    // The delay outlasts the member's in-flight messages and any leader that depended on it for a majority.
     member.startsAt = cluster.now + diskReplacementMs;
     return;
   }
@@ -141,24 +142,27 @@ function replaceDisk(cluster: SimCluster, member: SimMember): void {
 }
 
 function heal(cluster: SimCluster): void {
-  const { members, network, cuts } = cluster;
-  cuts.clear();
+  const { members, network, blockedLinks } = cluster;
+  blockedLinks.clear();
   network.lostPerMille = 0;
   network.duplicatedPerMille = 0;
   network.maxDelayMs = 5;
   network.maxSyncMs = 2;
   for (const { id } of members) cluster.start(id);
   cluster.runUntil(cluster.now + diskReplacementMs);
-  // Those that were about to shut down have done so by now, and new disks are there.
+  // Restart the members that have since finished shutting down or received a new disk.
   for (const { id } of members) cluster.start(id);
   const led = cluster.runWhile(() => cluster.leader() === undefined, healMs);
-  assert(led, () => `nobody leads after healing: ${describe(cluster)}`);
+  assert(led, () => `no leader was elected after healing: ${describe(cluster)}`);
   const leader = cluster.leader();
   const batch = leader && cluster.propose(leader);
-  assert(leader !== undefined && batch !== undefined, 'the leader takes no record');
+  assert(leader !== undefined && batch !== undefined, 'the leader did not accept a record after healing');
   const caughtUp = (member: SimMember): boolean => (member.core?.log.highWatermark ?? -1) > batch.lastOffset;
   const spread = cluster.runWhile(() => !members.every(caughtUp), healMs);
-  assert(spread, () => `a record at ${batch.baseOffset} does not reach everybody: ${describe(cluster)}`);
+  assert(
+    spread,
+    () => `the record at offset ${batch.baseOffset} was not committed on all members: ${describe(cluster)}`,
+  );
 }
 
 function describe({ members }: SimCluster): string {

@@ -1,7 +1,7 @@
-/** Effects as lines of a trace: what a scenario shows, in as few words as tell them apart. */
+/** Formats effects as the compact lines of a scenario trace. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { RaftEffect } from '../core/events.ts';
-import type { Answer } from '../core/messages.ts';
+import type { OutboundResponse } from '../core/messages.ts';
 
 export function describeEffect(effect: RaftEffect): string {
   switch (effect.kind) {
@@ -17,17 +17,17 @@ export function describeEffect(effect: RaftEffect): string {
     case 'truncate':
       return `truncate to ${effect.endOffset}`;
     case 'restartLog':
-      return `restart the log at ${effect.id.offset}@${effect.id.epoch}`;
+      return `restart log at ${effect.id.offset}@${effect.id.epoch}`;
     case 'send':
       return `send ${describeRequest(effect.request)} to ${effect.to.host.slice(1)}`;
-    case 'answer':
-      return `answer ${describeAnswer(effect.answer)}`;
+    case 'respond':
+      return `respond ${describeResponse(effect.response)}`;
     case 'commit':
       return `commit ${effect.highWatermark}`;
     case 'announceLeader':
       return `leader is ${effect.leaderId} in ${effect.epoch}`;
-    case 'note':
-      return `note ${effect.message}`;
+    case 'log':
+      return `log: ${effect.message}`;
     default:
       return effect.kind;
   }
@@ -46,20 +46,20 @@ function describeRequest(request: Extract<RaftEffect, { kind: 'send' }>['request
   }
 }
 
-function describeAnswer(answer: Answer): string {
-  const error = answer.error === ErrorCode.NONE ? '' : ` error=${answer.error}`;
-  const who = `leader=${answer.leaderId}@${answer.leaderEpoch}`;
-  if (answer.kind === 'vote') return `vote ${answer.granted ? 'granted' : 'rejected'} ${who}${error}`;
-  if (answer.kind !== 'fetch') return `${answer.kind} ${who}${error}`;
-  const { read, diverging, snapshotId, highWatermark } = answer;
-  const what = read
+function describeResponse(response: OutboundResponse): string {
+  const error = response.error === ErrorCode.NONE ? '' : ` error=${response.error}`;
+  const leader = `leader=${response.leaderId}@${response.leaderEpoch}`;
+  if (response.kind === 'vote') return `vote ${response.granted ? 'granted' : 'rejected'} ${leader}${error}`;
+  if (response.kind !== 'fetch') return `${response.kind} ${leader}${error}`;
+  const { read, diverging, snapshotId, highWatermark } = response;
+  const data = read
     ? ` records ${read.offset}..${read.upTo}`
     : diverging
       ? ` diverging ${diverging.offset}@${diverging.epoch}`
       : snapshotId
         ? ` snapshot ${snapshotId.offset}@${snapshotId.epoch}`
         : '';
-  return `fetch hw=${highWatermark}${what}${error}`;
+  return `fetch hw=${highWatermark}${data}${error}`;
 }
 
 function logEnd({ lastOffset, lastEpoch }: { lastOffset: number; lastEpoch: number }): string {

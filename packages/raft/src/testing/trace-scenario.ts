@@ -1,18 +1,19 @@
 /**
- * Scenarios as text: blocks of commands, a line `----`, and what came of them. A scenario file is rewritten from the
- * run when TIDELOG_REWRITE_TRACES=1 is set; otherwise it must match.
+ * Runs text scenarios, in the style of etcd/raft's data-driven tests. Each block has commands, a `----` line and the
+ * expected trace. With TIDELOG_REWRITE_TRACES=1 the test rewrites the file instead of comparing it.
  *
- *   cluster <members> <voters>      makes the quorum; everything is down
- *   static <members> <voters>       as cluster, of voters whose directories are not known (kraft.version 0)
+ *   cluster <members> <voters>      creates a dynamic quorum with all members stopped
+ *   static <members> <voters>       creates a static quorum, without directory IDs (kraft.version 0)
  *   start <id>... | crash <id>... | shutdown <id>...
- *   run <ms>                        virtual time passes
- *   replace <id>...                 crash, and come back with an empty disk
- *   propose <id> <value>
- *   isolate <id>... | heal          nothing gets to or from these members | everything gets through again
- *   snapshot <id>                   writes one of what is committed and drops the log below
- *   add <leader> <id> | remove <leader> <id>      voters
- *   state                           one line per member
- *   quiet <ms>                      as run, without the trace
+ *   run <ms>                        advances virtual time
+ *   quiet <ms>                      advances virtual time without tracing
+ *   replace <id>...                 crashes members and restarts them with empty disks
+ *   propose <id> <value>            appends a record on the leader
+ *   isolate <id>... | heal          partitions members from all others | removes all network partitions
+ *   snapshot <id>                   snapshots the committed records and deletes the log before the snapshot
+ *   add <leader> <id>               adds a voter
+ *   remove <leader> <id>            removes a voter
+ *   state                           prints one line per member
  */
 import { raftInvariants } from '../core/invariants/all.ts';
 import type { CoreConfig } from '../core/member.ts';
@@ -57,16 +58,16 @@ class ScenarioRunner {
   }
 
   #execute(command: string): void {
-    const [verb = '', ...args] = command.split(' ');
+    const [name = '', ...args] = command.split(' ');
     const numbers = args.map(Number);
     const [first = 0, second = 0] = numbers;
-    if (verb === 'cluster' || verb === 'static') {
-      this.#cluster = this.#make({ members: first, voters: second, isStatic: verb === 'static' });
+    if (name === 'cluster' || name === 'static') {
+      this.#cluster = this.#createCluster({ members: first, voters: second, isStatic: name === 'static' });
       return;
     }
     const cluster = this.#cluster;
-    if (cluster === undefined) throw new Error('a scenario begins with `cluster` or `static`');
-    switch (verb) {
+    if (cluster === undefined) throw new Error('a scenario must begin with `cluster` or `static`');
+    switch (name) {
       case 'start':
         return numbers.forEach((id) => cluster.start(id));
       case 'crash':
@@ -83,17 +84,18 @@ class ScenarioRunner {
         this.#isQuiet = false;
         return;
       case 'propose':
-        if (cluster.propose(cluster.member(first), args[1]) === undefined) this.#lines.push(`${first} does not lead`);
+        if (cluster.propose(cluster.member(first), args[1]) === undefined)
+          this.#lines.push(`${first} is not the leader`);
         return;
       case 'isolate':
         return numbers.forEach((id) => isolate(cluster, id));
       case 'heal':
-        return cluster.cuts.clear();
+        return cluster.blockedLinks.clear();
       case 'snapshot':
         return cluster.snapshot(cluster.member(first), true);
       case 'add':
       case 'remove':
-        return this.#changeVoters(cluster, verb, first, second);
+        return this.#changeVoters(cluster, name, first, second);
       case 'state':
         return this.#describe(cluster);
       default:
@@ -101,23 +103,23 @@ class ScenarioRunner {
     }
   }
 
-  #make(shape: { members: number; voters: number; isStatic: boolean }): SimCluster {
+  #createCluster(shape: { members: number; voters: number; isStatic: boolean }): SimCluster {
     const trace = (line: string): void => {
       if (!this.#isQuiet && !isRoutine(line)) this.#lines.push(line);
     };
     return new SimCluster({ seed: 1, ...shape, config: this.#config, invariants: raftInvariants(), trace });
   }
 
-  #changeVoters(cluster: SimCluster, verb: 'add' | 'remove', leaderId: number, id: number): void {
+  #changeVoters(cluster: SimCluster, name: 'add' | 'remove', leaderId: number, id: number): void {
     const voter = cluster.member(id).key;
     const endpoints = [{ name: 'CONTROLLER', host: `n${id}`, port: 9093 }];
-    const onAnswer = ({ error }: { error: number }): void =>
-      void this.#lines.push(`      ${verb} ${id}: error ${error}`);
+    const onResponse = ({ error }: { error: number }): void =>
+      void this.#lines.push(`      ${name} ${id}: error ${error}`);
     const leader = cluster.member(leaderId);
-    if (verb === 'remove') cluster.request(leader, { kind: 'removeVoter', voter }, onAnswer);
+    if (name === 'remove') cluster.request(leader, { kind: 'removeVoter', voter }, onResponse);
     else {
-      const asked = { voter, endpoints, timeoutMs: 1000, ackWhenCommitted: true };
-      cluster.request(leader, { kind: 'addVoter', ...asked }, onAnswer);
+      const request = { voter, endpoints, timeoutMs: 1000, ackWhenCommitted: true };
+      cluster.request(leader, { kind: 'addVoter', ...request }, onResponse);
     }
   }
 
@@ -135,9 +137,9 @@ class ScenarioRunner {
   }
 }
 
-/** Fetches that bring nothing would drown everything else. */
+/** Returns true for Fetch requests and empty Fetch responses, which would flood the trace. */
 function isRoutine(line: string): boolean {
-  return / (?:send fetch epoch|answer fetch hw=-?\d+$)/.test(line);
+  return / (?:send fetch epoch|respond fetch hw=-?\d+$)/.test(line);
 }
 
 function replaceDisk(cluster: SimCluster, id: number): void {
@@ -147,9 +149,9 @@ function replaceDisk(cluster: SimCluster, id: number): void {
   cluster.start(id);
 }
 
-function isolate({ members, cuts }: SimCluster, id: number): void {
+function isolate({ members, blockedLinks }: SimCluster, id: number): void {
   for (const other of members) {
-    cuts.add(`${id}>${other.id}`);
-    cuts.add(`${other.id}>${id}`);
+    blockedLinks.add(`${id}>${other.id}`);
+    blockedLinks.add(`${other.id}>${id}`);
   }
 }

@@ -93,8 +93,10 @@ test('PLAIN and SCRAM credentials can come from sasl.users.file or from a JAAS f
 test('unsupported or incomplete SASL settings are rejected with an explanation', async () => {
   const jaas = 'listener.name.broker.plain.sasl.jaas.config';
   expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'GSSAPI' })).toContain('Kerberos is not supported');
-  expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('lacks PLAIN');
-  expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'PLAIN,DIGEST-MD5' })).toContain('no DIGEST-MD5');
+  expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' })).toContain('must include PLAIN');
+  expect(await configError({ ...secured, 'sasl.enabled.mechanisms': 'PLAIN,DIGEST-MD5' })).toContain(
+    'unknown SASL mechanism DIGEST-MD5',
+  );
   expect(await configError({ ...secured, [jaas]: 'org.example.OwnModule required;' })).toContain('PlainLoginModule');
   expect(await configError({ ...secured, [jaas]: 'PlainLoginModule required user_a="hush";' })).toMatch(
     /must have a username and a password(?!.*hush)/,
@@ -103,7 +105,7 @@ test('unsupported or incomplete SASL settings are rejected with an explanation',
     /invalid JAAS configuration(?!.*hush)/,
   );
   expect(await configError({ ...secured, 'sasl.users.file': '/nowhere/users' })).toContain(
-    '/nowhere/users cannot be read',
+    'cannot read /nowhere/users',
   );
   const handler = 'listener.name.broker.plain.sasl.server.callback.handler.class';
   expect(await configError({ ...secured, [handler]: 'org.example.Own' })).toContain('are not supported');
@@ -145,7 +147,7 @@ test.each([
   ['listener.name.ssl.principal.builder.class', { listeners: 'SSL://localhost:9092' }],
   ['listener.name.ssl.ssl.engine.factory.class', { listeners: 'SSL://localhost:9092' }],
 ])('a custom Java class in %s is rejected', async (key, settings) => {
-  expect(await configError({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*are not supported`));
+  expect(await configError({ ...settings, [key]: 'org.example.Own' })).toMatch(new RegExp(`${key}.*Java`));
 });
 
 test("Kafka's built-in class names are accepted", async () => {

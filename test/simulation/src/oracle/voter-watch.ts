@@ -89,7 +89,13 @@ export class VoterWatch {
   }
 
   #lookAtChange(node: SimNode, core: Core): void {
-    const view = { name: `node ${node.id}`, life: node.life, core, batches: [], startOffset: core.log.startOffset };
+    const view = {
+      name: `node ${node.id}`,
+      incarnation: node.life,
+      core,
+      batches: [],
+      startOffset: core.log.startOffset,
+    };
     const unsafe = this.#changeSafety.check([view]);
     if (unsafe !== undefined) this.#fail(unsafe);
   }

@@ -1,4 +1,4 @@
-/** Every invariant of the quorum, fresh for one run. */
+/** Creates the checkers of all Raft invariants. They are stateful, so each simulation run needs its own. */
 import { electionSafety } from './election-safety.ts';
 import { highWatermarkMonotonic } from './high-watermark-monotonic.ts';
 import type { Invariant } from './invariant.ts';

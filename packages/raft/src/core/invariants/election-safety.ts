@@ -1,4 +1,4 @@
-/** At most one member leads in an epoch (Raft, figure 3 and section 5.2). */
+/** Election safety: at most one leader is elected in an epoch (Raft, figure 3 and section 5.2). */
 import type { Invariant } from './invariant.ts';
 
 export function electionSafety(): Invariant {
@@ -11,7 +11,7 @@ export function electionSafety(): Invariant {
         const { role, epoch } = core.role;
         if (role !== 'leader') continue;
         const known = leaders.get(epoch);
-        if (known !== undefined && known !== name) return `${known} and ${name} both lead epoch ${epoch}`;
+        if (known !== undefined && known !== name) return `${known} and ${name} are both leaders of epoch ${epoch}`;
         leaders.set(epoch, name);
       }
       return undefined;

@@ -1,28 +1,29 @@
 /**
- * A property of the whole quorum that must hold after every step. Each has a file of its own, tagged with its source.
+ * The interface of the safety properties that simulations check across the whole quorum after every step. Each
+ * invariant has its own file and cites its source.
  */
 import type { LogBatch } from '../log-batch.ts';
 import type { RaftCore } from '../raft-core.ts';
 
 export interface MemberView {
   readonly name: string;
-  /** Raised at every crash. */
-  readonly life: number;
+  /** Incremented on every crash. */
+  readonly incarnation: number;
   readonly core: Pick<RaftCore, 'role' | 'log' | 'leaderId'>;
-  /** What the member's log holds, from startOffset on. */
+  /** The batches in the member's log, starting at `startOffset`. */
   readonly batches: readonly LogBatch[];
   readonly startOffset: number;
 }
 
 export interface Invariant {
   readonly name: string;
-  /** Where it is stated: a section of the Raft paper, of the dissertation, or a KIP. */
+  /** The section of the Raft paper or dissertation, or the KIP, that states the invariant. */
   readonly source: string;
-  /** Looks at the members that are up; says what is wrong, if something is. Remembers what it has seen. */
+  /** Checks the running members and returns a description of the violation, if any. Keeps state between calls. */
   check(members: readonly MemberView[]): string | undefined;
 }
 
-/** What a batch says, without its place. */
+/** Returns a batch's content as a string for comparison. */
 export function contentOf({ payload, controls }: LogBatch): string {
   if (payload.kind === 'values') return payload.values.map((value) => value.toString('base64')).join(',');
   if (payload.kind === 'encoded') return payload.bytes.toBuffer().toString('base64');

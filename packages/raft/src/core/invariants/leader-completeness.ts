@@ -1,4 +1,7 @@
-/** What is committed in one epoch is in the log of the leader of every later epoch (Raft, figure 3 and section 5.4). */
+/**
+ * Leader completeness: a record that is committed in one epoch is in the log of the leader of every later epoch (Raft,
+ * figure 3 and section 5.4).
+ */
 import { CommittedLog } from './committed-log.ts';
 import type { Invariant } from './invariant.ts';
 
@@ -20,7 +23,10 @@ export function leaderCompleteness(): Invariant {
         for (const [offset, batch] of committed.batches) {
           if (offset < startOffset || batch.epoch >= epoch) continue;
           if (offset >= endOffset || epochs.epochAt(offset) !== batch.epoch) {
-            return `${name} leads epoch ${epoch} without what was committed at ${offset} in epoch ${batch.epoch}`;
+            return (
+              `${name} is the leader of epoch ${epoch} but lacks the batch committed at offset ${offset} in epoch ` +
+              `${batch.epoch}`
+            );
           }
         }
       }

@@ -1,6 +1,7 @@
 /**
- * Two logs with a record of the same offset and epoch are the same up to it (Raft, figure 3 and section 5.3). Checked
- * by induction: offset and epoch determine the content of a batch and the epoch of the record before it.
+ * Log matching: if two logs have a record with the same offset and epoch, they are identical up to that record (Raft,
+ * figure 3 and section 5.3). The check is inductive: the offset and epoch of a batch must determine its content and the
+ * epoch of the preceding batch.
  */
 import type { LogBatch } from '../log-batch.ts';
 import { contentOf, type Invariant } from './invariant.ts';
@@ -21,18 +22,19 @@ export function logMatching(): Invariant {
           if (batch === undefined || batch === until) break;
           const key = `${batch.baseOffset}@${batch.epoch}`;
           const before = batches[i - 1];
-          // The first batch of a log that begins at a snapshot has nothing before it to compare.
+          // The first batch after a snapshot has no predecessor to compare.
           const link = before === undefined ? '' : String(before.epoch);
-          const told = known.get(key);
+          const previous = known.get(key);
           const content = contentOf(batch);
-          if (told !== undefined) {
-            const [otherLink = '', otherContent] = told.split('|');
-            if (otherContent !== content) return `${name} has another batch ${key} than somebody else`;
+          if (previous !== undefined) {
+            const [otherLink = '', otherContent] = previous.split('|');
+            if (otherContent !== content)
+              return `batch ${key} on ${name} differs from the same batch on another member`;
             if (link !== '' && otherLink !== '' && otherLink !== link) {
-              return `${name} has epoch ${link} before batch ${key}, somebody else ${otherLink}`;
+              return `batch ${key} follows epoch ${link} on ${name} but epoch ${otherLink} on another member`;
             }
           }
-          if (told === undefined || link !== '') known.set(key, `${link}|${content}`);
+          if (previous === undefined || link !== '') known.set(key, `${link}|${content}`);
         }
         checked.set(name, last);
       }

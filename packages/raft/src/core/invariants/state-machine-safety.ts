@@ -1,4 +1,6 @@
-/** No two members ever apply different records at one offset (Raft, figure 3 and section 5.4.3). */
+/**
+ * State machine safety: no two members apply different records at the same offset (Raft, figure 3 and section 5.4.3).
+ */
 import { CommittedLog } from './committed-log.ts';
 import type { Invariant } from './invariant.ts';
 

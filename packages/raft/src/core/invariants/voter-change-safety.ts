@@ -1,6 +1,6 @@
 /**
- * Voter sets that follow each other differ by at most one voter, and a leader has at most one that is not committed
- * (Raft dissertation 4.1 and 4.3, KIP-853): any majority of the one meets any majority of the other.
+ * Consecutive voter sets differ by at most one voter, and a leader has at most one uncommitted voter set (Raft
+ * dissertation 4.1 and 4.3, KIP-853). This guarantees that any majority of one set overlaps any majority of the next.
  */
 import { mayBeReplica } from '../replica-key.ts';
 import type { VoterSet } from '../voter-set.ts';
@@ -19,9 +19,10 @@ export function voterChangeSafety(): Invariant {
         if (latest.offset < role.epochStartOffset) continue;
         const before = voterSets.before(latest.offset);
         const changed = difference(before.value, latest.value) + difference(latest.value, before.value);
-        if (before.offset >= 0 && changed > 1) return `${name} changed ${changed} voters at ${latest.offset}`;
+        if (before.offset >= 0 && changed > 1)
+          return `${name} changed ${changed} voters at once at offset ${latest.offset}`;
         if (before.offset >= highWatermark && before.offset >= 0 && changed > 0) {
-          return `${name} has two uncommitted voter sets, at ${before.offset} and ${latest.offset}`;
+          return `${name} has two uncommitted voter sets, at offsets ${before.offset} and ${latest.offset}`;
         }
       }
       return undefined;
@@ -29,7 +30,7 @@ export function voterChangeSafety(): Invariant {
   };
 }
 
-/** A voter whose directory becomes known (kraft.version is raised) is the voter that it was. */
+/** Counts the voters of `a` that are not in `b`. Gaining a directory ID in a kraft.version upgrade is not a change. */
 function difference(a: VoterSet, b: VoterSet): number {
   return a.voters.filter((voter) => !b.voters.some((other) => mayBeReplica(other, voter))).length;
 }

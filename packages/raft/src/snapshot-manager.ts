@@ -1,6 +1,6 @@
 /**
- * When a snapshot is due, how one is written, and what it makes superfluous: older snapshots and the log below them go
- * when metadata.max.retention.* says so, never past the newest snapshot (KIP-630).
+ * Decides when a snapshot is due, writes it, and enforces `metadata.max.retention.*` by deleting older snapshots and
+ * the log that they cover. The latest snapshot and the log after it are never deleted (KIP-630).
  */
 import type { Logger, World } from '@tidelog/core';
 import type { PartitionLog } from '@tidelog/log';
@@ -13,10 +13,10 @@ import type { RaftConfig } from './raft-config.ts';
 import type { SnapshotStore } from './storage/snapshot-store.ts';
 
 const cleanIntervalMs = 60_000;
-/** After one that could not be written: on a full disk the next would fail as well. */
+/** The delay after a failed snapshot write. On a full disk an immediate retry would fail too. */
 const retryAfterMs = 60_000;
 
-export interface SnapshotKeeperOptions {
+export interface SnapshotManagerOptions {
   readonly world: World;
   readonly logger: Logger;
   readonly log: PartitionLog;
@@ -25,20 +25,20 @@ export interface SnapshotKeeperOptions {
   readonly delivery: Delivery;
   readonly config: RaftConfig;
   readonly step: (input: RaftInput) => void;
-  /** Bytes of the log behind the newest snapshot, at start. */
+  /** The size of the log after the latest snapshot, at startup. */
   readonly bytesSinceSnapshot: number;
 }
 
-export class SnapshotKeeper {
-  readonly #options: SnapshotKeeperOptions;
+export class SnapshotManager {
+  readonly #options: SnapshotManagerOptions;
   #bytesSinceSnapshot: number;
   #snapshotAt: number;
-  #isAskedFor = false;
+  #isRequested = false;
   #isWriting = false;
   #cleanedAt: number;
   #notBefore = -Infinity;
 
-  constructor(options: SnapshotKeeperOptions) {
+  constructor(options: SnapshotManagerOptions) {
     this.#options = options;
     this.#bytesSinceSnapshot = options.bytesSinceSnapshot;
     this.#snapshotAt = options.world.clock.monotonic();
@@ -49,7 +49,7 @@ export class SnapshotKeeper {
     this.#bytesSinceSnapshot += sizeInBytes;
   }
 
-  /** The log begins anew behind a fetched snapshot. */
+  /** Deletes the older snapshots after the log has restarted at a fetched snapshot. */
   onRestarted(id: OffsetAndEpoch): void {
     const { snapshots } = this.#options;
     for (const other of snapshots.load()) if (other.offset < id.offset) snapshots.remove(other);
@@ -60,28 +60,31 @@ export class SnapshotKeeper {
     const { config, delivery, world } = this.#options;
     const now = world.clock.monotonic();
     if (now - this.#cleanedAt >= cleanIntervalMs) this.#clean();
-    if (this.#isAskedFor || this.#bytesSinceSnapshot === 0 || now < this.#notBefore) return;
+    if (this.#isRequested || this.#bytesSinceSnapshot === 0 || now < this.#notBefore) return;
     const bySize = this.#bytesSinceSnapshot >= config.maxBytesBetweenSnapshots;
     const byAge = config.maxSnapshotIntervalMs > 0 && now - this.#snapshotAt >= config.maxSnapshotIntervalMs;
     if (!bySize && !byAge) return;
-    this.#isAskedFor = true;
+    this.#isRequested = true;
     delivery.onSnapshotDue({ reason: bySize ? 'size' : 'age', committedBytes: this.#bytesSinceSnapshot });
   }
 
   /**
-   * False when one is being written, or when there is nothing new in it: a listener that has yet to read what a restart
-   * found in the log is asked again.
+   * Writes a snapshot. Returns false if one is already being written or this one is not newer than the latest. The
+   * second case occurs while a listener is still replaying the log after a restart; it is then notified again later.
    */
   async create(id: OffsetAndEpoch, records: Iterable<Buffer>): Promise<boolean> {
     const { core, snapshots, step, logger, world } = this.#options;
     const { log } = core;
     if (this.#isWriting) return false;
     if (id.offset <= Math.max(log.startOffset, log.latestSnapshot?.offset ?? 0)) {
-      this.#isAskedFor = false;
+      this.#isRequested = false;
       return false;
     }
     if (id.offset > log.highWatermark || log.epochs.epochAt(id.offset - 1) !== id.epoch) {
-      throw new RangeError(`no snapshot at ${id.offset} in epoch ${id.epoch}: that is not what the log committed`);
+      throw new RangeError(
+        `cannot create a snapshot at offset ${id.offset} in epoch ${id.epoch}: the offset is not committed or has ` +
+          'a different epoch',
+      );
     }
     this.#isWriting = true;
     try {
@@ -94,7 +97,7 @@ export class SnapshotKeeper {
       throw error;
     } finally {
       this.#isWriting = false;
-      this.#isAskedFor = false;
+      this.#isRequested = false;
     }
     step({ kind: 'snapshotCreated', id });
     logger.info({ offset: id.offset, epoch: id.epoch, sizeInBytes: snapshots.sizeOf(id) }, 'wrote a metadata snapshot');
@@ -106,7 +109,7 @@ export class SnapshotKeeper {
   #restartCount(): void {
     this.#bytesSinceSnapshot = 0;
     this.#snapshotAt = this.#options.world.clock.monotonic();
-    this.#isAskedFor = false;
+    this.#isRequested = false;
   }
 
   async #timestampBefore(offset: number): Promise<number> {
@@ -117,7 +120,7 @@ export class SnapshotKeeper {
     return -1;
   }
 
-  /** Takes the oldest snapshot and the log up to the next one away while they are too many bytes or too old. */
+  /** While a retention limit is exceeded, deletes the oldest snapshot and the log before the next snapshot. */
   #clean(): void {
     const { core, log, snapshots, config, world, step, logger } = this.#options;
     this.#cleanedAt = world.clock.monotonic();
@@ -131,11 +134,14 @@ export class SnapshotKeeper {
       if (!tooLarge && !tooOld) return;
       const reason = tooLarge ? 'metadata.max.retention.bytes' : 'metadata.max.retention.ms';
       step({ kind: 'logCleaned', startOffset: next.offset });
-      // A node that has stopped meanwhile takes no more steps, and would be asked for ever.
+      // A stopped node ignores the step above, so this loop would never end.
       if (core.log.snapshots[0] === oldest) return;
       log.incrementLogStartOffset(next.offset, reason);
       snapshots.remove(oldest);
-      logger.info({ logStartOffset: next.offset, reason }, 'removed the metadata log up to a snapshot');
+      logger.info(
+        { logStartOffset: next.offset, reason },
+        'deleted an old metadata snapshot and advanced the log start offset',
+      );
     }
   }
 }

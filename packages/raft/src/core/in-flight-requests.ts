@@ -1,24 +1,25 @@
 /**
- * Requests under way: at most one of a kind per peer, each with a time after which it counts as failed, and a pause
- * after a failure. A change of role forgets them all, so an answer to a question of the past finds nobody listening.
+ * Tracks in-flight requests. At most one request of each kind is in flight per peer. Each request has a timeout, and a
+ * failure is followed by a backoff. A state transition clears all of this, so responses to requests from an earlier
+ * state are ignored.
  */
 import type { PeerAddress } from './replica-key.ts';
 import type { SentRequest } from './messages.ts';
 
-export interface Call {
+export interface InFlightRequest {
   readonly correlation: number;
   readonly to: PeerAddress;
   readonly request: SentRequest;
   readonly timeoutAt: number;
 }
 
-export class Calls {
-  readonly #calls = new Map<number, Call>();
+export class InFlightRequests {
+  readonly #calls = new Map<number, InFlightRequest>();
   readonly #busy = new Map<string, number>();
   readonly #pauses = new Map<string, number>();
   #nextCorrelation = 1;
 
-  /** Whether a request of that kind may go to the peer now. */
+  /** Returns true if no request of this kind is in flight to the peer and no backoff is in effect. */
   isIdle(kind: SentRequest['kind'], nodeId: number, now: number): boolean {
     const key = `${kind} ${nodeId}`;
     if (this.#busy.has(key)) return false;
@@ -39,16 +40,16 @@ export class Calls {
     request: SentRequest;
     now: number;
     timeoutMs: number;
-  }): Call {
+  }): InFlightRequest {
     const correlation = this.#nextCorrelation++;
-    const call: Call = { correlation, to, request, timeoutAt: now + timeoutMs };
+    const call: InFlightRequest = { correlation, to, request, timeoutAt: now + timeoutMs };
     this.#calls.set(correlation, call);
     this.#busy.set(`${request.kind} ${to.nodeId}`, correlation);
     return call;
   }
 
-  /** Takes a call out; undefined when it has been forgotten. */
-  finish(correlation: number): Call | undefined {
+  /** Removes and returns an in-flight request. Returns undefined if it has timed out or was cleared. */
+  finish(correlation: number): InFlightRequest | undefined {
     const call = this.#calls.get(correlation);
     if (call === undefined) return undefined;
     this.#calls.delete(correlation);
@@ -56,7 +57,7 @@ export class Calls {
     return call;
   }
 
-  /** Requests of that kind to that peer wait until then. */
+  /** Delays further requests of this kind to this peer until the given time. */
   pause(
     call: { readonly to: PeerAddress; readonly request: { readonly kind: SentRequest['kind'] } },
     until: number,
@@ -64,8 +65,8 @@ export class Calls {
     this.#pauses.set(`${call.request.kind} ${call.to.nodeId}`, until);
   }
 
-  /** Takes out the calls that have waited too long. */
-  takeExpired(now: number): Call[] {
+  /** Removes and returns the requests that have timed out. */
+  takeExpired(now: number): InFlightRequest[] {
     const expired = [...this.#calls.values()].filter((call) => call.timeoutAt <= now);
     for (const call of expired) this.finish(call.correlation);
     return expired;
@@ -76,7 +77,7 @@ export class Calls {
     return false;
   }
 
-  forgetAll(): void {
+  clear(): void {
     this.#calls.clear();
     this.#busy.clear();
     this.#pauses.clear();
@@ -89,7 +90,7 @@ export class Calls {
     return next;
   }
 
-  /** Pauses that are over need no tick any more. */
+  /** Removes expired backoffs so that `nextDeadline` no longer includes them. */
   dropEndedPauses(now: number): void {
     for (const [key, until] of this.#pauses) if (until <= now) this.#pauses.delete(key);
   }

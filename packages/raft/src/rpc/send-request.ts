@@ -1,4 +1,6 @@
-/** Sends what the core asks of a peer and translates the answer; what can not be had or understood rejects. */
+/**
+ * Sends a core request to a peer and converts the response. Rejects if the request fails or the response is invalid.
+ */
 import { unreachable } from '@tidelog/core';
 import {
   AddRaftVoter,
@@ -27,14 +29,14 @@ import {
   writeUpdateRequest,
 } from './voters.ts';
 
-export interface AskOptions {
+export interface SendOptions {
   readonly transport: Transport;
   readonly clusterId: string;
   readonly timeoutMs: number;
 }
 
-export async function ask(
-  { transport, clusterId, timeoutMs }: AskOptions,
+export async function sendRequest(
+  { transport, clusterId, timeoutMs }: SendOptions,
   to: Destination,
   request: SentRequest,
 ): Promise<SentResponse> {

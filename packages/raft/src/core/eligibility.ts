@@ -1,0 +1,14 @@
+/**
+ * Returns whether the member may run for election: it is a voter, or its removal may not be committed yet.
+ *
+ * Voters that have not replicated the removal may need this member's vote, and its log may be the only one that can
+ * win. If elected, it leads until the removal is committed, without counting itself in majorities (Raft dissertation
+ * 4.2.2).
+ */
+import type { Member } from './member.ts';
+
+export function canRunForElection({ isVoter, options, log, local }: Member): boolean {
+  if (isVoter || !options.canBeVoter) return isVoter;
+  const { offset } = log.voterSets.latest;
+  return log.highWatermark <= offset && log.voterSets.before(offset).value.has(local);
+}
