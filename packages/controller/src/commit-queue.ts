@@ -1,6 +1,6 @@
 /**
- * Responses that wait until what they speak of is committed. Released in the order of their offsets; rejected together
- * when leadership is lost, because then nobody here knows what became of the records.
+ * Holds responses until the records that they depend on are committed, and releases them in offset order. When
+ * leadership is lost, all of them fail, because the outcome of their records is unknown.
  */
 interface Waiting {
   readonly offset: number;
@@ -11,7 +11,7 @@ interface Waiting {
 export class CommitQueue {
   #waiting: Waiting[] = [];
 
-  /** Resolves to `response` when the offset is committed, to what `reject` gives when it may never be. */
+  /** Resolves with `response` once `offset` is committed, or with `reject()` if leadership is lost first. */
   wait<Response>(offset: number, response: Response, reject: () => Response): Promise<Response> {
     return new Promise((resolve) => {
       this.#waiting.push({ offset, release: () => resolve(response), reject: () => resolve(reject()) });

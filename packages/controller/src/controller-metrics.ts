@@ -1,7 +1,4 @@
-/**
- * What the controller publishes under Kafka's names. Gauges are read when somebody looks, off counts that are kept
- * anyway.
- */
+/** The controller's metrics, under Kafka's names. Gauges are computed at scrape time from existing counts. */
 import type { Counter, Metrics } from '@tidelog/core';
 import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
 import type { ControllerState } from './core/controller-state.ts';
@@ -11,7 +8,7 @@ interface Source {
   readonly isActive: () => boolean;
 }
 
-/** What only the shell sees. */
+/** The event counters that `Controller` increments. */
 export interface ControllerCounters {
   readonly newActiveControllers: Counter;
   readonly timedOutBrokerHeartbeats: Counter;
@@ -27,30 +24,33 @@ export function publishMetrics(metrics: Metrics, { state, isActive }: Source): C
     for (const broker of state.image.cluster.brokers.values()) if (broker.fenced === fenced) count++;
     return count;
   };
-  gauge('activecontrollercount', 'Whether this node is the active controller', () => (isActive() ? 1 : 0));
-  gauge('activebrokercount', 'Brokers that are registered and not fenced', () => brokers(false));
-  gauge('fencedbrokercount', 'Brokers that are registered and fenced', () => brokers(true));
+  gauge('activecontrollercount', '1 if this node is the active controller, otherwise 0', () => (isActive() ? 1 : 0));
+  gauge('activebrokercount', 'Number of unfenced brokers', () => brokers(false));
+  gauge('fencedbrokercount', 'Number of fenced brokers', () => brokers(true));
   gauge('globaltopiccount', 'Topics', () => state.image.topics.size);
   gauge('globalpartitioncount', 'Partitions', () => state.index.partitionCount);
-  gauge('offlinepartitionscount', 'Partitions without a leader', () => state.index.leaderless.total);
-  gauge('preferredreplicaimbalancecount', 'Partitions that another than their first replica leads', () => {
+  gauge('offlinepartitionscount', 'Number of partitions without a leader', () => state.index.leaderless.total);
+  gauge('preferredreplicaimbalancecount', 'Number of partitions not led by their preferred leader', () => {
     return state.index.imbalanced.total;
   });
-  gauge('lastappliedrecordoffset', 'The last committed offset that was replayed', () => state.committed.offset);
+  gauge('lastappliedrecordoffset', 'Offset of the last applied metadata record', () => state.committed.offset);
   const counter = (name: string, help: string): Counter =>
     metrics.counter({ name: `kafka_controller_kafkacontroller_${name}`, help });
-  gauge('lastcommittedrecordoffset', 'The last committed offset', () => state.committed.offset);
+  gauge('lastcommittedrecordoffset', 'Offset of the last committed metadata record', () => state.committed.offset);
   const elections = (name: string, help: string): Counter =>
     metrics.counter({ name: `kafka_controller_controllerstats_${name}`, help });
   return {
-    leaderElections: elections('leaderelectionrateandtimems_count', 'Partitions that got another leader'),
-    uncleanLeaderElections: elections('uncleanleaderelections_total', 'Partitions whose new leader was not in sync'),
-    newActiveControllers: counter('newactivecontrollerscount', 'How often another node became the active controller'),
-    timedOutBrokerHeartbeats: counter('timedoutbrokerheartbeatcount', 'Brokers that were fenced for their silence'),
+    leaderElections: elections('leaderelectionrateandtimems_count', 'Number of partition leader elections'),
+    uncleanLeaderElections: elections('uncleanleaderelections_total', 'Number of unclean leader elections'),
+    newActiveControllers: counter('newactivecontrollerscount', 'Number of active controller changes'),
+    timedOutBrokerHeartbeats: counter(
+      'timedoutbrokerheartbeatcount',
+      'Number of brokers fenced after a session timeout',
+    ),
   };
 }
 
-/** Of what was decided. */
+/** Counts the leader elections in a batch of appended records. */
 export function countElections(records: readonly MetadataRecord[], counters: ControllerCounters): void {
   for (const record of records) {
     if (record.type !== 'partitionChange' || record.leader === undefined || record.leader < 0) continue;

@@ -22,7 +22,7 @@ async function active(): Promise<ShellHarness> {
   return harness;
 }
 
-/** Whether a promise is settled by now. */
+/** Returns true if the promise has already settled. */
 async function isSettled(promise: Promise<unknown>): Promise<boolean> {
   const pending = Symbol('pending');
   await Promise.resolve();
@@ -31,7 +31,7 @@ async function isSettled(promise: Promise<unknown>): Promise<boolean> {
 }
 
 describe('Controller', () => {
-  it('begins a new cluster with the levels of its features', () => {
+  it('bootstraps a new cluster with the highest supported feature levels', () => {
     const { controller, quorum } = new ShellHarness();
     quorum.lead();
     expect(controller.isActive).toBe(true);
@@ -44,13 +44,13 @@ describe('Controller', () => {
     expect(controller.image.configs.clusterDefault().get('min.insync.replicas')).toBe('1');
   });
 
-  it('answers NOT_CONTROLLER on standby', async () => {
+  it('returns NOT_CONTROLLER while it is a standby', async () => {
     const harness = new ShellHarness();
     expect((await harness.createTopic('t')).topics[0]?.errorCode).toBe(ErrorCode.NOT_CONTROLLER);
     expect((await harness.register(1)).errorCode).toBe(ErrorCode.NOT_CONTROLLER);
   });
 
-  it('lets requests wait that come between its election and its activation', async () => {
+  it('queues requests that arrive between its election and its activation', async () => {
     const harness = new ShellHarness();
     harness.quorum.win();
     const registered = harness.register(1);
@@ -61,7 +61,7 @@ describe('Controller', () => {
     expect((await registered).errorCode).toBe(ErrorCode.NONE);
   });
 
-  it('rejects requests that waited for an activation that does not come', async () => {
+  it('fails queued requests if it loses leadership before activation', async () => {
     const harness = new ShellHarness();
     harness.quorum.win();
     const registered = harness.register(1);
@@ -69,7 +69,7 @@ describe('Controller', () => {
     expect((await registered).errorCode).toBe(ErrorCode.NOT_CONTROLLER);
   });
 
-  it('answers when the records are committed, not before', async () => {
+  it('responds only after the records are committed', async () => {
     const harness = await active();
     const created = harness.createTopic('t');
     expect(await isSettled(created)).toBe(false);
@@ -79,7 +79,7 @@ describe('Controller', () => {
     expect(harness.controller.image.topics.get('t')).toBeDefined();
   });
 
-  it('raises kraft.version through the quorum, and answers when that is committed', async () => {
+  it('upgrades kraft.version through Raft and responds after the commit', async () => {
     const harness = await active();
     harness.quorum.kraftVersion = 0;
     const update = (maxVersionLevel: number): ReturnType<typeof harness.ask<typeof UpdateFeatures>> => {
@@ -94,7 +94,7 @@ describe('Controller', () => {
     expect(await update(0)).toMatchObject({ errorCode: ErrorCode.INVALID_UPDATE_VERSION });
   });
 
-  it('lets later decisions see uncommitted ones, and holds back what they say of them', async () => {
+  it('validates a request against uncommitted state and responds after that state commits', async () => {
     const harness = await active();
     const first = harness.createTopic('t');
     const second = harness.createTopic('t');
@@ -104,7 +104,7 @@ describe('Controller', () => {
     expect((await second).topics[0]?.errorCode).toBe(ErrorCode.TOPIC_ALREADY_EXISTS);
   });
 
-  it('drops uncommitted decisions when it loses the leadership', async () => {
+  it('discards uncommitted changes when it loses leadership', async () => {
     const harness = await active();
     const created = harness.createTopic('t');
     harness.quorum.follow();
@@ -124,7 +124,7 @@ describe('Controller', () => {
     expect(harness.controller.isActive).toBe(false);
   });
 
-  it('follows what another controller commits and goes on from there', async () => {
+  it('replays records from another controller and uses them after becoming active', async () => {
     const harness = await active();
     harness.quorum.follow();
     const topicId = 'KAFKAKAFKAKAFKAKAFKAKA';
@@ -136,7 +136,7 @@ describe('Controller', () => {
     expect((await created).topics[0]?.errorCode).toBe(ErrorCode.TOPIC_ALREADY_EXISTS);
   });
 
-  it('fences a broker that is silent for a session, on the monotonic clock', async () => {
+  it('fences a broker after broker.session.timeout.ms without a heartbeat', async () => {
     const harness = await active();
     harness.world.pass(8999);
     harness.quorum.commit();
@@ -146,7 +146,7 @@ describe('Controller', () => {
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(true);
   });
 
-  it('takes one part of its partitions from a silent broker in a turn, however long that takes', async () => {
+  it('updates at most 500 partitions per event loop iteration when it fences a broker', async () => {
     const harness = await active();
     void harness.createTopic('many', 2000);
     harness.world.pass(8999);
@@ -156,7 +156,7 @@ describe('Controller', () => {
     expect(harness.quorum.endOffset - before).toBe(500);
   });
 
-  it('gives brokers of a former controller time to report to it, and fences those that do not', async () => {
+  it('fences a broker that sends no heartbeat within the grace period after a failover', async () => {
     const harness = await active();
     harness.world.pass(8000);
     harness.quorum.follow();
@@ -169,7 +169,7 @@ describe('Controller', () => {
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(true);
   });
 
-  it('fences nobody for a pause of its own', async () => {
+  it('does not fence brokers after its own process has stalled', async () => {
     const harness = await active();
     harness.world.pass(1000);
     harness.world.pause(30_000);
@@ -177,7 +177,7 @@ describe('Controller', () => {
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(false);
   });
 
-  it('fences a broker whose connection broke and that does not come back', async () => {
+  it('fences a broker that disconnects and does not reconnect', async () => {
     const harness = await active();
     harness.disconnect(1);
     harness.world.pass(1000);
@@ -185,7 +185,7 @@ describe('Controller', () => {
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(true);
   });
 
-  it('leaves a broker alone that comes back on another connection', async () => {
+  it('does not fence a broker that reconnects within the grace period', async () => {
     const harness = await active();
     const { cluster } = harness.controller.image;
     harness.disconnect(1);
@@ -196,7 +196,7 @@ describe('Controller', () => {
     expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(false);
   });
 
-  it('writes snapshots of what is committed', async () => {
+  it('includes only committed records in a snapshot', async () => {
     const harness = await active();
     const created = harness.createTopic('t');
     const end = harness.quorum.endOffset;
@@ -218,12 +218,12 @@ describe('Controller', () => {
     expect(harness.fatal).toHaveLength(1);
   });
 
-  it('describes the controllers', async () => {
+  it('lists the controllers in a DescribeCluster response', async () => {
     const harness = await active();
     const request = { includeClusterAuthorizedOperations: true, endpointType: 2, includeFencedBrokers: false };
     const { controllerId, brokers, clusterAuthorizedOperations } = await harness.ask(DescribeCluster, request);
     expect(controllerId).toBe(1);
-    // CREATE (bit 5), ALTER to IDEMPOTENT_WRITE (7 to 12): all that can be done to a cluster.
+    // All cluster operations: CREATE (bit 5) and ALTER through IDEMPOTENT_WRITE (bits 7 to 12).
     expect(clusterAuthorizedOperations).toBe(0b1_1111_1010_0000);
     expect(brokers?.map(({ brokerId, host }) => [brokerId, host])).toEqual([
       [1, 'one'],
@@ -245,7 +245,7 @@ describe('Envelope', () => {
   const requestPrincipal = Buffer.concat([Buffer.alloc(2), DefaultPrincipalData.encode(principal, 0).toBuffer()]);
   const clientHostAddress = Buffer.from([10, 0, 0, 1]);
 
-  it('serves the request inside and returns its whole answer', async () => {
+  it('handles the embedded request and returns its complete response', async () => {
     const harness = await active();
     const answered = harness.ask(Envelope, { requestData: seal('t'), requestPrincipal, clientHostAddress });
     harness.quorum.commit();
@@ -257,14 +257,14 @@ describe('Envelope', () => {
     expect(CreateTopics.response.decode(bytes, 7, end).topics[0]).toMatchObject({ name: 't', errorCode: 0 });
   });
 
-  it('says NOT_CONTROLLER itself when the leadership is lost meanwhile', async () => {
+  it('fails the envelope with NOT_CONTROLLER if leadership is lost during the request', async () => {
     const harness = await active();
     const answered = harness.ask(Envelope, { requestData: seal('t'), requestPrincipal, clientHostAddress });
     harness.quorum.follow();
     expect(await answered).toEqual({ errorCode: ErrorCode.NOT_CONTROLLER, responseData: null });
   });
 
-  it('answers for a leader that has removed itself from the voters', async () => {
+  it('returns the RemoveRaftVoter response of a leader that removed itself', async () => {
     const removal = handler(RemoveRaftVoter, [0, 0], () => {
       harness.quorum.follow();
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null };
@@ -286,19 +286,19 @@ describe('Envelope', () => {
   });
 
   it.each([
-    ['requests that are not forwarded', { requestData: seal('t', 63) }, ErrorCode.INVALID_REQUEST],
-    ['what is no request', { requestData: Buffer.alloc(3) }, ErrorCode.INVALID_REQUEST],
+    ['an API that cannot be forwarded', { requestData: seal('t', 63) }, ErrorCode.INVALID_REQUEST],
+    ['data shorter than a request header', { requestData: Buffer.alloc(3) }, ErrorCode.INVALID_REQUEST],
     ['a truncated request', { requestData: seal('t').subarray(0, 20) }, ErrorCode.INVALID_REQUEST],
-    ['no principal', { requestPrincipal: null }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
-    ['a broken principal', { requestPrincipal: Buffer.alloc(4) }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
-    ['an address that is none', { clientHostAddress: Buffer.alloc(5) }, ErrorCode.INVALID_REQUEST],
+    ['a missing principal', { requestPrincipal: null }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
+    ['a malformed principal', { requestPrincipal: Buffer.alloc(4) }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
+    ['an invalid client address', { clientHostAddress: Buffer.alloc(5) }, ErrorCode.INVALID_REQUEST],
   ])('rejects %s', async (_what, part, errorCode) => {
     const harness = await active();
     const whole = { requestData: seal('t'), requestPrincipal, clientHostAddress, ...part };
     expect(await harness.ask(Envelope, whole)).toEqual({ errorCode, responseData: null });
   });
 
-  it('rejects envelopes that no broker sent', async () => {
+  it('rejects an envelope that is not from a broker', async () => {
     const harness = await active();
     const request = { requestData: seal('t'), requestPrincipal, clientHostAddress };
     const { errorCode } = await harness.ask(Envelope, request, { isPrivileged: false });

@@ -1,13 +1,14 @@
 /**
- * The controller of one node: decides about metadata while its node leads the quorum, follows along while it does not.
+ * The KRaft controller of one node, like Kafka's `QuorumController`. It changes the cluster metadata while the node is
+ * the Raft leader, and replays committed records otherwise.
  *
- *              the quorum elects this node, all before is replayed
- *   standby ────────────────────────────────────────────────────────▶ active
- *      ▲        replays what others commit                              │ decides, appends, answers when committed
- *      └────────────────────────────────────────────────────────────────┘
- *        leadership lost, or an append rejected: uncommitted decisions are dropped, who waits gets NOT_CONTROLLER
+ *               elected Raft leader, all earlier records replayed
+ *    standby ────────────────────────────────────────────────────────▶ active
+ *       ▲        replays committed records                               │ appends records, responds after the commit
+ *       └────────────────────────────────────────────────────────────────┘
+ *         leadership lost or append rejected: uncommitted changes are discarded, pending requests get NOT_CONTROLLER
  *
- * Everything it decides is in core/; this shell encodes, appends, waits and keeps the deadlines.
+ * The decision logic is in core/. This class encodes and appends records, waits for commits and runs the timers.
  */
 import { Driver, firstStepOf, noMetrics, type Logger, type Metrics, type Steps, type World } from '@tidelog/core';
 import {
@@ -54,13 +55,13 @@ export interface ControllerOptions {
   readonly config: ControllerConfig;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
-  /** Committed metadata cannot be read or replayed: the process should stop. */
+  /** Called if committed metadata cannot be decoded or replayed. The process should then exit. */
   readonly onFatal: (error: Error) => void;
 }
 
-/** A batch holds so many records at most, unless its decision must be one batch. */
+/** The maximum number of records per batch for a `divisible` decision. Other decisions are always one batch. */
 const recordsPerBatch = 10_000;
-/** So many records are decoded before the loop may be given back. */
+/** The number of records to decode before yielding to the event loop. */
 const recordsPerStep = 256;
 
 export class Controller {
@@ -71,7 +72,7 @@ export class Controller {
   readonly #counters: ControllerCounters;
   readonly #periodic: Driver<PeriodicInput, PeriodicWork>;
   #unsubscribe: (() => void) | undefined;
-  /** The epoch in which this node leads and decides; undefined on standby. */
+  /** The Raft epoch in which this node is the active controller, or undefined on a standby. */
   #activeEpoch: number | undefined;
   #lastAppended = -1;
   readonly #awaitingActivation: (() => void)[] = [];
@@ -91,22 +92,22 @@ export class Controller {
     });
   }
 
-  /** Whether this node decides now. */
+  /** True if this node is the active controller. */
   get isActive(): boolean {
     return this.#activeEpoch !== undefined;
   }
 
-  /** The epoch in which this node decides; undefined on standby. */
+  /** The Raft epoch in which this node is the active controller, or undefined on a standby. */
   get activeEpoch(): number | undefined {
     return this.#activeEpoch;
   }
 
-  /** The committed metadata as this controller has replayed it. */
+  /** The metadata image built from the committed records that this controller has replayed. */
   get image(): MetadataImage {
     return this.#state.committed;
   }
 
-  /** Subscribes to the quorum; call it before `raft.start()` or after, once. */
+  /** Subscribes to the Raft log. Call it once, either before or after `raft.start()`. */
   start(): void {
     this.#unsubscribe = this.#options.raft.subscribe({
       onCommitted: (batch) => this.#onCommitted(batch),
@@ -116,7 +117,7 @@ export class Controller {
     });
   }
 
-  /** Ends the subscription and the timers; what waits for a commit is answered with NOT_CONTROLLER. */
+  /** Unsubscribes from the Raft log and stops the timers. Pending requests fail with NOT_CONTROLLER. */
   stop(): void {
     this.#unsubscribe?.();
     this.#unsubscribe = undefined;
@@ -126,8 +127,8 @@ export class Controller {
   }
 
   /**
-   * Everything that the controller listener serves besides the quorum's own RPCs. Brokers also forward what others
-   * answer (DescribeQuorum, AddRaftVoter ...): those handlers are given here, and stay for the caller to list.
+   * Returns the controller listener's handlers, except those for the Raft APIs. Pass those as `others`, so that
+   * forwarded requests such as DescribeQuorum and AddRaftVoter can reach them. They are not included in the result.
    */
   handlers(others: readonly BoundHandler[] = []): readonly BoundHandler[] {
     const { world, logger, metrics = noMetrics, nodeId, clusterId, raft, authorizer, quotas, config } = this.#options;
@@ -151,8 +152,8 @@ export class Controller {
   }
 
   /**
-   * Decides, appends the records as one atomic batch, and gives the response when they are committed. A decision
-   * without records waits for the uncommitted ones that it may have seen.
+   * Runs `decide`, appends its records as one atomic batch, and returns its response once they are committed. A
+   * decision without records still waits for earlier uncommitted records, because it may depend on them.
    */
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
@@ -165,8 +166,8 @@ export class Controller {
   }
 
   /**
-   * While this node leads the quorum and has not heard of it yet: resolves when it decides, or will not. A broker that
-   * starts with its controller, or one that follows a new leader at once, would only have to ask again.
+   * Returns a promise if this node is the Raft leader but not yet active; it resolves when that state ends. Waiting for
+   * it saves a retry for brokers that start with the controller or reach a new leader immediately.
    */
   activation(): Promise<void> | undefined {
     const isPending = !this.isActive && this.#unsubscribe !== undefined && this.#quorum()?.role === 'leader';
@@ -174,7 +175,7 @@ export class Controller {
     return new Promise((resolve) => this.#awaitingActivation.push(resolve));
   }
 
-  /** The connection that a broker's heartbeats came by is gone. */
+  /** Called when a broker's heartbeat connection closes. Shortens its session to the reconnect grace period. */
   connectionLost(brokerId: number, connectionId: number): void {
     if (!this.isActive) return;
     this.#sessions.connectionLost(brokerId, connectionId, this.#options.world.clock.monotonic());
@@ -189,10 +190,13 @@ export class Controller {
     const { records, response, divisible } = decide(this.#context());
     if (records.length > 0 && !this.#append(records, divisible === true)) {
       return this.isActive
-        ? reject(ErrorCode.POLICY_VIOLATION, 'The request makes more records than fit into one batch.')
+        ? reject(
+            ErrorCode.POLICY_VIOLATION,
+            'The request generates more metadata records than fit in one batch. Split it into smaller requests.',
+          )
         : reject(ErrorCode.NOT_CONTROLLER, this.#notController());
     }
-    // Not with every append: the next part of the controller's own work would follow in the same turn.
+    // Not done in `#append`, where it would make periodic work continue without yielding to the event loop.
     if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
     if (!this.#state.hasUncommitted) return response;
     return this.#commits.wait(this.#lastAppended, response, () =>
@@ -200,7 +204,7 @@ export class Controller {
     );
   }
 
-  /** Undefined while nobody is known to lead, and before the node has started. */
+  /** Returns the state of the Raft quorum, or undefined if no leader is known or the node has not started. */
   #quorum(): RaftNodeState | undefined {
     const { raft } = this.#options;
     return raft.leaderEndpoint() === undefined ? undefined : raft.state();
@@ -208,7 +212,7 @@ export class Controller {
 
   #notController(): string {
     const leaderId = this.#quorum()?.leaderId ?? -1;
-    return leaderId < 0 ? 'There is no active controller now.' : `The active controller is node ${leaderId}.`;
+    return leaderId < 0 ? 'No controller is currently active.' : `The active controller is node ${leaderId}.`;
   }
 
   #context(): DecisionContext {
@@ -227,7 +231,7 @@ export class Controller {
     };
   }
 
-  /** False when nothing was appended: this node leads no more, or (still active) the batch is too large. */
+  /** Appends the records. Returns false if leadership was lost or if the batch is too large (`isActive` stays true). */
   #append(records: readonly MetadataRecord[], divisible: boolean): boolean {
     const size = divisible ? recordsPerBatch : records.length;
     for (let at = 0; at < records.length; at += size) {
@@ -247,11 +251,11 @@ export class Controller {
     } catch (error) {
       const { logger } = this.#options;
       if (error instanceof BatchTooLargeError) {
-        logger.warn({ err: error, records: records.length }, 'a decision does not fit into one batch');
+        logger.warn({ err: error, records: records.length }, 'metadata records exceed the maximum batch size');
         return false;
       }
       if (!(error instanceof NotLeaderError)) throw error;
-      logger.info({ epoch }, 'this node does not lead the quorum any more');
+      logger.info({ epoch }, 'metadata append rejected: this node is no longer the Raft leader');
       this.#becomeStandby();
       return false;
     }
@@ -268,12 +272,12 @@ export class Controller {
       });
       return undefined;
     }
-    // Committed by a later leader: whatever this node decided and did not hear of again is not in the log.
+    // A later leader committed this batch, so this node's uncommitted records are not in the log.
     if (this.isActive) this.#becomeStandby();
     return firstStepOf(this.#replay(batch));
   }
 
-  /** Nothing is decided meanwhile: this node hears that it leads only when the last step is taken. */
+  /** Decodes and applies a committed batch in steps. This node cannot become active before the last step. */
   *#replay({ lastOffset, epoch, records }: CommittedBatch): Generator<void, void, undefined> {
     const decoded: AnyMetadataRecord[] = [];
     try {
@@ -308,14 +312,14 @@ export class Controller {
     for (const { id, epoch: brokerEpoch, fenced } of image.cluster.brokers.values()) {
       if (!fenced) this.#sessions.expect({ brokerId: id, brokerEpoch }, now);
     }
-    logger.info({ epoch, offset: image.offset }, 'this node is the active controller');
+    logger.info({ epoch, offset: image.offset }, 'became the active controller');
     this.#append(decideBootstrap({ image, config }), false);
     this.#periodic.submit({ kind: 'activated' });
   }
 
   #becomeStandby(): void {
     if (!this.isActive) return;
-    this.#options.logger.info({ epoch: this.#activeEpoch }, 'this node is not the active controller any more');
+    this.#options.logger.info({ epoch: this.#activeEpoch }, 'resigned as the active controller');
     this.#activeEpoch = undefined;
     this.#lastAppended = -1;
     this.#sessions.clear();
@@ -340,15 +344,12 @@ export class Controller {
       const { brokerId, records, unfinished } = stale;
       this.#append(records, true);
       if (unfinished) {
-        // The rest in a later turn: requests and other brokers' heartbeats go first.
+        // Continue in a later event loop iteration, so that requests and heartbeats are not delayed.
         const { clock } = this.#options.world;
         return this.#sessions.lookAgainAt(brokerId, clock.monotonic() + partPauseMs);
       }
       this.#counters.timedOutBrokerHeartbeats.add();
-      this.#options.logger.warn(
-        { brokerId },
-        'a broker was silent for too long, or its connection broke, and is fenced',
-      );
+      this.#options.logger.warn({ brokerId }, 'fenced a broker because its session timed out or it disconnected');
     }
   }
 
@@ -358,11 +359,11 @@ export class Controller {
     raft
       .createSnapshot({ offset: offset + 1, epoch }, snapshotValues(this.#state.committed))
       .catch((error: unknown) => {
-        logger.error({ err: error, offset }, 'a snapshot of the metadata could not be written');
+        logger.error({ err: error, offset }, 'failed to write a metadata snapshot');
       });
   }
 
-  /** A record that cannot be replayed would leave this node with a state that nobody decided. */
+  /** Runs `work` and treats any exception as fatal, because the state may no longer match the metadata log. */
   #guarded(work: () => void): void {
     try {
       work();

@@ -1,4 +1,4 @@
-/** Decisions about cluster metadata. */
+/** The KRaft controller, which manages the cluster metadata. */
 export { Controller, type ControllerOptions } from './controller.ts';
 export { quorumHandlers } from './api/quorum.ts';
 export { defaultControllerConfig, type ControllerConfig } from './core/controller-config.ts';

@@ -1,6 +1,7 @@
 /**
- * Who may do what, asked of every API that a controller listener serves: without an ACL, with one that allows, with one
- * that denies, and with a prefix, for a client that has logged in and one that has not. An API that is not here fails.
+ * Authorization tests for every API of the controller listener. Each API is called without an ACL and with allow, deny
+ * and prefixed ACLs, by both an authenticated and an anonymous client. A test fails if an API is missing from the
+ * table.
  */
 import { Chunks, randomUuid, SeededRandom, silentLogger, zeroUuid } from '@tidelog/core';
 import { emptyMetadataImage, MetadataDelta } from '@tidelog/metadata';
@@ -154,7 +155,7 @@ const table: readonly Access[] = [
   access(DescribeQuorum, 'DESCRIBE CLUSTER', { topics: [] }),
 ];
 
-/** What the quorum itself would answer to whom it is asked by. */
+/** A stub Raft handler that always succeeds. */
 const answering = (): Promise<{ errorCode: number; errorMessage: null; topics: []; responses: [] }> =>
   Promise.resolve({ errorCode: 0, errorMessage: null, topics: [], responses: [] });
 const raftHandlers: RaftHandlers = {
@@ -178,7 +179,7 @@ function start() {
   const harness = new ShellHarness({}, quorumHandlers({ handlers: raftHandlers }, authorizer), authorizer);
   harness.quorum.lead();
   let image = emptyMetadataImage;
-  /** From now on the principal has these ACLs and no others. */
+  /** Replaces all ACLs with the given ones for this principal. */
   const grant = (
     principal: string,
     ...acls: readonly (readonly [Need, 'ALLOW' | 'DENY', 'LITERAL' | 'PREFIXED'])[]
@@ -203,7 +204,7 @@ function start() {
     image = delta.apply({ offset: image.offset + 1, epoch: 1 });
     authorizer.onMetadata(image, delta);
   };
-  /** The answer, and what it rejects. */
+  /** Sends a request as `principal`. Returns the response and the authorization errors in it. */
   const ask = async <A extends Api>(api: A, request: RequestInputOf<A>, principal: string) => {
     const version = api.latestStable;
     const bytes = api.request.encode(request, version).toBuffer();
@@ -211,7 +212,7 @@ function start() {
       principal,
       apiVersion: version,
     });
-    // Some answers wait for a turn of the loop, and then for their records to be committed.
+    // Some responses need an event loop iteration first, and then a commit of their records.
     await new Promise<void>((resolve) => void setImmediate(resolve));
     harness.quorum.commit();
     const answer = await asked;
@@ -221,7 +222,7 @@ function start() {
   return { harness, grant, ask };
 }
 
-/** With a broker, which comes as User:ANONYMOUS. Gives the topic's id. */
+/** Registers a broker as User:ANONYMOUS, creates the topic "orders" and returns its ID. */
 async function createOrders({ harness, grant, ask }: ReturnType<typeof start>): Promise<string> {
   grant('User:ANONYMOUS', ['CLUSTER_ACTION CLUSTER', 'ALLOW', 'LITERAL']);
   await harness.bringUp(1);
@@ -233,7 +234,7 @@ const cases = table.flatMap((one) =>
   ['User:alice', 'User:ANONYMOUS'].map((principal) => [one.api.name, one.need, principal, one] as const),
 );
 
-test.each(cases)('%s needs %s: %s', async (_, need, principal, { api, request }) => {
+test.each(cases)('%s requires %s for %s', async (_, need, principal, { api, request }) => {
   const { harness, grant, ask } = start();
   if (api === DeleteTopics) await createOrders({ harness, grant, ask });
   const isNamed = api === CreateTopics || api === DeleteTopics;
@@ -248,18 +249,18 @@ test.each(cases)('%s needs %s: %s', async (_, need, principal, { api, request })
   }
 });
 
-/** They go by who has a token, and not by one ACL: see delegation-tokens.test.ts. */
+/** These APIs are authorized by token ownership instead of a single ACL; see delegation-tokens.test.ts. */
 const ofTokens = ['CreateDelegationToken', 'RenewDelegationToken', 'ExpireDelegationToken'];
 
-test('every API that a controller listener serves is in the table', () => {
+test('the authorization table covers every API of the controller listener', () => {
   const known = new Set([...table.map(({ api }) => api.name), ...ofTokens]);
   const missing = start()
     .harness.served.map(({ api }) => api.name)
     .filter((served) => !known.has(served));
-  expect(missing, 'say in the table above what they need').toEqual([]);
+  expect(missing, 'add these APIs and their required ACLs to the table above').toEqual([]);
 });
 
-test('who may not delete a topic learns nothing of it, and who may see it that it is there', async () => {
+test("a denied DeleteTopics reveals a topic's existence and name only with DESCRIBE permission", async () => {
   const started = start();
   const { grant, ask } = started;
   const topicId = await createOrders(started);
@@ -276,7 +277,7 @@ test('who may not delete a topic learns nothing of it, and who may see it that i
   expect(await remove({ name: null, topicId })).toEqual([[name, 'TOPIC_AUTHORIZATION_FAILED']]);
 });
 
-test('who creates a topic sees its configs only where it may', async () => {
+test("CreateTopics returns a topic's configs only with DESCRIBE_CONFIGS permission", async () => {
   const { harness, grant, ask } = start();
   grant('User:ANONYMOUS', ['CLUSTER_ACTION CLUSTER', 'ALLOW', 'LITERAL']);
   await harness.bringUp(1);

@@ -1,4 +1,4 @@
-/** DescribeAcls, CreateAcls and DeleteAcls v1-3, for those who may describe and alter the cluster. */
+/** Handles DescribeAcls, CreateAcls and DeleteAcls v1-3, which require DESCRIBE or ALTER on the cluster. */
 import { handler } from '@tidelog/net';
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@tidelog/protocol';
 import { describeAclsResponse, rejectAclRequest } from '@tidelog/security';

@@ -1,4 +1,4 @@
-/** AllocateProducerIds v0. */
+/** Handles AllocateProducerIds v0. */
 import { handler } from '@tidelog/net';
 import { AllocateProducerIds } from '@tidelog/protocol';
 import { decideAllocateProducerIds } from '../core/decisions/allocate-producer-ids.ts';

@@ -1,4 +1,4 @@
-/** AlterClientQuotas v0-1. */
+/** Handles AlterClientQuotas v0-1. */
 import { handler } from '@tidelog/net';
 import { AlterClientQuotas } from '@tidelog/protocol';
 import { decideAlterClientQuotas } from '../core/decisions/alter-client-quotas.ts';

@@ -1,4 +1,4 @@
-/** AlterConfigs v0-2, the legacy one that replaces all configs of a resource. */
+/** Handles AlterConfigs v0-2, the legacy API that replaces all configs of a resource. */
 import { handler } from '@tidelog/net';
 import { AlterConfigs } from '@tidelog/protocol';
 import { decideAlterConfigs, rejectedResources } from '../core/decisions/alter-configs.ts';

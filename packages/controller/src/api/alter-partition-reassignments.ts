@@ -1,4 +1,4 @@
-/** AlterPartitionReassignments v0-1. */
+/** Handles AlterPartitionReassignments v0-1. */
 import { handler } from '@tidelog/net';
 import { AlterPartitionReassignments } from '@tidelog/protocol';
 import { decideAlterPartitionReassignments } from '../core/decisions/alter-partition-reassignments.ts';

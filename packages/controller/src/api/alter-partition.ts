@@ -1,4 +1,4 @@
-/** AlterPartition v2-3. */
+/** Handles AlterPartition v2-3. */
 import { handler } from '@tidelog/net';
 import { AlterPartition } from '@tidelog/protocol';
 import { decideAlterPartition } from '../core/decisions/alter-partition.ts';

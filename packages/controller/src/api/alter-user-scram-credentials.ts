@@ -1,4 +1,4 @@
-/** AlterUserScramCredentials v0, for those who may alter the cluster. */
+/** Handles AlterUserScramCredentials v0, which requires ALTER on the cluster. */
 import { handler } from '@tidelog/net';
 import { AlterUserScramCredentials } from '@tidelog/protocol';
 import { decideAlterUserScramCredentials } from '../core/decisions/alter-user-scram-credentials.ts';

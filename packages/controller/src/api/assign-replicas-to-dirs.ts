@@ -1,4 +1,4 @@
-/** AssignReplicasToDirs v0. */
+/** Handles AssignReplicasToDirs v0. */
 import { handler } from '@tidelog/net';
 import { AssignReplicasToDirs } from '@tidelog/protocol';
 import { decideAssignReplicasToDirs } from '../core/decisions/assign-replicas-to-dirs.ts';

@@ -1,4 +1,4 @@
-/** BrokerHeartbeat v0-2. */
+/** Handles BrokerHeartbeat v0-2. */
 import { handler } from '@tidelog/net';
 import { BrokerHeartbeat } from '@tidelog/protocol';
 import { decideBrokerHeartbeat } from '../core/decisions/broker-heartbeat.ts';
@@ -17,7 +17,7 @@ export const brokerHeartbeat = handler(
         if (became !== undefined) {
           deps.logger.info(
             { brokerId: request.brokerId, state: became, records: decision.records.length },
-            'a broker changes',
+            'broker state changed',
           );
         }
         return decision;

@@ -1,4 +1,4 @@
-/** BrokerRegistration v0-4. */
+/** Handles BrokerRegistration v0-4. */
 import { handler } from '@tidelog/net';
 import { BrokerRegistration, errorName } from '@tidelog/protocol';
 import { decideRegisterBroker } from '../core/decisions/register-broker.ts';
@@ -18,10 +18,10 @@ export const brokerRegistration = handler(
         const { errorCode, brokerEpoch } = decision.response;
         if (detail === undefined) {
           watchConnection(controller, brokerId, context);
-          logger.info({ brokerId, incarnationId, brokerEpoch }, 'a broker registers');
+          logger.info({ brokerId, incarnationId, brokerEpoch }, 'broker registered');
         } else {
           const fields = { brokerId, incarnationId, error: errorName(errorCode), detail };
-          logger.warn(fields, 'a broker was rejected registration');
+          logger.warn(fields, 'broker registration rejected');
         }
         return decision;
       },

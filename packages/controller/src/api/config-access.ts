@@ -1,4 +1,4 @@
-/** Who may change the configs of what: of topics and groups by their names, of all else by the cluster. */
+/** Authorizes config changes. Topics and groups need ALTER_CONFIGS on the resource, all others on the cluster. */
 import { ConfigResourceType } from '@tidelog/config';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -13,7 +13,7 @@ interface AlterRequest<R> {
   readonly validateOnly: boolean;
 }
 
-/** Decides about the resources that the client may alter, and rejects the others. */
+/** Applies `decide` to the resources that the client may alter, and adds an authorization error for each other one. */
 export function alterAllowed<R extends ConfigResource>(
   { deps, context, request }: { deps: ControllerDeps; context: RequestContext; request: AlterRequest<R> },
   decide: (state: DecisionContext, request: AlterRequest<R>) => Decision<AlterConfigsResponse>,

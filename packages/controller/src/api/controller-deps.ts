@@ -1,6 +1,6 @@
 /**
- * What the controller's handlers need, and the one way in which most of them work: a decision, or a rejection in the
- * shape of the API's own response.
+ * The dependencies of the controller's request handlers, and `writeFor`, which most handlers use to authorize a request
+ * and run its write operation.
  */
 import type { Logger } from '@tidelog/core';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -11,14 +11,14 @@ import { clusterResource, type Authorizer, type ClientQuotas, type Operation } f
 import type { TokenSecret } from '@tidelog/security/sasl';
 import type { Decision, DecisionContext } from '../core/decision.ts';
 
-/** What a handler answers in the place of a decision: NOT_CONTROLLER, or what else kept it from being made. */
+/** Builds an API's error response for a request that could not be processed, for example with NOT_CONTROLLER. */
 export type Reject<Response> = (errorCode: ErrorCode, errorMessage: string) => Response;
 
 export interface DecisionMaker {
   readonly isActive: boolean;
   readonly activeEpoch: number | undefined;
   readonly image: MetadataImage;
-  /** While this node leads and does not decide yet: resolves when it does, or will not. */
+  /** Returns a promise if this node is the Raft leader but not yet active. It resolves when that state ends. */
   activation(): Promise<void> | undefined;
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
@@ -31,37 +31,38 @@ export interface ControllerDeps {
   readonly controller: DecisionMaker;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
-  /** Undefined where delegation tokens are not used. */
+  /** The delegation token secret, or undefined if delegation tokens are disabled. */
   readonly tokenSecret: TokenSecret | undefined;
   readonly nodeId: number;
   readonly clusterId: string;
   readonly logger: Logger;
-  /** Undefined while nobody is known to lead. */
+  /** Returns the state of the Raft quorum, or undefined while no leader is known. */
   readonly quorum: () => RaftNodeState | undefined;
   readonly kraftVersion: KraftVersion;
 }
 
-/** The level of kraft.version, which the quorum keeps in its own records. For whoever decides. */
+/** Lets the active controller upgrade kraft.version, which the Raft layer stores in its own control records. */
 export interface KraftVersion {
-  /** Why it can not be raised to that; undefined when it can. */
+  /** Returns the reason why kraft.version cannot be set to `version`, or undefined if it can. */
   reject(version: number): string | undefined;
-  /** Appends what raises it. */
+  /** Appends the control records that upgrade kraft.version. */
   raise(version: number): void;
 }
 
-/** A broker's heartbeats must not wait behind what it forwarded: all of them start as they come, in order. */
+/** Starts each request on arrival, so that a broker's heartbeats do not wait for the requests it has forwarded. */
 export const pipelined = { pipelined: true } as const;
 
 export interface ClusterRequest {
   readonly deps: ControllerDeps;
   readonly context: RequestContext;
-  /** What the request does to the cluster. */
+  /** The ACL operation that the request requires on the cluster resource. */
   readonly operation: Operation;
 }
 
 /**
- * A decision for those who may do the operation on the cluster. Permission is asked for when the decision is made: a
- * node that leads has read all access control lists, one that does not is no controller for anybody.
+ * Runs a write operation if the client is authorized for `operation` on the cluster. Authorization is checked inside
+ * the operation, because only the active controller is sure to have loaded all ACLs. A standby returns NOT_CONTROLLER
+ * to every client.
  */
 export function writeFor<Response>(
   { deps, context, operation }: ClusterRequest,
@@ -75,5 +76,5 @@ export function writeFor<Response>(
 }
 
 export function mayNot({ principal }: RequestContext, operation: Operation): string {
-  return `${principal} is not allowed ${operation} on the cluster.`;
+  return `Authorization failed: ${principal} does not have the ${operation} permission on the cluster.`;
 }

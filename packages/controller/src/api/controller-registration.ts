@@ -1,4 +1,4 @@
-/** ControllerRegistration v0. */
+/** Handles ControllerRegistration v0. */
 import { handler } from '@tidelog/net';
 import { ControllerRegistration } from '@tidelog/protocol';
 import { decideRegisterController } from '../core/decisions/register-controller.ts';

@@ -1,4 +1,4 @@
-/** CreatePartitions v0-3: for those of the topics that the client may alter. */
+/** Handles CreatePartitions v0-3. Each topic requires the ALTER permission. */
 import { handler } from '@tidelog/net';
 import { CreatePartitions } from '@tidelog/protocol';
 import { decideCreatePartitions } from '../core/decisions/create-partitions.ts';
@@ -6,7 +6,7 @@ import { pipelined, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 import { topicAccess, topicForbidden } from './topic-access.ts';
 
-/** Since then clients know THROTTLING_QUOTA_EXCEEDED. */
+/** The first request version whose clients support THROTTLING_QUOTA_EXCEEDED. */
 const strictSince = 3;
 
 export const createPartitions = handler(

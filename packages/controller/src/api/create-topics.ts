@@ -1,4 +1,4 @@
-/** CreateTopics v2-7: of the topics that are named, those that the client may create. */
+/** Handles CreateTopics v2-7. Each topic requires CREATE on the topic or on the cluster. */
 import { handler } from '@tidelog/net';
 import { CreateTopics, ErrorCode } from '@tidelog/protocol';
 import { decideCreateTopics, rejectedTopic } from '../core/decisions/create-topics.ts';
@@ -6,7 +6,7 @@ import { pipelined, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 import { topicAccess, topicForbidden } from './topic-access.ts';
 
-/** Since then clients know THROTTLING_QUOTA_EXCEEDED. */
+/** The first request version whose clients support THROTTLING_QUOTA_EXCEEDED. */
 const strictSince = 6;
 
 export const createTopics = handler(

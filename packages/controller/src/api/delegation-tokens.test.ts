@@ -22,7 +22,7 @@ function start(tokenSecret: TokenSecret | undefined) {
   return { harness, create };
 }
 
-test('a token is for who has logged in with a password, for others by CREATE_TOKENS only', async () => {
+test('creating a token requires password authentication, and CREATE_TOKENS for another owner', async () => {
   const { create } = start(new TokenSecret('key'));
   expect(await create(alice)).toMatchObject({ errorCode: 0, principalName: 'alice' });
   expect(await create({ principal: 'User:admin' }, 'alice')).toMatchObject({
@@ -38,7 +38,7 @@ test('a token is for who has logged in with a password, for others by CREATE_TOK
   for (const [answer, errorCode] of rejected) expect(answer).toMatchObject({ errorCode, tokenId: '' });
 });
 
-test('who shows another HMAC has no token', async () => {
+test('renewing with an unknown HMAC fails with DELEGATION_TOKEN_NOT_FOUND', async () => {
   const { harness, create } = start(new TokenSecret('key'));
   const { hmac } = await create(alice);
   const renew = async (shown: Buffer) => {
@@ -50,7 +50,7 @@ test('who shows another HMAC has no token', async () => {
   expect(await renew(Buffer.alloc(64))).toBe(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
 });
 
-test('without a secret there are no tokens', async () => {
+test('creating a token fails if no token secret is configured', async () => {
   const { create } = start(undefined);
   expect(await create(alice)).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED });
 });

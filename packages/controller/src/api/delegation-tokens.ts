@@ -1,6 +1,6 @@
 /**
- * CreateDelegationToken v1-3, RenewDelegationToken v1-2 and ExpireDelegationToken v1-2 (KIP-48). A token is shown by
- * its HMAC; who wants one for somebody else needs CREATE_TOKENS on that user (KIP-373).
+ * Handles CreateDelegationToken v1-3, RenewDelegationToken v1-2 and ExpireDelegationToken v1-2 (KIP-48). A client
+ * identifies a token by its HMAC. Creating a token for another user requires CREATE_TOKENS on that user (KIP-373).
  */
 import type { DelegationTokenImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';

@@ -1,6 +1,6 @@
 /**
- * DeleteTopics v1-6: of the topics that are named, those that the client may delete. Whether a topic exists, and what
- * an id is the id of, is told only to those who may describe it.
+ * Handles DeleteTopics v1-6. Each topic requires DELETE on the topic or on the cluster. The response reveals whether a
+ * topic exists, or the name for a topic ID, only to clients that may describe the topic.
  */
 import { zeroUuid } from '@tidelog/core';
 import { handler } from '@tidelog/net';
@@ -16,7 +16,7 @@ import { pipelined, type ControllerDeps } from './controller-deps.ts';
 import { partitionQuotaOf } from './partition-quota.ts';
 import { topicAccess, topicForbidden, type TopicAccess } from './topic-access.ts';
 
-/** Since then clients know THROTTLING_QUOTA_EXCEEDED. */
+/** The first request version whose clients support THROTTLING_QUOTA_EXCEEDED. */
 const strictSince = 5;
 
 export const deleteTopics = handler(
@@ -48,7 +48,7 @@ export const deleteTopics = handler(
 
 type WantedTopic = DeleteTopicsRequest['topics'][number];
 
-/** The answer for a topic that may not be deleted; undefined where the decision may say what it knows. */
+/** Returns the authorization error for a topic, or undefined if the request may proceed for it. */
 function reject(
   { image }: DecisionContext,
   may: TopicAccess,

@@ -1,6 +1,6 @@
 /**
- * DescribeCluster v0-2 on a controller (KIP-919): the controllers, any of which answers. Brokers are not in it. Unlike
- * on a broker it takes the permission to alter the cluster.
+ * Handles DescribeCluster v0-2 on a controller (KIP-919). Any controller responds, and it lists only controllers, not
+ * brokers. Unlike on a broker, the request requires ALTER on the cluster.
  */
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeCluster, ErrorCode } from '@tidelog/protocol';
@@ -23,7 +23,7 @@ export const describeCluster = handler(
     if (endpointType !== EndpointType.CONTROLLER) {
       const errorCode =
         endpointType === EndpointType.BROKER ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE;
-      const errorMessage = `A controller describes controllers only: endpoint type ${endpointType} is another.`;
+      const errorMessage = `Expected endpoint type 2 (controller), but got ${endpointType}. To describe brokers, connect to a broker.`;
       return { errorCode, errorMessage, endpointType, clusterId, controllerId: -1, brokers: [] };
     }
     if (!authorizer.authorize(context, 'ALTER', clusterResource)) {
@@ -42,7 +42,7 @@ export const describeCluster = handler(
   pipelined,
 );
 
-/** Those that registered, and the quorum's voters that have not. */
+/** Returns the registered controllers, plus the quorum voters that have not registered. */
 function controllersOf({ controller, quorum }: ControllerDeps, { listenerName }: RequestContext): DescribedNode[] {
   const nodes = new Map<number, DescribedNode>();
   for (const { id, endpoints } of quorum()?.voters ?? []) {

@@ -1,4 +1,4 @@
-/** ElectLeaders v0-2. */
+/** Handles ElectLeaders v0-2. */
 import { handler } from '@tidelog/net';
 import { ElectLeaders } from '@tidelog/protocol';
 import { decideElectLeaders } from '../core/decisions/elect-leaders.ts';

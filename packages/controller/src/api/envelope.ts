@@ -1,8 +1,8 @@
 /**
- * Envelope v0 (KIP-590): a broker hands on what a client asked, with who the client is and where it came from. The
- * request inside goes through the same dispatch as one that came by itself, and its whole answer goes back inside.
+ * Handles Envelope v0 (KIP-590), in which a broker forwards a client's request with the client's principal and address.
+ * The embedded request is dispatched like a direct one, and its complete response is returned in the envelope.
  *
- * Rejects envelopes that no broker sent, requests that are not for forwarding, and principals that cannot be read.
+ * Rejects envelopes that are not from a broker, APIs that cannot be forwarded, and malformed principals.
  */
 import { Chunks, type Clock } from '@tidelog/core';
 import { bind, handler, type BoundHandler, type Dispatcher, type RequestContext } from '@tidelog/net';
@@ -22,7 +22,7 @@ interface Answer {
   readonly errorCode: ErrorCode;
 }
 
-/** What a broker listener takes and the controller decides. */
+/** The APIs that a broker may forward to the controller. */
 const forwardable: ReadonlySet<string> = new Set([
   'CreateTopics',
   'DeleteTopics',
@@ -46,12 +46,13 @@ const forwardable: ReadonlySet<string> = new Set([
   'RemoveRaftVoter',
 ]);
 /**
- * What the quorum does by itself, and answers when it is committed: a leader that removed itself answers, and leads no
- * more. To ask the next one would remove a voter twice, whom somebody may have added again meanwhile.
+ * APIs whose response is returned even if this node has lost leadership, as it does when it removes itself as a voter.
+ * The Raft layer responds only after the change commits. A retry on the next controller could remove a voter that has
+ * been added again in the meantime.
  */
 const doneWithTheAnswer: ReadonlySet<string> = new Set(['AddRaftVoter', 'RemoveRaftVoter']);
 const requestMinBytes = 8;
-/** A response begins with its length, which the envelope says in its own way. */
+/** The size of the response's length prefix, which is omitted inside an envelope. */
 const lengthBytes = 4;
 
 const envelope = handler(
@@ -63,13 +64,13 @@ const envelope = handler(
     if (activation !== undefined) await activation;
     const epoch = controller.activeEpoch;
     if (epoch === undefined) return rejected(ErrorCode.NOT_CONTROLLER);
-    // Whoever may send an envelope may be anybody: only brokers may.
+    // Only brokers may send envelopes, because an envelope can impersonate any principal.
     if (!context.isPrivileged || !authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource)) {
       return rejected(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
     const answer = await open(deps, request, context);
     if (controller.activeEpoch === epoch || doneWithTheAnswer.has(nameOf(request) ?? '')) return answer;
-    // Whoever forwards tries again at the next controller rather than telling the client.
+    // Leadership changed. NOT_CONTROLLER on the envelope makes the broker retry instead of failing the client.
     return rejected(ErrorCode.NOT_CONTROLLER);
   },
   pipelined,
@@ -85,7 +86,7 @@ function rejected(errorCode: ErrorCode): Answer {
 
 type EnvelopeRequest = RequestOf<typeof Envelope>;
 
-/** Of the request inside. */
+/** Returns the API name of the embedded request, or undefined if it is unknown or truncated. */
 function nameOf({ requestData }: EnvelopeRequest): string | undefined {
   return requestData.length < requestMinBytes ? undefined : apiByKey(requestData.readInt16BE(0))?.name;
 }
@@ -102,7 +103,7 @@ async function open(deps: EnvelopeDeps, request: EnvelopeRequest, context: Reque
 interface Sender {
   readonly user: Pick<RequestContext, 'principal' | 'isByToken'>;
   readonly remoteAddress: string;
-  /** Of the envelope. */
+  /** The context of the Envelope request itself. */
   readonly context: RequestContext;
 }
 
@@ -128,7 +129,7 @@ function dispatch({ dispatcher, clock }: EnvelopeDeps, requestData: Buffer, send
     try {
       call = dispatcher.open(Chunks.of(requestData), owner, context.receivedAt);
     } catch {
-      // Its header is broken, or its version is not served here.
+      // The embedded request has a malformed header or an unsupported version.
       resolve(rejected(ErrorCode.UNSUPPORTED_VERSION));
       return;
     }
@@ -140,7 +141,7 @@ function dispatch({ dispatcher, clock }: EnvelopeDeps, requestData: Buffer, send
   });
 }
 
-/** A version and Kafka's DefaultPrincipalData, as `User:alice`. */
+/** Decodes a versioned DefaultPrincipalData into a principal such as `User:alice`. Returns undefined if malformed. */
 function userOf(bytes: Buffer | null): Sender['user'] | undefined {
   if (bytes === null || bytes.length < 2) return undefined;
   try {
@@ -152,7 +153,7 @@ function userOf(bytes: Buffer | null): Sender['user'] | undefined {
   }
 }
 
-/** Four or sixteen bytes, as Java's InetAddress has them. */
+/** Formats a 4-byte IPv4 or 16-byte IPv6 address. Returns undefined for any other length. */
 function addressOf(bytes: Buffer): string | undefined {
   if (bytes.length === 4) return bytes.join('.');
   if (bytes.length !== 16) return undefined;

@@ -1,4 +1,4 @@
-/** All handlers of the controller listener that the controller answers, in one list. */
+/** Returns the handlers of the controller listener, except those for the Raft APIs and Envelope. */
 import { bind, type BoundHandler } from '@tidelog/net';
 import { createAcls, deleteAcls, describeAcls } from './acls.ts';
 import { allocateProducerIds } from './allocate-producer-ids.ts';

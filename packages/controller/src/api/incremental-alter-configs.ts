@@ -1,4 +1,4 @@
-/** IncrementalAlterConfigs v0-1. */
+/** Handles IncrementalAlterConfigs v0-1. */
 import { handler } from '@tidelog/net';
 import { IncrementalAlterConfigs } from '@tidelog/protocol';
 import { decideIncrementalAlterConfigs, rejectedResources } from '../core/decisions/alter-configs.ts';

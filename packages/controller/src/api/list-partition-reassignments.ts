@@ -1,4 +1,4 @@
-/** ListPartitionReassignments v0. */
+/** Handles ListPartitionReassignments v0. */
 import { handler } from '@tidelog/net';
 import { ListPartitionReassignments } from '@tidelog/protocol';
 import { decideListPartitionReassignments } from '../core/decisions/list-partition-reassignments.ts';

@@ -23,14 +23,14 @@ async function start(): Promise<{ harness: ShellHarness; waits: number[]; as: (v
 const topics = (...names: string[]) =>
   names.map((name) => ({ name, numPartitions: 130, replicationFactor: 1, assignments: [], configs: [] }));
 
-test('who has made too many partitions is rejected, and may go on after a while', async () => {
+test('a client that exceeds controller_mutation_rate is rejected until its throttle time ends', async () => {
   const { harness, waits, as } = await start();
   const create = async (names: string[], version: number, validateOnly = false): Promise<(number | undefined)[]> => {
     const answer = harness.ask(CreateTopics, { topics: topics(...names), timeoutMs: 0, validateOnly }, as(version));
     harness.quorum.commit();
     return (await answer).topics.map(({ errorCode }) => errorCode);
   };
-  // What the quota gives in eleven seconds may be made at once.
+  // The allowed burst is the quota for all 11 one-second windows.
   expect(await create(['dry'], 7, true)).toEqual([ErrorCode.NONE]);
   expect(await create(['a', 'b'], 7)).toEqual([ErrorCode.NONE, ErrorCode.THROTTLING_QUOTA_EXCEEDED]);
   expect(waits).toEqual([2000]);
@@ -50,7 +50,7 @@ test('who has made too many partitions is rejected, and may go on after a while'
   expect(await create(['b'], 7)).toEqual([ErrorCode.NONE]);
 });
 
-test('a client that does not know the error is let through and has to be silent after it', async () => {
+test('an older client that exceeds controller_mutation_rate is throttled instead of rejected', async () => {
   const { harness, waits, as } = await start();
   const answer = harness.ask(CreateTopics, { topics: topics('a', 'b'), timeoutMs: 0, validateOnly: false }, as(5));
   harness.quorum.commit();

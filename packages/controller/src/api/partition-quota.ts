@@ -1,6 +1,7 @@
 /**
- * The quota `controller_mutation_rate` of clients that make or delete partitions (KIP-599). A request that finds it
- * used up is rejected, from the version on in which clients know that error; older ones are let through, and wait then.
+ * Enforces the `controller_mutation_rate` quota on partition creation and deletion (KIP-599). A request over the quota
+ * fails with THROTTLING_QUOTA_EXCEEDED if its version supports that error. Older requests succeed and are then
+ * throttled.
  */
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
@@ -15,7 +16,7 @@ export function partitionQuotaOf(
   context: RequestContext,
   strictSince: number,
 ): PartitionQuota | undefined {
-  // Nodes make topics that everybody needs; what clients ask for comes in envelopes.
+  // Requests from brokers themselves are exempt. Forwarded client requests are not privileged.
   if (context.isPrivileged || !quotas.isSet(quota)) return undefined;
   const isStrict = context.apiVersion >= strictSince;
   return {
@@ -23,7 +24,7 @@ export function partitionQuotaOf(
       const owedMs = isStrict ? quotas.throttleMs(quota, context) : 0;
       if (owedMs > 0) {
         context.throttle(owedMs);
-        const detail = `The quota ${quota} of this client is used up: try again in ${Math.ceil(owedMs)} ms.`;
+        const detail = `The client has exceeded its ${quota} quota. Retry in ${Math.ceil(owedMs)} ms.`;
         return rejection(ErrorCode.THROTTLING_QUOTA_EXCEEDED, detail);
       }
       const waitMs = quotas.charge(quota, context, partitions);

@@ -1,4 +1,4 @@
-/** What the quorum answers by itself on a controller listener, to those who may do it to the cluster. */
+/** Returns the handlers for the Raft APIs, each guarded by an authorization check on the cluster resource. */
 import { bind, handler, type BoundHandler, type RequestContext, type VersionRange } from '@tidelog/net';
 import {
   AddRaftVoter,

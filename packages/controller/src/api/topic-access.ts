@@ -1,4 +1,4 @@
-/** What clients may do to topics, which a permission on the whole cluster can stand for. */
+/** The ACL operations on topics. A cluster-level CREATE or DELETE permission covers all topics. */
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
@@ -6,7 +6,7 @@ import type { ControllerDeps } from './controller-deps.ts';
 
 export type TopicOperation = 'CREATE' | 'DELETE' | 'ALTER' | 'DESCRIBE' | 'DESCRIBE_CONFIGS';
 
-/** Answers by name. */
+/** Returns true if the client is authorized for the operation on the named topic. */
 export type TopicAccess = (operation: TopicOperation, topic: string) => boolean;
 
 export function topicAccess({ authorizer }: ControllerDeps, context: RequestContext): TopicAccess {

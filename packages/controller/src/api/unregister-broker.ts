@@ -1,4 +1,4 @@
-/** UnregisterBroker v0. */
+/** Handles UnregisterBroker v0. */
 import { handler } from '@tidelog/net';
 import { UnregisterBroker } from '@tidelog/protocol';
 import { decideUnregisterBroker } from '../core/decisions/unregister-broker.ts';

@@ -1,6 +1,6 @@
 /**
- * UpdateFeatures v0-2. kraft.version is decided with the other features, all or none, and raised by the quorum itself;
- * its records come before theirs.
+ * Handles UpdateFeatures v0-2. An update of kraft.version is validated together with the other features, all or
+ * nothing. The Raft layer then writes it, before the records of the other features.
  */
 import { handler } from '@tidelog/net';
 import { ErrorCode, UpdateFeatures } from '@tidelog/protocol';
@@ -35,7 +35,7 @@ function decide(
   if (update === undefined) return decideUpdateFeatures(context, request, apiVersion);
   const rejection = kraftVersion.reject(update.maxVersionLevel);
   if (rejection !== undefined) {
-    const errorMessage = `No feature was changed, because of ${quorumFeature}: ${rejection}.`;
+    const errorMessage = `No features were updated because the ${quorumFeature} update is invalid: ${rejection}.`;
     const response = { errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage, results: [] };
     return { records: [], response };
   }
@@ -47,6 +47,6 @@ function decide(
   const answer = { ...response, results: [...(response.results ?? []), result] };
   if (request.validateOnly) return { records: [], response: answer };
   kraftVersion.raise(update.maxVersionLevel);
-  // The answer waits for the last record, which is committed after the quorum's own.
+  // Append a no-op, so that the response waits until the preceding kraft.version record is committed.
   return { records: [...decision.records, { type: 'noOp' }], response: answer };
 }

@@ -1,13 +1,14 @@
 /**
- * Notices that a broker's connection broke, which a killed process' kernel says at once, long before its session ends.
+ * Detects that a broker's connection has closed. When a process is killed, this happens long before its session
+ * expires.
  */
 import type { RequestContext } from '@tidelog/net';
 import type { DecisionMaker } from './controller-deps.ts';
 
-/** Of each connection, the broker that it was last seen to be. */
+/** For each controller, maps a connection ID to the broker that last used the connection. */
 const watched = new WeakMap<DecisionMaker, Map<number, number>>();
 
-/** Tells the controller when the connection of this request closes. Cheap to call for each request of a connection. */
+/** Notifies the controller when this request's connection closes. It is cheap to call for every request. */
 export function watchConnection(controller: DecisionMaker, brokerId: number, context: RequestContext): void {
   const { connectionId } = context;
   let connections = watched.get(controller);

@@ -1,11 +1,11 @@
 /**
- * Since when each broker that holds replicas has been away, and whose replicas are being made anew because of that.
- * Soft state: an active controller begins to count anew, and a move that its predecessor began is completed like any
- * other.
+ * Tracks how long each broker with replicas has been offline, and which of its replicas are being replaced. This state
+ * is not persisted. A new active controller restarts the clock and treats its predecessor's replacements as ordinary
+ * reassignments.
  */
 import type { Millis } from '@tidelog/core';
 
-/** A partition that gets a replica in the place of one on a broker that is away. */
+/** A reassignment that replaces a partition's replica on the offline broker `lost`. */
 export interface Replacement {
   readonly topic: string;
   readonly partitionId: number;
@@ -16,18 +16,18 @@ export class Absences {
   readonly #since = new Map<number, Millis>();
   #replacements: readonly Replacement[] = [];
 
-  /** What this controller has begun and not seen the end of. */
+  /** The replacements that this controller has started and that are still in progress. */
   get replacements(): readonly Replacement[] {
     return this.#replacements;
   }
 
-  /** Takes in who is away now. */
+  /** Updates the set of offline brokers, recording `now` for those that are newly offline. */
   look(away: readonly number[], now: Millis): void {
     for (const id of this.#since.keys()) if (!away.includes(id)) this.#since.delete(id);
     for (const id of away) if (!this.#since.has(id)) this.#since.set(id, now);
   }
 
-  /** Brokers that have been away for so long. */
+  /** Returns the brokers that have been offline for at least `durationMs`. */
   longerThan(durationMs: Millis, now: Millis): number[] {
     return [...this.#since].filter(([, since]) => now - since >= durationMs).map(([id]) => id);
   }

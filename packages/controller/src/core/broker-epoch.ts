@@ -1,6 +1,5 @@
 /**
- * Whether a broker that asks for something is the one that is registered. A former incarnation, or one that was
- * registered again, must not act on behalf of its successor.
+ * Validates the broker epoch of a request, so that a previous incarnation of a broker cannot act for the current one.
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';

@@ -1,12 +1,12 @@
 /**
- * What the active controller knows of each broker's life: when it was last heard of, how far it has read the metadata,
- * whether its connection broke. Soft state: never replicated, never rolled back, begun anew by each active controller,
- * which expects to hear of every unfenced broker soon: brokers send a heartbeat when they learn of a new controller.
- * For the same reason a new controller takes nobody for caught up who has not read what it found when it began.
+ * Tracks broker liveness on the active controller, like Kafka's `BrokerHeartbeatManager`: each broker's session
+ * deadline, metadata offset and connection. This state is not replicated or rolled back. A new active controller starts
+ * empty and expects a prompt heartbeat from every unfenced broker, because brokers send one when they discover a new
+ * controller. It considers a broker caught up only at the metadata offset at which it became active.
  *
- *   heartbeat ─▶ fresh ──(silent for the session timeout)──▶ expired: fence
- *                  └──(connection broke)─▶ grace ──(no heartbeat)──▶ expired: fence
- *   new controller ─▶ expected ──(not heard of for the failover grace)──▶ expired: fence
+ *    heartbeat ─▶ live ──(no heartbeat for the session timeout)──▶ expired: fence
+ *                   └──(connection closed)─▶ grace ──(no heartbeat)──▶ expired: fence
+ *    new controller ─▶ expected ──(no heartbeat within the failover grace)──▶ expired: fence
  */
 import type { Millis } from '@tidelog/core';
 import { Absences } from './absences.ts';
@@ -16,7 +16,7 @@ export interface Contact {
   readonly brokerId: number;
   readonly brokerEpoch: number;
   readonly metadataOffset: number;
-  /** The connection that the heartbeat came by; -1 when it has none. */
+  /** The ID of the connection on which the heartbeat arrived, or -1 if there is none. */
   readonly connectionId: number;
 }
 
@@ -24,9 +24,11 @@ interface Session {
   brokerEpoch: number;
   expiresAt: Millis;
   metadataOffset: number;
-  /** The connection that it was last heard on; undefined when it was not heard since, or since the connection broke. */
+  /** The connection of the last heartbeat. Undefined before the first one and after that connection closes. */
   connectionId: number | undefined;
-  /** The offset that all active brokers must have read before this one may stop; -1 when it is not stopping. */
+  /**
+   * The metadata offset that all active brokers must reach before this one may shut down, or -1 if it is not stopping.
+   */
   controlledShutdownOffset: number;
 }
 
@@ -36,11 +38,13 @@ type Timeouts = Pick<
 >;
 
 export class BrokerSessions {
-  /** Of brokers that hold replicas. */
+  /** Tracks the offline brokers that host replicas. */
   readonly absences = new Absences();
   readonly #timeouts: Timeouts;
   readonly #sessions = new Map<number, Session>();
-  /** Up to where a broker must have read to know what it leads no more: who was silent may believe that it does. */
+  /**
+   * For each broker, the metadata offset at which it lost leaderships. Below it, the broker may still act as leader.
+   */
   readonly #mustHaveRead = new Map<number, number>();
   #beganAt = -1;
 
@@ -48,7 +52,7 @@ export class BrokerSessions {
     this.#timeouts = timeouts;
   }
 
-  /** Expects to hear of a broker that is registered but was not heard of by this controller. */
+  /** Starts a failover grace period for a registered broker that has not contacted this controller yet. */
   expect({ brokerId, brokerEpoch }: { brokerId: number; brokerEpoch: number }, now: Millis): void {
     const { brokerSessionTimeoutMs, controllerFailoverGraceMs } = this.#timeouts;
     const expiresAt = now + Math.min(brokerSessionTimeoutMs, controllerFailoverGraceMs);
@@ -56,7 +60,7 @@ export class BrokerSessions {
     this.#sessions.set(brokerId, { brokerEpoch, expiresAt, ...unheard });
   }
 
-  /** A heartbeat, or a registration, came in. */
+  /** Renews a broker's session after a heartbeat or registration. */
   touch(contact: Contact, now: Millis): void {
     const { brokerId, brokerEpoch, metadataOffset, connectionId } = contact;
     const previous = this.#sessions.get(brokerId);
@@ -70,7 +74,7 @@ export class BrokerSessions {
     });
   }
 
-  /** A connection broke: a broker that was last heard on it gets the time to reconnect, no more. */
+  /** Shortens a broker's session to the reconnect grace period if its heartbeat connection has closed. */
   connectionLost(brokerId: number, connectionId: number, now: Millis): void {
     const session = this.#sessions.get(brokerId);
     if (session?.connectionId !== connectionId) return;
@@ -78,13 +82,13 @@ export class BrokerSessions {
     session.expiresAt = Math.min(session.expiresAt, now + this.#timeouts.brokerReconnectGraceMs);
   }
 
-  /** This process stood still: what was sent meanwhile is still to be read. Half a session holds a heartbeat. */
+  /** Extends all sessions to at least half a timeout after this process stalled, so that queued heartbeats get read. */
   postpone(now: Millis): void {
     const atLeast = now + this.#timeouts.brokerSessionTimeoutMs / 2;
     for (const session of this.#sessions.values()) session.expiresAt = Math.max(session.expiresAt, atLeast);
   }
 
-  /** A session that is over is looked at again then, not before. */
+  /** Reschedules an expired session, so that fencing continues at time `at`. */
   lookAgainAt(brokerId: number, at: Millis): void {
     const session = this.#sessions.get(brokerId);
     if (session !== undefined) session.expiresAt = at;
@@ -94,7 +98,7 @@ export class BrokerSessions {
     this.#sessions.delete(brokerId);
   }
 
-  /** Forgets everything; what an active controller knows begins with the metadata up to this offset. */
+  /** Resets all state. `beginAt` is the metadata offset at which this controller became active. */
   clear({ beginAt = -1 }: { readonly beginAt?: number } = {}): void {
     this.#sessions.clear();
     this.#mustHaveRead.clear();
@@ -102,23 +106,23 @@ export class BrokerSessions {
     this.#beganAt = beginAt;
   }
 
-  /** The record at the offset, or one before it, takes leaderships from the broker. */
+  /** Notes that the records up to `offset` move partition leaderships away from the broker. */
   leadershipsTaken(brokerId: number, offset: number): void {
     this.#mustHaveRead.set(brokerId, offset);
   }
 
-  /** Whether a broker that has read so far knows what it leads. */
+  /** Returns true if a broker at this metadata offset knows about all leaderships that it has lost. */
   isCaughtUp(brokerId: number, metadataOffset: number): boolean {
     return metadataOffset >= (this.#mustHaveRead.get(brokerId) ?? this.#beganAt);
   }
 
-  /** Whether this very incarnation was heard of, and is still there as far as anybody can know. */
+  /** Returns true if this incarnation of the broker has an unexpired session and an open connection. */
   isLive(brokerId: number, brokerEpoch: number, now: Millis): boolean {
     const session = this.#sessions.get(brokerId);
     return session?.brokerEpoch === brokerEpoch && session.connectionId !== undefined && session.expiresAt > now;
   }
 
-  /** Brokers that are silent for too long. */
+  /** Returns the IDs of the brokers whose session has expired. */
   expired(now: Millis): readonly number[] {
     return [...this.#sessions].filter(([, { expiresAt }]) => expiresAt <= now).map(([brokerId]) => brokerId);
   }

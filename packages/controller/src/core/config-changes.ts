@@ -1,6 +1,6 @@
 /**
- * Dynamic configs of one resource: from operations to the texts that will be set, judged as a whole, and to records for
- * what differs. Rejects unknown resources and keys, values that are not allowed, and lists where there is none.
+ * Applies config operations to one resource, validates the resulting dynamic config as a whole, and generates records
+ * for the keys that changed. Rejects unknown resources and keys, invalid values, and list operations on other types.
  */
 import {
   configDefinitions,
@@ -27,7 +27,7 @@ export interface ConfigResource {
 
 export const ConfigOperation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
-/** The longest string of the protocol: no answer to DescribeConfigs could have a longer value. */
+/** The maximum length of a protocol string. A longer value could not be returned by DescribeConfigs. */
 const valueMaxBytes = 0x7fff;
 
 export interface ConfigChange {
@@ -38,7 +38,7 @@ export interface ConfigChange {
 
 export type TopicConfigs = readonly { readonly name: string; readonly value: string | null }[];
 
-/** Configs of a topic that is to be created. */
+/** Validates the configs of a topic that is being created. */
 export function judgeTopicConfigs(configs: TopicConfigs): Verdict {
   if (configs.length === 0) return undefined;
   if (hasDuplicates(configs.map(({ name }) => name))) {
@@ -54,7 +54,7 @@ export function judgeTopicConfigs(configs: TopicConfigs): Verdict {
   return judged(() => validateTopicConfig(texts));
 }
 
-/** The records that change a resource's configs as told; `replace` drops what is not named (legacy AlterConfigs). */
+/** Returns the records that apply `changes` to a resource. `replace` deletes all other keys (legacy AlterConfigs). */
 export function planConfigChanges(
   context: DecisionContext,
   resource: ConfigResource,
@@ -120,8 +120,8 @@ function judgeBrokerName(cluster: DecisionContext['image']['cluster'], name: str
     return rejection(ErrorCode.INVALID_REQUEST, 'Unable to parse broker name as a base 10 number.');
   }
   const id = Number(name);
-  // A broker looks for its configs under one name.
-  if (name !== String(id)) return rejection(ErrorCode.INVALID_REQUEST, `Name the broker ${id}, not ${name}.`);
+  // Reject leading zeros, because a broker looks up its configs only under its canonical ID.
+  if (name !== String(id)) return rejection(ErrorCode.INVALID_REQUEST, `Invalid broker name ${name}: use ${id}.`);
   if (cluster.broker(id) !== undefined || cluster.controllers.has(id)) return undefined;
   return rejection(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${id} found.`);
 }
@@ -178,7 +178,7 @@ function elements(list: string): string[] {
     .filter((element) => element !== '');
 }
 
-/** While eligible leader replicas are kept, every node must have the same min.insync.replicas at hand (KIP-966). */
+/** Enforces that min.insync.replicas is set at the cluster level and not per broker while ELR is enabled (KIP-966). */
 function judgeElr(
   { image }: DecisionContext,
   { resourceType, resourceName }: ConfigResource,

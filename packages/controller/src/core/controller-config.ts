@@ -1,25 +1,24 @@
 /**
- * What an operator can set about the controller, under Kafka's names in camel case. Times are milliseconds on the
- * monotonic clock. The defaults are Kafka's (KRaftConfigs, ReplicationConfigs) except where a comment says otherwise.
+ * The controller's configuration. Field names follow Kafka's keys, and durations are in milliseconds. The defaults are
+ * Kafka's (KRaftConfigs, ReplicationConfigs) unless a comment says otherwise.
  */
 import type { Millis } from '@tidelog/core';
 import type { MetadataRecord, SupportedFeature } from '@tidelog/metadata';
 import type { TokenSecret } from '@tidelog/security/sasl';
 
 export interface ControllerConfig {
-  /** broker.session.timeout.ms: a broker that is silent for so long is fenced. */
+  /** broker.session.timeout.ms: a broker that sends no heartbeat for this long is fenced. */
   readonly brokerSessionTimeoutMs: Millis;
   /**
-   * How long a broker whose heartbeat connection broke may take to come back before it is fenced, if its session does
-   * not end earlier. A process that was killed is noticed by its closed socket long before its session times out; one
-   * that lives connects again at once.
-   * Not one of Kafka's: Infinity turns it off.
+   * How long a broker has to reconnect after its heartbeat connection closes before it is fenced, unless its session
+   * expires first. This detects a killed process long before its session times out, while a live broker reconnects
+   * immediately. Infinity disables it. Kafka has no such setting.
    */
   readonly brokerReconnectGraceMs: Millis;
   /**
-   * How long a new active controller waits to hear of a broker that was alive under the former one. Brokers report to a
-   * new controller at once, so one that does not died with the former or cannot reach the new one.
-   * Not one of Kafka's, which waits for a whole session.
+   * How long a new active controller waits for a heartbeat from a broker that was unfenced before the failover. Brokers
+   * contact a new controller immediately, so one that does not has failed or cannot reach it. Kafka has no such setting
+   * and waits for a full session timeout.
    */
   readonly controllerFailoverGraceMs: Millis;
   /** default.replication.factor */
@@ -34,9 +33,9 @@ export interface ControllerConfig {
   readonly leaderImbalanceCheckIntervalMs: Millis;
   /** unclean.leader.election.interval.ms */
   readonly uncleanLeaderElectionIntervalMs: Millis;
-  /** replace.lost.replicas.after.ms; Infinity: never. Not one of Kafka's. */
+  /** replace.lost.replicas.after.ms, or Infinity to disable replacement. Kafka has no such setting. */
   readonly replaceLostReplicasAfterMs: Millis;
-  /** Made of delegation.token.secret.key; undefined where there is none, and no delegation tokens either. */
+  /** Derived from delegation.token.secret.key. Undefined if that is not set, which disables delegation tokens. */
   readonly tokenSecret: TokenSecret | undefined;
   /** delegation.token.max.lifetime.ms */
   readonly tokenMaxLifetimeMs: Millis;
@@ -44,18 +43,18 @@ export interface ControllerConfig {
   readonly tokenExpiryMs: Millis;
   /** delegation.token.expiry.check.interval.ms */
   readonly tokenExpiryCheckIntervalMs: Millis;
-  /** More partitions than this in one CreateTopics or CreatePartitions request are a POLICY_VIOLATION. */
+  /** A CreateTopics or CreatePartitions request that adds more partitions than this fails with POLICY_VIOLATION. */
   readonly maxPartitionsPerRequest: number;
-  /** server.properties as texts by key: the defaults under the dynamic configs. */
+  /** The static configuration from server.properties, which dynamic configs override. */
   readonly staticConfigs: ReadonlyMap<string, string>;
   /**
-   * The features that this build speaks, at the levels of Kafka 4.3; one that Tidelog lacks is not in the list.
-   * A new cluster begins with their highest levels.
+   * The features that this build supports, with the levels of Kafka 4.3. A new cluster starts at the highest level of
+   * each.
    */
   readonly supportedFeatures: readonly SupportedFeature[];
-  /** Other levels for a new cluster, by feature name. */
+  /** Overrides the initial feature levels of a new cluster, by feature name. */
   readonly bootstrapFeatures: ReadonlyMap<string, number>;
-  /** More of what a new cluster begins with. */
+  /** Additional records to write when a new cluster is bootstrapped. */
   readonly bootstrapRecords: readonly MetadataRecord[];
 }
 

@@ -1,12 +1,12 @@
 /**
- * The metadata as the controller of one node sees it: what is committed, and on the active one also what it has decided
- * since and not yet seen committed. Later decisions build on the latter.
+ * The controller's view of the metadata: the committed image and, on the active controller, the images of the batches
+ * that are appended but not yet committed. New decisions are based on the latest image.
  *
- *   committed ──▶ [batch to 12] ──▶ [batch to 15] ──▶ image, what decisions see
- *       ▲  commitTo(12) moves this up; revert() drops everything to the right of it
+ *    committed ──▶ [batch to 12] ──▶ [batch to 15] ──▶ image, used for decisions
+ *        ▲  commitTo(12) advances this; revert() discards everything to its right
  *
- * Images share structure, so keeping one per uncommitted batch costs what the batches changed. The indexes follow the
- * newest image and are counted anew after a revert, which happens only when leadership is lost.
+ * Images share structure, so each uncommitted batch costs only the memory of its changes. The indexes track the latest
+ * image and are rebuilt after a revert, which happens only when leadership is lost.
  */
 import { assert, must } from '@tidelog/core';
 import {
@@ -19,7 +19,7 @@ import {
 import { PartitionIndex } from './partition-index.ts';
 import { TopicCollisions } from './topic-names.ts';
 
-/** Records that fit the newest image, not yet part of it. */
+/** Records that have been validated against the latest image but not yet applied to it. */
 export interface Prepared {
   readonly delta: MetadataDelta;
 }
@@ -27,12 +27,12 @@ export interface Prepared {
 export class ControllerState {
   #committed: MetadataImage = emptyMetadataImage;
   #image: MetadataImage = emptyMetadataImage;
-  /** Oldest first; each image contains the ones before it. */
+  /** The image after each uncommitted batch, oldest first. */
   #uncommitted: MetadataImage[] = [];
   #index = new PartitionIndex();
   #collisions = new TopicCollisions();
 
-  /** With everything decided so far. */
+  /** The latest metadata image, including uncommitted records. */
   get image(): MetadataImage {
     return this.#image;
   }
@@ -53,21 +53,21 @@ export class ControllerState {
     return this.#uncommitted.length > 0;
   }
 
-  /** Replays a decision's records beside the state. Throws ReplayError when they do not fit it. */
+  /** Replays records into a delta without changing the state. Throws ReplayError if they conflict with the image. */
   prepare(records: readonly AnyMetadataRecord[]): Prepared {
     const delta = new MetadataDelta(this.#image);
     for (const record of records) delta.replay(record);
     return { delta };
   }
 
-  /** The prepared records were appended, the last one at this offset: decisions see them from now on. */
+  /** Applies prepared records after they have been appended. `provenance` has the offset of the last one. */
   appended({ delta }: Prepared, provenance: MetadataProvenance): void {
-    assert(delta.image === this.#image, 'records were prepared on an older image');
+    assert(delta.image === this.#image, 'the metadata image changed after the records were prepared');
     this.#advance(delta, provenance);
     this.#uncommitted.push(this.#image);
   }
 
-  /** The log is committed up to this offset, as this controller wrote it. */
+  /** Marks the batches that this controller appended as committed, up to the given offset. */
   commitTo(provenance: MetadataProvenance): void {
     let count = 0;
     while (count < this.#uncommitted.length && must(this.#uncommitted[count]).offset <= provenance.offset) count++;
@@ -79,23 +79,23 @@ export class ControllerState {
     if (this.#uncommitted.length === 0) this.#image = this.#committed;
   }
 
-  /** What was not committed never happened. */
+  /** Discards all uncommitted changes. */
   revert(): void {
     if (this.#uncommitted.length === 0) return;
     this.#uncommitted = [];
     this.#restart(this.#committed);
   }
 
-  /** Records that another controller decided, or this one in an earlier life. */
+  /** Applies committed records written by another controller, or by this one in an earlier epoch. */
   replay(records: Iterable<AnyMetadataRecord>, provenance: MetadataProvenance): void {
-    assert(this.#uncommitted.length === 0, 'replaying committed records over uncommitted ones');
+    assert(this.#uncommitted.length === 0, 'cannot replay committed records while there are uncommitted changes');
     const delta = new MetadataDelta(this.#image);
     for (const record of records) delta.replay(record);
     this.#advance(delta, provenance);
     this.#committed = this.#image;
   }
 
-  /** Everything anew from a snapshot. */
+  /** Replaces the whole state with the contents of a snapshot. */
   reset(records: Iterable<AnyMetadataRecord>, provenance: MetadataProvenance): void {
     this.#uncommitted = [];
     const delta = new MetadataDelta(emptyMetadataImage);

@@ -1,6 +1,6 @@
 /**
- * The one shape of everything the controller decides: from what it knows and a request to records and a response. The
- * records become true when they are committed, and the response is given then; until then later decisions see them.
+ * A decision is a function from the controller's state and a request to metadata records and a response, like Kafka's
+ * `ControllerResult`. Later decisions see the records immediately, but the response is sent only after they commit.
  */
 import type { Millis, Random } from '@tidelog/core';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
@@ -10,37 +10,37 @@ import type { PartitionIndex } from './partition-index.ts';
 import type { Verdict } from './rejection.ts';
 import type { TopicCollisions } from './topic-names.ts';
 
-/** What a decision may look at. */
+/** The controller state that a decision can read. */
 export interface DecisionContext {
   readonly clusterId: string;
   readonly config: ControllerConfig;
-  /** The metadata with everything decided so far, committed or not. */
+  /** The latest metadata image, including uncommitted records. */
   readonly image: MetadataImage;
   readonly index: PartitionIndex;
   readonly collisions: TopicCollisions;
   readonly sessions: BrokerSessions;
-  /** On the monotonic clock. */
+  /** The current monotonic time. */
   readonly now: Millis;
-  /** In milliseconds since 1970. */
+  /** The current wall-clock time, in milliseconds since the Unix epoch. */
   readonly wallNow: number;
   /** The offset that the first record of this decision will have. */
   readonly nextOffset: number;
-  /** Seeded by the world: topic ids and where placement begins. */
+  /** The source of randomness for topic IDs and replica placement. */
   readonly random: Random;
-  /** Of the client that asks; absent where none is for it. */
+  /** The requesting client's partition mutation quota, or undefined if no quota applies. */
   readonly partitionQuota?: PartitionQuota | undefined;
 }
 
-/** How many partitions a client may still make or delete (controller_mutation_rate). */
+/** Limits the rate at which a client creates or deletes partitions (controller_mutation_rate). */
 export interface PartitionQuota {
-  /** Takes so many, or says why the client has to wait first. */
+  /** Charges `partitions` to the quota, or returns THROTTLING_QUOTA_EXCEEDED if the client must wait. */
   take(partitions: number): Verdict;
 }
 
 export interface Decision<Response> {
-  /** Appended as one atomic batch, unless `divisible` is set. */
+  /** The records to append. They form one atomic batch unless `divisible` is set. */
   readonly records: readonly MetadataRecord[];
   readonly response: Response;
-  /** Every prefix of the records leaves a state that can be gone on from: many of them may take several batches. */
+  /** True if every prefix of the records leaves a consistent state, so they may be split into several batches. */
   readonly divisible?: boolean;
 }

@@ -1,5 +1,5 @@
 /**
- * The directory ids that are no directories (KIP-858): the first hundred UUIDs are reserved, three have a meaning.
+ * Returns true for a reserved directory ID (KIP-858). The first 100 UUIDs are reserved for values such as UNASSIGNED.
  */
 import { uuidToBytes, type Uuid } from '@tidelog/core';
 

@@ -1,6 +1,6 @@
-/** Short lists of broker ids and the like, compared and subtracted. */
+/** Set operations on short lists, such as lists of broker IDs. */
 
-/** The elements of a list that are not in the other, in order. */
+/** Returns the elements of `list` that are not in `excluded`, in their original order. */
 export function without<T>(list: readonly T[], gone: readonly T[]): readonly T[] {
   return gone.length === 0 ? list : list.filter((element) => !gone.includes(element));
 }
@@ -9,7 +9,7 @@ export function sameList<T>(a: readonly T[], b: readonly T[]): boolean {
   return a === b || (a.length === b.length && a.every((element, at) => element === b[at]));
 }
 
-/** Whether two lists without duplicates have the same elements, in whatever order. */
+/** Returns true if two duplicate-free lists have the same elements in any order. */
 export function sameMembers<T>(a: readonly T[], b: readonly T[]): boolean {
   return a === b || (a.length === b.length && a.every((element) => b.includes(element)));
 }
@@ -18,7 +18,7 @@ export function hasDuplicates(list: readonly unknown[]): boolean {
   return new Set(list).size !== list.length;
 }
 
-/** The elements that a list has more than once. */
+/** Returns the elements that occur more than once. */
 export function duplicatesOf<T>(list: Iterable<T>): ReadonlySet<T> {
   const seen = new Set<T>();
   const duplicates = new Set<T>();

@@ -1,12 +1,10 @@
-/**
- * Replica lists that a person wrote: what they must be like before anything is done with them.
- */
+/** Validates manual replica assignments. */
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
 import { rejection, type Verdict } from './rejection.ts';
 
-/** INVALID_REPLICA_ASSIGNMENT unless the brokers exist, each once, and as many as `replicationFactor` if given. */
+/** Returns INVALID_REPLICA_ASSIGNMENT unless the brokers are registered, distinct and match `replicationFactor`. */
 export function judgeAssignment(
   { image }: Pick<DecisionContext, 'image'>,
   brokerIds: readonly number[],

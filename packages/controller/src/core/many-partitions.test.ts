@@ -1,4 +1,4 @@
-/** Decisions with more records than a call takes arguments. */
+/** Tests that decisions with very many records do not overflow the stack by spreading them as call arguments. */
 import { ConfigResourceType } from '@tidelog/config';
 import { must, randomUuid } from '@tidelog/core';
 import { beforeAll, expect, test } from 'vitest';
@@ -11,7 +11,7 @@ const count = 20_000;
 const harness = new CoreHarness({ staticConfigs: new Map([['min.insync.replicas', '2']]) });
 const broker = () => must(harness.state.image.cluster.broker(1));
 
-/** With a stack that takes half as many arguments as there are partitions. That of a process takes about 125,000. */
+/** Runs `decide` with stack space for only `count / 2` call arguments. A default stack holds about 125,000. */
 function onSmallStack<T>(decide: () => T): T {
   const under = <R>(filling: number, call: () => R): R => Reflect.apply(call, undefined, new Array<undefined>(filling));
   let most = 0;
@@ -25,7 +25,7 @@ function onSmallStack<T>(decide: () => T): T {
   return under(most - count / 2, decide);
 }
 
-// Broker 1 leads all partitions alone, and broker 2 is eligible for them. No test applies what it decides.
+// Broker 1 leads all partitions and broker 2 is in their ELR. The tests share this state and do not change it.
 beforeAll(() => {
   harness.bringUp([1, 2]);
   harness.createTopic('t', { assignments: [[1, 2]] });
@@ -37,7 +37,7 @@ beforeAll(() => {
   harness.state.appended(harness.state.prepare(records), { offset: harness.nextOffset - 1, epoch: 1 });
 });
 
-test('a broker that is eligible for very many partitions registers after a crash', () => {
+test('registering after a crash with 20,000 ELR entries does not overflow the stack', () => {
   const request = {
     brokerId: 2,
     clusterId: 'cluster',
@@ -52,7 +52,7 @@ test('a broker that is eligible for very many partitions registers after a crash
   expect(onSmallStack(() => decideRegisterBroker(harness.context, request, 2)).records.length).toBe(count + 1);
 });
 
-test('a directory with very many replicas goes offline', () => {
+test('a failed log directory with 20,000 replicas does not overflow the stack', () => {
   const request = {
     brokerId: 1,
     brokerEpoch: broker().epoch,
@@ -65,7 +65,7 @@ test('a directory with very many replicas goes offline', () => {
   expect(onSmallStack(() => decideBrokerHeartbeat(harness.context, request, 1)).records.length).toBe(count + 1);
 });
 
-test('min.insync.replicas is lowered for very many partitions with eligible replicas', () => {
+test('lowering min.insync.replicas for 20,000 partitions with an ELR does not overflow the stack', () => {
   const configs = [{ name: 'min.insync.replicas', value: '1' }];
   const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
   expect(

@@ -1,7 +1,7 @@
 /**
- * What a changed min.insync.replicas means for partitions that keep eligible leader replicas (KIP-966): an ISR that is
- * large enough by the new value commits without them, so they are not eligible any more. A reassignment that waited
- * for more replicas in sync may be complete by it.
+ * Updates partitions after min.insync.replicas changes. If an ISR now meets the minimum, it can commit records without
+ * the eligible leader replicas, so the ELR is cleared (KIP-966). A reassignment that was waiting for a larger ISR may
+ * complete.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
@@ -9,7 +9,7 @@ import { planChange, topicsOf } from './partition-changes.ts';
 import { minInSyncReplicas, minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface MinInSyncReplicasChange {
-  /** The topics' own values by name; null where the topic's own value goes. */
+  /** The new topic-level values by topic name. Null means that the override is deleted. */
   readonly topics: ReadonlyMap<string, string | null>;
   readonly clusterDefault?: { readonly value: string | null };
 }

@@ -1,6 +1,4 @@
-/**
- * A partition's first record: all active replicas are in sync, the first of them leads.
- */
+/** Builds the record of a new partition. All active replicas start in the ISR, and the first of them is the leader. */
 import type { Uuid } from '@tidelog/core';
 import { newPartition, type PartitionRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
@@ -14,7 +12,7 @@ export interface NewPartition {
   readonly replicas: readonly number[];
 }
 
-/** The partition's record; undefined when none of the replicas is active. */
+/** Returns the record for a new partition, or undefined if none of its replicas is active. */
 export function newPartitionRecord(context: DecisionContext, partition: NewPartition): PartitionRecord | undefined {
   const { topicId, partitionId, replicas } = partition;
   const { cluster } = context.image;
@@ -26,8 +24,8 @@ export function newPartitionRecord(context: DecisionContext, partition: NewParti
 }
 
 /**
- * Placement over the registered brokers. One that shuts down, or has no room while others do, counts as fenced: it gets
- * a replica where there are too few others.
+ * Creates a replica placer for the registered brokers. A broker in controlled shutdown is treated as fenced, and so is
+ * a fully cordoned one unless all are. Such brokers get replicas only if there are too few others.
  */
 export function placementOf({ image: { cluster }, random }: DecisionContext): Placement {
   const brokers = [...cluster.brokers.values()];

@@ -1,6 +1,6 @@
 /**
- * What a failed log directory means (KIP-858): it leaves the broker's registration, and the replicas in it leave the
- * ISR and the leadership, while the broker goes on with its other directories.
+ * Returns the records for failed log directories (KIP-858). The directories are removed from the broker's registration,
+ * and their replicas leave the ISR and lose leadership. The broker keeps serving from its other directories.
  */
 import { DirectoryId, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
 import type { Uuid } from '@tidelog/core';
@@ -21,7 +21,7 @@ export function planDirectoriesOffline(
   for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
     for (const [partitionId, partition] of topic.partitions) {
       const directory = partition.directories[partition.replicas.indexOf(brokerId)];
-      // A full one may be in it. Made anew in another, nobody would know that it is empty.
+      // A FULL replica may have been in the failed directory and could be recreated empty, so drop it from the ELR.
       const unclean = directory === DirectoryId.FULL && partition.elr.includes(brokerId);
       const isCounted = partition.isr.includes(brokerId) || partition.leader === brokerId;
       if (!unclean && !(isCounted && directory !== undefined && offline.has(directory))) continue;
@@ -30,6 +30,6 @@ export function planDirectoriesOffline(
       if (change !== undefined) records.push(change);
     }
   }
-  // Last: a controller that finds a part of this in the log does the rest as long as the directory is registered.
+  // Remove the directory last. If only some records commit, the next controller still sees it and finishes the work.
   return [...records, { type: 'brokerRegistrationChange', brokerId, brokerEpoch, logDirs }];
 }

@@ -1,6 +1,4 @@
-/**
- * What the active controller decides when nobody asks. Every prefix of the records leaves a state to go on from.
- */
+/** The active controller's periodic decisions, which no request triggers. Their records may be split into batches. */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
 import { decideBalancePreferredLeaders } from './decisions/balance-preferred-leaders.ts';
@@ -11,13 +9,13 @@ import type { PeriodicWork } from './periodic-work.ts';
 
 export interface OwnDecision {
   readonly records: readonly MetadataRecord[];
-  /** There is more to do of the same, in a later turn. */
+  /** True if more work of the same kind remains for a later event loop iteration. */
   readonly unfinished?: boolean;
-  /** For the log. */
+  /** A warning to log. */
   readonly notice?: string | undefined;
 }
 
-/** Fencing is a loop of its own: what becomes of one broker depends on what became of the last. */
+/** Excludes fencing, which runs in its own loop because each broker's result depends on the previous one. */
 type OwnWork = Exclude<PeriodicWork, 'fenceStaleBrokers'>;
 
 const decisions: Readonly<Record<OwnWork, (context: DecisionContext) => OwnDecision>> = {

@@ -43,10 +43,14 @@ function plan({ partition, alive, ...options }: Scenario): Partial<PartitionImag
 }
 
 const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
-  ['keeps a leader that is fine', { alive: [1, 2, 3] }, undefined],
-  ['keeps a leader that is not preferred', { partition: { leader: 2 }, alive: [1, 2, 3] }, undefined],
+  ['keeps a healthy leader', { alive: [1, 2, 3] }, undefined],
   [
-    'goes back to the preferred leader when told to',
+    'keeps a healthy leader that is not the preferred leader',
+    { partition: { leader: 2 }, alive: [1, 2, 3] },
+    undefined,
+  ],
+  [
+    'restores the preferred leader in a preferred election',
     { partition: { leader: 2 }, alive: [1, 2, 3], election: 'preferred' },
     { leader: 1, leaderEpoch: 11, partitionEpoch: 21, isr: [1, 2, 3] },
   ],
@@ -56,77 +60,77 @@ const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
     undefined,
   ],
   [
-    'elects the first replica of the ISR that is alive',
+    'elects the first live replica in the ISR',
     { alive: [3], target: { isr: [2, 3] } },
     { leader: 3, leaderEpoch: 11, isr: [2, 3] },
   ],
   [
-    'does not raise the leader epoch when the ISR shrinks',
+    'does not bump the leader epoch when the ISR shrinks',
     { alive: [1, 2], target: { isr: [1, 2] } },
     { leader: 1, leaderEpoch: 10, partitionEpoch: 21, isr: [1, 2] },
   ],
   [
-    'keeps who leaves an ISR that is too small eligible',
+    'adds a replica to the ELR if its removal leaves the ISR below min.insync.replicas',
     { partition: { isr: [1, 2] }, alive: [1], target: { isr: [1] } },
     { isr: [1], elr: [2], lastKnownElr: [] },
   ],
   [
-    'makes nobody eligible who stopped uncleanly',
+    'does not add a replica to the ELR after an unclean shutdown',
     { partition: { isr: [1, 2] }, alive: [1], target: { isr: [1] }, uncleanShutdown: new Set([2]) },
     { isr: [1], elr: [] },
   ],
   [
-    'forgets the eligible ones when the ISR is large enough again',
+    'clears the ELR when the ISR reaches min.insync.replicas again',
     { partition: { isr: [1], elr: [2] }, alive: [1, 2, 3], target: { isr: [1, 3] } },
     { isr: [1, 3], elr: [] },
   ],
   [
-    'counts the replicas when there are fewer than min.insync.replicas',
+    'caps min.insync.replicas at the replication factor',
     { partition: { replicas: [1, 2], isr: [1, 2] }, alive: [1, 2], minInSyncReplicas: 5, target: { isr: [1] } },
     { isr: [1], elr: [2] },
   ],
   [
-    'empties the ISR, remembers its last leader and waits',
+    'records the last known leader and goes offline when the ISR becomes empty',
     { partition: { isr: [1] }, alive: [2, 3], target: { isr: [] } },
     { isr: [], elr: [1], leader: -1, leaderEpoch: 11, lastKnownElr: [1] },
   ],
   [
-    'elects an eligible replica when the ISR is empty, cleanly',
+    'elects an ELR member cleanly when the ISR is empty',
     { partition: { isr: [], elr: [1, 2], leader: -1, lastKnownElr: [1] }, alive: [2] },
     { isr: [2], elr: [1], leader: 2, leaderRecoveryState: 0, lastKnownElr: [] },
   ],
   [
-    'does not elect an eligible replica while the ISR has members',
+    'does not elect an ELR member while the ISR is not empty',
     { partition: { isr: [3], elr: [2], leader: -1 }, alive: [2] },
     undefined,
   ],
   [
-    'elects the last known leader when nobody is eligible, to recover',
+    'elects the last known leader in RECOVERING state when the ISR and ELR are empty',
     { partition: { isr: [], elr: [], leader: -1, lastKnownElr: [2] }, alive: [1, 2, 3] },
     { isr: [2], leader: 2, leaderRecoveryState: 1, lastKnownElr: [] },
   ],
   [
-    'waits for the last known leader',
+    'stays offline while the last known leader is down',
     { partition: { isr: [], elr: [], leader: -1, lastKnownElr: [2] }, alive: [1, 3] },
     undefined,
   ],
   [
-    'elects anyone who lives when it may lose data',
+    'elects any live replica in an unclean election',
     { partition: { isr: [1] }, alive: [3], election: 'unclean' },
     { isr: [3], elr: [], leader: 3, leaderRecoveryState: 1 },
   ],
   [
-    'prefers a replica in sync even when it may lose data',
+    'prefers an ISR member even in an unclean election',
     { alive: [2, 3], election: 'unclean', target: { isr: [3] } },
     { isr: [3], leader: 3, leaderRecoveryState: 0 },
   ],
   [
-    'keeps the last member in the ISR without ELR',
+    'keeps the last ISR member if ELR is disabled',
     { partition: { isr: [1] }, alive: [2, 3], elrEnabled: false, target: { isr: [] } },
     { isr: [1], leader: -1, elr: [] },
   ],
   [
-    'goes on with a move while the new replica is not in sync',
+    'does not complete a reassignment until the new replica is in the ISR',
     {
       partition: { replicas: [1, 2, 4, 3], addingReplicas: [4], removingReplicas: [3] },
       alive: [1, 2, 3, 4],
@@ -135,7 +139,7 @@ const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
     { replicas: [1, 2, 4, 3], isr: [1, 2], addingReplicas: [4], leaderEpoch: 10 },
   ],
   [
-    'completes a move when the new replica is in sync, in a new leader epoch',
+    'completes a reassignment and bumps the leader epoch when the new replica joins the ISR',
     {
       partition: { replicas: [1, 2, 4, 3], addingReplicas: [4], removingReplicas: [3] },
       alive: [1, 2, 3, 4],
@@ -144,7 +148,7 @@ const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
     { replicas: [1, 2, 4], isr: [1, 2, 4], addingReplicas: [], removingReplicas: [], leader: 1, leaderEpoch: 11 },
   ],
   [
-    'moves the leadership when a move takes the leader away',
+    'elects a new leader when a reassignment removes the current one',
     {
       partition: { replicas: [2, 4, 1], isr: [1, 2], addingReplicas: [4], removingReplicas: [1] },
       alive: [1, 2, 4],
@@ -153,7 +157,7 @@ const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
     { replicas: [2, 4], isr: [2, 4], leader: 2, leaderEpoch: 11 },
   ],
   [
-    'shrinks a partition only when all who stay are in sync',
+    'reduces the replication factor only when all remaining replicas are in the ISR',
     {
       partition: { isr: [1, 3] },
       alive: [1, 2, 3],
@@ -170,7 +174,7 @@ describe('a partition change', () => {
     else expect(after).toMatchObject(expected);
   });
 
-  it('gives new replicas their default directories and leaves the others where they are', () => {
+  it('assigns the default directory to new replicas and keeps the directories of existing ones', () => {
     const after = plan({
       partition: { directories: ['a', 'b', 'c'] },
       alive: [1, 2, 3, 4],
@@ -180,7 +184,7 @@ describe('a partition change', () => {
   });
 });
 
-it('a reassignment keeps a replica in sync until min.insync.replicas others are', () => {
+it('a reassignment does not remove an in-sync replica until min.insync.replicas others are in sync', () => {
   const replicas = [4, 1, 2, 3];
   const moving = { replicas, directories: replicas.map(directory), addingReplicas: [1], removingReplicas: [3] };
   const scenario = { partition: { ...moving, isr: [3], leader: 3 }, alive: replicas };

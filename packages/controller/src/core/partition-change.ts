@@ -1,19 +1,23 @@
 /**
- * What becomes of one partition when its replicas, its ISR or the brokers behind them change: who leads, who is in
- * sync, who stays eligible (KIP-966), and whether a reassignment is complete. Pure: from the partition as it is and a
- * target to the record that takes it there, or to nothing.
+ * Computes a partition's next state, like Kafka's `PartitionChangeBuilder`: its leader, ISR, eligible leader replicas
+ * (ELR, KIP-966) and reassignment progress. It is a pure function from the current state and a target to a change
+ * record.
  *
- *   target ─▶ complete the reassignment? ─▶ eligible replicas ─▶ elect ─▶ record
+ *    target ─▶ complete the reassignment? ─▶ update the ELR ─▶ elect a leader ─▶ record
  *
- * The leader epoch rises when the leader changes or a replica leaves; the partition epoch with every record.
+ * The leader epoch is bumped when the leader changes or a replica is removed. Every record bumps the partition epoch.
  */
 import type { Uuid } from '@tidelog/core';
 import { DirectoryId, LeaderRecoveryState, type PartitionChangeRecord, type PartitionImage } from '@tidelog/metadata';
 import { sameList, sameMembers, without } from './lists.ts';
 
 /**
- * `online`: the leader stays if it can. `preferred`: the first replica leads if it can. `unclean`: when nobody who has
- * all the data lives, one who has not will do. `roomier`: a replica leads whose disk has room, if there is one.
+ * The type of leader election.
+ *
+ * - `online`: keeps the current leader if possible.
+ * - `preferred`: elects the first replica if possible.
+ * - `unclean`: elects an out-of-sync replica if no replica with all committed records is available.
+ * - `uncordoned`: elects a replica whose log directory is not cordoned, if there is one.
  */
 export type Election = 'online' | 'preferred' | 'unclean' | 'roomier';
 
@@ -25,9 +29,9 @@ export interface PartitionTarget {
   readonly addingReplicas?: readonly number[];
   readonly removingReplicas?: readonly number[];
   readonly leaderRecoveryState?: LeaderRecoveryState;
-  /** Directories that replicas were found in, by broker. */
+  /** The log directories that brokers have reported for their replicas, by broker ID. */
   readonly directories?: ReadonlyMap<number, Uuid>;
-  /** Of a partition without a leader: who may lead with a loss, the one that misses least first. */
+  /** For a partition without a leader: the candidates for an unclean election, most complete first. */
   readonly lastKnownElr?: readonly number[];
 }
 
@@ -37,19 +41,19 @@ export interface PartitionChangeOptions {
   readonly partition: PartitionImage;
   readonly target: PartitionTarget;
   readonly election: Election;
-  /** Whether a broker is up and has the replica's directory. */
+  /** Returns true if the broker is active and the replica's log directory is online. */
   readonly isAcceptableLeader: (brokerId: number) => boolean;
-  /** Whether the disk of a replica takes more records; without it, it leads only where no other can. */
+  /** Returns true if the replica's log directory is not cordoned. A cordoned replica leads only if no other can. */
   readonly hasRoom: (brokerId: number) => boolean;
   readonly minInSyncReplicas: number;
   readonly elrEnabled: boolean;
-  /** Came back after an unclean stop, and may have lost what they had acknowledged: never eligible. */
+  /** Brokers that restarted after an unclean shutdown. They may have lost acknowledged data and never join the ELR. */
   readonly uncleanShutdown?: ReadonlySet<number>;
-  /** The directory a new replica on this broker is known to go to, or the "unassigned" one. */
+  /** Returns the log directory for a new replica on the broker, or UNASSIGNED if it is not known in advance. */
   readonly defaultDirectory: (brokerId: number) => Uuid;
 }
 
-/** The partition as it is going to be. */
+/** The partition state that is being built. */
 interface Work {
   isr: readonly number[];
   elr: readonly number[];
@@ -62,7 +66,7 @@ interface Work {
 
 type Change = { -readonly [K in keyof PartitionChangeRecord]: PartitionChangeRecord[K] };
 
-/** The record that takes the partition to the target; undefined when nothing changes. */
+/** Returns the record that moves the partition to the target state, or undefined if nothing changes. */
 export function planPartitionChange(options: PartitionChangeOptions): PartitionChangeRecord | undefined {
   const { partition, target } = options;
   const work: Work = {
@@ -77,15 +81,15 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
   completeReassignment(work, options);
   settleEligible(work, options);
   elect(work, options);
-  // Without ELR the last member stays in the ISR although it is gone: only it may lead again. Unless it has lost
-  // its disk: then the target says who may lead with a loss.
+  // Without ELR, the last ISR member stays in the ISR while offline, because only it may lead again. The exception is a
+  // lost disk, in which case the target lists the candidates for an unclean election.
   if (work.isr.length === 0 && !options.elrEnabled && target.lastKnownElr === undefined) work.isr = partition.isr;
   return recordOf(work, options);
 }
 
 /**
- * Ends a reassignment whose new replicas are in sync (KIP-455). A replica that has all that is committed is given up
- * only where min.insync.replicas others are in sync: else one lost disk would lose records.
+ * Completes a reassignment whose new replicas are in the ISR (KIP-455). A replica with all committed records is removed
+ * only if min.insync.replicas others are in sync, since a single disk failure could otherwise lose records.
  */
 function completeReassignment(work: Work, options: PartitionChangeOptions): void {
   if (work.adding.length === 0 && work.removing.length === 0) return;
@@ -95,7 +99,7 @@ function completeReassignment(work: Work, options: PartitionChangeOptions): void
   if (!work.adding.every((id) => isr.includes(id))) return;
   const before = work.replicas.length - work.adding.length;
   if (replicas.length < before && !replicas.every((id) => isr.includes(id))) return;
-  // One that leaves the ISR with this very change is about to be eligible.
+  // Include the previous ISR, because a replica that leaves it in this change is about to join the ELR.
   const whole = [...work.isr, ...work.elr, ...(options.elrEnabled ? options.partition.isr : [])];
   const dropsWholeOne = work.removing.some((id) => whole.includes(id) && options.uncleanShutdown?.has(id) !== true);
   if (dropsWholeOne && !isEnough({ ...work, replicas, isr }, options)) return;
@@ -105,7 +109,7 @@ function completeReassignment(work: Work, options: PartitionChangeOptions): void
   work.removing = [];
 }
 
-/** Who left the ISR while it was too small to commit anything stays eligible, unless it may have lost data. */
+/** Updates the ELR: replicas that left while the ISR was below min.insync.replicas, unless they may have lost data. */
 function settleEligible(work: Work, options: PartitionChangeOptions): void {
   const { partition, uncleanShutdown, elrEnabled } = options;
   if (!elrEnabled || isEnough(work, options)) {
@@ -129,7 +133,7 @@ function elect(work: Work, options: PartitionChangeOptions): void {
     work.elr = [];
     work.recovery = LeaderRecoveryState.RECOVERING;
   } else if (elected.leader !== noLeader && !work.isr.includes(elected.leader)) {
-    // From the eligible ones. What it commits alone, the others do not have.
+    // The leader comes from the ELR. If it can commit records alone, the other ELR members become stale.
     work.isr = [elected.leader];
     work.elr = isEnough(work, options) ? [] : without(work.elr, work.isr);
   }
@@ -162,7 +166,7 @@ function clean(leader: number): Elected {
   return { leader, unclean: false };
 }
 
-/** Nobody is left who surely has all the data, but the one who led last is back: the best that can be had. */
+/** Returns the last known leader if it is available and both the ISR and the ELR are empty. */
 function lastKnownLeader(work: Work, options: PartitionChangeOptions): number | undefined {
   const { partition, target, elrEnabled, isAcceptableLeader } = options;
   const lastKnownElr = target.lastKnownElr ?? partition.lastKnownElr;
@@ -176,7 +180,7 @@ function recordOf(work: Work, options: PartitionChangeOptions): PartitionChangeR
   const change: Change = { type: 'partitionChange', topicId, partitionId };
   if (!sameMembers(work.isr, partition.isr)) change.isr = work.isr;
   if (work.leader !== partition.leader) change.leader = work.leader;
-  // A replica that left must not go on fetching in an epoch that it knows.
+  // Setting the leader bumps the leader epoch, which fences the fetches of a removed replica.
   else if (!partition.replicas.every((id) => work.replicas.includes(id))) change.leader = work.leader;
   if (!sameMembers(work.elr, partition.elr)) change.eligibleLeaderReplicas = work.elr;
   noteLastKnownLeader(change, work, options);
@@ -209,7 +213,7 @@ function noteAssignment(change: Change, work: Work, options: PartitionChangeOpti
   if (!sameList(work.removing, partition.removingReplicas)) change.removingReplicas = work.removing;
 }
 
-/** Where it was found, else where it was, else where a new one will go. */
+/** Returns a replica's log directory: the reported one, else the current one, else the default for a new replica. */
 function directoryOf(brokerId: number, { partition, target, defaultDirectory }: PartitionChangeOptions): Uuid {
   const found = target.directories?.get(brokerId);
   if (found !== undefined) return found;

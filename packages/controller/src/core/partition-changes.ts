@@ -1,6 +1,6 @@
 /**
- * Plans changes of partitions in the context of the cluster: which brokers may lead, the topic's settings, the
- * directories. Above the pure rules of partition-change.ts, below the decisions.
+ * Plans partition changes by applying the rules of partition-change.ts to the cluster's state: broker liveness, topic
+ * configs and log directories.
  */
 import type { Uuid } from '@tidelog/core';
 import {
@@ -18,17 +18,17 @@ import { noLeader, planPartitionChange, type Election, type PartitionTarget } fr
 import { hasRoomFor } from './room.ts';
 import { isElrEnabled, minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
 
-/** What is about to be true of a broker although no record says so yet. */
+/** Broker state changes that are part of the current decision and are not in the metadata image yet. */
 export interface BrokerOverride {
-  /** Is about to be fenced, shut down, unregistered or registered anew. */
+  /** The broker that is being fenced, shut down, unregistered or registered again. */
   readonly leaving?: number;
-  /** Is about to be unfenced. */
+  /** The broker that is being unfenced. */
   readonly joining?: number;
-  /** Its directory is about to be known as cordoned. */
+  /** The broker whose log directory is being cordoned. */
   readonly cordoning?: number;
-  /** Of `leaving`: it came back without having stopped cleanly. */
+  /** True if the `leaving` broker restarted after an unclean shutdown. */
   readonly unclean?: boolean;
-  /** Stays, but its replica may have begun anew: it is not eligible any more. */
+  /** A broker that stays active but whose replica may have been recreated empty, so it must leave the ELR. */
   readonly emptied?: number | undefined;
 }
 
@@ -37,9 +37,9 @@ export interface PartitionChangePlan extends BrokerOverride {
   readonly partitionId: number;
   readonly partition: PartitionImage;
   readonly target?: PartitionTarget;
-  /** Left out: as the topic's unclean.leader.election.enable says. */
+  /** The election type. Defaults to `unclean` or `online`, according to unclean.leader.election.enable. */
   readonly election?: Election;
-  /** Left out: the topic's own. */
+  /** Overrides the topic's current min.insync.replicas. */
   readonly minInSyncReplicas?: number;
 }
 
@@ -67,7 +67,7 @@ function isAcceptableLeader(context: DecisionContext, plan: PartitionChangePlan,
   if (broker === undefined) return false;
   if (brokerId !== plan.joining && (broker.fenced || broker.inControlledShutdown)) return false;
   const at = plan.partition.replicas.indexOf(brokerId);
-  // A replica that is being assigned to a directory is judged by that one: it may come back from a lost one to lead.
+  // Prefer the directory that is being assigned, so that a replica moving out of a lost directory can lead.
   const directory = plan.target?.directories?.get(brokerId) ?? plan.partition.directories[at];
   return at < 0 || isOnlineDirectory(directory ?? DirectoryId.UNASSIGNED, broker.logDirs);
 }
@@ -77,7 +77,7 @@ function hasRoom({ image }: DecisionContext, { partition, cordoning }: Partition
   return brokerId !== cordoning && (broker === undefined || hasRoomFor(partition, broker));
 }
 
-/** Where a broker will put a new replica, if that can be told beforehand. */
+/** Returns the log directory for a new replica on the broker, or UNASSIGNED if the broker has several. */
 export function defaultDirectory({ image }: Pick<DecisionContext, 'image'>, brokerId: number): Uuid {
   const directories = image.cluster.broker(brokerId)?.logDirs;
   if (directories?.length === 0) return DirectoryId.MIGRATING;
@@ -87,13 +87,13 @@ export function defaultDirectory({ image }: Pick<DecisionContext, 'image'>, brok
 export interface BrokerLeaving {
   readonly brokerId: number;
   readonly unclean?: boolean;
-  /** It came back without one of its directories. That may be the one that was full: the metadata does not say. */
+  /** True if the broker restarted without one of its directories, which may have held its FULL replicas. */
   readonly lacksDirectory?: boolean;
-  /** Plan so many changes and leave the rest to the next time. */
+  /** The maximum number of changes to plan. The caller handles the rest in a later call. */
   readonly most?: number;
 }
 
-/** The broker leaves: out of every ISR, and its leaderships go to others. */
+/** Returns the records that remove a broker from every ISR and elect new leaders for its partitions. */
 export function planBrokerLeaving(
   context: DecisionContext,
   { brokerId, unclean: isUnclean = false, lacksDirectory = false, most = Infinity }: BrokerLeaving,
@@ -113,7 +113,7 @@ export function planBrokerLeaving(
   return records;
 }
 
-/** The broker is there again: partitions without a leader may have one now. */
+/** Returns the records that elect leaders for offline partitions when a broker is unfenced. */
 export function planBrokerJoining(context: DecisionContext, brokerId: number): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const topic of topicsOf(context, context.index.leaderless.topics())) {
@@ -126,7 +126,7 @@ export function planBrokerJoining(context: DecisionContext, brokerId: number): M
   return records;
 }
 
-/** What the broker leads in these directories goes to in-sync replicas in others, where there are any. */
+/** Returns the records that move leadership from a broker's cordoned directories to uncordoned ISR members. */
 export function planRoomierLeaders(
   context: DecisionContext,
   { broker, cordonedLogDirs, most }: { readonly broker: BrokerImage; cordonedLogDirs: readonly Uuid[]; most: number },
@@ -148,7 +148,7 @@ export function planRoomierLeaders(
   return records;
 }
 
-/** The images of topics that are known to exist. */
+/** Yields the topics with the given IDs, skipping those that do not exist. */
 export function* topicsOf({ image }: DecisionContext, ids: Iterable<Uuid>): Generator<TopicImage> {
   for (const id of ids) {
     const topic = image.topics.getById(id);

@@ -1,20 +1,20 @@
 /**
- * Where to look when something happens to a broker: which topics it holds replicas of, how many partitions it leads,
- * which topics have partitions without a leader, under reassignment, led by another than their first replica, or with
- * eligible leader replicas. Counted as partitions change, so that no decision walks over all of them.
+ * Indexes that let the controller avoid scanning all partitions. For each broker, they track the topics that it hosts
+ * and the number of partitions that it leads. They also track the topics with partitions that are offline, being
+ * reassigned, not led by the preferred leader, or have an ELR. They are updated incrementally.
  *
- * Keeps topics, not partitions: a topic's partitions are few and in the image already.
+ * The indexes store topics rather than partitions, because a topic's partitions are few and already in the image.
  */
 import type { Uuid } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage, PartitionImage } from '@tidelog/metadata';
 import { noLeader } from './partition-change.ts';
 
-/** How many partitions of each topic something is true for. */
+/** Counts, per topic, the partitions that meet some condition. */
 export class TopicCounts {
   readonly #byTopic = new Map<Uuid, number>();
   #total = 0;
 
-  /** Partitions in all. */
+  /** The number of matching partitions across all topics. */
   get total(): number {
     return this.#total;
   }
@@ -34,9 +34,9 @@ export class TopicCounts {
 export class PartitionIndex {
   readonly leaderless = new TopicCounts();
   readonly reassigning = new TopicCounts();
-  /** Partitions whose leader is not their first replica. */
+  /** The partitions that are not led by their preferred leader. */
   readonly imbalanced = new TopicCounts();
-  /** Partitions with eligible leader replicas. */
+  /** The partitions with a non-empty ELR. */
   readonly eligible = new TopicCounts();
   readonly #replicas = new Map<number, TopicCounts>();
   readonly #leaders = new Map<number, number>();
@@ -54,27 +54,27 @@ export class PartitionIndex {
     return this.#partitionCount;
   }
 
-  /** The topics of which a broker holds replicas. */
+  /** Returns the IDs of the topics that have a replica on the broker. */
   topicsOn(brokerId: number): readonly Uuid[] {
     return this.#replicas.get(brokerId)?.topics() ?? [];
   }
 
-  /** How many replicas a broker holds. */
+  /** Returns the number of replicas on the broker. */
   replicasOn(brokerId: number): number {
     return this.#replicas.get(brokerId)?.total ?? 0;
   }
 
-  /** Brokers that hold replicas, whether they are registered or not. */
+  /** Returns the IDs of all brokers that host replicas, including unregistered ones. */
   holders(): readonly number[] {
     return [...this.#replicas].filter(([, { total }]) => total > 0).map(([id]) => id);
   }
 
-  /** How many partitions a broker leads. */
+  /** Returns the number of partitions that the broker leads. */
   leaderships(brokerId: number): number {
     return this.#leaders.get(brokerId) ?? 0;
   }
 
-  /** Follows the image from `changes.topics.base` on. */
+  /** Updates the index with the topic changes of a metadata delta. */
   apply({ topics }: MetadataChanges): void {
     for (const topic of topics.deleted.values()) {
       for (const partition of topic.partitions.values()) this.#count(topic.id, partition, -1);

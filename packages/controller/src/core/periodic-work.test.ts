@@ -3,7 +3,7 @@ import { BrokerSessions } from './broker-sessions.ts';
 import { defaultControllerConfig as config } from './controller-config.ts';
 import { partPauseMs, PeriodicCore, type PeriodicWork } from './periodic-work.ts';
 
-it('goes on with a round of balancing after a pause, in which requests are served', () => {
+it('continues an unfinished leader balancing round after a short pause', () => {
   const core = new PeriodicCore(config, new BrokerSessions(config));
   const work: PeriodicWork[] = [];
   core.step({ kind: 'activated' }, 0, work);

@@ -1,10 +1,9 @@
 /**
- * When the active controller acts of its own accord: fences silent brokers, moves leaderships back to the preferred
- * replicas, looks again at partitions without a leader, replaces replicas of brokers that are gone, and
- * forgets delegation tokens that have expired.
+ * Schedules the active controller's periodic tasks: fencing timed-out brokers, preferred leader balancing, elections
+ * for offline partitions, replacing lost replicas and removing expired delegation tokens.
  *
- * A tick that comes late means that this process stood still (a pause, a long collection). The brokers' heartbeats of
- * that time wait unread in its sockets, so their sessions are not over yet.
+ * A late tick means that this process stalled, for example in a long GC pause. The brokers' heartbeats are then still
+ * unread in the socket buffers, so their sessions are extended.
  */
 import type { Core, Millis } from '@tidelog/core';
 import type { BrokerSessions } from './broker-sessions.ts';
@@ -13,9 +12,9 @@ import type { ControllerConfig } from './controller-config.ts';
 export type PeriodicInput =
   | { readonly kind: 'activated' }
   | { readonly kind: 'deactivated' }
-  /** A session may have begun with a decision, or may end earlier than it would have. */
+  /** A broker session was created or shortened, so the next deadline may have changed. */
   | { readonly kind: 'sessionsChanged' }
-  /** The last round of balancing moved as much as it may at once: there is more to do. */
+  /** The last leader balancing round stopped at its limit and must be continued. */
   | { readonly kind: 'balanceUnfinished' }
   | { readonly kind: 'ticked' };
 
@@ -26,10 +25,10 @@ export type PeriodicWork =
   | 'replaceLostReplicas'
   | 'removeExpiredTokens';
 
-/** Between two parts of work that is too long for one turn. */
+/** The pause between two batches of a task that is too long for one event loop iteration. */
 export const partPauseMs: Millis = 2;
 const lateMs = 500;
-/** How often it is looked who is away, and how far the replicas are that are made anew. */
+/** How often to check for offline brokers and for the progress of replica replacements. */
 const absenceCheckMs: Millis = 1000;
 
 export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
@@ -51,7 +50,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       case 'activated':
         this.#active = true;
         this.#balanceAt = this.#nextBalance(now);
-        // A former controller may have died half-way.
+        // Check immediately, because the previous controller may have failed in the middle of a series of elections.
         this.#missingLeadersAt = now;
         this.#absencesAt = this.#nextAbsenceCheck(now);
         this.#tokensAt = now + this.#config.tokenExpiryCheckIntervalMs;

@@ -36,20 +36,20 @@ describe('placement', () => {
     for (const count of all.values()) expect(Math.abs(count - 300)).toBeLessThanOrEqual(30);
   });
 
-  it('does not repeat the same pairs of neighbors for ever', () => {
+  it('varies which brokers are paired as replicas', () => {
     const pairs = new Set(place(brokers({ a: [1, 2, 3, 4, 5] }), 100, 2).map((replicas) => replicas.join('-')));
     expect(pairs.size).toBeGreaterThan(10);
   });
 
-  it('lets unfenced brokers lead only', () => {
+  it('chooses only unfenced brokers as leaders', () => {
     for (const [leader] of place(brokers({ a: [1, 2], b: [3, 4] }, [1, 3, 4]), 50, 3)) expect(leader).toBe(2);
   });
 
   it.each([
     ['more replicas than brokers', brokers({ a: [1, 2] }), 3],
-    ['brokers that are all fenced', brokers({ a: [1, 2] }, [1, 2]), 1],
-    ['no brokers', [], 1],
-    ['no replicas', brokers({ a: [1] }), 0],
+    ['a cluster with only fenced brokers', brokers({ a: [1, 2] }, [1, 2]), 1],
+    ['a cluster without brokers', [], 1],
+    ['a replication factor of zero', brokers({ a: [1] }), 0],
   ])('rejects %s', (_what, usable, replicationFactor) => {
     expect(() => place(usable, 1, replicationFactor)).toThrow(PlacementError);
   });

@@ -1,12 +1,11 @@
 /**
- * Where the replicas of new partitions go: striped over the racks, so that the replicas of one partition share a rack
- * only when there are fewer racks than replicas, and leaders and followers are spread evenly over the brokers.
+ * Places the replicas of new partitions, like Kafka's `StripedReplicaPlacer`. Replicas of one partition share a rack
+ * only if there are fewer racks than replicas, and leaders and followers are spread evenly over the brokers.
  *
- *   racks a: [1 4]  b: [2 5]  c: [3 6]      p0: 1 2 3     p1: 2 3 4     p2: 3 4 5     p3: 4 5 6 ...
+ *    racks a: [1 4]  b: [2 5]  c: [3 6]      p0: 1 2 3     p1: 2 3 4     p2: 3 4 5     p3: 4 5 6 ...
  *
- * A fenced broker takes a replica only when its rack has no other, and never leads. Rejects (PlacementError) what the
- * brokers cannot hold. After one round over the brokers everything is shuffled, so that the same neighbors do not
- * carry the same partitions for ever.
+ * A fenced broker gets a replica only if its rack has no other candidate, and never leads. After each round over the
+ * brokers, the order is shuffled so that the same brokers are not always paired.
  */
 import type { Random } from '@tidelog/core';
 
@@ -16,7 +15,7 @@ export interface UsableBroker {
   readonly fenced: boolean;
 }
 
-/** INVALID_REPLICATION_FACTOR: the message says why. */
+/** Thrown if replicas cannot be placed. Callers report it as INVALID_REPLICATION_FACTOR. */
 export class PlacementError extends Error {
   override readonly name = 'PlacementError';
 }
@@ -28,7 +27,7 @@ interface Rack {
   nextFenced: number;
 }
 
-/** Places partition after partition over one set of brokers. */
+/** Places a sequence of partitions on a fixed set of brokers. */
 export class Placement {
   readonly #random: Random;
   readonly #racks: Rack[];
@@ -60,7 +59,9 @@ export class Placement {
     }
   }
 
-  /** The brokers of one more partition, its first leader first. */
+  /**
+   * Returns the replicas of the next partition, preferred leader first. Throws PlacementError if that is impossible.
+   */
   place(replicationFactor: number): readonly number[] {
     this.#check(replicationFactor);
     if (this.#placed > 0 && this.#placed % this.#unfencedCount === 0) this.#shuffle();
@@ -105,7 +106,7 @@ export class Placement {
   }
 }
 
-/** One broker of the rack that the partition does not have yet: the next unfenced one, else a fenced one. */
+/** Adds a broker from the rack that is not a replica yet, preferring an unfenced one. */
 function takeFollower(rack: Rack, step: number, replicas: number[]): void {
   if (take(rack.unfenced, rack.nextUnfenced + step - 1, replicas)) return;
   if (take(rack.fenced, rack.nextFenced, replicas)) rack.nextFenced++;

@@ -1,6 +1,6 @@
 /**
- * Thousands of random operations on a small cluster. After each one the invariants hold; now and then everything is
- * committed, dropped, or replayed from the first record.
+ * Runs thousands of random operations on a small cluster and checks the partition invariants after each one. The
+ * operations include commits and reverts. At the end, replaying the log must reproduce the state.
  */
 import { randomUuid, SeededRandom } from '@tidelog/core';
 import { decodeRecord, imageToRecords, type MetadataImage } from '@tidelog/metadata';
@@ -41,7 +41,7 @@ class Chaos {
 
   pick<T>(list: readonly T[]): T {
     const chosen = list[this.random.below(list.length)];
-    if (chosen === undefined) throw new Error('nothing to pick from');
+    if (chosen === undefined) throw new Error('cannot pick from an empty list');
     return chosen;
   }
 
@@ -211,7 +211,7 @@ describe('random operations', () => {
     [3, true],
     [4, false],
     [5, false],
-  ])('keep the invariants (seed %i, ELR %s)', (seed, elr) => {
+  ])('preserve the partition invariants (seed %i, ELR %s)', (seed, elr) => {
     const chaos = new Chaos(seed, elr);
     let leaders = 0;
     for (let step = 0; step < 1500; step++) {
@@ -222,7 +222,7 @@ describe('random operations', () => {
       try {
         checkImage(chaos.image);
       } catch (error) {
-        throw new Error(`after operation ${at} in step ${step}`, { cause: error });
+        throw new Error(`invariant violated after operation ${at} in step ${step}`, { cause: error });
       }
       const isRevert = at === chaos.operations.length - 1;
       if (!isRevert) checkStep(before, chaos.image, { alteredIsr: at >= 14 && at <= 17 });

@@ -6,7 +6,7 @@ export interface Rejection {
   readonly errorMessage: string;
 }
 
-/** Why a request, or one item of it, is rejected; undefined when it is not. */
+/** The result of validating a request or one of its items: the error, or undefined if it is valid. */
 export type Verdict = Rejection | undefined;
 
 export function rejection(errorCode: ErrorCode, errorMessage: string): Rejection {

@@ -1,18 +1,18 @@
 /**
- * Which replicas are to grow. A broker has directories cordoned (KIP-1066) because an operator says so, or because
- * their disks are nearly full: they get new replicas only where there are too few others, and lead only where no other
- * in-sync replica has room.
+ * Checks for cordoned log directories (KIP-1066). A directory is cordoned by an operator or because its disk is nearly
+ * full. It gets new replicas only if there are too few alternatives, and its replicas lead only if no uncordoned ISR
+ * member can.
  */
 import type { BrokerImage, PartitionImage } from '@tidelog/metadata';
 
 type Directories = Pick<BrokerImage, 'logDirs' | 'cordonedLogDirs'>;
 
-/** Whether not all its directories are cordoned. */
+/** Returns true unless all of the broker's log directories are cordoned. */
 export function takesReplicas({ logDirs, cordonedLogDirs }: Directories): boolean {
   return logDirs.length === 0 || !logDirs.every((directory) => cordonedLogDirs.includes(directory));
 }
 
-/** Whether the directory is not cordoned that the partition's replica is in. */
+/** Returns true if the broker's replica of the partition is in a log directory that is not cordoned. */
 export function hasRoomFor(
   { replicas, directories }: Pick<PartitionImage, 'replicas' | 'directories'>,
   broker: Directories & Pick<BrokerImage, 'id'>,

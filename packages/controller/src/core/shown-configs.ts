@@ -1,6 +1,4 @@
-/**
- * The configs of a new topic as the response to CreateTopics shows them: all of them, with where each comes from.
- */
+/** Computes the effective configs of a new topic, with the source of each value, for the CreateTopics response. */
 import { ConfigResourceType, effectiveTopicConfig, type ConfigTexts } from '@tidelog/config';
 import { ConfigsImage, resourceKey } from '@tidelog/metadata';
 import type { TopicConfigs } from './config-changes.ts';
@@ -16,13 +14,13 @@ export interface ShownConfig {
 
 type ConfigsContext = Pick<DecisionContext, 'image' | 'config'>;
 
-/** What topics without configs of their own show, for a cluster default and a server.properties. */
+/** The cached effective configs of a topic without overrides, valid for the given cluster defaults. */
 interface Defaults {
   readonly clusterDefault: ConfigTexts;
   readonly shown: readonly ShownConfig[];
 }
 
-/** Most topics are created without configs: theirs are computed once, not ten thousand times. */
+/** Caches the defaults per static configuration, because most topics are created without overrides. */
 const defaultsOf = new WeakMap<ConfigTexts, Defaults>();
 
 export function shownTopicConfigs(context: ConfigsContext, configs: TopicConfigs): readonly ShownConfig[] {

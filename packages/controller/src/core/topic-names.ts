@@ -1,6 +1,6 @@
 /**
- * Which names a topic may have, and which it may not have beside others: metric names turn '.' into '_', so two topics
- * that differ only in those would be one there.
+ * Validates topic names and detects collisions. Metric names replace '.' with '_', so two topics that differ only in
+ * those characters would share their metrics.
  */
 import { topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
@@ -20,7 +20,7 @@ function whyInvalid(name: string): string | undefined {
   return name === metadataTopic ? `Creation of internal topic ${metadataTopic} is prohibited.` : undefined;
 }
 
-/** Topic names by what they look like in metrics. Only names that have a '.' or a '_' can collide. */
+/** Indexes topic names by their form in metric names. Only names that contain '.' or '_' can collide. */
 export class TopicCollisions {
   readonly #names = new Map<string, Set<string>>();
 
@@ -30,7 +30,7 @@ export class TopicCollisions {
     return collisions;
   }
 
-  /** Another name that this one would collide with. */
+  /** Returns an existing topic name that collides with `name`, or undefined if there is none. */
   find(name: string): string | undefined {
     if (!canCollide(name)) return undefined;
     for (const other of this.#names.get(normalized(name)) ?? []) if (other !== name) return other;
@@ -53,7 +53,7 @@ export class TopicCollisions {
     if (names?.size === 0) this.#names.delete(key);
   }
 
-  /** Follows the image from `changes.topics.base` on. */
+  /** Updates the index with the topic changes of a metadata delta. */
   apply({ topics }: MetadataChanges): void {
     for (const topic of topics.deleted.values()) this.remove(topic.name);
     for (const topic of topics.changed.values()) if (topic.base === undefined) this.add(topic.name);

@@ -1,7 +1,6 @@
 /**
- * The few settings of a topic that the controller itself acts on, without computing all others: the topic's own value,
- * else the cluster's dynamic default, else server.properties, else Kafka's default. Per-broker values do not count
- * here, since no broker is asked.
+ * Resolves the few topic configs that the controller itself uses. The precedence is the topic override, the dynamic
+ * cluster default, server.properties, then Kafka's default. Per-broker configs do not apply.
  */
 import { type MetadataImage } from '@tidelog/metadata';
 import type { DecisionContext } from './decision.ts';
@@ -12,7 +11,7 @@ export const elrFeature = 'eligible.leader.replicas.version';
 export const minInSyncReplicasKey = 'min.insync.replicas';
 const uncleanElectionKey = 'unclean.leader.election.enable';
 
-/** Whether eligible leader replicas are kept (KIP-966). */
+/** Returns true if the eligible leader replicas feature (KIP-966) is enabled. */
 export function isElrEnabled(image: MetadataImage): boolean {
   return (image.features.get(elrFeature) ?? 0) > 0;
 }

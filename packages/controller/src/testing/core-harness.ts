@@ -1,6 +1,6 @@
 /**
- * The controller's core without a quorum: takes decisions, applies their records at once as if appended, and commits or
- * reverts them when told. For tests of decisions.
+ * Runs the controller's decisions in tests without Raft. Records are applied immediately, as if appended, and the test
+ * calls `commit()` or `revert()`.
  */
 import { randomUuid, SeededRandom, type Millis, type Uuid } from '@tidelog/core';
 import { decodeRecord, encodeRecord, type MetadataRecord, type PartitionImage } from '@tidelog/metadata';
@@ -33,7 +33,7 @@ export class CoreHarness {
   readonly sessions: BrokerSessions;
   now: Millis = 1000;
   nextOffset = 0;
-  /** Everything ever applied, as bytes, for replaying from scratch. */
+  /** All applied records in encoded form, for replaying from the start. */
   readonly log: Buffer[] = [];
   #committedOffset = 0;
 
@@ -76,7 +76,7 @@ export class CoreHarness {
     this.log.push(...values);
   }
 
-  /** The one directory of a broker's disk, the same for all its processes. */
+  /** Returns a broker's default log directory ID, which is stable across restarts. */
   #directoryOf(brokerId: number): Uuid {
     return randomUuid(new SeededRandom(1000 + brokerId));
   }
@@ -86,7 +86,7 @@ export class CoreHarness {
     this.#committedOffset = this.nextOffset;
   }
 
-  /** The leadership is lost and won again: what was not committed is gone, and so are the sessions. */
+  /** Simulates losing and regaining leadership, which discards uncommitted records and broker sessions. */
   revert(): void {
     this.state.revert();
     this.nextOffset = this.#committedOffset;
@@ -139,7 +139,7 @@ export class CoreHarness {
     return this.decide((context) => decideBrokerHeartbeat(context, request, brokerId));
   }
 
-  /** Registers brokers and lets them serve. */
+  /** Registers and unfences the brokers. */
   bringUp(brokerIds: readonly number[], options: BrokerOptions = {}): void {
     for (const id of brokerIds) {
       this.register(id, options);
@@ -147,7 +147,7 @@ export class CoreHarness {
     }
   }
 
-  /** Time passes, with heartbeats of all live brokers but these; who is silent for too long is fenced. */
+  /** Lets the sessions of the given brokers expire and fences them. All other unfenced brokers keep heartbeating. */
   silence(...brokerIds: readonly number[]): void {
     this.now += this.config.brokerSessionTimeoutMs;
     for (const { id, fenced } of this.state.image.cluster.brokers.values()) {
@@ -177,13 +177,13 @@ export class CoreHarness {
     };
     const { topics } = this.decide((context) => decideCreateTopics(context, request));
     const [result] = topics;
-    if (result === undefined) throw new Error('no result');
+    if (result === undefined) throw new Error('CreateTopics returned no result');
     return result;
   }
 
   partition(topic: string, index = 0): PartitionImage {
     const partition = this.state.image.topics.get(topic)?.partitions.get(index);
-    if (partition === undefined) throw new Error(`no partition ${topic}-${index}`);
+    if (partition === undefined) throw new Error(`partition ${topic}-${index} does not exist`);
     return partition;
   }
 }

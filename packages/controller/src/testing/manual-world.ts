@@ -1,6 +1,6 @@
 /**
- * A world whose time stands still until it is told to pass. Turns end when `settle` is called. It has no disk and no
- * network: the controller touches neither.
+ * A `World` with a manual clock for controller tests. `endOfTurn` callbacks run when `settle()` is called. It has no
+ * network, and the controller does not use its disk.
  */
 import { MemoryDisk, SeededRandom, type Millis, type Network, type Timer, type World } from '@tidelog/core';
 
@@ -21,17 +21,17 @@ export class ManualWorld implements World {
     },
     endOfTurn: (callback: () => void): void => void this.#atEndOfTurn.push(callback),
   };
-  /** What the callbacks at the end of a turn take together, and then again those that they ask for. */
+  /** The simulated time that each pass of `endOfTurn` callbacks takes. */
   workMs: Millis = 0;
   readonly #timers = new Set<Scheduled>();
   #atEndOfTurn: (() => void)[] = [];
   #now: Millis = 0;
 
   get network(): Network {
-    throw new Error('there is no network in this world');
+    throw new Error('ManualWorld has no network');
   }
 
-  /** Ends turns until nothing is left to do in them. */
+  /** Runs `endOfTurn` callbacks until none are left. */
   settle(): void {
     while (this.#atEndOfTurn.length > 0) {
       const callbacks = this.#atEndOfTurn;
@@ -41,7 +41,7 @@ export class ManualWorld implements World {
     }
   }
 
-  /** Time passes, and every timer goes off when it is due. */
+  /** Advances the clock by `ms` and fires each timer at its deadline. */
   pass(ms: Millis): void {
     const until = this.#now + ms;
     this.settle();
@@ -56,7 +56,7 @@ export class ManualWorld implements World {
     this.#now = Math.max(this.#now, until);
   }
 
-  /** The process stands still: time passes, and only then all timers that were due go off. */
+  /** Simulates a process stall: advances the clock by `ms` first, then fires all overdue timers. */
   pause(ms: Millis): void {
     this.settle();
     this.#now += ms;

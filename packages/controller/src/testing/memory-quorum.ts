@@ -1,7 +1,7 @@
 /**
- * A quorum's log in memory, to be led, committed and lost by hand: for tests of the controller's shell. It keeps the
- * promises of RaftNode (order, whole batches, a new leader hears that it leads after all that was committed) and none
- * of its durability.
+ * An in-memory stand-in for `RaftNode` whose elections and commits the test controls. It keeps the ordering guarantees
+ * of `RaftNode` (whole batches, in order, with a leader change reported after all committed batches) but is not
+ * durable.
  */
 import { metadataTopicId } from '@tidelog/core';
 import {
@@ -48,13 +48,13 @@ export class MemoryQuorum {
     return (this.#batches.at(-1)?.lastOffset ?? -1) + 1;
   }
 
-  /** This node leads in a new epoch; what was not committed before is gone. */
+  /** Makes this node the leader in a new epoch, discards uncommitted batches and notifies the listeners. */
   lead(): void {
     this.win();
     this.announce();
   }
 
-  /** This node is elected, and has not told anybody yet. */
+  /** Elects this node without notifying the listeners yet. */
   win(): void {
     this.#batches.length = this.#committed;
     this.#epoch++;
@@ -69,7 +69,7 @@ export class MemoryQuorum {
     this.commit();
   }
 
-  /** Another node leads; what was not committed is gone. */
+  /** Makes another node the leader and discards uncommitted batches. */
   follow(): void {
     this.#batches.length = this.#committed;
     this.#epoch++;
@@ -79,18 +79,18 @@ export class MemoryQuorum {
     }
   }
 
-  /** The leadership is gone, and nobody has been told yet. */
+  /** Loses leadership without notifying the listeners. */
   loseSilently(): void {
     this.#leads = false;
   }
 
-  /** Everything appended is committed and delivered. */
+  /** Commits all appended batches and delivers them to the listeners. */
   commit(): void {
     this.#committed = this.#batches.length;
     for (const entry of this.#listeners) this.#deliver(entry);
   }
 
-  /** What another leader commits. */
+  /** Commits a batch as if another leader had written it. */
   commitFromElsewhere(values: readonly Buffer[]): void {
     this.#add(values);
     this.commit();
@@ -108,7 +108,7 @@ export class MemoryQuorum {
     }
   }
 
-  /** Without values: a control batch of one record. */
+  /** Appends a batch. An empty `values` list stands for a control batch with one record. */
   #add(values: readonly Buffer[]): { baseOffset: number; lastOffset: number } {
     const baseOffset = this.endOffset;
     const lastOffset = baseOffset + Math.max(1, values.length) - 1;
@@ -137,7 +137,7 @@ export class MemoryQuorum {
 
   #asNode(): RaftNode {
     const unused = (): never => {
-      throw new Error('the controller does not call this');
+      throw new Error('MemoryQuorum does not implement this RaftNode method');
     };
     const node: Pick<RaftNode, UsedOfNode> = {
       append: (values, { epoch }) => {
@@ -147,7 +147,8 @@ export class MemoryQuorum {
       state: () => this.#state(),
       leaderEndpoint: () => (this.#epoch === 0 ? undefined : { nodeId: this.#leads ? 1 : 2, host: 'host', port: 9093 }),
       resign: () => this.follow(),
-      rejectKraftVersion: ({ version }) => (version < this.kraftVersion ? 'it can not be lowered' : undefined),
+      rejectKraftVersion: ({ version }) =>
+        version < this.kraftVersion ? 'kraft.version cannot be downgraded' : undefined,
       upgradeKraftVersion: ({ version }) => {
         this.kraftVersion = version;
         this.#add([]);

@@ -1,6 +1,4 @@
-/**
- * What must hold of every partition at all times, and of every step from one state to the next.
- */
+/** Asserts the invariants of every partition in the image. `checkStep` asserts those of a state transition. */
 import { assert } from '@tidelog/core';
 import type { MetadataImage, PartitionImage, TopicImage } from '@tidelog/metadata';
 import { hasDuplicates } from '../core/lists.ts';
@@ -9,7 +7,7 @@ import { isElrEnabled } from '../core/topic-settings.ts';
 
 export function checkImage(image: MetadataImage): void {
   for (const topic of image.topics) {
-    assert(image.topics.get(topic.name) === topic, `${topic.name} is not under its name`);
+    assert(image.topics.get(topic.name) === topic, `topic ${topic.name} is missing from the index by name`);
     for (const [id, partition] of topic.partitions) checkPartition(image, topic, id, partition);
   }
 }
@@ -18,42 +16,42 @@ function checkPartition(image: MetadataImage, topic: TopicImage, id: number, par
   const { replicas, isr, elr, leader, addingReplicas, removingReplicas, directories, lastKnownElr } = partition;
   const check = (condition: boolean, what: string): void =>
     assert(condition, () => `${topic.name}-${id}: ${what}: ${JSON.stringify(partition)}`);
-  check(!hasDuplicates(replicas) && !hasDuplicates(isr) && !hasDuplicates(elr), 'a broker twice');
+  check(!hasDuplicates(replicas) && !hasDuplicates(isr) && !hasDuplicates(elr), 'duplicate broker ID');
   check(
     isr.every((broker) => replicas.includes(broker)),
-    'the ISR has members that are no replicas',
+    'an ISR member is not a replica',
   );
   check(
     elr.every((broker) => replicas.includes(broker)),
-    'eligible ones that are no replicas',
+    'an ELR member is not a replica',
   );
-  check(!elr.some((broker) => isr.includes(broker)), 'eligible ones that are in the ISR');
+  check(!elr.some((broker) => isr.includes(broker)), 'the ELR and the ISR overlap');
   check(leader === noLeader || isr.includes(leader), 'the leader is not in the ISR');
   check(leader === noLeader || image.cluster.isActive(leader), 'the leader is fenced, shutting down or unknown');
   check(
     addingReplicas.every((broker) => replicas.includes(broker)),
-    'adds what is no replica',
+    'an adding replica is not in the replica list',
   );
   check(
     removingReplicas.every((broker) => replicas.includes(broker)),
-    'removes what is no replica',
+    'a removing replica is not in the replica list',
   );
-  check(!addingReplicas.some((broker) => removingReplicas.includes(broker)), 'adds what it removes');
-  check(directories.length === replicas.length, 'not one directory per replica');
+  check(!addingReplicas.some((broker) => removingReplicas.includes(broker)), 'a replica is both adding and removing');
+  check(directories.length === replicas.length, 'directory count differs from replica count');
   if (isElrEnabled(image)) {
     check(
       isr.every((broker) => image.cluster.isActive(broker)),
       'an inactive broker is in the ISR',
     );
-    check(isr.length > 0 || leader === noLeader, 'a leader without an ISR');
-    check(leader === noLeader || lastKnownElr.length === 0, 'a last known leader beside a leader');
+    check(isr.length > 0 || leader === noLeader, 'the partition has a leader but an empty ISR');
+    check(leader === noLeader || lastKnownElr.length === 0, 'lastKnownElr is set although there is a leader');
   } else {
-    check(isr.length > 0 || lastKnownElr.length > 1, 'an empty ISR without ELR, though no disk was lost');
-    check(elr.length === 0, 'eligible ones without ELR');
+    check(isr.length > 0 || lastKnownElr.length > 1, 'the ISR is empty with ELR disabled and no disk lost');
+    check(elr.length === 0, 'the ELR is not empty although ELR is disabled');
   }
 }
 
-/** `alteredIsr`: the ISR may have grown in this step, because a leader said so. */
+/** Asserts that each partition transition is valid. Set `alteredIsr` if AlterPartition may have expanded an ISR. */
 export function checkStep(
   before: MetadataImage,
   after: MetadataImage,
@@ -76,14 +74,20 @@ function checkTransition(
 ): void {
   const check = (condition: boolean, what: string): void =>
     assert(condition, () => `${name}: ${what}: ${JSON.stringify(before)} -> ${JSON.stringify(after)}`);
-  check(after.partitionEpoch > before.partitionEpoch, 'changed without a new partition epoch');
-  check(after.leaderEpoch >= before.leaderEpoch, 'the leader epoch went back');
-  check(after.leader === before.leader || after.leaderEpoch > before.leaderEpoch, 'another leader in the same epoch');
+  check(after.partitionEpoch > before.partitionEpoch, 'the partition epoch was not bumped');
+  check(after.leaderEpoch >= before.leaderEpoch, 'the leader epoch decreased');
+  check(
+    after.leader === before.leader || after.leaderEpoch > before.leaderEpoch,
+    'the leader changed without an epoch bump',
+  );
   const removed = before.replicas.some((broker) => !after.replicas.includes(broker));
-  check(!removed || after.leaderEpoch > before.leaderEpoch, 'a replica left without a new leader epoch');
+  check(!removed || after.leaderEpoch > before.leaderEpoch, 'a replica was removed without a leader epoch bump');
   if (alteredIsr) return;
   const isUnclean = after.leaderRecoveryState === 1;
   const hadAll = [...before.isr, ...before.elr];
-  check(isUnclean || after.isr.every((broker) => hadAll.includes(broker)), 'who lacked data came into the ISR');
-  check(isUnclean || after.leader === noLeader || hadAll.includes(after.leader), 'who lacked data leads');
+  check(isUnclean || after.isr.every((broker) => hadAll.includes(broker)), 'an out-of-sync replica joined the ISR');
+  check(
+    isUnclean || after.leader === noLeader || hadAll.includes(after.leader),
+    'an out-of-sync replica is the leader',
+  );
 }

@@ -1,6 +1,4 @@
-/**
- * A controller over a quorum in memory and a manual world, asked through its handlers as a connection would ask it.
- */
+/** Runs a `Controller` on a `MemoryQuorum` and a `ManualWorld`, and calls its request handlers directly. */
 import { noMetrics, randomUuid, SeededRandom, silentLogger, type Uuid } from '@tidelog/core';
 import { TimeSlicer, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
@@ -23,7 +21,7 @@ export class ShellHarness {
   readonly controller: Controller;
   readonly quotas: ClientQuotas;
   readonly fatal: Error[] = [];
-  /** By connection. */
+  /** The disconnect callbacks, by connection ID. */
   readonly #disconnect = new Map<number, () => void>();
   #handlers: readonly BoundHandler[];
 
@@ -60,7 +58,7 @@ export class ShellHarness {
     context: Partial<RequestContext> = {},
   ): Promise<ResponseInputOf<A>> {
     const handler = this.#handlers.find((candidate) => candidate.api.key === api.key);
-    if (handler === undefined) throw new Error(`${api.name} is not served`);
+    if (handler === undefined) throw new Error(`no handler for ${api.name}`);
     const connectionId = context.connectionId ?? 1;
     const whole: RequestContext = {
       apiVersion: api.versions.max,
@@ -86,7 +84,7 @@ export class ShellHarness {
     return (await handler.handle(request as never, whole)) as ResponseInputOf<A>;
   }
 
-  /** The connection breaks. */
+  /** Simulates closing a connection. */
   disconnect(connectionId: number): void {
     this.#disconnect.get(connectionId)?.();
     this.world.settle();
@@ -124,7 +122,7 @@ export class ShellHarness {
     return this.ask(BrokerHeartbeat, request, { connectionId: brokerId });
   }
 
-  /** Registers a broker and lets it serve; gives its epoch. */
+  /** Registers and unfences a broker. Returns its broker epoch. */
   async bringUp(brokerId: number): Promise<number> {
     const registered = this.register(brokerId);
     this.quorum.commit();

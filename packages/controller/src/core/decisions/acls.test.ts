@@ -31,7 +31,7 @@ function create(harness: CoreHarness, creations: readonly Partial<Creation>[]): 
   return harness.decide((context) => decideCreateAcls(context, request)).results.map(({ errorCode }) => errorCode);
 }
 
-test('an ACL that is there already is not added again, in one request and in two', () => {
+test('CreateAcls does not add a duplicate ACL, within one request or across requests', () => {
   const harness = new CoreHarness();
   expect(create(harness, [{}, {}, { operation: 4 }])).toEqual([0, 0, 0]);
   expect(create(harness, [{}])).toEqual([0]);
@@ -39,23 +39,23 @@ test('an ACL that is there already is not added again, in one request and in two
 });
 
 test.each<[string, Partial<Creation>, ErrorCode]>([
-  ['any resource type', { resourceType: 1 }, ErrorCode.INVALID_REQUEST],
-  ['a pattern type that is for filters', { resourcePatternType: 2 }, ErrorCode.INVALID_REQUEST],
-  ['any operation', { operation: 1 }, ErrorCode.INVALID_REQUEST],
+  ['resource type ANY', { resourceType: 1 }, ErrorCode.INVALID_REQUEST],
+  ['pattern type MATCH', { resourcePatternType: 2 }, ErrorCode.INVALID_REQUEST],
+  ['operation ANY', { operation: 1 }, ErrorCode.INVALID_REQUEST],
   ['an unknown operation', { operation: 77 }, ErrorCode.INVALID_REQUEST],
-  ['any permission', { permissionType: 1 }, ErrorCode.INVALID_REQUEST],
-  ['no name', { resourceName: '' }, ErrorCode.INVALID_REQUEST],
-  ['another cluster', { resourceType: 4, resourceName: 'mine' }, ErrorCode.INVALID_REQUEST],
+  ['permission type ANY', { permissionType: 1 }, ErrorCode.INVALID_REQUEST],
+  ['an empty resource name', { resourceName: '' }, ErrorCode.INVALID_REQUEST],
+  ['an invalid cluster resource name', { resourceType: 4, resourceName: 'mine' }, ErrorCode.INVALID_REQUEST],
   ['a principal without a type', { principal: 'alice' }, ErrorCode.INVALID_REQUEST],
-  ['a range of addresses', { host: '10.0.0.0/8' }, ErrorCode.UNSUPPORTED_VERSION],
-  ['what looks like a range', { host: 'ten/8' }, ErrorCode.INVALID_REQUEST],
+  ['a CIDR host range', { host: '10.0.0.0/8' }, ErrorCode.UNSUPPORTED_VERSION],
+  ['a malformed CIDR host range', { host: 'ten/8' }, ErrorCode.INVALID_REQUEST],
 ])('rejected: %s', (_, creation, error) => {
   const harness = new CoreHarness();
   expect(create(harness, [creation, {}])).toEqual([error, 0]);
   expect(harness.state.image.acls.size).toBe(1);
 });
 
-test('an ACL that two filters match is removed once, and in both answers', () => {
+test('an ACL that matches two filters is deleted once and reported for both', () => {
   const harness = new CoreHarness();
   create(harness, [{}, { resourceName: 'other' }]);
   const filters = [filter, { ...filter, patternTypeFilter: 2 }, { ...filter, operation: 99 }];
@@ -70,7 +70,7 @@ test('an ACL that two filters match is removed once, and in both answers', () =>
 
 const ofUsers = (length: number): Partial<Creation>[] => Array.from({ length }, (_, i) => ({ principal: `User:${i}` }));
 
-test('a request makes 10,000 ACLs at most, or none', () => {
+test('CreateAcls rejects the whole request if it would add more than 10,000 ACLs', () => {
   const harness = new CoreHarness();
   expect(new Set(create(harness, ofUsers(10_001)))).toEqual(new Set([ErrorCode.POLICY_VIOLATION]));
   expect(harness.state.image.acls.size).toBe(0);
@@ -79,7 +79,7 @@ test('a request makes 10,000 ACLs at most, or none', () => {
   expect(harness.state.image.acls.size).toBe(10_001);
 });
 
-test('a flood of filters, or of matches, deletes nothing', () => {
+test('DeleteAcls rejects the whole request if it has too many filters or matches', () => {
   const harness = new CoreHarness();
   create(harness, ofUsers(10_000));
   const remove = (length: number, resourceNameFilter: string): number[] => {

@@ -1,6 +1,6 @@
 /**
- * AllocateProducerIds: a broker gets the next thousand. They are gone when the record is committed, whether or not the
- * broker ever uses them, so that no id is given twice.
+ * Allocates the next block of 1,000 producer IDs to a broker (AllocateProducerIds). Once the record commits, the block
+ * is never reused, even if the broker does not use it.
  */
 import { type AllocateProducerIds, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { judgeBrokerEpoch } from '../broker-epoch.ts';

@@ -1,6 +1,4 @@
-/**
- * AlterClientQuotas (KIP-546): limits by user, by client id, by both, or by IP address. Each entry changes whole.
- */
+/** Applies AlterClientQuotas (KIP-546): quotas per user, client ID, both, or IP address. Each entry is atomic. */
 import { quotaEntityKey, sortedEntity, type MetadataRecord, type QuotaEntity } from '@tidelog/metadata';
 import { ErrorCode, type AlterClientQuotas, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
@@ -17,7 +15,7 @@ interface QuotaKind {
   readonly max: number;
 }
 
-/** Which quotas an entity may have, and their values. */
+/** The quota keys for user and client ID entities, with their value constraints. */
 const clientQuotas: ReadonlyMap<string, QuotaKind> = new Map([
   ['producer_byte_rate', { isWhole: true, max: 2 ** 63 }],
   ['consumer_byte_rate', { isWhole: true, max: 2 ** 63 }],
@@ -37,7 +35,7 @@ export function decideAlterClientQuotas(
   const entries = request.entries.map((entry): AlterClientQuotasResponse['entries'][number] => {
     const entity = sortedEntity(entry.entity);
     const verdict = repeated.has(quotaEntityKey(entity))
-      ? invalid('The entity was named more than once.')
+      ? invalid('The quota entity appears more than once in the request.')
       : judge(entry);
     if (verdict !== undefined) return { ...verdict, entity: entry.entity };
     const current = image.clientQuotas.get(entity)?.values;
@@ -53,7 +51,7 @@ export function decideAlterClientQuotas(
 function judge({ entity, ops }: Entry): Verdict {
   const quotas = quotasOf(entity);
   if ('errorCode' in quotas) return quotas;
-  if (hasDuplicates(ops.map(({ key }) => key))) return invalid('A quota key was named more than once.');
+  if (hasDuplicates(ops.map(({ key }) => key))) return invalid('A quota key appears more than once for the entity.');
   for (const { key, value, remove } of ops) {
     const kind = quotas.get(key);
     if (kind === undefined) return invalid(`Invalid configuration key ${key}`);
@@ -70,7 +68,7 @@ function judge({ entity, ops }: Entry): Verdict {
 function quotasOf(entity: readonly QuotaEntity[]): ReadonlyMap<string, QuotaKind> | Rejection {
   if (entity.length === 0) return invalid('Invalid empty client quota entity');
   if (hasDuplicates(entity.map(({ entityType }) => entityType))) {
-    return invalid('Invalid client quota entity: an entity type was named more than once');
+    return invalid('Invalid client quota entity: an entity type appears more than once');
   }
   for (const { entityType, entityName } of entity) {
     if (!['user', 'client-id', 'ip'].includes(entityType))
@@ -79,11 +77,11 @@ function quotasOf(entity: readonly QuotaEntity[]): ReadonlyMap<string, QuotaKind
   }
   const ip = entity.find(({ entityType }) => entityType === 'ip');
   if (ip === undefined) return clientQuotas;
-  if (entity.length > 1) return invalid('Invalid quota entity combination: ip goes with no other entity type');
+  if (entity.length > 1) return invalid('Invalid quota entity: ip cannot be combined with user or client-id');
   return ip.entityName === null || isAddress(ip.entityName) ? ipQuotas : invalid(`${ip.entityName} is not a valid IP`);
 }
 
-/** Textual IPv4 or IPv6. Names are not resolved: what they resolve to may change. */
+/** Returns true for an IPv4 or IPv6 literal. Host names are not accepted, because their addresses can change. */
 function isAddress(text: string): boolean {
   const ipv4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(text);
   if (ipv4 !== null) return ipv4.slice(1).every((part) => Number(part) <= 255);

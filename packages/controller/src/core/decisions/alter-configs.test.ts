@@ -26,7 +26,7 @@ function alter(harness: CoreHarness, resourceType: number, resourceName: string,
 const topicConfigs = (harness: CoreHarness): unknown => Object.fromEntries(harness.state.image.configs.topic('t'));
 
 describe('IncrementalAlterConfigs', () => {
-  it('sets, deletes, appends and subtracts', () => {
+  it('applies SET, DELETE, APPEND and SUBTRACT operations', () => {
     const harness = cluster();
     expect(alter(harness, TOPIC, 't', ['retention.ms', SET, '2000'], ['cleanup.policy', APPEND, 'delete'])).toBe(0);
     expect(topicConfigs(harness)).toEqual({ 'retention.ms': '2000', 'cleanup.policy': 'compact,delete' });
@@ -34,13 +34,13 @@ describe('IncrementalAlterConfigs', () => {
     expect(topicConfigs(harness)).toEqual({ 'cleanup.policy': 'delete' });
   });
 
-  it('lets no list grow longer than a string of the protocol, in which it is described', () => {
+  it('rejects an APPEND that makes a list exceed the maximum protocol string length', () => {
     const harness = cluster();
     const append = (group: string): number => alter(harness, TOPIC, 't', ['retention.waits.for.groups', APPEND, group]);
     expect([append('a'.repeat(32_764)), append('\u00e9'), append('b')]).toEqual([0, 0, ErrorCode.INVALID_CONFIG]);
   });
 
-  it('keeps the timings of a group within the bounds of the cluster', () => {
+  it('rejects group timeouts outside the bounds configured for the cluster', () => {
     const harness = new CoreHarness({ staticConfigs: new Map([['group.consumer.max.session.timeout.ms', '90000']]) });
     const set = (name: string, value: string): number => alter(harness, GROUP, 'g', [name, SET, value]);
     expect(set('consumer.heartbeat.interval.ms', '1')).toBe(ErrorCode.INVALID_CONFIG);
@@ -48,21 +48,21 @@ describe('IncrementalAlterConfigs', () => {
     expect(set('consumer.session.timeout.ms', '90000')).toBe(ErrorCode.NONE);
   });
 
-  it('appends to the default of a list that is not set', () => {
+  it('appends to the default value if a list config is not set', () => {
     const harness = cluster();
     alter(harness, TOPIC, 't', ['cleanup.policy', DELETE, null]);
     alter(harness, TOPIC, 't', ['cleanup.policy', APPEND, 'compact']);
     expect(topicConfigs(harness)).toMatchObject({ 'cleanup.policy': 'delete,compact' });
   });
 
-  it('writes nothing for what is so already', () => {
+  it('writes no records if the value is unchanged', () => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(alter(harness, TOPIC, 't', ['retention.ms', SET, '1000'])).toBe(0);
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('sets dynamic configs of one broker and of all', () => {
+  it('sets per-broker and cluster-wide dynamic broker configs', () => {
     const harness = cluster();
     expect(alter(harness, BROKER, '1', ['log.cleaner.threads', SET, '2'])).toBe(0);
     expect(alter(harness, BROKER, '', ['message.max.bytes', SET, '2000000'])).toBe(0);
@@ -70,7 +70,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(harness.state.image.configs.clusterDefault().get('message.max.bytes')).toBe('2000000');
   });
 
-  it('does not lock every address out', () => {
+  it('rejects max.connections.per.ip=0 unless an override allows some address', () => {
     const harness = cluster();
     const [limit, overrides] = ['max.connections.per.ip', 'max.connections.per.ip.overrides'];
     expect(alter(harness, BROKER, '', [limit, SET, '0'])).toBe(ErrorCode.INVALID_CONFIG);
@@ -84,15 +84,15 @@ describe('IncrementalAlterConfigs', () => {
   const rejections: [string, number, string, Change[], ErrorCode][] = [
     ['an unknown topic', TOPIC, 'u', [['retention.ms', SET, '1']], ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['an unknown broker', BROKER, '9', [['log.cleaner.threads', SET, '2']], ErrorCode.BROKER_ID_NOT_REGISTERED],
-    ['a broker that is no number', BROKER, 'x', [['log.cleaner.threads', SET, '2']], ErrorCode.INVALID_REQUEST],
-    ['a name that no broker reads', BROKER, '01', [['log.cleaner.threads', SET, '2']], ErrorCode.INVALID_REQUEST],
+    ['a non-numeric broker ID', BROKER, 'x', [['log.cleaner.threads', SET, '2']], ErrorCode.INVALID_REQUEST],
+    ['a broker ID with a leading zero', BROKER, '01', [['log.cleaner.threads', SET, '2']], ErrorCode.INVALID_REQUEST],
     ['broker loggers', 8, '1', [['root', SET, 'INFO']], ErrorCode.INVALID_REQUEST],
     ['an unknown resource type', 77, 'x', [['root', SET, 'INFO']], ErrorCode.INVALID_REQUEST],
     ['an unknown key', TOPIC, 't', [['no.such.key', SET, '1']], ErrorCode.INVALID_CONFIG],
-    ['a bad value', TOPIC, 't', [['retention.ms', SET, 'soon']], ErrorCode.INVALID_CONFIG],
-    ['no value', TOPIC, 't', [['retention.ms', SET, null]], ErrorCode.INVALID_REQUEST],
+    ['an invalid value', TOPIC, 't', [['retention.ms', SET, 'soon']], ErrorCode.INVALID_CONFIG],
+    ['a null value', TOPIC, 't', [['retention.ms', SET, null]], ErrorCode.INVALID_REQUEST],
     [
-      'a key twice',
+      'a duplicate key',
       TOPIC,
       't',
       [
@@ -102,19 +102,19 @@ describe('IncrementalAlterConfigs', () => {
       ErrorCode.INVALID_REQUEST,
     ],
     ['an unknown operation', TOPIC, 't', [['retention.ms', 9, '1']], ErrorCode.INVALID_REQUEST],
-    ['to append to a number', TOPIC, 't', [['retention.ms', APPEND, '1']], ErrorCode.INVALID_CONFIG],
+    ['APPEND on a non-list config', TOPIC, 't', [['retention.ms', APPEND, '1']], ErrorCode.INVALID_CONFIG],
     ['a read-only broker key', BROKER, '1', [['log.dirs', SET, '/x']], ErrorCode.INVALID_CONFIG],
-    ['min.insync.replicas of one broker', BROKER, '1', [['min.insync.replicas', SET, '1']], ErrorCode.INVALID_CONFIG],
-    ['to remove the cluster min ISR', BROKER, '', [['min.insync.replicas', DELETE, null]], ErrorCode.INVALID_CONFIG],
+    ['per-broker min.insync.replicas', BROKER, '1', [['min.insync.replicas', SET, '1']], ErrorCode.INVALID_CONFIG],
+    ['deleting the cluster min ISR', BROKER, '', [['min.insync.replicas', DELETE, null]], ErrorCode.INVALID_CONFIG],
   ];
-  it.each(rejections)('rejects %s, and changes nothing', (_what, type, name, changes, errorCode) => {
+  it.each(rejections)('rejects %s without writing records', (_what, type, name, changes, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(alter(harness, type, name, ...changes)).toBe(errorCode);
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('rejects a resource that comes twice', () => {
+  it('rejects a resource that appears twice in the request', () => {
     const resource = { resourceType: TOPIC, resourceName: 't', configs: [] };
     const request = { resources: [resource, resource], validateOnly: false };
     const { responses } = decideIncrementalAlterConfigs(cluster().context, request).response;
@@ -124,7 +124,7 @@ describe('IncrementalAlterConfigs', () => {
   it.each([
     ['the topic', TOPIC, 't'],
     ['the cluster', BROKER, ''],
-  ])('makes nobody eligible any more when %s asks for fewer replicas in sync', (_what, type, name) => {
+  ])('clears the ELR when min.insync.replicas is lowered for %s', (_what, type, name) => {
     const harness = new CoreHarness({ staticConfigs: new Map([['min.insync.replicas', '2']]) });
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
@@ -144,7 +144,7 @@ describe('AlterConfigs', () => {
     expect(topicConfigs(harness)).toEqual({ 'segment.ms': '60000' });
   });
 
-  it('changes nothing when only asked to validate', () => {
+  it('writes no records if validateOnly is set', () => {
     const harness = cluster();
     const request = { resources: [{ resourceType: TOPIC, resourceName: 't', configs: [] }], validateOnly: true };
     expect(decideAlterConfigs(harness.context, request).records).toEqual([]);

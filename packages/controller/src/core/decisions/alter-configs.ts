@@ -1,6 +1,6 @@
 /**
- * IncrementalAlterConfigs (KIP-339) and the legacy AlterConfigs, which replaces all configs of a resource. Each
- * resource changes whole or not at all.
+ * Applies IncrementalAlterConfigs (KIP-339) and the legacy AlterConfigs, which replaces all configs of a resource. The
+ * changes to each resource are atomic.
  */
 import { ConfigResourceType } from '@tidelog/config';
 import type { MetadataRecord } from '@tidelog/metadata';
@@ -48,7 +48,7 @@ export function decideAlterConfigs(
   return decide(context, changes, { replace: true, validateOnly });
 }
 
-/** The answer when nothing could be decided. */
+/** Builds a response with the same error for every resource. */
 export function rejectedResources(resources: readonly ConfigResource[], why: Rejection): AlterConfigsResponse {
   const responses = resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...why }));
   return { responses };
@@ -74,7 +74,9 @@ function decide(
   return { records: [...records, ...consequences(context, records)], response: { responses } };
 }
 
-/** A smaller min.insync.replicas may make an ISR large enough: then nobody outside it is eligible any more. */
+/**
+ * Returns the partition changes caused by a new min.insync.replicas: an ISR that is now large enough clears its ELR.
+ */
 function consequences(context: DecisionContext, changes: readonly MetadataRecord[]): readonly MetadataRecord[] {
   const { TOPIC, BROKER } = ConfigResourceType;
   const topics = new Map<string, string | null>();

@@ -1,8 +1,9 @@
 /**
- * AlterPartitionReassignments (KIP-455): begins to move partitions to other brokers, changes where one is going, or
- * takes a move back. A move goes over all old and new replicas together; it is complete when the new ones are in sync.
+ * Applies AlterPartitionReassignments (KIP-455), which starts, redirects or cancels reassignments. During a
+ * reassignment, the replica set is the union of the old and new replicas. It completes when the new replicas are in the
+ * ISR.
  *
- *   [1 2 3] to [1 2 4]:  replicas 1 2 4 3, adding 4, removing 3   ── 4 in sync ──▶   replicas 1 2 4
+ *    [1 2 3] to [1 2 4]:  replicas 1 2 4 3, adding 4, removing 3   ── 4 in sync ──▶   replicas 1 2 4
  */
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type AlterPartitionReassignments, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -39,7 +40,7 @@ export function decideAlterPartitionReassignments(
       const { partitionIndex } = wish;
       const key = `${name}:${partitionIndex}`;
       const outcome = seen.has(key)
-        ? rejection(ErrorCode.INVALID_REQUEST, 'The partition was named more than once.')
+        ? rejection(ErrorCode.INVALID_REQUEST, 'The partition appears more than once in the request.')
         : reassign(context, { name, wish, allowReplicationFactorChange });
       seen.add(key);
       if ('errorCode' in outcome) return { partitionIndex, ...outcome };
@@ -78,7 +79,7 @@ function reassign(context: DecisionContext, reassignment: Reassignment): readonl
   return change === undefined ? [] : [change];
 }
 
-/** The replicas from before the move. Those that were being added leave the ISR too. */
+/** Returns the target that cancels a reassignment: the original replicas, with the adding ones removed from the ISR. */
 function cancelled(context: DecisionContext, { topic, partitionId, partition }: Move): PartitionTarget | Rejection {
   const { addingReplicas, removingReplicas } = partition;
   if (addingReplicas.length === 0 && removingReplicas.length === 0) {
@@ -86,10 +87,10 @@ function cancelled(context: DecisionContext, { topic, partitionId, partition }: 
   }
   const replicas = without(partition.replicas, addingReplicas);
   const isr = without(partition.isr, addingReplicas);
-  // Only replicas that lack data would be left: someone must be there to lead, and be allowed to.
+  // Keeping only out-of-sync replicas requires that unclean election is enabled and that one of them is active.
   const mayLoseData =
     uncleanElectionEnabled(context, topic.name) && replicas.some((id) => context.image.cluster.isActive(id));
-  // Where no replica is in sync the eligible ones have the records, or else the one that led last (KIP-966).
+  // The replicas with the most data are the ISR, then the ELR, then the last known leader (KIP-966).
   const best = [partition.isr, partition.elr, partition.lastKnownElr].find((ids) => ids.length > 0);
   if (best?.every((id) => addingReplicas.includes(id)) === true && !mayLoseData) {
     const detail =
@@ -109,7 +110,9 @@ function begun(
   if (verdict !== undefined) return verdict;
   const original = without(partition.replicas, partition.addingReplicas);
   if (!mayResize && replicas.length !== original.length) {
-    const detail = `The replication factor is ${original.length}, and may not be changed to ${replicas.length}.`;
+    const detail =
+      `Cannot change the replication factor from ${original.length} to ${replicas.length}: the request does not ` +
+      'allow replication factor changes.';
     return rejection(ErrorCode.INVALID_REPLICATION_FACTOR, detail);
   }
   const removingReplicas = without(partition.replicas, replicas);

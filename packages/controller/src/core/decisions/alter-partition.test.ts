@@ -21,7 +21,7 @@ function cluster(): CoreHarness {
   harness.bringUp([1, 2, 3]);
   harness.register(4);
   harness.createTopic('t', { assignments: [[1, 2, 3]] });
-  // Leader epoch 1, partition epoch 1, led by 2.
+  // This makes broker 2 the leader, with leader epoch 1 and partition epoch 1.
   harness.silence(1);
   harness.heartbeat(1);
   return harness;
@@ -49,14 +49,14 @@ function alter(harness: CoreHarness, wish: Wish): AlterPartitionResponse {
 }
 
 describe('AlterPartition', () => {
-  it('changes the ISR and tells the new state', () => {
+  it('changes the ISR and returns the new partition state', () => {
     const harness = cluster();
     const result = alter(harness, { isr: [2, 3, 1] }).topics[0]?.partitions[0];
     expect(result).toMatchObject({ errorCode: 0, isr: [2, 3, 1], leaderId: 2, leaderEpoch: 1, partitionEpoch: 2 });
     expect(harness.partition('t').isr).toEqual([2, 3, 1]);
   });
 
-  it('answers an ISR that is so already without a record', () => {
+  it('writes no record if the ISR is unchanged', () => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(alter(harness, { isr: [3, 2] }).topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, partitionEpoch: 1 });
@@ -69,16 +69,16 @@ describe('AlterPartition', () => {
     ['a newer leader epoch', { leaderEpoch: 2 }, ErrorCode.NOT_CONTROLLER],
     ['a newer partition epoch', { partitionEpoch: 2 }, ErrorCode.NOT_CONTROLLER],
     ['an older leader epoch', { leaderEpoch: 0 }, ErrorCode.FENCED_LEADER_EPOCH],
-    ['an older leader epoch of a former leader', { leaderEpoch: 0, from: 1 }, ErrorCode.FENCED_LEADER_EPOCH],
-    ['who does not lead', { from: 3 }, ErrorCode.INVALID_REQUEST],
+    ['a stale leader epoch from a former leader', { leaderEpoch: 0, from: 1 }, ErrorCode.FENCED_LEADER_EPOCH],
+    ['a sender that is not the leader', { from: 3 }, ErrorCode.INVALID_REQUEST],
     ['an older partition epoch', { partitionEpoch: 0 }, ErrorCode.INVALID_UPDATE_VERSION],
-    ['a broker twice', { isr: [2, 2] }, ErrorCode.INVALID_REQUEST],
-    ['no replica', { isr: [2, 5] }, ErrorCode.INVALID_REQUEST],
+    ['a duplicate ISR member', { isr: [2, 2] }, ErrorCode.INVALID_REQUEST],
+    ['an ISR member that is not a replica', { isr: [2, 5] }, ErrorCode.INVALID_REQUEST],
     ['an ISR without the leader', { isr: [3] }, ErrorCode.INVALID_REQUEST],
     ['an unknown recovery state', { recoveryState: 2 }, ErrorCode.INVALID_REQUEST],
-    ['recovering when recovered', { isr: [2], recoveryState: 1 }, ErrorCode.INVALID_REQUEST],
-    ['recovering with others', { isr: [2, 3], recoveryState: 1 }, ErrorCode.INVALID_REQUEST],
-    ['a member of another epoch', { isr: [2, 3], memberEpoch: 999 }, ErrorCode.INELIGIBLE_REPLICA],
+    ['a change from RECOVERED to RECOVERING', { isr: [2], recoveryState: 1 }, ErrorCode.INVALID_REQUEST],
+    ['RECOVERING with more than one ISR member', { isr: [2, 3], recoveryState: 1 }, ErrorCode.INVALID_REQUEST],
+    ['an ISR member with a stale broker epoch', { isr: [2, 3], memberEpoch: 999 }, ErrorCode.INELIGIBLE_REPLICA],
   ];
   it.each(rejections)('rejects %s', (_what, wish, errorCode) => {
     const harness = cluster();
@@ -88,13 +88,13 @@ describe('AlterPartition', () => {
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('rejects a member that is fenced or shutting down', () => {
+  it('rejects an ISR that includes a fenced broker', () => {
     const harness = cluster();
     harness.silence(1);
     expect(alter(harness, { isr: [2, 3, 1] }).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
   });
 
-  it('rejects a member whose directory has failed', () => {
+  it('rejects an ISR that includes a replica in a failed log directory', () => {
     const harness = cluster();
     const offlineLogDirs = [...(harness.state.image.cluster.broker(3)?.logDirs ?? [])];
     harness.heartbeat(3, { offlineLogDirs });
@@ -102,14 +102,14 @@ describe('AlterPartition', () => {
     expect(alter(harness, { isr: [2, 3] }).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
   });
 
-  it('rejects a former incarnation whole', () => {
+  it('rejects the whole request if the broker epoch is stale', () => {
     expect(alter(cluster(), { brokerEpoch: 999 })).toMatchObject({
       errorCode: ErrorCode.STALE_BROKER_EPOCH,
       topics: [],
     });
   });
 
-  it('says NEW_LEADER_ELECTED when the ISR completes a move that takes the leadership away', () => {
+  it('returns NEW_LEADER_ELECTED if the new ISR completes a reassignment that removes the leader', () => {
     const harness = cluster();
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [3, 1] }] }];
     const request = { timeoutMs: 1, allowReplicationFactorChange: true, topics };

@@ -1,8 +1,9 @@
 /**
- * AlterPartition: a leader asks for another ISR, or says that it has recovered (KIP-497, KIP-841, KIP-966).
+ * Applies AlterPartition, with which a leader changes the ISR or reports that it has recovered (KIP-497, KIP-841,
+ * KIP-966).
  *
- * The order of the checks is part of the protocol: a leader that knows more than this controller must not be told that
- * it is wrong, and one that knows less must learn it before anything is said about its wish.
+ * The order of the checks is part of the protocol. A leader with newer epochs than this controller gets NOT_CONTROLLER.
+ * A leader with older epochs gets an epoch error before its proposed ISR is validated.
  */
 import {
   changedPartition,
@@ -24,7 +25,7 @@ type PartitionData = TopicData['partitions'][number];
 export type AlterPartitionResponse = ResponseInputOf<typeof AlterPartition>;
 type PartitionResult = AlterPartitionResponse['topics'][number]['partitions'][number];
 
-/** A member of the wished ISR; -1 is an epoch that the version cannot say. */
+/** A member of the proposed ISR. `brokerEpoch` is -1 if the request version has no broker epochs. */
 interface Member {
   readonly brokerId: number;
   readonly brokerEpoch: number;
@@ -53,7 +54,7 @@ export function decideAlterPartition(
   return { records, response: { errorCode: ErrorCode.NONE, topics } };
 }
 
-/** To a leader, not to be registered is to be out of date. */
+/** Maps BROKER_ID_NOT_REGISTERED to STALE_BROKER_EPOCH, the error that a leader expects. */
 function staleOf(errorCode: ErrorCode): ErrorCode {
   return errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED ? ErrorCode.STALE_BROKER_EPOCH : errorCode;
 }
@@ -84,7 +85,7 @@ function alterPartition(context: DecisionContext, alteration: Alteration, record
   if (change === undefined) return succeeded(wish, partition);
   records.push(change);
   const after = changedPartition(partition, change);
-  // The new ISR completed a reassignment that took the leadership away. The change stands all the same.
+  // The new ISR completed a reassignment that changed the leader. The change is applied despite the error.
   if (after.leader !== brokerId) return failed(wish, ErrorCode.NEW_LEADER_ELECTED);
   return succeeded(wish, after);
 }
@@ -118,7 +119,7 @@ function judgeMembers(
   const isEligible = ({ brokerId, brokerEpoch }: Member): boolean => {
     const broker = image.cluster.broker(brokerId);
     if (broker === undefined || !image.cluster.isActive(brokerId)) return false;
-    // A leader that has not heard that a directory failed knows nothing but that its follower had everything.
+    // Check the log directory too, because the leader may not know yet that the follower's directory has failed.
     return (brokerEpoch === -1 || broker.epoch === brokerEpoch) && hasDirectory(partition, broker);
   };
   return members.every(isEligible) ? undefined : ErrorCode.INELIGIBLE_REPLICA;

@@ -17,7 +17,7 @@ function alter(harness: CoreHarness, request: Partial<AlterUserScramCredentialsR
   return Object.fromEntries(results.map(({ user, errorCode }) => [user, errorCode]));
 }
 
-test('what is stored checks a login and is not the salted password', async () => {
+test('an upsert stores the derived SCRAM credential, and a deletion removes it', async () => {
   const harness = new CoreHarness();
   expect(alter(harness, { upsertions: [alice] })).toEqual({ alice: 0 });
   const stored = harness.state.image.scram.get(1, 'alice');
@@ -26,7 +26,7 @@ test('what is stored checks a login and is not the salted password', async () =>
   expect(harness.state.image.scram.get(1, 'alice')).toBeUndefined();
 });
 
-test('a user changes whole or not at all, and others do not wait for that', () => {
+test('an invalid change rejects all changes for that user but not for other users', () => {
   const harness = new CoreHarness();
   const bob = { ...alice, name: 'bob' };
   const upsertions = [alice, { ...alice, mechanism: 2 }, bob, { ...alice, name: '' }, { ...alice, name: 'carol' }];
@@ -39,7 +39,7 @@ test('a user changes whole or not at all, and others do not wait for that', () =
   expect(Array.from(harness.state.image.scram.credentials, ([, { name }]) => name)).toEqual(['bob']);
 });
 
-test('too few and too many iterations, unknown mechanisms and unknown users are rejected', () => {
+test('invalid iterations, an empty salt, an unknown mechanism and an unknown user are rejected', () => {
   const harness = new CoreHarness();
   const one = (change: object): number | undefined =>
     alter(harness, { upsertions: [{ ...alice, ...change }] })['alice'];

@@ -1,6 +1,7 @@
 /**
- * AlterUserScramCredentials (KIP-554): the client has salted the password, so that it never leaves its machine. What is
- * stored is made of that and good for checking a login only. A user changes whole, or not at all.
+ * Applies AlterUserScramCredentials (KIP-554). The client sends a salted password, never the password itself. The
+ * controller stores only the derived keys that are needed to verify an authentication. The changes for each user are
+ * atomic.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type AlterUserScramCredentials, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -48,9 +49,9 @@ const twice = rejection(ErrorCode.DUPLICATE_RESOURCE, 'A credential cannot be al
 const unknown = rejection(ErrorCode.RESOURCE_NOT_FOUND, 'The user has no credential for this mechanism.');
 
 function judge({ name, mechanism }: Deletion): Verdict {
-  if (name === '') return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The name of a user must not be empty.');
+  if (name === '') return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The user name must not be empty.');
   if (scramMechanisms[mechanism] !== undefined) return undefined;
-  return rejection(ErrorCode.UNSUPPORTED_SASL_MECHANISM, `There is no SCRAM mechanism ${mechanism}.`);
+  return rejection(ErrorCode.UNSUPPORTED_SASL_MECHANISM, `Unknown SCRAM mechanism ${mechanism}.`);
 }
 
 function judgeUpsertion(upsertion: Upsertion): Verdict {
@@ -63,7 +64,7 @@ function judgeUpsertion(upsertion: Upsertion): Verdict {
   }
   const byteLength = scramMechanisms[mechanism] && scramHashes[scramMechanisms[mechanism]].byteLength;
   if (salt.length > 0 && saltedPassword.length === byteLength) return undefined;
-  return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The salt is empty, or the salted password has another length.');
+  return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The salt is empty or the salted password has the wrong length.');
 }
 
 function recordOf({ name, mechanism, salt, saltedPassword, iterations }: Upsertion): MetadataRecord {

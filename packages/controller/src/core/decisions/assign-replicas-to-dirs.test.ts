@@ -8,7 +8,7 @@ import { decideElectLeaders } from './elect-leaders.ts';
 const random = new SeededRandom(3);
 const failed = randomUuid(random);
 
-/** Brokers 1 and 2, the partition t-0 on both, which needs both to commit. */
+/** Creates brokers 1 and 2 and partition t-0 with a replica on each and min.insync.replicas=2. */
 function twoInSync(): CoreHarness {
   const harness = new CoreHarness();
   harness.bringUp([1, 2]);
@@ -16,7 +16,7 @@ function twoInSync(): CoreHarness {
   return harness;
 }
 
-/** Broker 1 follows and is fenced; broker 2 led alone, died, and came back with an empty disk. */
+/** Fences follower 1, then restarts broker 2, the last leader, with an empty disk. */
 function lastLeaderWithEmptyDisk(replicas: number[]): CoreHarness {
   const harness = new CoreHarness();
   harness.bringUp([1, 2]);
@@ -30,7 +30,7 @@ function lastLeaderWithEmptyDisk(replicas: number[]): CoreHarness {
   return harness;
 }
 
-/** The same without eligible leader replicas: broker 2 stays in the ISR while it is away. */
+/** Like `lastLeaderWithEmptyDisk`, but with ELR disabled, so broker 2 stays in the ISR while it is offline. */
 function lastInSyncWithEmptyDisk(replicas: number[]): CoreHarness {
   const harness = new CoreHarness({ bootstrapFeatures: new Map([['eligible.leader.replicas.version', 0]]) });
   harness.bringUp([1, 2]);
@@ -44,7 +44,7 @@ function lastInSyncWithEmptyDisk(replicas: number[]): CoreHarness {
   return harness;
 }
 
-/** Broker 1 has stopped cleanly, eligible, and starts without the directory of its replica. */
+/** Restarts broker 1, an ELR member that shut down cleanly, without the log directory of its replica. */
 function restartWithOtherDirectory(harness: CoreHarness): void {
   const logDirs = [randomUuid(random)];
   harness.bringUp([1], { logDirs, previousBrokerEpoch: harness.state.image.cluster.brokerEpoch(1) });
@@ -60,13 +60,13 @@ function assign(harness: CoreHarness, brokerId: number, id: Uuid): void {
 }
 
 describe('AssignReplicasToDirs', () => {
-  it('makes a replica that is lost ineligible', () => {
+  it('removes a LOST replica from the ISR without adding it to the ELR', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.LOST);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [], leader: 2 });
   });
 
-  it('takes the eligibility of a replica that is found to be lost', () => {
+  it('removes a LOST replica from the ELR', () => {
     const harness = twoInSync();
     harness.silence(1);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1] });
@@ -74,7 +74,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [] });
   });
 
-  it('takes the leadership and the place in the ISR of a replica that cannot write, and says when it can again', () => {
+  it('removes a DEGRADED leader from the ISR and accepts its directory again after recovery', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
@@ -83,14 +83,14 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t').directories[0]).toBe(directory);
   });
 
-  it('keeps the last in-sync replica though it cannot write: it serves what is there', () => {
+  it('keeps the last ISR member as leader even if it is DEGRADED', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.DEGRADED);
     assign(harness, 2, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
   });
 
-  it('has an eligible replica take over from the last in-sync one that is unfit, once it is back', () => {
+  it('replaces a DEGRADED last ISR member with an ELR member once that member is back', () => {
     const harness = twoInSync();
     harness.silence(1);
     assign(harness, 2, DirectoryId.DEGRADED);
@@ -100,7 +100,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [1], elr: [], leader: 1 });
   });
 
-  it('waits for a replica on a full disk rather than elect the leader that may have lost records', () => {
+  it('waits for an ELR member on a full disk instead of electing a leader that may have lost data', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
@@ -113,14 +113,14 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [1], leader: 1 });
   });
 
-  it('takes the eligibility of a replica on a full disk that turns out to be damaged', () => {
+  it('removes a FULL replica from the ELR when it becomes DEGRADED', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t').elr).toEqual([]);
   });
 
-  it('waits no longer for a full replica that turns out to be damaged', () => {
+  it('elects the last known leader once the only ELR member changes from FULL to DEGRADED', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     harness.silence(2);
@@ -129,7 +129,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
   });
 
-  it('takes the eligibility of a full replica when a directory of its broker fails: it may be that one', () => {
+  it('removes a FULL replica from the ELR when any log directory of its broker fails', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     harness.heartbeat(1, { offlineLogDirs: [...(harness.state.image.cluster.broker(1)?.logDirs ?? [])] });
@@ -137,9 +137,9 @@ describe('AssignReplicasToDirs', () => {
   });
 
   it.each([
-    { disk: 'made larger', elr: [1] },
+    { disk: 'expanded', elr: [1] },
     { disk: 'replaced', elr: [] },
-  ])('knows who is eligible after a clean stop in which a full disk was $disk', ({ disk, elr }) => {
+  ])('keeps a FULL replica in the ELR after a restart only with the same disk ($disk)', ({ disk, elr }) => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
     harness.silence(1);
@@ -148,13 +148,13 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t').elr).toEqual(elr);
   });
 
-  it('keeps a replica in a directory that is offline eligible: its data may come back', () => {
+  it('keeps a replica in an offline directory in the ELR, because its data may be intact', () => {
     const harness = twoInSync();
     assign(harness, 1, failed);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
   });
 
-  it('does not elect an eligible replica that was made anew because its directory is gone', () => {
+  it('does not elect an ELR member whose replica was recreated in a new directory', () => {
     const harness = twoInSync();
     harness.silence(1);
     harness.silence(2);
@@ -164,7 +164,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 2, isr: [2] });
   });
 
-  it('does not let such a replica take over from a leader that dies before it has caught up', () => {
+  it('does not elect a recreated replica if the leader fails before it has caught up', () => {
     const harness = twoInSync();
     harness.silence(1);
     restartWithOtherDirectory(harness);
@@ -172,7 +172,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ leader: -1, elr: [2] });
   });
 
-  it('elects such a replica where it is the only one', () => {
+  it('elects a recreated replica if it is the only replica', () => {
     const harness = new CoreHarness();
     harness.bringUp([1]);
     harness.createTopic('t', { assignments: [[1]] });
@@ -181,7 +181,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1] });
   });
 
-  it('does not elect the last leader when its disk was replaced and another replica has more', () => {
+  it('does not elect the last leader after a disk replacement if another replica has data', () => {
     const harness = lastLeaderWithEmptyDisk([2, 1]);
     expect(harness.partition('t')).toMatchObject({ leader: -1, lastKnownElr: [1, 2] });
     harness.bringUp([1]);
@@ -191,7 +191,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], lastKnownElr: [] });
   });
 
-  it('does not elect it without eligible leader replicas either, also after another restart', () => {
+  it('with ELR disabled, does not elect the last leader after a disk replacement and a restart', () => {
     const harness = lastInSyncWithEmptyDisk([2, 1]);
     const logDirs = [...(harness.state.image.cluster.broker(2)?.logDirs ?? [])];
     harness.silence(2);
@@ -203,7 +203,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], lastKnownElr: [] });
   });
 
-  it('still elects the last leader when it was a follower whose disk was replaced', () => {
+  it("elects the last leader if only a follower's disk was replaced", () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
@@ -216,7 +216,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1] });
   });
 
-  it('elects the only replica though its disk was replaced: there is nothing better', () => {
+  it('elects the only replica even if its disk was replaced', () => {
     expect(lastLeaderWithEmptyDisk([2]).partition('t')).toMatchObject({ leader: 2, isr: [2] });
     expect(lastInSyncWithEmptyDisk([2]).partition('t')).toMatchObject({ leader: 2, isr: [2] });
   });

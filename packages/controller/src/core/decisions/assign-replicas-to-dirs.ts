@@ -1,8 +1,11 @@
 /**
- * AssignReplicasToDirs (KIP-858): a broker says in which directories it put its replicas. A replica in a directory that
- * has failed meanwhile leaves the ISR and the leadership; one whose disk is full or damaged too, unless it is the last
- * in sync and no eligible one can take over: it still serves what it has. A full one stays eligible. One that was in a
- * directory which the broker does not have any more was made anew: it is not, however cleanly its broker has stopped.
+ * Applies AssignReplicasToDirs (KIP-858), with which a broker reports the log directory of each replica.
+ *
+ * - A replica in a failed directory leaves the ISR and loses leadership.
+ * - So does a FULL or DEGRADED replica, unless it is the last ISR member and no ELR member can take over. It then keeps
+ *   serving its existing data. A FULL replica stays in the ELR.
+ * - A replica whose previous directory is no longer registered was recreated empty. It leaves the ELR even after a
+ *   clean shutdown.
  */
 import type { Uuid } from '@tidelog/core';
 import {
@@ -69,7 +72,7 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   const registered = context.image.cluster.broker(brokerId)?.logDirs ?? [];
   const isOnline = isOnlineDirectory(directory, registered);
   const emptied = wasInGoneDirectory(context, partition, brokerId) ? brokerId : undefined;
-  // What is in a directory that is offline may come back with it, what is on a full disk is there; the rest is lost.
+  // Data in an offline directory or on a full disk may be intact. Any other reserved ID means data loss.
   const isLost = directory === DirectoryId.FULL ? emptied !== undefined : isReservedDirectory(directory);
   const planned = planChange(context, {
     topic,
@@ -80,7 +83,7 @@ function assign(context: DecisionContext, assignment: Assignment, records: Metad
   });
   const hasSuccessor = others.length > 0 || partition.elr.includes(planned?.leader ?? noLeader);
   const mayStay = directory === DirectoryId.DEGRADED || directory === DirectoryId.FULL;
-  // One that is known as full cannot lead, and would be waited for although it is damaged by now.
+  // Always record a change from FULL to DEGRADED, or the partition would keep waiting for a corrupt replica.
   const isKnownFull = partition.directories[partition.replicas.indexOf(brokerId)] === DirectoryId.FULL;
   if (mayStay && !hasSuccessor && !isKnownFull) return ErrorCode.NONE;
   if (planned !== undefined) records.push(planned);
@@ -94,15 +97,15 @@ function wasInGoneDirectory({ image }: DecisionContext, partition: PartitionImag
 }
 
 /**
- * The disk under the replica was replaced by an empty one. Where it led last, and another replica still has its disk,
- * that one misses less: who leads is for an operator to say, and an unclean election takes the other first.
+ * Handles a last known leader whose disk was replaced with an empty one. If another replica still has its disk, that
+ * replica has more data. The partition then stays offline until an unclean election, which prefers the other replica.
  */
 function lossOf(context: DecisionContext, partition: PartitionImage, brokerId: number): PartitionTarget {
   const hasItsDisk = (id: number): boolean => {
     const broker = context.image.cluster.broker(id);
     return broker !== undefined && hasDirectory(partition, broker);
   };
-  // Without eligible leader replicas the one that led last has stayed in the ISR.
+  // With ELR disabled, the last leader remains in the ISR.
   const isLastInSync = !isElrEnabled(context.image) && sameList(partition.isr, [brokerId]);
   if (partition.leader !== noLeader || !(isLastInSync || partition.lastKnownElr.includes(brokerId))) return {};
   if (!wasInGoneDirectory(context, partition, brokerId)) return {};

@@ -1,6 +1,6 @@
 /**
- * Moves leaderships back to the first replicas, where those are in sync and up (auto.leader.rebalance.enable). A
- * bounded number at a time, because every move interrupts the partition's clients for a moment.
+ * Moves leadership back to preferred leaders that are active and in the ISR (auto.leader.rebalance.enable). The number
+ * of elections per round is limited, because each one briefly interrupts the partition's clients.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
@@ -10,7 +10,7 @@ const maxElections = 1000;
 
 export interface Balance {
   readonly records: readonly MetadataRecord[];
-  /** More could be moved than were. */
+  /** True if the round stopped at its limit and more partitions may need an election. */
   readonly unfinished: boolean;
 }
 

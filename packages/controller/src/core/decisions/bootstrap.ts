@@ -1,15 +1,13 @@
-/**
- * The first records of a new cluster: the levels of all features, and what eligible leader replicas need (KIP-966).
- */
+/** Generates the bootstrap records of a new cluster: the feature levels and the configs that ELR requires (KIP-966). */
 import { ConfigResourceType } from '@tidelog/config';
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
 import { elrFeature, minInSyncReplicasKey } from '../topic-settings.ts';
 
-/** Its level is in the quorum's own control records. */
+/** The Raft layer stores this feature's level in its own control records. */
 const quorumFeature = 'kraft.version';
 
-/** None unless the metadata is empty of feature levels. */
+/** Returns the bootstrap records, or none if the cluster already has feature levels. */
 export function decideBootstrap({ image, config }: Pick<DecisionContext, 'image' | 'config'>): MetadataRecord[] {
   if (image.features.size > 0) return [];
   const records: MetadataRecord[] = [...config.bootstrapRecords];
@@ -22,7 +20,7 @@ export function decideBootstrap({ image, config }: Pick<DecisionContext, 'image'
   return records;
 }
 
-/** One value of min.insync.replicas for the whole cluster, which everybody can read off the metadata. */
+/** Returns the records that set a cluster-level min.insync.replicas and delete per-broker values, as ELR requires. */
 export function planElrSafety({ image, config }: Pick<DecisionContext, 'image' | 'config'>): MetadataRecord[] {
   const { configs } = image;
   const resource = { type: 'config', resourceType: ConfigResourceType.BROKER, name: minInSyncReplicasKey } as const;

@@ -5,27 +5,27 @@ import { CoreHarness } from '../../testing/core-harness.ts';
 import { planDirectoriesOffline } from '../offline-directories.ts';
 
 describe('BrokerHeartbeat', () => {
-  it('unfences a broker with the first heartbeat that has read its registration', () => {
+  it('unfences a broker once it has replayed its own registration record', () => {
     const harness = new CoreHarness();
     const { brokerEpoch } = harness.register(1);
     expect(harness.heartbeat(1, { offset: brokerEpoch - 1 })).toMatchObject({ isCaughtUp: false, isFenced: true });
     expect(harness.heartbeat(1, { offset: brokerEpoch })).toMatchObject({ isCaughtUp: true, isFenced: false });
   });
 
-  it('leaves a broker fenced that wants to be', () => {
+  it('keeps a broker fenced if it sets wantFence', () => {
     const harness = new CoreHarness();
     harness.register(1);
     expect(harness.heartbeat(1, { fence: true })).toMatchObject({ isCaughtUp: true, isFenced: true });
   });
 
-  it('rejects unknown brokers and other epochs', () => {
+  it('rejects an unregistered broker and a stale broker epoch', () => {
     const harness = new CoreHarness();
     harness.register(1);
     expect(harness.heartbeat(2).errorCode).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED);
     expect(harness.heartbeat(1, { epoch: 999 }).errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH);
   });
 
-  it('fences a silent broker and gives its leaderships to others', () => {
+  it('fences a broker whose session expires and elects new leaders for its partitions', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2, 3]);
     harness.createTopic('t', { assignments: [[1, 2, 3]] });
@@ -34,7 +34,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2, 3], leader: 2, leaderEpoch: 1, partitionEpoch: 1 });
   });
 
-  it('unfences a broker that was silent when it has read of its fencing, not before', () => {
+  it('unfences a timed-out broker only after it has replayed the record that fenced it', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
@@ -45,7 +45,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.heartbeat(1, { offset: fencedAt })).toMatchObject({ isCaughtUp: true, isFenced: false });
   });
 
-  it('asks a broker that a former controller may have fenced to read what this one began with', () => {
+  it("after a failover, unfences a broker only once it reaches the new controller's start offset", () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     const before = harness.nextOffset - 1;
@@ -58,7 +58,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.heartbeat(1, { offset: beganAt })).toMatchObject({ isCaughtUp: true, isFenced: false });
   });
 
-  it('fences a broker early when its connection broke and it did not come back', () => {
+  it("shortens a broker's session when it disconnects and restores it on the next heartbeat", () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.sessions.connectionLost(1, 1, harness.now);
@@ -67,7 +67,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.sessions.nextExpiry()).toBe(harness.now + harness.config.brokerSessionTimeoutMs);
   });
 
-  it('moves what a broker leads on a nearly full disk to an in-sync replica with room, and keeps the ISR', () => {
+  it('moves leadership from a cordoned directory to another ISR member without changing the ISR', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2, 3]);
     harness.createTopic('t', { assignments: [[1, 2, 3]] });
@@ -79,7 +79,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [1, 2, 3], leader: 1 });
     fillUp(1);
     expect(harness.partition('t')).toMatchObject({ isr: [1, 2, 3], leader: 3 });
-    // Where no disk has room, nothing moves.
+    // Leadership does not move if every ISR member is cordoned.
     fillUp(3);
     fillUp(1);
     expect(harness.partition('t')).toMatchObject({ isr: [1, 2, 3], leader: 3, leaderEpoch: 1 });
@@ -88,7 +88,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('t').leader).toBe(2);
   });
 
-  it('gives no new replica to a broker without room, unless there are too few others', () => {
+  it('places new replicas on a cordoned broker only if there are too few other brokers', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2, 3]);
     const full = harness.state.image.cluster.broker(2)?.logDirs ?? [];
@@ -102,14 +102,14 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('three').leader).not.toBe(2);
   });
 
-  it('lets a broker that leads nothing stop at once', () => {
+  it('lets a broker that leads no partitions shut down immediately', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     expect(harness.heartbeat(1, { shutDown: true })).toMatchObject({ shouldShutDown: true, isFenced: true });
     expect(harness.state.image.cluster.broker(1)?.fenced).toBe(true);
   });
 
-  it('lets a leader stop when others lead and all have read of it', () => {
+  it('lets a leader shut down only after all active brokers have seen the new leaders', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
@@ -123,7 +123,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(true);
   });
 
-  it('takes a broker out of thousands of ISRs in parts, and lets it stop when it is out of all', () => {
+  it('removes a stopping broker from 500 ISRs per heartbeat and lets it shut down after the last', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: Array.from({ length: 1800 }, (_, n) => (n % 3 === 0 ? [1, 2] : [2, 1])) });
@@ -146,7 +146,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.state.index.leaderships(1)).toBe(0);
   });
 
-  it('lets the only broker stop although it is the only replica, and gives it its partitions back', () => {
+  it('lets a single broker shut down and elects it again after a clean restart', () => {
     const harness = new CoreHarness();
     harness.bringUp([1]);
     harness.createTopic('t', { assignments: [[1]] });
@@ -160,7 +160,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('t')).toMatchObject(recovered);
   });
 
-  it('elects the last known leader when it comes back after a crash, to recover', () => {
+  it('elects the last known leader in RECOVERING state when it restarts after a crash', () => {
     const harness = new CoreHarness();
     harness.bringUp([1]);
     harness.createTopic('t', { assignments: [[1]] });
@@ -171,7 +171,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], lastKnownElr: [], leaderRecoveryState: 1 });
   });
 
-  it('elects nobody when the only replica came back with another disk', () => {
+  it('elects no leader if the only replica restarts with a different disk', () => {
     const harness = new CoreHarness();
     harness.bringUp([1]);
     harness.createTopic('t', { assignments: [[1]] });
@@ -181,7 +181,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('t').leader).toBe(-1);
   });
 
-  it('moves replicas of a failed directory out of the ISR', () => {
+  it('removes replicas in a failed log directory from the ISR', () => {
     const random = new SeededRandom(3);
     const [good, bad] = [randomUuid(random), randomUuid(random)];
     const harness = new CoreHarness();
@@ -193,7 +193,7 @@ describe('BrokerHeartbeat', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 2, isr: [2] });
   });
 
-  it('goes on with a failed directory where a controller has died in the middle of it', () => {
+  it('finishes handling a failed log directory if a previous controller wrote only some records', () => {
     const random = new SeededRandom(3);
     const [good, bad] = [randomUuid(random), randomUuid(random)];
     const harness = new CoreHarness();

@@ -1,18 +1,20 @@
 /**
- * A broker says that it lives, how far it has read the metadata, and what it wants (BrokerHeartbeat).
+ * Applies BrokerHeartbeat, with which a broker renews its session, reports its metadata offset and requests a state
+ * change.
  *
- *                    caught up, wants it               wants to stop, leads something
- *          FENCED ─────────────────────▶ UNFENCED ─────────────────────────────▶ CONTROLLED_SHUTDOWN
- *             │ ▲   wants it, or silent     │ │                                       │ leads nothing, and all
- *             │ └───────────────────────────┘ │ wants to stop, leads nothing          │ others have heard of it
- *             └──────── wants to stop ────────┴──────────────▶ SHUTDOWN_NOW ◀──────────┘
+ *                    caught up, !wantFence              wantShutDown, leads partitions
+ *           FENCED ─────────────────────▶ UNFENCED ─────────────────────────────▶ CONTROLLED_SHUTDOWN
+ *              │ ▲   wantFence, or timeout   │ │                                        │ leads none, and all active
+ *              │ └───────────────────────────┘ │ wantShutDown, leads none               │ brokers have seen that
+ *              └──────── wantShutDown ─────────┴──────────────▶ SHUTDOWN_NOW ◀──────────┘
  *
- * SHUTDOWN_NOW is FENCED with leave to stop. A broker that stops is out of every ISR before it stops. A broker that was
- * fenced for its silence is caught up when it has read of that, not (as in Kafka) when it has read of its registration:
- * until then it may take itself for the leader of what others lead. One that is in thousands of ISRs leaves them in
- * parts, one with each heartbeat: a decision must not hold the loop for long.
- * A broker whose disk is nearly full keeps its place in every ISR, and leads where no other in-sync replica has room.
- * Rejects an unknown broker and an epoch that is not its registration's.
+ * - SHUTDOWN_NOW is FENCED plus permission to stop. A broker leaves every ISR before it stops. A broker in thousands of
+ *   ISRs leaves a limited number per heartbeat, so that the event loop is not blocked.
+ * - A broker that timed out is caught up only when it has replayed its own fencing, because until then it may still act
+ *   as leader. Kafka requires only the registration record.
+ * - A broker whose disk is nearly full stays in every ISR, but leads only if no other ISR member has free space.
+ *
+ * Rejects an unregistered broker and a stale broker epoch.
  */
 import type { BrokerImage, MetadataRecord } from '@tidelog/metadata';
 import { type BrokerHeartbeat, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -29,7 +31,7 @@ export type BrokerHeartbeatResponse = ResponseInputOf<typeof BrokerHeartbeat>;
 
 export type BrokerState = 'FENCED' | 'UNFENCED' | 'CONTROLLED_SHUTDOWN' | 'SHUTDOWN_NOW';
 
-/** Of partitions, for a broker that leaves. */
+/** The maximum number of partition changes per heartbeat. */
 const changesAtOnce = 500;
 
 export function decideBrokerHeartbeat(
@@ -51,12 +53,12 @@ export function decideBrokerHeartbeat(
   const isLeaving = next === 'CONTROLLED_SHUTDOWN' && leaving.length > 0;
   const records = [...transition(context, broker, next), ...(isLeaving ? leaving : []), ...cordon(broker, request)];
   if (isLeaving || (next === 'CONTROLLED_SHUTDOWN' && current !== next)) {
-    // The others must have read of the new leaders before this broker stops answering.
+    // The other brokers must replay the new leaders before this broker stops serving requests.
     context.sessions.setControlledShutdownOffset(brokerId, context.nextOffset + records.length - 1);
   }
   if (next === 'SHUTDOWN_NOW') context.sessions.remove(brokerId);
   else if (next === 'UNFENCED') records.push(...roomierLeaders(context, broker, request));
-  // A directory fails seldom, and never together with a change of state that matters more.
+  // Handle failed directories only if there is no other change. The broker reports them again in each heartbeat.
   const decided = records.length > 0 ? records : planDirectoriesOffline(context, broker, request.offlineLogDirs);
   const response = answer(ErrorCode.NONE, {
     isCaughtUp: isCaughtUp(context, request, broker),
@@ -80,7 +82,7 @@ export function stateOf(broker: BrokerImage): Exclude<BrokerState, 'SHUTDOWN_NOW
 
 interface Leaver {
   readonly broker: BrokerImage;
-  /** There is more to leave than fits in the decision. */
+  /** True if the broker must leave more ISRs than one heartbeat can handle. */
   readonly isFarFromGone: boolean;
 }
 
@@ -110,7 +112,7 @@ function isCaughtUp(context: DecisionContext, request: BrokerHeartbeatRequest, b
   return offset >= broker.epoch && context.sessions.isCaughtUp(broker.id, offset);
 }
 
-/** Whether every active broker has read of the shutdown: none sends clients to it any more. */
+/** Returns true if every active broker has replayed the controlled shutdown and so no longer directs clients here. */
 function othersHaveRead({ image, sessions }: DecisionContext, brokerId: number): boolean {
   const offset = sessions.controlledShutdownOffset(brokerId);
   for (const { id } of image.cluster.brokers.values()) {
@@ -125,7 +127,7 @@ function transition(context: DecisionContext, broker: BrokerImage, next: BrokerS
   switch (next) {
     case 'UNFENCED':
       return [
-        // It may have been fenced while it was shutting down, and thought better of it.
+        // Also clear the shutdown flag, in case the broker was fenced during a shutdown that it has since canceled.
         { type: 'brokerRegistrationChange', brokerId, brokerEpoch, fenced: false, inControlledShutdown: false },
         ...planBrokerJoining(context, brokerId),
       ];
@@ -136,7 +138,7 @@ function transition(context: DecisionContext, broker: BrokerImage, next: BrokerS
   }
 }
 
-/** Looked for with each heartbeat: another replica may have caught up, or got room, since the last one. */
+/** Moves leaders off cordoned directories. Runs on every heartbeat, since another replica may have become suitable. */
 function roomierLeaders(
   context: DecisionContext,
   broker: BrokerImage,
@@ -145,7 +147,7 @@ function roomierLeaders(
   return planRoomierLeaders(context, { broker, cordonedLogDirs: cordonedLogDirs ?? [], most: changesAtOnce });
 }
 
-/** KIP-1066: directories that take no new replicas. */
+/** Returns the record that updates the broker's cordoned log directories (KIP-1066), if they changed. */
 function cordon(broker: BrokerImage, request: BrokerHeartbeatRequest): MetadataRecord[] {
   const cordonedLogDirs = request.cordonedLogDirs?.filter((id) => broker.logDirs.includes(id));
   if (cordonedLogDirs === undefined || sameMembers(cordonedLogDirs, broker.cordonedLogDirs)) return [];

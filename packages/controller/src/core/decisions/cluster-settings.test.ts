@@ -21,7 +21,7 @@ describe('AllocateProducerIds', () => {
     return [response.errorCode, response.producerIdStart];
   };
 
-  it('gives each block once', () => {
+  it('allocates consecutive blocks that do not overlap', () => {
     const harness = cluster();
     expect([allocate(harness), allocate(harness)]).toEqual([
       [0, 0],
@@ -29,7 +29,7 @@ describe('AllocateProducerIds', () => {
     ]);
   });
 
-  it('rejects a former incarnation', () => {
+  it('rejects a stale broker epoch', () => {
     expect(allocate(cluster(), 999)).toEqual([ErrorCode.STALE_BROKER_EPOCH, -1]);
   });
 });
@@ -42,7 +42,7 @@ describe('UpdateFeatures', () => {
   };
   const elr = 'eligible.leader.replicas.version';
 
-  it('lowers and raises a level', () => {
+  it('downgrades and upgrades a feature level', () => {
     const harness = cluster();
     expect(update(harness, 'metadata.version', 29, 2)).toBe(0);
     expect(harness.state.image.features.get('metadata.version')).toBe(29);
@@ -50,7 +50,7 @@ describe('UpdateFeatures', () => {
     expect(harness.state.image.features.get('metadata.version')).toBe(30);
   });
 
-  it('forgets eligible replicas when they are switched off', () => {
+  it("clears every partition's ELR when the ELR feature is disabled", () => {
     const harness = cluster();
     harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
     harness.silence(2);
@@ -60,7 +60,7 @@ describe('UpdateFeatures', () => {
     expect(harness.state.index.eligible.total).toBe(0);
   });
 
-  it('keeps eligible replicas while nothing else says who may lead a partition', () => {
+  it('rejects disabling ELR while a partition has an empty ISR', () => {
     const harness = cluster();
     harness.createTopic('t', { assignments: [[2]] });
     harness.silence(2);
@@ -73,10 +73,10 @@ describe('UpdateFeatures', () => {
   it.each([
     ['an unknown feature', 'no.such.version', 1, 1, ErrorCode.INVALID_UPDATE_VERSION],
     ['a level that is too high', 'metadata.version', 31, 1, ErrorCode.INVALID_UPDATE_VERSION],
-    ['a downgrade as an upgrade', 'metadata.version', 29, 1, ErrorCode.INVALID_UPDATE_VERSION],
-    ['an unsafe downgrade of the metadata', 'metadata.version', 29, 3, ErrorCode.INVALID_UPDATE_VERSION],
-    ['metadata that eligible replicas do not fit into', 'metadata.version', 20, 2, ErrorCode.INVALID_UPDATE_VERSION],
-    ['an unknown way', 'metadata.version', 29, 9, ErrorCode.INVALID_REQUEST],
+    ['a lower level requested as an upgrade', 'metadata.version', 29, 1, ErrorCode.INVALID_UPDATE_VERSION],
+    ['an unsafe metadata.version downgrade', 'metadata.version', 29, 3, ErrorCode.INVALID_UPDATE_VERSION],
+    ['a metadata.version too low for ELR', 'metadata.version', 20, 2, ErrorCode.INVALID_UPDATE_VERSION],
+    ['an unknown upgrade type', 'metadata.version', 29, 9, ErrorCode.INVALID_REQUEST],
   ])('rejects %s', (_what, feature, level, upgradeType, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
@@ -113,20 +113,20 @@ describe('AlterClientQuotas', () => {
   });
 
   const rejections: [string, Entity, string, number][] = [
-    ['no entity', [], 'producer_byte_rate', 1],
-    ['an unknown type', [{ entityType: 'planet', entityName: 'x' }], 'producer_byte_rate', 1],
+    ['an empty entity', [], 'producer_byte_rate', 1],
+    ['an unknown entity type', [{ entityType: 'planet', entityName: 'x' }], 'producer_byte_rate', 1],
     ['an empty name', [{ entityType: 'user', entityName: '' }], 'producer_byte_rate', 1],
     ['an unknown key', alice, 'no_such_rate', 1],
-    ['a key of IP addresses for a user', alice, 'connection_creation_rate', 1],
-    ['a quota of nothing', alice, 'producer_byte_rate', 0],
-    ['half a byte', alice, 'producer_byte_rate', 1.5],
-    ['no number', alice, 'request_percentage', NaN],
-    ['an endless one', alice, 'request_percentage', Infinity],
-    ['too many connections', [{ entityType: 'ip', entityName: null }], 'connection_creation_rate', 2 ** 31],
-    ['an address that is none', [{ entityType: 'ip', entityName: '1.2.3.400' }], 'connection_creation_rate', 1],
-    ['a user with an address', [...alice, { entityType: 'ip', entityName: '::1' }], 'connection_creation_rate', 1],
+    ['an IP quota key for a user', alice, 'connection_creation_rate', 1],
+    ['a quota of zero', alice, 'producer_byte_rate', 0],
+    ['a fractional byte rate', alice, 'producer_byte_rate', 1.5],
+    ['a quota of NaN', alice, 'request_percentage', NaN],
+    ['an infinite quota', alice, 'request_percentage', Infinity],
+    ['a connection rate above int32', [{ entityType: 'ip', entityName: null }], 'connection_creation_rate', 2 ** 31],
+    ['an invalid IP address', [{ entityType: 'ip', entityName: '1.2.3.400' }], 'connection_creation_rate', 1],
+    ['a user combined with an IP', [...alice, { entityType: 'ip', entityName: '::1' }], 'connection_creation_rate', 1],
   ];
-  it('rejects an entity that is named twice, in whatever order, and changes nothing of it', () => {
+  it('rejects a duplicate entity regardless of the order of its components', () => {
     const harness = cluster();
     const app = { entityType: 'client-id', entityName: 'app' };
     const ops = [{ key: 'producer_byte_rate', value: 1, remove: false }];
@@ -144,8 +144,8 @@ describe('AlterClientQuotas', () => {
   });
 });
 
-describe('other settings of the cluster', () => {
-  it('unregisters a broker after giving its leaderships away', () => {
+describe('node registration and bootstrap', () => {
+  it('unregisters a broker and elects new leaders for its partitions', () => {
     const harness = cluster();
     harness.createTopic('t', { assignments: [[1, 2]] });
     const unregister = (): number =>
@@ -172,7 +172,7 @@ describe('other settings of the cluster', () => {
     expect(none.errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
   });
 
-  it('bootstraps a cluster once', () => {
+  it('writes no bootstrap records for a cluster that is already bootstrapped', () => {
     const harness = cluster();
     expect(decideBootstrap(harness.context)).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /**
- * CreateAcls: each entry is added or rejected for its own reason. One that is there already is no error, and no other.
+ * Applies CreateAcls. Each entry is validated separately. An entry that already exists succeeds without a new record.
  */
 import { randomUuid } from '@tidelog/core';
 import type { AclImage, MetadataRecord } from '@tidelog/metadata';
@@ -41,7 +41,10 @@ export function decideCreateAcls(
     const content = contentOf(acl);
     if (verdict !== undefined || existing.has(content)) continue;
     if (records.length === aclsPerRequestMax) {
-      const why = rejection(ErrorCode.POLICY_VIOLATION, `Over ${aclsPerRequestMax} new ACLs: send fewer at a time`);
+      const why = rejection(
+        ErrorCode.POLICY_VIOLATION,
+        `The request exceeds the limit of ${aclsPerRequestMax} new ACLs.`,
+      );
       return { records: [], response: { results: creations.map(() => why) } };
     }
     records.push({ type: 'accessControlEntry', id: randomUuid(random), ...acl });
@@ -61,7 +64,7 @@ function judge(creation: Omit<Creation, 'resourcePatternType'>, patternType: num
   const invalid = (detail: string): Verdict => rejection(ErrorCode.INVALID_REQUEST, detail);
   if (!isSpecific(AclResourceType, resourceType)) return invalid(`Invalid resourceType ${resourceType}`);
   if (patternType !== AclPatternType.LITERAL && patternType !== AclPatternType.PREFIXED) {
-    return invalid(`Invalid patternType ${patternType}: an ACL is LITERAL or PREFIXED`);
+    return invalid(`Invalid patternType ${patternType}: expected LITERAL or PREFIXED`);
   }
   if (!isSpecific(AclOperationCode, operation)) return invalid(`Invalid operation ${operation}`);
   if (!isSpecific(AclPermissionType, permissionType)) return invalid(`Invalid permissionType ${permissionType}`);
@@ -69,15 +72,19 @@ function judge(creation: Omit<Creation, 'resourcePatternType'>, patternType: num
   if (resourceType === AclResourceType.CLUSTER && resourceName !== clusterResource.name) {
     return invalid(`The only valid name for the CLUSTER resource is ${clusterResource.name}`);
   }
-  if (!/^[^:]+:./.test(principal)) return invalid(`Could not parse principal from "${principal}": write User:name`);
-  if (!host.includes('/')) return host === '' ? invalid('The host is empty: * stands for all') : undefined;
-  // What brokers of an older level took for the name of one host would let nobody in, or keep nobody out.
+  if (!/^[^:]+:./.test(principal)) return invalid(`Could not parse principal "${principal}": expected User:<name>`);
+  if (!host.includes('/'))
+    return host === '' ? invalid('The host must not be empty. Use * to match all hosts.') : undefined;
+  // Brokers at an older metadata.version would treat a CIDR range as a host name, so the ACL would never match.
   return /^[\da-f.:]+\/\d{1,3}$/i.test(host)
-    ? rejection(ErrorCode.UNSUPPORTED_VERSION, 'Ranges of addresses need metadata.version 4.4-IV1: name each host')
-    : invalid(`${host} is no host`);
+    ? rejection(
+        ErrorCode.UNSUPPORTED_VERSION,
+        'CIDR host ranges require metadata.version 4.4-IV1. Create one ACL per host instead.',
+      )
+    : invalid(`Invalid host ${host}: expected an IP address or *`);
 }
 
-/** A word that is known and is not for filters only. */
+/** Returns true if `code` is a known value other than ANY, which is valid only in filters. */
 function isSpecific(words: Readonly<Record<string, number>>, code: number): boolean {
   const word = aclWord(words, code);
   return word !== undefined && word !== 'ANY';

@@ -18,7 +18,7 @@ function grow(harness: CoreHarness, count: number, assignments: number[][] | nul
 }
 
 describe('CreatePartitions', () => {
-  it('adds partitions with as many replicas as the others have', () => {
+  it('adds partitions with the replication factor of the existing ones', () => {
     const harness = cluster();
     expect(grow(harness, 5)).toBe(ErrorCode.NONE);
     expect(harness.state.image.topics.get('t')?.partitions.size).toBe(5);
@@ -26,7 +26,7 @@ describe('CreatePartitions', () => {
   });
 
   it.each(['__consumer_offsets', '__transaction_state'])(
-    'adds none to %s, whose keys would be looked for elsewhere',
+    'rejects adding partitions to the coordinator topic %s',
     (name) => {
       const harness = cluster();
       harness.createTopic(name, { numPartitions: 2 });
@@ -35,7 +35,7 @@ describe('CreatePartitions', () => {
     },
   );
 
-  it('adds partitions as they are assigned', () => {
+  it('adds partitions with a manual assignment', () => {
     const harness = cluster();
     expect(
       grow(harness, 4, [
@@ -48,13 +48,13 @@ describe('CreatePartitions', () => {
   });
 
   const rejections: [string, number, number[][] | null, ErrorCode][] = [
-    ['as many as there are', 2, null, ErrorCode.INVALID_PARTITIONS],
-    ['fewer than there are', 1, null, ErrorCode.INVALID_PARTITIONS],
-    ['absurdly many', 103, null, ErrorCode.POLICY_VIOLATION],
+    ['an unchanged partition count', 2, null, ErrorCode.INVALID_PARTITIONS],
+    ['a lower partition count', 1, null, ErrorCode.INVALID_PARTITIONS],
+    ['too many partitions in one request', 103, null, ErrorCode.POLICY_VIOLATION],
     ['too few assignments', 4, [[1, 2]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
-    ['another replication factor', 3, [[1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
+    ['a different replication factor', 3, [[1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an unknown broker', 3, [[1, 9]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
-    ['a replica twice', 3, [[1, 1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
+    ['a duplicate replica', 3, [[1, 1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
   ];
   it.each(rejections)('rejects %s', (_what, count, assignments, errorCode) => {
     const harness = cluster();
@@ -62,7 +62,7 @@ describe('CreatePartitions', () => {
     expect(harness.state.image.topics.get('t')?.partitions.size).toBe(2);
   });
 
-  it('rejects an unknown topic and a topic that comes twice', () => {
+  it('rejects an unknown topic and a duplicate topic', () => {
     const harness = cluster();
     expect(grow(harness, 3, null, 'u')).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const topic = { name: 't', count: 3, assignments: null };

@@ -1,6 +1,6 @@
 /**
- * CreatePartitions: more partitions for topics that exist, placed or as assigned. Fewer is not possible, and
- * neither are more for the coordinators' topics.
+ * Applies CreatePartitions, with automatic placement or a manual assignment. The partition count cannot be reduced, and
+ * it cannot be changed at all for the coordinators' internal topics.
  */
 import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type CreatePartitions, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -16,7 +16,7 @@ type CreatePartitionsTopic = CreatePartitionsRequest['topics'][number];
 
 type CreatePartitionsResponse = ResponseInputOf<typeof CreatePartitions>;
 
-/** A group or a transactional id is found by its hash and the number of partitions: with another number it is lost. */
+/** Changing the partition count of these topics would map groups and transactional IDs to the wrong partitions. */
 const coordinatorTopics: ReadonlySet<string> = new Set(['__consumer_offsets', '__transaction_state']);
 
 export function decideCreatePartitions(
@@ -53,7 +53,7 @@ function judgePartitionTotal({ config, image }: DecisionContext, request: Create
   }
   if (added <= config.maxPartitionsPerRequest) return undefined;
   const { maxPartitionsPerRequest } = config;
-  const detail = `Excessively large number of partitions per request: ${added}, at most ${maxPartitionsPerRequest}`;
+  const detail = `Excessively large number of partitions per request: ${added} (limit ${maxPartitionsPerRequest})`;
   return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }
 
@@ -70,7 +70,7 @@ function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic):
     return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
   if (coordinatorTopics.has(name)) {
-    const detail = `${name} keeps its ${existing} partition(s): with more, coordinators would not find what it holds.`;
+    const detail = `Cannot add partitions to ${name}: coordinators locate their state by its current count of ${existing}.`;
     return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
   const added = count - existing;
@@ -89,7 +89,7 @@ function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic):
   );
 }
 
-/** As many as the first partition is meant to have when its reassignment, if any, is done. */
+/** Returns the replication factor of partition 0, not counting replicas that a reassignment is removing. */
 function replicationFactorOf(topic: TopicImage): number {
   const first = topic.partitions.get(0);
   return first === undefined ? 1 : first.replicas.length - first.removingReplicas.length;

@@ -25,13 +25,13 @@ describe('CreateTopics', () => {
     });
   });
 
-  it('takes the defaults of the configuration for -1', () => {
+  it('uses num.partitions and default.replication.factor if the request has -1', () => {
     const harness = new CoreHarness({ numPartitions: 5, defaultReplicationFactor: 2 });
     harness.bringUp([1, 2]);
     expect(harness.createTopic('t')).toMatchObject({ numPartitions: 5, replicationFactor: 2 });
   });
 
-  it('creates nothing when only asked to validate', () => {
+  it('creates no topic if validateOnly is set', () => {
     const harness = cluster();
     expect(harness.createTopic('t', { numPartitions: 2 }, true)).toMatchObject({ errorCode: 0, numPartitions: 2 });
     expect(harness.state.image.topics.get('t')).toBeUndefined();
@@ -39,30 +39,30 @@ describe('CreateTopics', () => {
 
   const rejections: [string, string, Partial<NewTopic>, ErrorCode][] = [
     ['an empty name', '', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
-    ['a dot', '.', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
-    ['two dots', '..', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
-    ['a path', '../../etc/passwd', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
+    ['the name "."', '.', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
+    ['the name ".."', '..', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
+    ['a name with a path', '../../etc/passwd', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
     ['a name of 250 characters', 'a'.repeat(250), {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
     ['the metadata topic', '__cluster_metadata', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
-    ['a topic that exists', 'taken', {}, ErrorCode.TOPIC_ALREADY_EXISTS],
+    ['an existing topic', 'taken', {}, ErrorCode.TOPIC_ALREADY_EXISTS],
     ['a name that collides in metrics', 'a_b', {}, ErrorCode.INVALID_TOPIC_EXCEPTION],
-    ['no partitions', 't', { numPartitions: 0 }, ErrorCode.INVALID_PARTITIONS],
-    ['fewer partitions than none', 't', { numPartitions: -2 }, ErrorCode.INVALID_PARTITIONS],
-    ['no replicas', 't', { replicationFactor: 0 }, ErrorCode.INVALID_REPLICATION_FACTOR],
+    ['zero partitions', 't', { numPartitions: 0 }, ErrorCode.INVALID_PARTITIONS],
+    ['a negative partition count', 't', { numPartitions: -2 }, ErrorCode.INVALID_PARTITIONS],
+    ['a replication factor of zero', 't', { replicationFactor: 0 }, ErrorCode.INVALID_REPLICATION_FACTOR],
     ['more replicas than brokers', 't', { replicationFactor: 5 }, ErrorCode.INVALID_REPLICATION_FACTOR],
-    ['absurdly many partitions', 't', { numPartitions: 10_001 }, ErrorCode.POLICY_VIOLATION],
+    ['too many partitions', 't', { numPartitions: 10_001 }, ErrorCode.POLICY_VIOLATION],
     ['an unknown config', 't', { configs: { 'no.such.key': '1' } }, ErrorCode.INVALID_CONFIG],
     ['a config without a value', 't', { configs: { 'retention.ms': null } }, ErrorCode.INVALID_CONFIG],
     ['a config out of range', 't', { configs: { 'segment.bytes': '1' } }, ErrorCode.INVALID_CONFIG],
-    ['a count beside an assignment', 't', { assignments: [[1]], numPartitions: 1 }, ErrorCode.INVALID_REQUEST],
-    ['a factor beside an assignment', 't', { assignments: [[1]], replicationFactor: 1 }, ErrorCode.INVALID_REQUEST],
+    ['numPartitions with assignments', 't', { assignments: [[1]], numPartitions: 1 }, ErrorCode.INVALID_REQUEST],
+    ['a factor with assignments', 't', { assignments: [[1]], replicationFactor: 1 }, ErrorCode.INVALID_REQUEST],
     ['an empty replica list', 't', { assignments: [[]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
-    ['a replica twice', 't', { assignments: [[1, 1]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
+    ['a duplicate replica', 't', { assignments: [[1, 1]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an unknown broker', 't', { assignments: [[1, 9]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
-    ['uneven assignments', 't', { assignments: [[1, 2], [1]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
+    ['uneven replica counts', 't', { assignments: [[1, 2], [1]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an assignment to fenced brokers only', 't', { assignments: [[4]] }, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
   ];
-  it('rejects absurdly many partitions also beside a topic with as many fewer than none', () => {
+  it('does not let a negative partition count offset the per-request partition limit', () => {
     const harness = cluster();
     const topic = { replicationFactor: -1, assignments: [], configs: [] };
     const topics = [
@@ -89,13 +89,13 @@ describe('CreateTopics', () => {
     expect(harness.nextOffset).toBe(before);
   });
 
-  it('rejects a replication factor when all brokers are fenced', () => {
+  it('returns INVALID_REPLICATION_FACTOR if all brokers are fenced', () => {
     const harness = new CoreHarness();
     harness.register(1);
     expect(harness.createTopic('t').errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
   });
 
-  it('rejects partitions that are assigned twice, or not from zero on', () => {
+  it('rejects a manual assignment with duplicate partitions or without partition 0', () => {
     const create = (...indexes: number[]): number | undefined => {
       const assignments = indexes.map((partitionIndex) => ({ partitionIndex, brokerIds: [1] }));
       const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
@@ -107,7 +107,7 @@ describe('CreateTopics', () => {
     expect(create(1, 0)).toBe(ErrorCode.NONE);
   });
 
-  it('answers a name that comes twice once, and rejects it', () => {
+  it('returns a single INVALID_REQUEST result for a duplicate topic name', () => {
     const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const request = { topics: [topic, topic, { ...topic, name: 'u' }], timeoutMs: 1, validateOnly: false };
     const { response } = decideCreateTopics(cluster().context, request);
@@ -117,14 +117,14 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it('rejects topics of one request that collide with each other', () => {
+  it('rejects a topic whose name collides with another topic in the same request', () => {
     const topic = { name: 'x.y', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const request = { topics: [topic, { ...topic, name: 'x_y' }], timeoutMs: 1, validateOnly: false };
     const { response } = decideCreateTopics(cluster().context, request);
     expect(response.topics.map(({ errorCode }) => errorCode)).toEqual([0, ErrorCode.INVALID_TOPIC_EXCEPTION]);
   });
 
-  it('places no first leader on a fenced broker', () => {
+  it('does not make a fenced broker the initial leader or an ISR member', () => {
     const harness = cluster();
     harness.register(4);
     for (let i = 0; i < 20; i++) harness.createTopic(`t${i}`, { replicationFactor: 4 });

@@ -1,8 +1,9 @@
 /**
- * CreateTopics: each topic is created whole (topic, configs, partitions) or rejected for its own reason.
+ * Applies CreateTopics. Each topic is either created atomically with its configs and partitions, or rejected with its
+ * own error.
  *
- * Checked in Kafka's order: request-wide partition limit, duplicates, names, existing topics, configs, counts and
- * assignments, placement.
+ * The checks run in Kafka's order: the per-request partition limit, duplicates, names, existing topics, configs, counts
+ * and assignments, and placement.
  */
 import { ConfigResourceType } from '@tidelog/config';
 import { randomUuid, zeroUuid, type Uuid } from '@tidelog/core';
@@ -33,7 +34,7 @@ export function decideCreateTopics(
   const records: MetadataRecord[] = [];
   const topics: CreatableTopicResult[] = [];
   const answered = new Set<string>();
-  /** The topics of this request, which the image does not have yet. */
+  /** The topics created by this request, which are not in the image yet. */
   const created = new TopicCollisions();
   for (const topic of request.topics) {
     if (answered.has(topic.name)) continue;
@@ -56,17 +57,17 @@ export function rejectedTopic(name: string, { errorCode, errorMessage }: Rejecti
   return { name, errorCode, errorMessage, ...nothing };
 }
 
-/** One request must not make more records than the log and every broker can take at once. */
+/** Limits the partitions per request, so that its records do not overload the metadata log or the brokers. */
 function judgePartitionTotal({ config }: DecisionContext, request: CreateTopicsRequest): Verdict {
   let total = 0;
   for (const { assignments, numPartitions } of request.topics) {
     const wanted = numPartitions === -1 ? config.numPartitions : numPartitions;
-    // A topic that asks for fewer than none is rejected itself; it must not make room for another one.
+    // A negative count is rejected later and must not reduce the total.
     total += assignments.length > 0 ? assignments.length : Math.max(0, wanted);
   }
   if (total <= config.maxPartitionsPerRequest) return undefined;
   const { maxPartitionsPerRequest } = config;
-  const detail = `Excessively large number of partitions per request: ${total}, at most ${maxPartitionsPerRequest}`;
+  const detail = `Excessively large number of partitions per request: ${total} (limit ${maxPartitionsPerRequest})`;
   return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }
 
@@ -160,13 +161,13 @@ function placed(context: DecisionContext, topic: CreatableTopic, topicId: Uuid):
 
 export interface PartitionsToPlace {
   readonly topicId: Uuid;
-  /** The index of the first one. */
+  /** The index of the first new partition. */
   readonly from: number;
   readonly count: number;
   readonly replicationFactor: number;
 }
 
-/** Places so many new partitions, or says with INVALID_REPLICATION_FACTOR why it cannot be. */
+/** Assigns replicas to new partitions. Returns their records, or INVALID_REPLICATION_FACTOR if placement fails. */
 export function placePartitions(context: DecisionContext, wanted: PartitionsToPlace): PartitionRecord[] | Rejection {
   const { topicId, from, count, replicationFactor } = wanted;
   const unable = (detail: string): Rejection =>

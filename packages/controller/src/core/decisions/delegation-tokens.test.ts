@@ -20,7 +20,7 @@ function create(harness: CoreHarness, maxLifetimeMs = -1, renewerType = 'User'):
   return harness.decide((context) => decideCreateDelegationToken(context, { owner, requester: owner, request }));
 }
 
-/** For how long it is valid from now on, or the code of an error. */
+/** Renews or expires the token. Returns its remaining lifetime in milliseconds, or the error code. */
 function change(
   harness: CoreHarness,
   decide: typeof decideRenewDelegationToken,
@@ -31,7 +31,7 @@ function change(
   return answer.errorCode === ErrorCode.NONE ? answer.expiryTimestampMs - harness.context.wallNow : answer.errorCode;
 }
 
-test('a token lives as long as the settings allow, or shorter if that was asked for', () => {
+test("a token's lifetime is the requested one, capped by the configured maximum", () => {
   const harness = new CoreHarness(limits);
   const { wallNow } = harness.context;
   expect(create(harness)).toMatchObject({
@@ -45,12 +45,12 @@ test('a token lives as long as the settings allow, or shorter if that was asked 
   expect(create(harness, -1, 'Group')).toBe(ErrorCode.INVALID_PRINCIPAL_TYPE);
 });
 
-test('a lifetime without a limit ends at the last time that a record can say', () => {
+test('an unlimited token lifetime is clamped to the largest safe timestamp', () => {
   const harness = new CoreHarness({ ...limits, tokenMaxLifetimeMs: Number.MAX_SAFE_INTEGER });
   expect(create(harness)).toMatchObject({ maxTimestamp: Number.MAX_SAFE_INTEGER });
 });
 
-test('owner and renewers renew a token, up to its end', () => {
+test('only the owner and the renewers can renew a token, up to its maximum lifetime', () => {
   const harness = new CoreHarness(limits);
   create(harness);
   harness.now += hour;
@@ -67,7 +67,7 @@ test('owner and renewers renew a token, up to its end', () => {
   expect(change(harness, decideRenewDelegationToken)).toBe(ErrorCode.DELEGATION_TOKEN_EXPIRED);
 });
 
-test('who has asked for a token that is for somebody else renews and ends it too', () => {
+test('the requester of a token for another owner can also renew and expire it', () => {
   const harness = new CoreHarness(limits);
   const request = { ownerPrincipalType: 'User', ownerPrincipalName: 'alice', renewers: [], maxLifetimeMs: -1 };
   const requester = 'User:scheduler';
@@ -77,7 +77,7 @@ test('who has asked for a token that is for somebody else renews and ends it too
   expect(harness.state.image.delegationTokens.size).toBe(0);
 });
 
-test('a token ends when its owner says so, or is forgotten once its time is over', () => {
+test('a token is removed when its owner expires it or when its expiry time passes', () => {
   const harness = new CoreHarness(limits);
   create(harness);
   expect(change(harness, decideExpireDelegationToken, { periodMs: hour })).toBe(hour);

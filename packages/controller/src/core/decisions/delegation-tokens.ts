@@ -1,7 +1,7 @@
 /**
- * Delegation tokens (KIP-48, KIP-373): issued for some time, renewed by their owner, by who asked for them and by those
- * who were named for it, and forgotten once their time is over. The log has no secret: what a token's owner shows is
- * made from its id.
+ * Creates, renews and expires delegation tokens (KIP-48, KIP-373). A token can be renewed by its owner, its requester
+ * and its renewers, and is removed once it has expired. The metadata log contains no secret, because the HMAC is
+ * derived from the token ID.
  */
 import { randomUuid } from '@tidelog/core';
 import type { DelegationTokenImage, MetadataRecord } from '@tidelog/metadata';
@@ -9,7 +9,7 @@ import { ErrorCode, type CreateDelegationToken, type RequestOf } from '@tidelog/
 import { principalOf, userType } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
 
-/** Kafka 3.6-IV2: nodes of older levels do not know the records. */
+/** metadata.version 3.6-IV2, the first that supports delegation token records. */
 const neededMetadataVersion = 14;
 
 export interface NewToken {
@@ -41,12 +41,14 @@ export function decideCreateDelegationToken(
   return { records: [{ type: 'delegationToken', ...token }], response: token };
 }
 
-/** What somebody wants of a token who has shown that he has it. */
+/** A request to renew or expire a token that the client identified by its HMAC. */
 export interface TokenChange {
-  /** Undefined when there is none. */
+  /** The token, or undefined if no token matches the HMAC. */
   readonly token: DelegationTokenImage | undefined;
   readonly principal: string;
-  /** From now on; in Kafka a negative one stands for the default when a token is renewed, and ends one that expires. */
+  /**
+   * The new lifetime from now. A negative value means the default for a renewal, and immediate removal for an expiry.
+   */
   readonly periodMs: number;
 }
 
@@ -95,7 +97,7 @@ export function hasExpired({ expirationTimestamp }: DelegationTokenImage, wallNo
   return expirationTimestamp < wallNow;
 }
 
-/** Of a limit and what was asked for, if anything was. */
+/** Returns the requested duration capped at the limit, or the limit if the request is not positive. */
 function shorter(limitMs: number, askedMs: number): number {
   return askedMs > 0 ? Math.min(limitMs, askedMs) : limitMs;
 }

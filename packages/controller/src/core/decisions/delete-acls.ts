@@ -1,4 +1,4 @@
-/** DeleteAcls: removes what the filters match. An entry that several of them match is in the answer to each. */
+/** Applies DeleteAcls. An ACL that matches several filters is deleted once and reported for each of them. */
 import { ErrorCode, type DeleteAcls, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { aclMatcher, unknownFilter } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
@@ -9,7 +9,7 @@ export type DeleteAclsRequest = RequestOf<typeof DeleteAcls>;
 
 export type DeleteAclsResponse = ResponseInputOf<typeof DeleteAcls>;
 
-/** Every filter is held against every ACL, in one turn of the loop that also answers heartbeats. */
+/** Limits filters times ACLs, because matching blocks the event loop that also handles broker heartbeats. */
 const comparisonsMax = 10_000_000;
 
 export function decideDeleteAcls(
@@ -22,7 +22,7 @@ export function decideDeleteAcls(
   };
   const all = [...image.acls.values()];
   const filtersMax = Math.min(aclsPerRequestMax, Math.ceil(comparisonsMax / all.length));
-  if (filters.length > filtersMax) return reject(`Over ${filtersMax} filters: send fewer at a time`);
+  if (filters.length > filtersMax) return reject(`The request exceeds the limit of ${filtersMax} ACL filters.`);
   const deleted = new Set<string>();
   const filterResults: DeleteAclsResponse['filterResults'][number][] = [];
   let matches = 0;
@@ -33,9 +33,9 @@ export function decideDeleteAcls(
       continue;
     }
     const matching = all.filter(isWanted);
-    // An ACL counts for each filter that matches it, as the answer grows by it each time.
+    // Count an ACL once per matching filter, because each match adds an entry to the response.
     matches += matching.length;
-    if (matches > aclsPerRequestMax) return reject(`Over ${aclsPerRequestMax} matches: use narrower filters`);
+    if (matches > aclsPerRequestMax) return reject(`More than ${aclsPerRequestMax} ACLs match. Use narrower filters.`);
     for (const { id } of matching) deleted.add(id);
     const matchingAcls = matching.map((acl) => ({ ...acl, errorCode: ErrorCode.NONE, errorMessage: null }));
     filterResults.push({ errorCode: ErrorCode.NONE, errorMessage: null, matchingAcls });

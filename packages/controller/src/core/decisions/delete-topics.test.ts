@@ -23,7 +23,7 @@ function remove(harness: CoreHarness, topics: Named[], apiVersion = 6): number[]
 }
 
 describe('DeleteTopics', () => {
-  it('deletes by name, with partitions and configs', () => {
+  it('deletes a topic by name, including its partitions and configs', () => {
     const harness = cluster();
     expect(remove(harness, [{ name: 't', topicId: zeroUuid }])).toEqual([0]);
     const { image, index } = harness.state;
@@ -32,20 +32,20 @@ describe('DeleteTopics', () => {
     expect([index.partitionCount, index.leaderships(1), index.topicsOn(1)]).toEqual([0, 0, []]);
   });
 
-  it('deletes by id', () => {
+  it('deletes a topic by ID', () => {
     const harness = cluster();
     expect(remove(harness, [{ name: null, topicId: harness.state.image.topics.get('t')?.id ?? '' }])).toEqual([0]);
     expect(harness.state.image.topics.size).toBe(0);
   });
 
-  it('lets the name be used again, by another topic', () => {
+  it('gives a recreated topic a new topic ID', () => {
     const harness = cluster();
     const former = harness.state.image.topics.get('t')?.id;
     remove(harness, [{ name: 't', topicId: zeroUuid }]);
     expect(harness.createTopic('t').topicId).not.toBe(former);
   });
 
-  it('takes the names of old versions', () => {
+  it('accepts the topicNames field of versions before 6', () => {
     const harness = cluster();
     const request = { topics: [], topicNames: ['t', 'u'], timeoutMs: 1 };
     const { responses } = harness.decide((context) => decideDeleteTopics(context, request, 5));
@@ -59,10 +59,10 @@ describe('DeleteTopics', () => {
   const rejections: [string, Named[], ErrorCode[]][] = [
     ['an unknown name', [{ name: 'u', topicId: zeroUuid }], [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]],
     ['an unknown id', [{ name: null, topicId: id }], [ErrorCode.UNKNOWN_TOPIC_ID]],
-    ['neither name nor id', [{ name: null, topicId: zeroUuid }], [ErrorCode.INVALID_REQUEST]],
-    ['name and id', [{ name: 't', topicId: id }], [ErrorCode.INVALID_REQUEST]],
+    ['a topic without a name or ID', [{ name: null, topicId: zeroUuid }], [ErrorCode.INVALID_REQUEST]],
+    ['a topic with both a name and an ID', [{ name: 't', topicId: id }], [ErrorCode.INVALID_REQUEST]],
     [
-      'a name twice',
+      'a duplicate name',
       [
         { name: 't', topicId: zeroUuid },
         { name: 't', topicId: zeroUuid },
@@ -76,7 +76,7 @@ describe('DeleteTopics', () => {
     expect(harness.state.image.topics.size).toBe(1);
   });
 
-  it('rejects everything when deletion is disabled', () => {
+  it('rejects deletion if delete.topic.enable is false', () => {
     expect(remove(cluster(false), [{ name: 't', topicId: zeroUuid }])).toEqual([ErrorCode.TOPIC_DELETION_DISABLED]);
     expect(remove(cluster(false), [{ name: 't', topicId: zeroUuid }], 2)).toEqual([ErrorCode.INVALID_REQUEST]);
   });

@@ -1,6 +1,4 @@
-/**
- * DeleteTopics, by name or by id. A topic goes with its partitions and its configs.
- */
+/** Applies DeleteTopics, by name or by ID. Deleting a topic also deletes its partitions and configs. */
 import { zeroUuid, type Uuid } from '@tidelog/core';
 import type { MetadataRecord, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type DeleteTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -33,7 +31,7 @@ export function decideDeleteTopics(
     if ('errorCode' in found) return { ...topic, ...found };
     const repeated = duplicateNames.has(found.name) || duplicateIds.has(found.id) || deleted.has(found.id);
     if (repeated) {
-      return { ...topic, ...rejection(ErrorCode.INVALID_REQUEST, 'The topic was named more than once.') };
+      return { ...topic, ...rejection(ErrorCode.INVALID_REQUEST, 'The topic appears more than once in the request.') };
     }
     const throttled = context.partitionQuota?.take(found.partitions.size);
     if (throttled !== undefined) return { ...topic, ...throttled };
@@ -44,7 +42,7 @@ export function decideDeleteTopics(
   return { records, response: { responses } };
 }
 
-/** What is asked for, whichever way the version says it. */
+/** Returns the requested topics in one form for all request versions. */
 export function wantedTopics({ topics, topicNames }: DeleteTopicsRequest): readonly Wanted[] {
   return [
     ...topics.map(({ name, topicId }) => ({ name, topicId })),

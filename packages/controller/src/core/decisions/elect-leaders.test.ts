@@ -5,7 +5,7 @@ import { decideAlterPartition } from './alter-partition.ts';
 import { decideBalancePreferredLeaders } from './balance-preferred-leaders.ts';
 import { decideElectLeaders, type ElectLeadersResponse } from './elect-leaders.ts';
 
-/** t-0 is led by 2 though 1, back and in sync, is preferred; t-1 is led by its preferred replica 3. */
+/** Creates t-0, led by broker 2 although its preferred leader 1 is in the ISR, and t-1, led by its preferred leader. */
 function imbalanced(): CoreHarness {
   const harness = new CoreHarness();
   harness.bringUp([1, 2, 3]);
@@ -47,11 +47,11 @@ describe('ElectLeaders', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, leaderEpoch: 2, isr: [2, 1] });
   });
 
-  it('tells only of partitions that needed it when asked for all', () => {
+  it('reports only the partitions that needed an election if the request covers all partitions', () => {
     expect(codes(elect(imbalanced(), 0))).toEqual([[0, ErrorCode.NONE]]);
   });
 
-  it('says when there is nothing to do, or nothing there', () => {
+  it('returns an error for an unnecessary election, an unknown partition or an unknown election type', () => {
     const harness = imbalanced();
     expect(codes(elect(harness, 0, [1]))).toEqual([[1, ErrorCode.ELECTION_NOT_NEEDED]]);
     expect(codes(elect(harness, 1, [0]))).toEqual([[0, ErrorCode.ELECTION_NOT_NEEDED]]);
@@ -60,13 +60,13 @@ describe('ElectLeaders', () => {
     expect(elect(harness, 9).errorCode).toBe(ErrorCode.INVALID_REQUEST);
   });
 
-  it('says when the preferred leader is not there', () => {
+  it('returns PREFERRED_LEADER_NOT_AVAILABLE if the preferred leader is fenced', () => {
     const harness = imbalanced();
     harness.silence(1);
     expect(codes(elect(harness, 0, [0]))).toEqual([[0, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE]]);
   });
 
-  it('elects a replica that lacks data when told to', () => {
+  it('elects an out-of-sync replica in an unclean election', () => {
     const harness = imbalanced();
     harness.silence(1);
     harness.silence(2);
@@ -78,7 +78,7 @@ describe('ElectLeaders', () => {
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 1 });
   });
 
-  it('goes back to preferred leaders by itself', () => {
+  it('restores preferred leaders through automatic leader balancing', () => {
     const harness = imbalanced();
     harness.apply(decideBalancePreferredLeaders(harness.context).records);
     expect(harness.partition('t').leader).toBe(1);

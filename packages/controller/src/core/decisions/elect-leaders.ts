@@ -1,6 +1,6 @@
 /**
- * ElectLeaders (KIP-183, KIP-460): moves leaderships to the preferred replicas, or elects where only one that lost data
- * can lead. Asked for all partitions, it answers only for those where there was something to do.
+ * Applies ElectLeaders (KIP-183, KIP-460), which runs preferred or unclean leader elections. If the request covers all
+ * partitions, the response lists only those that needed an election.
  */
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type ElectLeaders, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -52,7 +52,7 @@ interface NamedPartition {
   readonly partitionId: number;
 }
 
-/** Each partition once, however often it is named. */
+/** Yields the requested partitions without duplicates. */
 function* named({ topicPartitions }: RequestOf<typeof ElectLeaders>): Generator<NamedPartition> {
   const seen = new Set<string>();
   for (const { topic, partitions } of topicPartitions ?? []) {
@@ -110,6 +110,6 @@ function elected(context: DecisionContext, candidate: Candidate): MetadataRecord
       : change?.leader !== undefined && change.leader !== noLeader;
   if (change !== undefined && isElected) return [change];
   return candidate.election === 'preferred'
-    ? rejection(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader is not in sync, or not available.')
+    ? rejection(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader is offline or not in the ISR.')
     : rejection(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'No replica of the partition is available.');
 }

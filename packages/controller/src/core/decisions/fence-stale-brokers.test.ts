@@ -1,4 +1,4 @@
-/** Fencing a broker that leads more than one decision may move: in parts, and whole in the end. */
+/** Tests that a broker with many partitions is fenced incrementally, in several batches. */
 import { expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import { decideFenceStaleBroker } from './fence-stale-brokers.ts';
@@ -15,13 +15,13 @@ function silentLeader(): CoreHarness {
   return harness;
 }
 
-/** Partitions of a topic that the broker leads or is in sync with. */
+/** Counts the topic's partitions for which the broker is the leader or an ISR member. */
 function heldBy(harness: CoreHarness, topic: string, brokerId: number): number {
   const all = harness.state.image.topics.get(topic)?.partitions.values() ?? [];
   return Array.from(all).filter(({ isr, leader }) => leader === brokerId || isr.includes(brokerId)).length;
 }
 
-it('fences a broker with the last part of what it leaves, not before', () => {
+it('marks a broker as fenced only in the last batch of partition changes', () => {
   const harness = silentLeader();
   const parts: [records: number, fenced: boolean | undefined][] = [];
   for (;;) {
@@ -39,7 +39,7 @@ it('fences a broker with the last part of what it leaves, not before', () => {
   expect(heldBy(harness, 'many', 1)).toBe(0);
 });
 
-it('also leaves the partitions that it was given between two parts', () => {
+it('also removes a broker from partitions that were created between two fencing batches', () => {
   const harness = silentLeader();
   const first = decideFenceStaleBroker(harness.context);
   harness.apply(first?.records ?? []);
@@ -50,7 +50,7 @@ it('also leaves the partitions that it was given between two parts', () => {
   expect([heldBy(harness, 'many', 1), heldBy(harness, 'later', 1)]).toEqual([0, 0]);
 });
 
-it('spares a broker that is heard of between two parts', () => {
+it('stops fencing a broker that sends a heartbeat between two batches', () => {
   const harness = silentLeader();
   harness.apply(decideFenceStaleBroker(harness.context)?.records ?? []);
   harness.heartbeat(1);
@@ -58,7 +58,7 @@ it('spares a broker that is heard of between two parts', () => {
   expect(harness.state.image.cluster.broker(1)?.fenced).toBe(false);
 });
 
-it('takes a broker that is heard of between two parts for caught up when it has read of what it lost', () => {
+it('reports a partially fenced broker as caught up only after it has replayed its lost leaderships', () => {
   const harness = silentLeader();
   const before = harness.nextOffset - 1;
   harness.apply(decideFenceStaleBroker(harness.context)?.records ?? []);

@@ -1,11 +1,9 @@
-/**
- * Fences brokers that were silent for too long: they leave every ISR and lead nothing until they are heard of again.
- */
+/** Fences brokers whose session has expired. They leave every ISR and lead no partitions until they are unfenced. */
 import type { BrokerImage, MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
 import { planBrokerLeaving } from '../partition-changes.ts';
 
-/** The records that fence one broker; none when it is fenced already. */
+/** Returns the records that fence a broker, or none if it is already fenced. */
 export function fenceBroker(context: DecisionContext, broker: BrokerImage): MetadataRecord[] {
   return broker.fenced ? [] : [...planBrokerLeaving(context, { brokerId: broker.id }), fencing(broker)];
 }
@@ -13,18 +11,17 @@ export function fenceBroker(context: DecisionContext, broker: BrokerImage): Meta
 export interface StaleBroker {
   readonly brokerId: number;
   readonly records: readonly MetadataRecord[];
-  /** It has more partitions to leave: it is fenced by the last part, and its session stays expired until then. */
+  /** True if more batches are needed. The session stays expired until the last batch fences the broker. */
   readonly unfinished: boolean;
 }
 
-/** One decision must not hold the loop for long, however many partitions the broker leads. */
+/** The maximum number of partition changes per batch, so that fencing does not block the event loop. */
 const recordsAtOnce = 500;
 
 /**
- * The first unfenced broker whose session is over, with the next part of its records. Whatever happens between two
- * parts holds: each begins with the partitions as they are then, and only the last one, after which none is left,
- * fences. One broker at a time: what becomes of a partition when the next one goes depends on what became of it when
- * this one went.
+ * Returns the next batch of records for the first unfenced broker whose session has expired. Each batch starts from the
+ * current partition state, so changes between batches are respected, and only the last batch fences the broker. Brokers
+ * are fenced one at a time, because each one's elections depend on the previous results.
  */
 export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | undefined {
   for (const brokerId of context.sessions.expired(context.now)) {

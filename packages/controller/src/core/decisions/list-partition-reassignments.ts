@@ -1,6 +1,4 @@
-/**
- * ListPartitionReassignments: the moves under way, all or of the partitions that are named.
- */
+/** Lists the reassignments in progress, for all partitions or the requested ones (ListPartitionReassignments). */
 import type { TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type ListPartitionReassignments, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';

@@ -3,7 +3,7 @@ import { CoreHarness } from '../../testing/core-harness.ts';
 import { decideBrokerHeartbeat } from './broker-heartbeat.ts';
 import { decideMissingLeaders } from './missing-leaders.ts';
 
-test('a broker whose return was committed in part leads the rest of its partitions all the same', () => {
+test('the periodic check elects the remaining leaders if unfencing was only partly committed', () => {
   const harness = new CoreHarness();
   harness.bringUp([1]);
   harness.createTopic('t', { assignments: [[1], [1], [1]] });
@@ -18,7 +18,7 @@ test('a broker whose return was committed in part leads the rest of its partitio
     cordonedLogDirs: null,
   };
   const { records } = decideBrokerHeartbeat(harness.context, request, 1);
-  // The controller dies between two batches.
+  // Simulate a controller failure between two batches.
   harness.apply(records.slice(0, 2));
   const leaders = (): number[] => [0, 1, 2].map((partition) => harness.partition('t', partition).leader);
   expect(leaders()).toEqual([1, -1, -1]);

@@ -1,6 +1,6 @@
 /**
- * Looks again at partitions without a leader. Their topics may allow unclean elections since the last leader went; or a
- * broker has come back with more of them than fit into a batch, and the controller died before it wrote the last one.
+ * Retries elections for partitions without a leader. Unclean election may have been enabled since the leader was lost,
+ * or a previous controller may have failed before it wrote all batches for an unfenced broker.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';

@@ -28,7 +28,7 @@ function listed(harness: CoreHarness): unknown {
 }
 
 describe('AlterPartitionReassignments', () => {
-  it('begins a move over old and new replicas together', () => {
+  it('starts a reassignment with the union of the old and new replicas', () => {
     const harness = cluster();
     expect(reassign(harness, [1, 2, 4])).toBe(ErrorCode.NONE);
     const move = { replicas: [1, 2, 4, 3], addingReplicas: [4], removingReplicas: [3] };
@@ -36,7 +36,7 @@ describe('AlterPartitionReassignments', () => {
     expect(listed(harness)).toEqual([{ name: 't', partitions: [{ partitionIndex: 0, ...move }] }]);
   });
 
-  it('changes where a move is going', () => {
+  it('changes the target of a reassignment in progress', () => {
     const harness = cluster();
     reassign(harness, [1, 2, 4]);
     expect(reassign(harness, [2, 3, 4])).toBe(ErrorCode.NONE);
@@ -44,7 +44,7 @@ describe('AlterPartitionReassignments', () => {
     expect(harness.partition('t')).toMatchObject(move);
   });
 
-  it('takes a move back', () => {
+  it('cancels a reassignment and restores the original replicas', () => {
     const harness = cluster();
     reassign(harness, [1, 2, 4]);
     expect(reassign(harness, null)).toBe(ErrorCode.NONE);
@@ -54,7 +54,7 @@ describe('AlterPartitionReassignments', () => {
     expect(listed(harness)).toEqual([]);
   });
 
-  it('takes no move back while the only replica with all records is a new one that is away', () => {
+  it('rejects a cancellation if only an offline adding replica has all committed records', () => {
     const harness = cluster();
     const { topicId = '' } = harness.createTopic('u', { assignments: [[1]] });
     reassign(harness, [2, 3], { topic: 'u' });
@@ -71,14 +71,14 @@ describe('AlterPartitionReassignments', () => {
     expect(harness.partition('u').leader).toBe(2);
   });
 
-  it('is done at once when only the order changes', () => {
+  it('completes immediately if only the replica order changes', () => {
     const harness = cluster();
     expect(reassign(harness, [3, 2, 1])).toBe(ErrorCode.NONE);
     expect(harness.partition('t')).toMatchObject({ replicas: [3, 2, 1], leader: 1, leaderEpoch: 0 });
     expect(listed(harness)).toEqual([]);
   });
 
-  it('is done at once when replicas only leave', () => {
+  it('completes immediately if replicas are only removed', () => {
     const harness = cluster();
     expect(reassign(harness, [2, 3])).toBe(ErrorCode.NONE);
     expect(harness.partition('t')).toMatchObject({ replicas: [2, 3], isr: [2, 3], leader: 2, leaderEpoch: 1 });
@@ -86,11 +86,11 @@ describe('AlterPartitionReassignments', () => {
 
   const rejections: [string, number[] | null, { resize?: boolean; topic?: string }, ErrorCode][] = [
     ['an unknown topic', [1], { topic: 'u' }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-    ['no replicas', [], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
-    ['a replica twice', [1, 1], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
+    ['an empty replica list', [], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
+    ['a duplicate replica', [1, 1], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['an unknown broker', [1, 9], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],
-    ['another factor when that is not allowed', [1, 2], { resize: false }, ErrorCode.INVALID_REPLICATION_FACTOR],
-    ['to take back what is not under way', null, {}, ErrorCode.NO_REASSIGNMENT_IN_PROGRESS],
+    ['a disallowed replication factor change', [1, 2], { resize: false }, ErrorCode.INVALID_REPLICATION_FACTOR],
+    ['a cancellation without a reassignment', null, {}, ErrorCode.NO_REASSIGNMENT_IN_PROGRESS],
   ];
   it.each(rejections)('rejects %s', (_what, replicas, options, errorCode) => {
     const harness = cluster();

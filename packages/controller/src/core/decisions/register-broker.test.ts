@@ -8,14 +8,14 @@ const directory = randomUuid(random);
 const reserved = 'AAAAAAAAAAAAAAAAAAAABQ';
 
 describe('BrokerRegistration', () => {
-  it('gives a new incarnation the offset of its record as its epoch, fenced', () => {
+  it('registers a new incarnation as fenced, with its record offset as the broker epoch', () => {
     const harness = new CoreHarness();
     const offset = harness.nextOffset;
     expect(harness.register(1)).toMatchObject({ errorCode: ErrorCode.NONE, brokerEpoch: offset });
     expect(harness.state.image.cluster.broker(1)).toMatchObject({ fenced: true, epoch: offset });
   });
 
-  it('keeps epoch and state of the same incarnation', () => {
+  it('keeps the broker epoch and state if the same incarnation registers again', () => {
     const harness = new CoreHarness();
     const options = { incarnationId: randomUuid(random), logDirs: [directory] };
     const { brokerEpoch } = harness.register(1, options);
@@ -25,13 +25,13 @@ describe('BrokerRegistration', () => {
   });
 
   const rejections: [string, BrokerOptions, ErrorCode][] = [
-    ['another cluster', { clusterId: 'other' }, ErrorCode.INCONSISTENT_CLUSTER_ID],
-    ['no directories', { logDirs: [] }, ErrorCode.INVALID_REGISTRATION],
-    ['a directory twice', { logDirs: [directory, directory] }, ErrorCode.INVALID_REGISTRATION],
-    ['a reserved directory', { logDirs: [reserved] }, ErrorCode.INVALID_REGISTRATION],
-    ['no metadata.version', { features: [] }, ErrorCode.UNSUPPORTED_VERSION],
+    ['a different cluster ID', { clusterId: 'other' }, ErrorCode.INCONSISTENT_CLUSTER_ID],
+    ['an empty log directory list', { logDirs: [] }, ErrorCode.INVALID_REGISTRATION],
+    ['a duplicate directory ID', { logDirs: [directory, directory] }, ErrorCode.INVALID_REGISTRATION],
+    ['a reserved directory ID', { logDirs: [reserved] }, ErrorCode.INVALID_REGISTRATION],
+    ['a missing metadata.version range', { features: [] }, ErrorCode.UNSUPPORTED_VERSION],
     [
-      'a level of a finalized feature that is too new for it',
+      'a broker that does not support a finalized feature level',
       { features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 29 }] },
       ErrorCode.UNSUPPORTED_VERSION,
     ],
@@ -42,13 +42,13 @@ describe('BrokerRegistration', () => {
     expect(harness.state.image.cluster.broker(1)).toBeUndefined();
   });
 
-  it("rejects another broker's directory", () => {
+  it('rejects a directory ID that another broker has registered', () => {
     const harness = new CoreHarness();
     harness.register(1, { logDirs: [directory] });
     expect(harness.register(2, { logDirs: [directory] }).errorCode).toBe(ErrorCode.INVALID_REGISTRATION);
   });
 
-  it('rejects a second process while the first is alive, and takes it when the session is over', () => {
+  it("rejects a second process with the same broker ID until the first one's session expires", () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     expect(harness.register(1).errorCode).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
@@ -56,14 +56,14 @@ describe('BrokerRegistration', () => {
     expect(harness.register(1).errorCode).toBe(ErrorCode.NONE);
   });
 
-  it('takes a restarted process at once when the connection of the former one broke', () => {
+  it('accepts a restarted broker immediately if its previous connection has closed', () => {
     const harness = new CoreHarness();
     harness.bringUp([1]);
     harness.sessions.connectionLost(1, 1, harness.now);
     expect(harness.register(1).errorCode).toBe(ErrorCode.NONE);
   });
 
-  it('takes a broker out of ISRs and makes it ineligible when it did not stop cleanly', () => {
+  it('removes a broker from the ISR and the ELR after an unclean shutdown', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
@@ -72,7 +72,7 @@ describe('BrokerRegistration', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [], leader: 2 });
   });
 
-  it('keeps a broker that stopped cleanly eligible', () => {
+  it('keeps a broker in the ELR after a clean shutdown', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
@@ -82,7 +82,7 @@ describe('BrokerRegistration', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
   });
 
-  it('makes a broker that nobody remembers ineligible, whatever it says of its last stop', () => {
+  it('removes a previously unregistered broker from the ELR even if it reports a clean shutdown', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });

@@ -1,10 +1,10 @@
 /**
- * A broker's process introduces itself (BrokerRegistration). A new incarnation gets the offset of its record as its
- * broker epoch and starts fenced; the same incarnation asking again keeps what it has. When it did not stop cleanly
- * since its last epoch, it is neither in sync nor eligible anywhere any more (KIP-966).
+ * Applies BrokerRegistration. A new incarnation starts fenced, and its broker epoch is the offset of its registration
+ * record. A retry by the same incarnation keeps its epoch and state. After an unclean shutdown, the broker is removed
+ * from every ISR and ELR (KIP-966).
  *
- * Rejects another cluster's broker, a second process with an id whose first is alive, directories that are not its
- * alone, and a build that does not support a finalized feature.
+ * Rejects a wrong cluster ID, a broker ID that a live process is using, invalid or shared log directories, and a broker
+ * that does not support a finalized feature level.
  */
 import type { BrokerImage, Endpoint, MetadataRecord, RegisterBrokerRecord } from '@tidelog/metadata';
 import { ErrorCode, type BrokerRegistration, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -30,7 +30,7 @@ export function decideRegisterBroker(
     return { records: [], response, detail: verdict.errorMessage };
   }
   const isSame = existing?.incarnationId === incarnationId;
-  // Of a broker that was unregistered nobody knows what its disks held meanwhile.
+  // Treat a broker without a registration as unclean, because the state of its disks is unknown.
   const unclean = existing === undefined || request.previousBrokerEpoch !== existing.epoch;
   const lacksDirectory = existing?.logDirs.some((id) => !request.logDirs.includes(id)) === true;
   const records: MetadataRecord[] = isSame ? [] : planBrokerLeaving(context, { brokerId, unclean, lacksDirectory });
@@ -55,8 +55,8 @@ function judge(
     context.sessions.isLive(existing.id, existing.epoch, context.now)
   ) {
     const detail =
-      `Another process is registered with broker id ${existing.id} and was heard of within its session. ` +
-      'If the broker was restarted just now, this ends when the old session does.';
+      `Another process with broker ID ${existing.id} has an active session. Check that node.id is unique. If ` +
+      'the broker has just restarted, registration succeeds once the old session expires.';
     return rejection(ErrorCode.DUPLICATE_BROKER_REGISTRATION, detail);
   }
   return judgeDirectories(context, request) ?? judgeFeatures(context, request);
@@ -106,7 +106,7 @@ function registration(
   };
 }
 
-/** A listener as a registration request names it. */
+/** Copies the endpoint fields of a listener in a registration request. */
 export function endpointOf({ name, host, port, securityProtocol }: Endpoint): Endpoint {
   return { name, host, port, securityProtocol };
 }

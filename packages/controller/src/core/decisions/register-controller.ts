@@ -1,6 +1,4 @@
-/**
- * ControllerRegistration (KIP-919): a controller says where it can be reached and which features it supports.
- */
+/** Applies ControllerRegistration (KIP-919), which records a controller's endpoints and supported features. */
 import type { RegisterControllerRecord } from '@tidelog/metadata';
 import { type ControllerRegistration, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';

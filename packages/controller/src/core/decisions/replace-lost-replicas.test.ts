@@ -10,7 +10,7 @@ class Cluster extends CoreHarness {
     for (const [id, rack] of Object.entries(racks)) this.bringUp([Number(id)], { rack });
   }
 
-  /** So much later, what the controller begins: `t-0: 1 2 4 3`. */
+  /** Advances time and returns the reassignments that the controller starts, formatted as `t-0: 1 2 4 3`. */
   later(ms: number): string[] {
     this.now += ms;
     const { records, begun } = decideReplaceLostReplicas(this.context);
@@ -31,7 +31,7 @@ function lost3(racks: Readonly<Record<number, string | null>> = without(4)): Clu
   return cluster;
 }
 
-test('the replica of a broker that is away for long is made anew on another, not before', () => {
+test('a replica on an offline broker is reassigned only after replace.lost.replicas.after.ms', () => {
   const cluster = lost3();
   expect(cluster.later(0)).toEqual([]);
   expect(cluster.later(afterMs - 1)).toEqual([]);
@@ -40,7 +40,7 @@ test('the replica of a broker that is away for long is made anew on another, not
   expect(cluster.later(afterMs)).toEqual([]);
 });
 
-test('a broker that returns keeps what was not copied yet', () => {
+test('an unfinished replacement is canceled when the offline broker returns', () => {
   const cluster = lost3();
   cluster.later(0);
   cluster.later(afterMs);
@@ -49,10 +49,10 @@ test('a broker that returns keeps what was not copied yet', () => {
   cluster.later(1000);
   expect(cluster.partition('t')).toMatchObject({ replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] });
   cluster.silence(3);
-  expect(cluster.later(1000), 'the time begins anew').toEqual([]);
+  expect(cluster.later(1000), 'the offline timer restarts').toEqual([]);
 });
 
-test('nothing begins while several brokers are away, for whatever time', () => {
+test('no replacement starts while several brokers of a small cluster are offline', () => {
   const cluster = lost3(without(6));
   cluster.later(0);
   cluster.createTopic('u', { assignments: [[1, 2, 4]] });
@@ -63,7 +63,7 @@ test('nothing begins while several brokers are away, for whatever time', () => {
   expect(cluster.later(1000)).toHaveLength(1);
 });
 
-test('of very many brokers a tenth may be away', () => {
+test('replacements start in a large cluster if at most 10% of the brokers are offline', () => {
   const cluster = lost3(without(20));
   cluster.createTopic('u', { assignments: [[1, 3, 4]] });
   cluster.silence(3, 4);
@@ -71,7 +71,7 @@ test('of very many brokers a tenth may be away', () => {
   expect(cluster.later(afterMs)).toHaveLength(2);
 });
 
-test('a broker whose replicas are all elsewhere counts no more', () => {
+test('an offline broker without replicas does not count toward the offline limit', () => {
   const cluster = new Cluster(without(6));
   cluster.createTopic('t', { assignments: [[1, 2, 4]] });
   cluster.silence(3, 4);
@@ -79,7 +79,7 @@ test('a broker whose replicas are all elsewhere counts no more', () => {
   expect(cluster.later(afterMs)).toHaveLength(1);
 });
 
-test('a partition keeps as many racks as it had: one that fails whole moves nothing', () => {
+test('a replacement does not reduce the number of racks of a partition', () => {
   const cluster = lost3({ 1: 'a', 2: 'b', 3: 'c', 4: 'a', 5: 'b' });
   cluster.later(0);
   expect(cluster.later(afterMs)).toEqual([]);
@@ -87,7 +87,7 @@ test('a partition keeps as many racks as it had: one that fails whole moves noth
   expect(cluster.later(1000)).toEqual(['t-0: 1 2 6 3']);
 });
 
-test('no more partitions move at a time than there are brokers', () => {
+test('concurrent reassignments are limited to the number of active brokers', () => {
   const busy = new Cluster(without(4));
   busy.createTopic('many', { assignments: Array.from({ length: 9 }, () => [1, 2, 3]) });
   busy.silence(3);
@@ -96,7 +96,7 @@ test('no more partitions move at a time than there are brokers', () => {
   expect(busy.later(1000)).toEqual([]);
 });
 
-test('without another broker, or a leader to copy from, nothing can be done', () => {
+test('no replacement starts without a spare broker or without a partition leader', () => {
   const three = lost3(without(3));
   three.later(0);
   expect(three.later(afterMs)).toEqual([]);

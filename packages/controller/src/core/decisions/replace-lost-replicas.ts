@@ -1,14 +1,16 @@
 /**
- * Makes the replicas of a broker that does not come back anew on others (replace.lost.replicas.after.ms), by ordinary
- * reassignments. A broker that returns gets back what is not copied yet.
+ * Reassigns the replicas of a broker that has been offline for `replace.lost.replicas.after.ms` to other brokers. If
+ * the broker returns, its unfinished reassignments are canceled.
  *
- *   [1 2 3], 3 is away ──after the time──▶ [1 2 4 3], adding 4, removing 3 ──4 in sync──▶ [1 2 4]
- *                                                  └──3 returns──▶ [1 2 3]
+ *    [1 2 3], 3 offline ──after the delay──▶ [1 2 4 3], adding 4, removing 3 ──4 in sync──▶ [1 2 4]
+ *                                                   └──3 returns──▶ [1 2 3]
  *
- * It must not make a bad day worse. So nothing begins while more than one broker is away, and more than a tenth of
- * them: that is a rack, a network or a power supply, which come back, and the rest could not hold it all. A partition
- * never gets fewer racks than it had. No more partitions move at a time than there are brokers that serve, those of
- * operators included.
+ * Three limits keep this from making an outage worse:
+ *
+ * - No replacement starts while more than one broker and more than 10% of all brokers are offline. That indicates a
+ *   temporary rack, network or power failure, and the remaining brokers could not hold all the data.
+ * - A partition never spans fewer racks than before.
+ * - Concurrent reassignments, including manual ones, are limited to the number of active brokers.
  */
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
 import type { Absences, Replacement } from '../absences.ts';
@@ -22,7 +24,7 @@ import { decideAlterPartitionReassignments } from './alter-partition-reassignmen
 export interface LostReplicas {
   readonly records: readonly MetadataRecord[];
   readonly begun: readonly Replacement[];
-  /** Said when the first ones begin. */
+  /** A warning to log when the first replacements start. */
   readonly notice?: string | undefined;
 }
 
@@ -57,10 +59,13 @@ export function decideReplaceLostReplicas(context: DecisionContext): LostReplica
 
 function noticeOf(lost: readonly number[]): string {
   const who = `broker ${lost.join(' and ')}`;
-  return `${who} has been away for replace.lost.replicas.after.ms: its replicas are made anew on other brokers`;
+  return (
+    `${who} has been offline for longer than replace.lost.replicas.after.ms; reassigning its replicas to other ` +
+    'brokers'
+  );
 }
 
-/** Moves away from brokers that are back, as far as this controller began them and they are not complete. */
+/** Cancels this controller's unfinished replacements for brokers that are active again. */
 function takeBack(context: DecisionContext, absences: Absences): MetadataRecord[] {
   const { cluster, topics } = context.image;
   const isMoving = ({ topic, partitionId, lost }: Replacement): boolean =>
@@ -90,7 +95,7 @@ interface LostReplica {
   readonly brokerId: number;
 }
 
-/** Of partitions that have a leader to copy from, and are not on the move; one of each. */
+/** Yields at most one lost replica per partition, skipping partitions that have no leader or are being reassigned. */
 function* replicasOn(context: DecisionContext, lost: readonly number[]): Generator<LostReplica> {
   const seen = new Set<PartitionImage>();
   for (const brokerId of lost) {
@@ -106,10 +111,10 @@ function* replicasOn(context: DecisionContext, lost: readonly number[]): Generat
   }
 }
 
-/** Who takes the place of a lost replica: the broker with the fewest, in a rack by which none is lost. */
+/** Selects the replacement for a lost replica: the broker with the fewest replicas that preserves rack diversity. */
 class Substitutes {
   readonly #context: DecisionContext;
-  /** Replicas by broker, with those that are on their way. */
+  /** The number of replicas per candidate broker, including those assigned in this round. */
   readonly #loads: Map<number, number>;
 
   constructor(context: DecisionContext) {
@@ -136,7 +141,7 @@ class Substitutes {
     return best;
   }
 
-  /** A broker without a rack is a rack of its own. */
+  /** Returns a broker's rack. A broker without a rack counts as its own rack. */
   #rackOf(id: number): string | number {
     return this.#context.image.cluster.broker(id)?.rack ?? id;
   }

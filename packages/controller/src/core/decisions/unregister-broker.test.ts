@@ -10,7 +10,7 @@ function unregister(harness: CoreHarness, brokerId: number): number {
 }
 
 describe('UnregisterBroker', () => {
-  it('makes the broker eligible nowhere, since it may come back with another disk', () => {
+  it('removes the broker from every ELR, because it may return with a different disk', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', twoInSync);
@@ -20,7 +20,7 @@ describe('UnregisterBroker', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [] });
   });
 
-  it('lets nobody lead by what it had before', () => {
+  it('does not elect a former ELR member that was unregistered and registered again', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', twoInSync);

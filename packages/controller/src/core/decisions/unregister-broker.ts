@@ -1,6 +1,6 @@
 /**
- * Forgets a broker (UnregisterBroker). Its replicas stay assigned to it: moving them is a reassignment. With its
- * registration goes the epoch by which a clean stop is told from another, so that it is eligible nowhere (KIP-966).
+ * Applies UnregisterBroker. The broker's replicas stay assigned to it until they are reassigned. It is removed from
+ * every ELR, because without its broker epoch a clean shutdown cannot be verified (KIP-966).
  */
 import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type RequestOf, type ResponseInputOf, type UnregisterBroker } from '@tidelog/protocol';

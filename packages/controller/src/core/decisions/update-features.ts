@@ -1,9 +1,8 @@
 /**
- * UpdateFeatures (KIP-584): raises or lowers the cluster's levels of features, all of the request's or none.
+ * Applies UpdateFeatures (KIP-584), which upgrades or downgrades the cluster's feature levels, all or nothing.
  *
- * Rejects levels that this build, a registered broker or a registered controller does not support, a downgrade that was
- * not asked for as one, levels that need another feature's, and the end of eligible leader replicas while a partition
- * has no others.
+ * Rejects a level that this build or any registered node does not support, a downgrade with the wrong upgrade type, an
+ * unmet dependency between features, and disabling ELR while a partition has an empty ISR.
  */
 import type { FeaturesImage, MetadataRecord, SupportedFeature } from '@tidelog/metadata';
 import { ErrorCode, type RequestOf, type ResponseInputOf, type UpdateFeatures } from '@tidelog/protocol';
@@ -21,7 +20,7 @@ export type UpdateFeaturesResponse = ResponseInputOf<typeof UpdateFeatures>;
 
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const;
 const metadataVersion = 'metadata.version';
-/** eligible.leader.replicas.version needs the records of 4.0-IV1. */
+/** metadata.version 4.0-IV1, the minimum for eligible.leader.replicas.version. */
 const elrMetadataVersion = 23;
 
 export function decideUpdateFeatures(
@@ -39,29 +38,29 @@ export function decideUpdateFeatures(
 
 function judgeUpdates(context: DecisionContext, updates: readonly FeatureUpdate[], apiVersion: number): Verdict {
   if (hasDuplicates(updates.map(({ feature }) => feature))) {
-    return rejection(ErrorCode.INVALID_REQUEST, 'A feature was named more than once.');
+    return rejection(ErrorCode.INVALID_REQUEST, 'A feature appears more than once in the request.');
   }
   for (const update of updates) {
     const verdict = judgeUpdate(context, update, upgradeTypeOf(update, apiVersion));
     if (verdict === undefined) continue;
-    const errorMessage = `No feature was changed, because of ${update.feature}: ${verdict.errorMessage}`;
+    const errorMessage = `No features were updated because the ${update.feature} update is invalid: ${verdict.errorMessage}`;
     return { ...verdict, errorMessage };
   }
   const levels = new Map(context.image.features);
   for (const { feature, maxVersionLevel } of updates) levels.set(feature, maxVersionLevel);
   if ((levels.get(elrFeature) ?? 0) > 0 && (levels.get(metadataVersion) ?? 0) < elrMetadataVersion) {
-    return invalid(`${elrFeature} needs ${metadataVersion} ${elrMetadataVersion} or higher.`);
+    return invalid(`${elrFeature} requires ${metadataVersion} ${elrMetadataVersion} or higher.`);
   }
   return isElrEnabled(context.image) && levels.get(elrFeature) === 0 ? judgeWithoutElr(context) : undefined;
 }
 
-/** Without eligible leader replicas only the ISR says who may lead: with an empty one a partition stays offline. */
+/** Rejects disabling ELR if a partition has an empty ISR, because that partition could not elect a leader again. */
 function judgeWithoutElr(context: DecisionContext): Verdict {
   for (const { name, partitions } of topicsOf(context, context.index.leaderless.topics())) {
     for (const [partitionId, { isr }] of partitions) {
       if (isr.length > 0) continue;
-      const todo = 'start its brokers, or elect a leader uncleanly';
-      return invalid(`${elrFeature} is needed while ${name}-${partitionId} has no replica in sync: ${todo}.`);
+      const todo = 'start its brokers or run an unclean leader election first';
+      return invalid(`Cannot disable ${elrFeature} while ${name}-${partitionId} has an empty ISR: ${todo}.`);
     }
   }
   return undefined;
@@ -86,10 +85,10 @@ function judgeUpdate({ image, config }: DecisionContext, update: FeatureUpdate, 
   }
   const current = image.features.get(feature) ?? 0;
   if (level < current && upgradeType === UPGRADE) {
-    return invalid(`Can't downgrade from ${current} to ${level} without asking for a downgrade.`);
+    return invalid(`Cannot downgrade from ${current} to ${level} with upgrade type UPGRADE. Request a downgrade.`);
   }
   if (level > current && upgradeType !== UPGRADE && current !== 0) {
-    return invalid(`Can't upgrade from ${current} to ${level} when a downgrade was asked for.`);
+    return invalid(`Cannot upgrade from ${current} to ${level} in a downgrade request.`);
   }
   if (level < current && feature === metadataVersion && upgradeType === UNSAFE_DOWNGRADE) {
     return invalid(`Unsafe ${metadataVersion} downgrades are not supported.`);
