@@ -27,8 +27,8 @@ export function publishMetrics(metrics: Metrics, { state, isActive }: Source): C
   gauge('activecontrollercount', '1 if this node is the active controller, otherwise 0', () => (isActive() ? 1 : 0));
   gauge('activebrokercount', 'Number of unfenced brokers', () => brokers(false));
   gauge('fencedbrokercount', 'Number of fenced brokers', () => brokers(true));
-  gauge('globaltopiccount', 'Topics', () => state.image.topics.size);
-  gauge('globalpartitioncount', 'Partitions', () => state.index.partitionCount);
+  gauge('globaltopiccount', 'Number of topics', () => state.image.topics.size);
+  gauge('globalpartitioncount', 'Number of partitions', () => state.index.partitionCount);
   gauge('offlinepartitionscount', 'Number of partitions without a leader', () => state.index.leaderless.total);
   gauge('preferredreplicaimbalancecount', 'Number of partitions not led by their preferred leader', () => {
     return state.index.imbalanced.total;

@@ -82,9 +82,9 @@ describe('Controller', () => {
   it('upgrades kraft.version through Raft and responds after the commit', async () => {
     const harness = await active();
     harness.quorum.kraftVersion = 0;
-    const update = (maxVersionLevel: number): ReturnType<typeof harness.ask<typeof UpdateFeatures>> => {
+    const update = (maxVersionLevel: number): ReturnType<typeof harness.send<typeof UpdateFeatures>> => {
       const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel, upgradeType: 1, allowDowngrade: false }];
-      return harness.ask(UpdateFeatures, { timeoutMs: 1000, featureUpdates, validateOnly: false });
+      return harness.send(UpdateFeatures, { timeoutMs: 1000, featureUpdates, validateOnly: false });
     };
     const raised = update(1);
     expect(await isSettled(raised)).toBe(false);
@@ -200,12 +200,12 @@ describe('Controller', () => {
     const harness = await active();
     const created = harness.createTopic('t');
     const end = harness.quorum.endOffset;
-    harness.quorum.askForSnapshot();
+    harness.quorum.requestSnapshot();
     const [before] = harness.quorum.snapshots;
     expect(before?.values.map(decodeRecord).some(({ type }) => type === 'topic')).toBe(false);
     harness.quorum.commit();
     await created;
-    harness.quorum.askForSnapshot();
+    harness.quorum.requestSnapshot();
     const after = harness.quorum.snapshots[1];
     expect(after?.offset).toBe(end);
     expect(after?.values.map(decodeRecord).some(({ type }) => type === 'topic')).toBe(true);
@@ -221,7 +221,7 @@ describe('Controller', () => {
   it('lists the controllers in a DescribeCluster response', async () => {
     const harness = await active();
     const request = { includeClusterAuthorizedOperations: true, endpointType: 2, includeFencedBrokers: false };
-    const { controllerId, brokers, clusterAuthorizedOperations } = await harness.ask(DescribeCluster, request);
+    const { controllerId, brokers, clusterAuthorizedOperations } = await harness.send(DescribeCluster, request);
     expect(controllerId).toBe(1);
     // All cluster operations: CREATE (bit 5) and ALTER through IDEMPOTENT_WRITE (bits 7 to 12).
     expect(clusterAuthorizedOperations).toBe(0b1_1111_1010_0000);
@@ -229,7 +229,7 @@ describe('Controller', () => {
       [1, 'one'],
       [2, 'two'],
     ]);
-    const wrong = await harness.ask(DescribeCluster, { ...request, endpointType: 1 });
+    const wrong = await harness.send(DescribeCluster, { ...request, endpointType: 1 });
     expect(wrong.errorCode).toBe(ErrorCode.MISMATCHED_ENDPOINT_TYPE);
   });
 });
@@ -247,9 +247,9 @@ describe('Envelope', () => {
 
   it('handles the embedded request and returns its complete response', async () => {
     const harness = await active();
-    const answered = harness.ask(Envelope, { requestData: seal('t'), requestPrincipal, clientHostAddress });
+    const pending = harness.send(Envelope, { requestData: seal('t'), requestPrincipal, clientHostAddress });
     harness.quorum.commit();
-    const { errorCode, responseData } = await answered;
+    const { errorCode, responseData } = await pending;
     expect(errorCode).toBe(ErrorCode.NONE);
     const bytes = Chunks.of(responseData ?? Buffer.alloc(0));
     const { value, end } = ResponseHeader.decodePrefix(bytes, 1, 0);
@@ -259,9 +259,9 @@ describe('Envelope', () => {
 
   it('fails the envelope with NOT_CONTROLLER if leadership is lost during the request', async () => {
     const harness = await active();
-    const answered = harness.ask(Envelope, { requestData: seal('t'), requestPrincipal, clientHostAddress });
+    const pending = harness.send(Envelope, { requestData: seal('t'), requestPrincipal, clientHostAddress });
     harness.quorum.follow();
-    expect(await answered).toEqual({ errorCode: ErrorCode.NOT_CONTROLLER, responseData: null });
+    expect(await pending).toEqual({ errorCode: ErrorCode.NOT_CONTROLLER, responseData: null });
   });
 
   it('returns the RemoveRaftVoter response of a leader that removed itself', async () => {
@@ -274,7 +274,7 @@ describe('Envelope', () => {
     const header = { requestApiKey: RemoveRaftVoter.key, requestApiVersion: 0, correlationId: 77, clientId: 'c' };
     const body = RemoveRaftVoter.request.encode({ clusterId: null, voterId: 1, voterDirectoryId: zeroUuid }, 0);
     const requestData = Chunks.join([RequestHeader.encode(header, 2), body]).toBuffer();
-    const { errorCode, responseData } = await harness.ask(Envelope, {
+    const { errorCode, responseData } = await harness.send(Envelope, {
       requestData,
       requestPrincipal,
       clientHostAddress,
@@ -292,16 +292,16 @@ describe('Envelope', () => {
     ['a missing principal', { requestPrincipal: null }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
     ['a malformed principal', { requestPrincipal: Buffer.alloc(4) }, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE],
     ['an invalid client address', { clientHostAddress: Buffer.alloc(5) }, ErrorCode.INVALID_REQUEST],
-  ])('rejects %s', async (_what, part, errorCode) => {
+  ])('rejects %s', async (_case, part, errorCode) => {
     const harness = await active();
     const whole = { requestData: seal('t'), requestPrincipal, clientHostAddress, ...part };
-    expect(await harness.ask(Envelope, whole)).toEqual({ errorCode, responseData: null });
+    expect(await harness.send(Envelope, whole)).toEqual({ errorCode, responseData: null });
   });
 
   it('rejects an envelope that is not from a broker', async () => {
     const harness = await active();
     const request = { requestData: seal('t'), requestPrincipal, clientHostAddress };
-    const { errorCode } = await harness.ask(Envelope, request, { isPrivileged: false });
+    const { errorCode } = await harness.send(Envelope, request, { isPrivileged: false });
     expect(errorCode).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   });
 });

@@ -42,7 +42,7 @@ import { ControllerState } from './core/controller-state.ts';
 import type { Decision, DecisionContext } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
 import { decideFenceStaleBroker } from './core/decisions/fence-stale-brokers.ts';
-import { decideOwn } from './core/own-decisions.ts';
+import { decidePeriodic } from './core/periodic-decisions.ts';
 import { partPauseMs, PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
 
 export interface ControllerOptions {
@@ -331,7 +331,7 @@ export class Controller {
   #perform(work: PeriodicWork): void {
     if (!this.isActive) return;
     if (work === 'fenceStaleBrokers') return this.#fenceStaleBrokers();
-    const { records, unfinished, notice } = decideOwn(work, this.#context());
+    const { records, unfinished, notice } = decidePeriodic(work, this.#context());
     this.#append(records, true);
     if (notice !== undefined) this.#options.logger.warn({}, notice);
     if (unfinished === true) this.#periodic.submit({ kind: 'balanceUnfinished' });
@@ -346,7 +346,7 @@ export class Controller {
       if (unfinished) {
         // Continue in a later event loop iteration, so that requests and heartbeats are not delayed.
         const { clock } = this.#options.world;
-        return this.#sessions.lookAgainAt(brokerId, clock.monotonic() + partPauseMs);
+        return this.#sessions.rescheduleExpiry(brokerId, clock.monotonic() + partPauseMs);
       }
       this.#counters.timedOutBrokerHeartbeats.add();
       this.#options.logger.warn({ brokerId }, 'fenced a broker because its session timed out or it disconnected');

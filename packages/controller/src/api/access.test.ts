@@ -156,18 +156,18 @@ const table: readonly Access[] = [
 ];
 
 /** A stub Raft handler that always succeeds. */
-const answering = (): Promise<{ errorCode: number; errorMessage: null; topics: []; responses: [] }> =>
+const succeed = (): Promise<{ errorCode: number; errorMessage: null; topics: []; responses: [] }> =>
   Promise.resolve({ errorCode: 0, errorMessage: null, topics: [], responses: [] });
 const raftHandlers: RaftHandlers = {
-  vote: answering,
-  beginQuorumEpoch: answering,
-  endQuorumEpoch: answering,
-  fetch: answering,
-  fetchSnapshot: answering,
-  addRaftVoter: answering,
-  removeRaftVoter: answering,
-  updateRaftVoter: answering,
-  describeQuorum: answering,
+  vote: succeed,
+  beginQuorumEpoch: succeed,
+  endQuorumEpoch: succeed,
+  fetch: succeed,
+  fetchSnapshot: succeed,
+  addRaftVoter: succeed,
+  removeRaftVoter: succeed,
+  updateRaftVoter: succeed,
+  describeQuorum: succeed,
 };
 
 const random = new SeededRandom(1);
@@ -205,29 +205,31 @@ function start() {
     authorizer.onMetadata(image, delta);
   };
   /** Sends a request as `principal`. Returns the response and the authorization errors in it. */
-  const ask = async <A extends Api>(api: A, request: RequestInputOf<A>, principal: string) => {
+  const send = async <A extends Api>(api: A, request: RequestInputOf<A>, principal: string) => {
     const version = api.latestStable;
     const bytes = api.request.encode(request, version).toBuffer();
-    const asked = harness.ask(api, api.request.decode(Chunks.of(bytes), version) as RequestOf<A>, {
+    const pending = harness.send(api, api.request.decode(Chunks.of(bytes), version) as RequestOf<A>, {
       principal,
       apiVersion: version,
     });
     // Some responses need an event loop iteration first, and then a commit of their records.
     await new Promise<void>((resolve) => void setImmediate(resolve));
     harness.quorum.commit();
-    const answer = await asked;
-    const codes = [...JSON.stringify(answer).matchAll(/"errorCode":(\d+)/g)].map(([, code]) => errorName(Number(code)));
-    return { answer, rejections: new Set(codes.filter((code) => code.endsWith('AUTHORIZATION_FAILED'))) };
+    const response = await pending;
+    const codes = [...JSON.stringify(response).matchAll(/"errorCode":(\d+)/g)].map(([, code]) =>
+      errorName(Number(code)),
+    );
+    return { response, rejections: new Set(codes.filter((code) => code.endsWith('AUTHORIZATION_FAILED'))) };
   };
-  return { harness, grant, ask };
+  return { harness, grant, send };
 }
 
 /** Registers a broker as User:ANONYMOUS, creates the topic "orders" and returns its ID. */
-async function createOrders({ harness, grant, ask }: ReturnType<typeof start>): Promise<string> {
+async function createOrders({ harness, grant, send }: ReturnType<typeof start>): Promise<string> {
   grant('User:ANONYMOUS', ['CLUSTER_ACTION CLUSTER', 'ALLOW', 'LITERAL']);
   await harness.bringUp(1);
-  const { answer } = await ask(CreateTopics, { topics: [newTopic] }, 'User:admin');
-  return answer.topics[0]?.topicId ?? '';
+  const { response } = await send(CreateTopics, { topics: [newTopic] }, 'User:admin');
+  return response.topics[0]?.topicId ?? '';
 }
 
 const cases = table.flatMap((one) =>
@@ -235,17 +237,17 @@ const cases = table.flatMap((one) =>
 );
 
 test.each(cases)('%s requires %s for %s', async (_, need, principal, { api, request }) => {
-  const { harness, grant, ask } = start();
-  if (api === DeleteTopics) await createOrders({ harness, grant, ask });
+  const { harness, grant, send } = start();
+  if (api === DeleteTopics) await createOrders({ harness, grant, send });
   const isNamed = api === CreateTopics || api === DeleteTopics;
   const rejected = new Set([`${isNamed ? 'TOPIC' : need.split(' ')[1]}_AUTHORIZATION_FAILED`]);
   grant(principal);
-  expect((await ask(api, request as never, principal)).rejections).toEqual(rejected);
+  expect((await send(api, request as never, principal)).rejections).toEqual(rejected);
   grant(principal, [need, 'ALLOW', 'LITERAL'], [need, 'DENY', 'PREFIXED']);
-  expect((await ask(api, request as never, principal)).rejections).toEqual(rejected);
+  expect((await send(api, request as never, principal)).rejections).toEqual(rejected);
   for (const pattern of ['LITERAL', 'PREFIXED'] as const) {
     grant(principal, [need, 'ALLOW', pattern]);
-    expect((await ask(api, request as never, principal)).rejections).toEqual(new Set());
+    expect((await send(api, request as never, principal)).rejections).toEqual(new Set());
   }
 });
 
@@ -262,11 +264,11 @@ test('the authorization table covers every API of the controller listener', () =
 
 test("a denied DeleteTopics reveals a topic's existence and name only with DESCRIBE permission", async () => {
   const started = start();
-  const { grant, ask } = started;
+  const { grant, send } = started;
   const topicId = await createOrders(started);
   const remove = async (topic: { name: string | null; topicId?: string }): Promise<unknown> => {
     const request = { topics: [{ topicId: zeroUuid, ...topic }], timeoutMs: 1000 };
-    const { answer: deleted } = await ask(DeleteTopics, request, 'User:alice');
+    const { response: deleted } = await send(DeleteTopics, request, 'User:alice');
     return deleted.responses.map((one) => [one.name, errorName(one.errorCode ?? 0)]);
   };
   grant('User:alice');
@@ -278,13 +280,13 @@ test("a denied DeleteTopics reveals a topic's existence and name only with DESCR
 });
 
 test("CreateTopics returns a topic's configs only with DESCRIBE_CONFIGS permission", async () => {
-  const { harness, grant, ask } = start();
+  const { harness, grant, send } = start();
   grant('User:ANONYMOUS', ['CLUSTER_ACTION CLUSTER', 'ALLOW', 'LITERAL']);
   await harness.bringUp(1);
   grant('User:alice', ['CREATE TOPIC', 'ALLOW', 'PREFIXED'], ['DESCRIBE_CONFIGS TOPIC', 'ALLOW', 'LITERAL']);
   const topics = [newTopic, { ...newTopic, name: 'orders-eu' }];
-  const { answer } = await ask(CreateTopics, { topics }, 'User:alice');
-  expect(answer.topics).toMatchObject([
+  const { response } = await send(CreateTopics, { topics }, 'User:alice');
+  expect(response.topics).toMatchObject([
     { name, errorCode: 0, numPartitions: 1, configs: expect.any(Array) },
     { name: 'orders-eu', errorCode: 0, numPartitions: -1, configs: null, topicConfigErrorCode: 29 },
   ]);

@@ -18,8 +18,8 @@ export const createAcls = handler(
   CreateAcls,
   [1, 3],
   ({ controller, authorizer }: ControllerDeps, request, context) => {
-    const reject = (why: CreateAclsResponse['results'][number]): CreateAclsResponse => {
-      return { results: request.creations.map(() => why) };
+    const reject = (error: CreateAclsResponse['results'][number]): CreateAclsResponse => {
+      return { results: request.creations.map(() => error) };
     };
     return controller.write(
       (state) => {
@@ -36,8 +36,8 @@ export const deleteAcls = handler(
   DeleteAcls,
   [1, 3],
   ({ controller, authorizer }: ControllerDeps, request, context) => {
-    const reject = (why: CreateAclsResponse['results'][number]): DeleteAclsResponse => {
-      return { filterResults: request.filters.map(() => ({ ...why, matchingAcls: [] })) };
+    const reject = (error: CreateAclsResponse['results'][number]): DeleteAclsResponse => {
+      return { filterResults: request.filters.map(() => ({ ...error, matchingAcls: [] })) };
     };
     return controller.write(
       (state) => {

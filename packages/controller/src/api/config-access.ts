@@ -22,8 +22,8 @@ export function alterAllowed<R extends ConfigResource>(
     const resources: R[] = [];
     const rejected: AlterConfigsResponse['responses'][number][] = [];
     for (const resource of request.resources) {
-      const [asked, errorCode] = protectedBy(resource);
-      if (deps.authorizer.authorize(context, 'ALTER_CONFIGS', asked)) resources.push(resource);
+      const [aclResource, errorCode] = protectedBy(resource);
+      if (deps.authorizer.authorize(context, 'ALTER_CONFIGS', aclResource)) resources.push(resource);
       else
         rejected.push(...rejectedResources([resource], { errorCode, errorMessage: 'Authorization failed.' }).responses);
     }

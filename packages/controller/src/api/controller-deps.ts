@@ -71,10 +71,13 @@ export function writeFor<Response>(
 ): Response | Promise<Response> {
   return deps.controller.write((state) => {
     if (deps.authorizer.authorize(context, operation, clusterResource)) return decide(state);
-    return { records: [], response: reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, mayNot(context, operation)) };
+    return {
+      records: [],
+      response: reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, authorizationFailure(context, operation)),
+    };
   }, reject);
 }
 
-export function mayNot({ principal }: RequestContext, operation: Operation): string {
+export function authorizationFailure({ principal }: RequestContext, operation: Operation): string {
   return `Authorization failed: ${principal} does not have the ${operation} permission on the cluster.`;
 }

@@ -15,9 +15,9 @@ function start(tokenSecret: TokenSecret | undefined) {
   harness.quorum.lead();
   const create = async (context: Partial<RequestContext>, ownerPrincipalName: string | null = null) => {
     const request = { ownerPrincipalType: 'User', ownerPrincipalName, renewers: [], maxLifetimeMs: -1 };
-    const answer = harness.ask(CreateDelegationToken, request, context);
+    const response = harness.send(CreateDelegationToken, request, context);
     harness.quorum.commit();
-    return await answer;
+    return await response;
   };
   return { harness, create };
 }
@@ -35,16 +35,16 @@ test('creating a token requires password authentication, and CREATE_TOKENS for a
     [await create({ ...alice, isByToken: true }), ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED],
     [await create({ principal: 'User:ANONYMOUS' }), ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED],
   ] as const;
-  for (const [answer, errorCode] of rejected) expect(answer).toMatchObject({ errorCode, tokenId: '' });
+  for (const [response, errorCode] of rejected) expect(response).toMatchObject({ errorCode, tokenId: '' });
 });
 
 test('renewing with an unknown HMAC fails with DELEGATION_TOKEN_NOT_FOUND', async () => {
   const { harness, create } = start(new TokenSecret('key'));
   const { hmac } = await create(alice);
   const renew = async (shown: Buffer) => {
-    const answer = harness.ask(RenewDelegationToken, { hmac: shown, renewPeriodMs: -1 }, alice);
+    const response = harness.send(RenewDelegationToken, { hmac: shown, renewPeriodMs: -1 }, alice);
     harness.quorum.commit();
-    return (await answer).errorCode;
+    return (await response).errorCode;
   };
   expect(await renew(hmac)).toBe(ErrorCode.NONE);
   expect(await renew(Buffer.alloc(64))).toBe(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);

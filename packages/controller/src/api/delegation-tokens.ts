@@ -34,17 +34,18 @@ export const createDelegationToken = handler(
     const owner = ownerPrincipalName
       ? principalOf({ principalType: ownerPrincipalType ?? userType, principalName: ownerPrincipalName })
       : requester;
-    const answer = (token: DelegationTokenImage | ErrorCode): CreateResponse =>
+    const responseFor = (token: DelegationTokenImage | ErrorCode): CreateResponse =>
       createResponse(deps, { owner, requester }, token);
-    if (!mayHandleTokens(context)) return answer(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+    if (!mayHandleTokens(context)) return responseFor(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
     return controller.write((state): Decision<CreateResponse> => {
       if (owner !== requester && !authorizer.authorize(context, 'CREATE_TOKENS', { type: 'USER', name: owner })) {
-        return { records: [], response: answer(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED) };
+        return { records: [], response: responseFor(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED) };
       }
-      if (tokenSecret === undefined) return { records: [], response: answer(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED) };
+      if (tokenSecret === undefined)
+        return { records: [], response: responseFor(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED) };
       const { records, response } = decideCreateDelegationToken(state, { owner, requester, request });
-      return { records, response: answer(response) };
-    }, answer);
+      return { records, response: responseFor(response) };
+    }, responseFor);
   },
   pipelined,
 );

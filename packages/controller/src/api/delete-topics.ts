@@ -29,9 +29,9 @@ export const deleteTopics = handler(
         const may = topicAccess(deps, context);
         const rejected: DeletableTopicResult[] = [];
         const isAllowed = (topic: WantedTopic): boolean => {
-          const answer = reject(state, may, topic);
-          if (answer !== undefined) rejected.push(answer);
-          return answer === undefined;
+          const denied = reject(state, may, topic);
+          if (denied !== undefined) rejected.push(denied);
+          return denied === undefined;
         };
         const topics = request.topics.filter(isAllowed);
         const topicNames = request.topicNames.filter((name) => isAllowed({ name, topicId: zeroUuid }));
@@ -56,9 +56,9 @@ function reject(
 ): DeletableTopicResult | undefined {
   const byId = topicId !== zeroUuid;
   const topic = byId ? image.topics.getById(topicId) : image.topics.get(name ?? '');
-  const asked = topic?.name ?? name;
-  if (asked === null || may('DELETE', asked)) return undefined;
-  const isKnown = may('DESCRIBE', asked);
+  const topicName = topic?.name ?? name;
+  if (topicName === null || may('DELETE', topicName)) return undefined;
+  const isKnown = may('DESCRIBE', topicName);
   if (isKnown && topic === undefined) return undefined;
-  return { name: byId && !isKnown ? null : asked, topicId, ...topicForbidden };
+  return { name: byId && !isKnown ? null : topicName, topicId, ...topicForbidden };
 }

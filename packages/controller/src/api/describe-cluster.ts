@@ -5,7 +5,7 @@
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeCluster, ErrorCode } from '@tidelog/protocol';
 import { authorizedOperations, clusterResource } from '@tidelog/security';
-import { mayNot, pipelined, type ControllerDeps } from './controller-deps.ts';
+import { authorizationFailure, pipelined, type ControllerDeps } from './controller-deps.ts';
 
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const;
 
@@ -23,12 +23,12 @@ export const describeCluster = handler(
     if (endpointType !== EndpointType.CONTROLLER) {
       const errorCode =
         endpointType === EndpointType.BROKER ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE;
-      const errorMessage = `Expected endpoint type 2 (controller), but got ${endpointType}. To describe brokers, connect to a broker.`;
+      const errorMessage = `A controller supports only endpoint type 2 (controller), but got ${endpointType}.`;
       return { errorCode, errorMessage, endpointType, clusterId, controllerId: -1, brokers: [] };
     }
     if (!authorizer.authorize(context, 'ALTER', clusterResource)) {
       const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-      const errorMessage = mayNot(context, 'ALTER');
+      const errorMessage = authorizationFailure(context, 'ALTER');
       return { errorCode, errorMessage, endpointType, clusterId, controllerId: -1, brokers: [] };
     }
     const brokers = controllersOf(deps, context).map((node) => ({ ...node, rack: null, isFenced: false }));
@@ -36,8 +36,8 @@ export const describeCluster = handler(
     const clusterAuthorizedOperations = includeClusterAuthorizedOperations
       ? authorizedOperations(authorizer, context, clusterResource)
       : undefined;
-    const answer = { errorCode: ErrorCode.NONE, endpointType, clusterId, controllerId, brokers };
-    return { ...answer, clusterAuthorizedOperations };
+    const response = { errorCode: ErrorCode.NONE, endpointType, clusterId, controllerId, brokers };
+    return { ...response, clusterAuthorizedOperations };
   },
   pipelined,
 );

@@ -17,7 +17,7 @@ export interface EnvelopeDeps {
   readonly clock: Clock;
 }
 
-interface Answer {
+interface EnvelopeResponse {
   readonly responseData: Buffer | null;
   readonly errorCode: ErrorCode;
 }
@@ -50,7 +50,7 @@ const forwardable: ReadonlySet<string> = new Set([
  * The Raft layer responds only after the change commits. A retry on the next controller could remove a voter that has
  * been added again in the meantime.
  */
-const doneWithTheAnswer: ReadonlySet<string> = new Set(['AddRaftVoter', 'RemoveRaftVoter']);
+const neverRetried: ReadonlySet<string> = new Set(['AddRaftVoter', 'RemoveRaftVoter']);
 const requestMinBytes = 8;
 /** The size of the response's length prefix, which is omitted inside an envelope. */
 const lengthBytes = 4;
@@ -58,7 +58,7 @@ const lengthBytes = 4;
 const envelope = handler(
   Envelope,
   [0, 0],
-  async (deps: EnvelopeDeps, request, context): Promise<Answer> => {
+  async (deps: EnvelopeDeps, request, context): Promise<EnvelopeResponse> => {
     const { controller, authorizer } = deps;
     const activation = controller.activation();
     if (activation !== undefined) await activation;
@@ -68,8 +68,8 @@ const envelope = handler(
     if (!context.isPrivileged || !authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource)) {
       return rejected(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
-    const answer = await open(deps, request, context);
-    if (controller.activeEpoch === epoch || doneWithTheAnswer.has(nameOf(request) ?? '')) return answer;
+    const response = await open(deps, request, context);
+    if (controller.activeEpoch === epoch || neverRetried.has(nameOf(request) ?? '')) return response;
     // Leadership changed. NOT_CONTROLLER on the envelope makes the broker retry instead of failing the client.
     return rejected(ErrorCode.NOT_CONTROLLER);
   },
@@ -80,7 +80,7 @@ export function envelopeHandler(deps: EnvelopeDeps): BoundHandler {
   return bind(envelope, deps);
 }
 
-function rejected(errorCode: ErrorCode): Answer {
+function rejected(errorCode: ErrorCode): EnvelopeResponse {
   return { responseData: null, errorCode };
 }
 
@@ -91,7 +91,7 @@ function nameOf({ requestData }: EnvelopeRequest): string | undefined {
   return requestData.length < requestMinBytes ? undefined : apiByKey(requestData.readInt16BE(0))?.name;
 }
 
-async function open(deps: EnvelopeDeps, request: EnvelopeRequest, context: RequestContext): Promise<Answer> {
+async function open(deps: EnvelopeDeps, request: EnvelopeRequest, context: RequestContext): Promise<EnvelopeResponse> {
   const user = userOf(request.requestPrincipal);
   if (user === undefined) return rejected(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
   const remoteAddress = addressOf(request.clientHostAddress);
@@ -107,7 +107,7 @@ interface Sender {
   readonly context: RequestContext;
 }
 
-function dispatch({ dispatcher, clock }: EnvelopeDeps, requestData: Buffer, sender: Sender): Promise<Answer> {
+function dispatch({ dispatcher, clock }: EnvelopeDeps, requestData: Buffer, sender: Sender): Promise<EnvelopeResponse> {
   const { user, remoteAddress, context } = sender;
   const { connectionId, listenerName } = context;
   return new Promise((resolve) => {

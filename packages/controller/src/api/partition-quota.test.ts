@@ -26,9 +26,9 @@ const topics = (...names: string[]) =>
 test('a client that exceeds controller_mutation_rate is rejected until its throttle time ends', async () => {
   const { harness, waits, as } = await start();
   const create = async (names: string[], version: number, validateOnly = false): Promise<(number | undefined)[]> => {
-    const answer = harness.ask(CreateTopics, { topics: topics(...names), timeoutMs: 0, validateOnly }, as(version));
+    const response = harness.send(CreateTopics, { topics: topics(...names), timeoutMs: 0, validateOnly }, as(version));
     harness.quorum.commit();
-    return (await answer).topics.map(({ errorCode }) => errorCode);
+    return (await response).topics.map(({ errorCode }) => errorCode);
   };
   // The allowed burst is the quota for all 11 one-second windows.
   expect(await create(['dry'], 7, true)).toEqual([ErrorCode.NONE]);
@@ -37,10 +37,10 @@ test('a client that exceeds controller_mutation_rate is rejected until its throt
   expect(harness.controller.image.topics.get('b')).toBeUndefined();
 
   const deletion = { topics: [], topicNames: ['a'], timeoutMs: 0 };
-  const rejected = await harness.ask(DeleteTopics, deletion, as(5));
+  const rejected = await harness.send(DeleteTopics, deletion, as(5));
   expect(rejected.responses[0]?.errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
-  const enlarged = { topics: [{ name: 'a', count: 131, assignments: null }], timeoutMs: 0, validateOnly: false };
-  expect((await harness.ask(CreatePartitions, enlarged, as(3))).results[0]?.errorCode).toBe(
+  const addition = { topics: [{ name: 'a', count: 131, assignments: null }], timeoutMs: 0, validateOnly: false };
+  expect((await harness.send(CreatePartitions, addition, as(3))).results[0]?.errorCode).toBe(
     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
   );
   const made = harness.createTopic('by-a-node');
@@ -52,8 +52,8 @@ test('a client that exceeds controller_mutation_rate is rejected until its throt
 
 test('an older client that exceeds controller_mutation_rate is throttled instead of rejected', async () => {
   const { harness, waits, as } = await start();
-  const answer = harness.ask(CreateTopics, { topics: topics('a', 'b'), timeoutMs: 0, validateOnly: false }, as(5));
+  const response = harness.send(CreateTopics, { topics: topics('a', 'b'), timeoutMs: 0, validateOnly: false }, as(5));
   harness.quorum.commit();
-  expect((await answer).topics.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
+  expect((await response).topics.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
   expect(waits).toEqual([2000, 15_000]);
 });

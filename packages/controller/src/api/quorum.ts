@@ -22,44 +22,44 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
   const served = <A extends Api>(
     api: A,
     versions: VersionRange,
-    { answer, operation, rejected, ...options }: Served<A>,
+    { respond, operation, rejected, ...options }: Served<A>,
   ): BoundHandler => {
     const handle = (_: undefined, request: RequestOf<A>, context: RequestContext): Promise<ResponseInputOf<A>> =>
-      authorizer.authorize(context, operation, clusterResource) ? answer(request, context) : Promise.resolve(rejected);
+      authorizer.authorize(context, operation, clusterResource) ? respond(request, context) : Promise.resolve(rejected);
     return bind(handler(api, versions, handle, options), undefined);
   };
   const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
   const byNodes = { operation: 'CLUSTER_ACTION', rejected: { errorCode, topics: [] } } as const;
   const byOperators = { operation: 'ALTER', rejected: { errorCode, errorMessage: null } } as const;
   return [
-    served(Vote, [0, 2], { ...byNodes, answer: handlers.vote }),
-    served(BeginQuorumEpoch, [0, 1], { ...byNodes, answer: handlers.beginQuorumEpoch }),
-    served(EndQuorumEpoch, [0, 1], { ...byNodes, answer: handlers.endQuorumEpoch }),
+    served(Vote, [0, 2], { ...byNodes, respond: handlers.vote }),
+    served(BeginQuorumEpoch, [0, 1], { ...byNodes, respond: handlers.beginQuorumEpoch }),
+    served(EndQuorumEpoch, [0, 1], { ...byNodes, respond: handlers.endQuorumEpoch }),
     served(Fetch, [4, 18], {
       operation: 'CLUSTER_ACTION',
       rejected: { errorCode, responses: [] },
-      answer: handlers.fetch,
+      respond: handlers.fetch,
       pipelined: true,
     }),
-    served(FetchSnapshot, [0, 1], { ...byNodes, answer: handlers.fetchSnapshot }),
-    served(AddRaftVoter, [0, 1], { ...byOperators, answer: handlers.addRaftVoter }),
-    served(RemoveRaftVoter, [0, 0], { ...byOperators, answer: handlers.removeRaftVoter }),
+    served(FetchSnapshot, [0, 1], { ...byNodes, respond: handlers.fetchSnapshot }),
+    served(AddRaftVoter, [0, 1], { ...byOperators, respond: handlers.addRaftVoter }),
+    served(RemoveRaftVoter, [0, 0], { ...byOperators, respond: handlers.removeRaftVoter }),
     served(UpdateRaftVoter, [0, 0], {
       operation: 'CLUSTER_ACTION',
       rejected: { errorCode },
-      answer: handlers.updateRaftVoter,
+      respond: handlers.updateRaftVoter,
     }),
     served(DescribeQuorum, [0, 2], {
       operation: 'DESCRIBE',
       rejected: { errorCode, errorMessage: null, topics: [] },
-      answer: handlers.describeQuorum,
+      respond: handlers.describeQuorum,
     }),
   ];
 }
 
 interface Served<A extends Api> {
   readonly operation: Operation;
-  readonly answer: RaftHandler<A>;
+  readonly respond: RaftHandler<A>;
   readonly rejected: ResponseInputOf<A>;
   readonly pipelined?: boolean;
 }

@@ -35,7 +35,7 @@ function decide(
   if (update === undefined) return decideUpdateFeatures(context, request, apiVersion);
   const rejection = kraftVersion.reject(update.maxVersionLevel);
   if (rejection !== undefined) {
-    const errorMessage = `No features were updated because the ${quorumFeature} update is invalid: ${rejection}.`;
+    const errorMessage = `No features were updated. Invalid update of ${quorumFeature}: ${rejection}.`;
     const response = { errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage, results: [] };
     return { records: [], response };
   }
@@ -44,9 +44,9 @@ function decide(
   const { response } = decision;
   if (response.errorCode !== ErrorCode.NONE) return decision;
   const result = { feature: quorumFeature, errorCode: ErrorCode.NONE, errorMessage: null };
-  const answer = { ...response, results: [...(response.results ?? []), result] };
-  if (request.validateOnly) return { records: [], response: answer };
+  const combined = { ...response, results: [...(response.results ?? []), result] };
+  if (request.validateOnly) return { records: [], response: combined };
   kraftVersion.raise(update.maxVersionLevel);
   // Append a no-op, so that the response waits until the preceding kraft.version record is committed.
-  return { records: [...decision.records, { type: 'noOp' }], response: answer };
+  return { records: [...decision.records, { type: 'noOp' }], response: combined };
 }

@@ -3,14 +3,14 @@
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
-import { rejection, type Verdict } from './rejection.ts';
+import { rejection, type MaybeRejection } from './rejection.ts';
 
 export interface BrokerIdentity {
   readonly brokerId: number;
   readonly brokerEpoch: number;
 }
 
-export function judgeBrokerEpoch({ image }: Pick<DecisionContext, 'image'>, identity: BrokerIdentity): Verdict {
+export function checkBrokerEpoch({ image }: Pick<DecisionContext, 'image'>, identity: BrokerIdentity): MaybeRejection {
   const { brokerId, brokerEpoch } = identity;
   const broker = image.cluster.broker(brokerId);
   if (broker === undefined) {

@@ -9,8 +9,8 @@
  *    new controller ─▶ expected ──(no heartbeat within the failover grace)──▶ expired: fence
  */
 import type { Millis } from '@tidelog/core';
-import { Absences } from './absences.ts';
 import type { ControllerConfig } from './controller-config.ts';
+import { OfflineBrokers } from './offline-brokers.ts';
 
 export interface Contact {
   readonly brokerId: number;
@@ -39,13 +39,13 @@ type Timeouts = Pick<
 
 export class BrokerSessions {
   /** Tracks the offline brokers that host replicas. */
-  readonly absences = new Absences();
+  readonly offlineBrokers = new OfflineBrokers();
   readonly #timeouts: Timeouts;
   readonly #sessions = new Map<number, Session>();
   /**
    * For each broker, the metadata offset at which it lost leaderships. Below it, the broker may still act as leader.
    */
-  readonly #mustHaveRead = new Map<number, number>();
+  readonly #catchUpOffsets = new Map<number, number>();
   #beganAt = -1;
 
   constructor(timeouts: Timeouts) {
@@ -56,8 +56,8 @@ export class BrokerSessions {
   expect({ brokerId, brokerEpoch }: { brokerId: number; brokerEpoch: number }, now: Millis): void {
     const { brokerSessionTimeoutMs, controllerFailoverGraceMs } = this.#timeouts;
     const expiresAt = now + Math.min(brokerSessionTimeoutMs, controllerFailoverGraceMs);
-    const unheard = { metadataOffset: -1, connectionId: undefined, controlledShutdownOffset: -1 };
-    this.#sessions.set(brokerId, { brokerEpoch, expiresAt, ...unheard });
+    const initial = { metadataOffset: -1, connectionId: undefined, controlledShutdownOffset: -1 };
+    this.#sessions.set(brokerId, { brokerEpoch, expiresAt, ...initial });
   }
 
   /** Renews a broker's session after a heartbeat or registration. */
@@ -89,7 +89,7 @@ export class BrokerSessions {
   }
 
   /** Reschedules an expired session, so that fencing continues at time `at`. */
-  lookAgainAt(brokerId: number, at: Millis): void {
+  rescheduleExpiry(brokerId: number, at: Millis): void {
     const session = this.#sessions.get(brokerId);
     if (session !== undefined) session.expiresAt = at;
   }
@@ -101,19 +101,19 @@ export class BrokerSessions {
   /** Resets all state. `beginAt` is the metadata offset at which this controller became active. */
   clear({ beginAt = -1 }: { readonly beginAt?: number } = {}): void {
     this.#sessions.clear();
-    this.#mustHaveRead.clear();
-    this.absences.clear();
+    this.#catchUpOffsets.clear();
+    this.offlineBrokers.clear();
     this.#beganAt = beginAt;
   }
 
   /** Notes that the records up to `offset` move partition leaderships away from the broker. */
   leadershipsTaken(brokerId: number, offset: number): void {
-    this.#mustHaveRead.set(brokerId, offset);
+    this.#catchUpOffsets.set(brokerId, offset);
   }
 
   /** Returns true if a broker at this metadata offset knows about all leaderships that it has lost. */
   isCaughtUp(brokerId: number, metadataOffset: number): boolean {
-    return metadataOffset >= (this.#mustHaveRead.get(brokerId) ?? this.#beganAt);
+    return metadataOffset >= (this.#catchUpOffsets.get(brokerId) ?? this.#beganAt);
   }
 
   /** Returns true if this incarnation of the broker has an unexpired session and an open connection. */

@@ -17,7 +17,7 @@ import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
-import { rejection, type Rejection, type Verdict } from './rejection.ts';
+import { rejection, type Rejection, type MaybeRejection } from './rejection.ts';
 import { isElrEnabled, minInSyncReplicasKey } from './topic-settings.ts';
 
 export interface ConfigResource {
@@ -39,7 +39,7 @@ export interface ConfigChange {
 export type TopicConfigs = readonly { readonly name: string; readonly value: string | null }[];
 
 /** Validates the configs of a topic that is being created. */
-export function judgeTopicConfigs(configs: TopicConfigs): Verdict {
+export function checkTopicConfigs(configs: TopicConfigs): MaybeRejection {
   if (configs.length === 0) return undefined;
   if (hasDuplicates(configs.map(({ name }) => name))) {
     return rejection(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
@@ -51,7 +51,7 @@ export function judgeTopicConfigs(configs: TopicConfigs): Verdict {
     }
     texts.set(name, value);
   }
-  return judged(() => validateTopicConfig(texts));
+  return catchConfigError(() => validateTopicConfig(texts));
 }
 
 /** Returns the records that apply `changes` to a resource. `replace` deletes all other keys (legacy AlterConfigs). */
@@ -63,8 +63,8 @@ export function planConfigChanges(
 ): MetadataRecord[] | Rejection {
   const { resourceType, resourceName } = resource;
   const table = tableOf(resourceType);
-  const verdict = judgeResource(context, resource) ?? judgeNames(changes);
-  if (verdict !== undefined) return verdict;
+  const failure = checkResource(context, resource) ?? checkNames(changes);
+  if (failure !== undefined) return failure;
   if (table === undefined) return unsupportedType(resourceType);
   const current = context.image.configs.get(resourceType, resourceName);
   const next = new Map(replace ? [] : current);
@@ -72,7 +72,8 @@ export function planConfigChanges(
     const rejected = applyChange(next, change, table);
     if (rejected !== undefined) return rejected;
   }
-  const rejected = judgeElr(context, resource, current, next) ?? judged(() => validate(context, resource, next));
+  const rejected =
+    checkElr(context, resource, current, next) ?? catchConfigError(() => validate(context, resource, next));
   return rejected ?? differences(resource, current, next);
 }
 
@@ -96,14 +97,14 @@ function unsupportedType(resourceType: number): Rejection {
   return rejection(ErrorCode.INVALID_REQUEST, `Unexpected resource type ${name}.`);
 }
 
-function judgeResource({ image }: DecisionContext, { resourceType, resourceName }: ConfigResource): Verdict {
+function checkResource({ image }: DecisionContext, { resourceType, resourceName }: ConfigResource): MaybeRejection {
   switch (resourceType) {
     case ConfigResourceType.TOPIC:
       return image.topics.get(resourceName) === undefined
         ? rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${resourceName}' does not exist.`)
         : undefined;
     case ConfigResourceType.BROKER:
-      return judgeBrokerName(image.cluster, resourceName);
+      return checkBrokerName(image.cluster, resourceName);
     case ConfigResourceType.GROUP:
     case ConfigResourceType.CLIENT_METRICS:
       return resourceName === ''
@@ -114,7 +115,7 @@ function judgeResource({ image }: DecisionContext, { resourceType, resourceName 
   }
 }
 
-function judgeBrokerName(cluster: DecisionContext['image']['cluster'], name: string): Verdict {
+function checkBrokerName(cluster: DecisionContext['image']['cluster'], name: string): MaybeRejection {
   if (name === '') return undefined;
   if (!/^\d{1,10}$/.test(name)) {
     return rejection(ErrorCode.INVALID_REQUEST, 'Unable to parse broker name as a base 10 number.');
@@ -126,7 +127,7 @@ function judgeBrokerName(cluster: DecisionContext['image']['cluster'], name: str
   return rejection(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${id} found.`);
 }
 
-function judgeNames(changes: readonly ConfigChange[]): Verdict {
+function checkNames(changes: readonly ConfigChange[]): MaybeRejection {
   if (hasDuplicates(changes.map(({ name }) => name))) {
     return rejection(ErrorCode.INVALID_REQUEST, 'Error due to duplicate config keys');
   }
@@ -138,7 +139,7 @@ function judgeNames(changes: readonly ConfigChange[]): Verdict {
     : rejection(ErrorCode.INVALID_REQUEST, `Null value not supported for : ${withoutValue.name}`);
 }
 
-function applyChange(texts: Map<string, string>, change: ConfigChange, table: ConfigTable): Verdict {
+function applyChange(texts: Map<string, string>, change: ConfigChange, table: ConfigTable): MaybeRejection {
   const { name, configOperation } = change;
   const value = change.value ?? '';
   switch (configOperation) {
@@ -179,12 +180,12 @@ function elements(list: string): string[] {
 }
 
 /** Enforces that min.insync.replicas is set at the cluster level and not per broker while ELR is enabled (KIP-966). */
-function judgeElr(
+function checkElr(
   { image }: DecisionContext,
   { resourceType, resourceName }: ConfigResource,
   current: ConfigTexts,
   next: ConfigTexts,
-): Verdict {
+): MaybeRejection {
   if (resourceType !== ConfigResourceType.BROKER || !isElrEnabled(image)) return undefined;
   const before = current.get(minInSyncReplicasKey);
   const after = next.get(minInSyncReplicasKey);
@@ -221,7 +222,7 @@ function validate(
   }
 }
 
-function judged(check: () => unknown): Verdict {
+function catchConfigError(check: () => unknown): MaybeRejection {
   try {
     check();
     return undefined;

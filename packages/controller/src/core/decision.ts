@@ -7,7 +7,7 @@ import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { ControllerConfig } from './controller-config.ts';
 import type { PartitionIndex } from './partition-index.ts';
-import type { Verdict } from './rejection.ts';
+import type { MaybeRejection } from './rejection.ts';
 import type { TopicCollisions } from './topic-names.ts';
 
 /** The controller state that a decision can read. */
@@ -34,7 +34,7 @@ export interface DecisionContext {
 /** Limits the rate at which a client creates or deletes partitions (controller_mutation_rate). */
 export interface PartitionQuota {
   /** Charges `partitions` to the quota, or returns THROTTLING_QUOTA_EXCEEDED if the client must wait. */
-  take(partitions: number): Verdict;
+  take(partitions: number): MaybeRejection;
 }
 
 export interface Decision<Response> {

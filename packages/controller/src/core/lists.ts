@@ -1,8 +1,8 @@
 /** Set operations on short lists, such as lists of broker IDs. */
 
 /** Returns the elements of `list` that are not in `excluded`, in their original order. */
-export function without<T>(list: readonly T[], gone: readonly T[]): readonly T[] {
-  return gone.length === 0 ? list : list.filter((element) => !gone.includes(element));
+export function without<T>(list: readonly T[], excluded: readonly T[]): readonly T[] {
+  return excluded.length === 0 ? list : list.filter((element) => !excluded.includes(element));
 }
 
 export function sameList<T>(a: readonly T[], b: readonly T[]): boolean {

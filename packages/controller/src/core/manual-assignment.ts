@@ -2,15 +2,15 @@
 import { ErrorCode } from '@tidelog/protocol';
 import type { DecisionContext } from './decision.ts';
 import { hasDuplicates } from './lists.ts';
-import { rejection, type Verdict } from './rejection.ts';
+import { rejection, type MaybeRejection } from './rejection.ts';
 
 /** Returns INVALID_REPLICA_ASSIGNMENT unless the brokers are registered, distinct and match `replicationFactor`. */
-export function judgeAssignment(
+export function checkAssignment(
   { image }: Pick<DecisionContext, 'image'>,
   brokerIds: readonly number[],
   replicationFactor?: number,
-): Verdict {
-  const invalid = (detail: string): Verdict => rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
+): MaybeRejection {
+  const invalid = (detail: string): MaybeRejection => rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, detail);
   if (brokerIds.length === 0) return invalid('The manual partition assignment includes an empty replica list.');
   if (hasDuplicates(brokerIds)) {
     return invalid('The manual partition assignment includes a broker more than once.');

@@ -29,7 +29,7 @@ function onSmallStack<T>(decide: () => T): T {
 beforeAll(() => {
   harness.bringUp([1, 2]);
   harness.createTopic('t', { assignments: [[1, 2]] });
-  harness.silence(2);
+  harness.expireSessions(2);
   const { elr, ...partition } = harness.partition('t');
   const topicId = must(harness.state.image.topics.get('t')).id;
   const record = { type: 'partition', topicId, eligibleLeaderReplicas: elr, ...partition } as const;

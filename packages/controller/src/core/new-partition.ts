@@ -1,10 +1,10 @@
 /** Builds the record of a new partition. All active replicas start in the ISR, and the first of them is the leader. */
 import type { Uuid } from '@tidelog/core';
 import { newPartition, type PartitionRecord } from '@tidelog/metadata';
+import { takesReplicas } from './cordoned-directories.ts';
 import type { DecisionContext } from './decision.ts';
 import { defaultDirectory } from './partition-changes.ts';
 import { Placement } from './placement.ts';
-import { takesReplicas } from './room.ts';
 
 export interface NewPartition {
   readonly topicId: Uuid;
@@ -29,9 +29,9 @@ export function newPartitionRecord(context: DecisionContext, partition: NewParti
  */
 export function placementOf({ image: { cluster }, random }: DecisionContext): Placement {
   const brokers = [...cluster.brokers.values()];
-  const roomy = new Set(brokers.filter((broker) => cluster.isActive(broker.id) && takesReplicas(broker)));
+  const uncordoned = new Set(brokers.filter((broker) => cluster.isActive(broker.id) && takesReplicas(broker)));
   const isUsable = (broker: (typeof brokers)[number]): boolean =>
-    roomy.size > 0 ? roomy.has(broker) : cluster.isActive(broker.id);
+    uncordoned.size > 0 ? uncordoned.has(broker) : cluster.isActive(broker.id);
   const usable = brokers.map((broker) => ({ id: broker.id, rack: broker.rack, fenced: !isUsable(broker) }));
   return new Placement(usable, random);
 }

@@ -33,7 +33,7 @@ function plan({ partition, alive, ...options }: Scenario): Partial<PartitionImag
     target: {},
     election: 'online',
     isAcceptableLeader: (id) => alive.includes(id),
-    hasRoom: () => true,
+    isUncordoned: () => true,
     minInSyncReplicas: 2,
     elrEnabled: true,
     defaultDirectory: directory,
@@ -168,7 +168,7 @@ const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
 ];
 
 describe('a partition change', () => {
-  it.each(cases)('%s', (_what, scenario, expected) => {
+  it.each(cases)('%s', (_case, scenario, expected) => {
     const after = plan(scenario);
     if (expected === undefined) expect(after).toBeUndefined();
     else expect(after).toMatchObject(expected);

@@ -19,7 +19,7 @@ import { sameList, sameMembers, without } from './lists.ts';
  * - `unclean`: elects an out-of-sync replica if no replica with all committed records is available.
  * - `uncordoned`: elects a replica whose log directory is not cordoned, if there is one.
  */
-export type Election = 'online' | 'preferred' | 'unclean' | 'roomier';
+export type Election = 'online' | 'preferred' | 'unclean' | 'uncordoned';
 
 export const noLeader = -1;
 
@@ -44,7 +44,7 @@ export interface PartitionChangeOptions {
   /** Returns true if the broker is active and the replica's log directory is online. */
   readonly isAcceptableLeader: (brokerId: number) => boolean;
   /** Returns true if the replica's log directory is not cordoned. A cordoned replica leads only if no other can. */
-  readonly hasRoom: (brokerId: number) => boolean;
+  readonly isUncordoned: (brokerId: number) => boolean;
   readonly minInSyncReplicas: number;
   readonly elrEnabled: boolean;
   /** Brokers that restarted after an unclean shutdown. They may have lost acknowledged data and never join the ELR. */
@@ -54,7 +54,7 @@ export interface PartitionChangeOptions {
 }
 
 /** The partition state that is being built. */
-interface Work {
+interface NextState {
   isr: readonly number[];
   elr: readonly number[];
   replicas: readonly number[];
@@ -69,7 +69,7 @@ type Change = { -readonly [K in keyof PartitionChangeRecord]: PartitionChangeRec
 /** Returns the record that moves the partition to the target state, or undefined if nothing changes. */
 export function planPartitionChange(options: PartitionChangeOptions): PartitionChangeRecord | undefined {
   const { partition, target } = options;
-  const work: Work = {
+  const next: NextState = {
     isr: target.isr ?? partition.isr,
     elr: partition.elr,
     replicas: target.replicas ?? partition.replicas,
@@ -78,66 +78,68 @@ export function planPartitionChange(options: PartitionChangeOptions): PartitionC
     recovery: target.leaderRecoveryState ?? partition.leaderRecoveryState,
     leader: partition.leader,
   };
-  completeReassignment(work, options);
-  settleEligible(work, options);
-  elect(work, options);
+  completeReassignment(next, options);
+  updateElr(next, options);
+  elect(next, options);
   // Without ELR, the last ISR member stays in the ISR while offline, because only it may lead again. The exception is a
   // lost disk, in which case the target lists the candidates for an unclean election.
-  if (work.isr.length === 0 && !options.elrEnabled && target.lastKnownElr === undefined) work.isr = partition.isr;
-  return recordOf(work, options);
+  if (next.isr.length === 0 && !options.elrEnabled && target.lastKnownElr === undefined) next.isr = partition.isr;
+  return recordOf(next, options);
 }
 
 /**
  * Completes a reassignment whose new replicas are in the ISR (KIP-455). A replica with all committed records is removed
  * only if min.insync.replicas others are in sync, since a single disk failure could otherwise lose records.
  */
-function completeReassignment(work: Work, options: PartitionChangeOptions): void {
-  if (work.adding.length === 0 && work.removing.length === 0) return;
-  const replicas = without(work.replicas, work.removing);
-  const isr = without(work.isr, work.removing);
+function completeReassignment(next: NextState, options: PartitionChangeOptions): void {
+  if (next.adding.length === 0 && next.removing.length === 0) return;
+  const replicas = without(next.replicas, next.removing);
+  const isr = without(next.isr, next.removing);
   if (replicas.length === 0 || isr.length === 0) return;
-  if (!work.adding.every((id) => isr.includes(id))) return;
-  const before = work.replicas.length - work.adding.length;
+  if (!next.adding.every((id) => isr.includes(id))) return;
+  const before = next.replicas.length - next.adding.length;
   if (replicas.length < before && !replicas.every((id) => isr.includes(id))) return;
   // Include the previous ISR, because a replica that leaves it in this change is about to join the ELR.
-  const whole = [...work.isr, ...work.elr, ...(options.elrEnabled ? options.partition.isr : [])];
-  const dropsWholeOne = work.removing.some((id) => whole.includes(id) && options.uncleanShutdown?.has(id) !== true);
-  if (dropsWholeOne && !isEnough({ ...work, replicas, isr }, options)) return;
-  work.replicas = replicas;
-  work.isr = isr;
-  work.adding = [];
-  work.removing = [];
+  const complete = [...next.isr, ...next.elr, ...(options.elrEnabled ? options.partition.isr : [])];
+  const dropsCompleteReplica = next.removing.some(
+    (id) => complete.includes(id) && options.uncleanShutdown?.has(id) !== true,
+  );
+  if (dropsCompleteReplica && !meetsMinIsr({ ...next, replicas, isr }, options)) return;
+  next.replicas = replicas;
+  next.isr = isr;
+  next.adding = [];
+  next.removing = [];
 }
 
 /** Updates the ELR: replicas that left while the ISR was below min.insync.replicas, unless they may have lost data. */
-function settleEligible(work: Work, options: PartitionChangeOptions): void {
+function updateElr(next: NextState, options: PartitionChangeOptions): void {
   const { partition, uncleanShutdown, elrEnabled } = options;
-  if (!elrEnabled || isEnough(work, options)) {
-    work.elr = [];
+  if (!elrEnabled || meetsMinIsr(next, options)) {
+    next.elr = [];
     return;
   }
   const candidates = new Set([...partition.elr, ...partition.isr]);
-  work.elr = [...candidates].filter(
-    (id) => !work.isr.includes(id) && work.replicas.includes(id) && uncleanShutdown?.has(id) !== true,
+  next.elr = [...candidates].filter(
+    (id) => !next.isr.includes(id) && next.replicas.includes(id) && uncleanShutdown?.has(id) !== true,
   );
 }
 
-function isEnough(work: Work, options: PartitionChangeOptions): boolean {
-  return work.isr.length > 0 && work.isr.length >= Math.min(options.minInSyncReplicas, work.replicas.length);
+function meetsMinIsr(next: NextState, options: PartitionChangeOptions): boolean {
+  return next.isr.length > 0 && next.isr.length >= Math.min(options.minInSyncReplicas, next.replicas.length);
 }
 
-function elect(work: Work, options: PartitionChangeOptions): void {
-  const elected = electLeader(work, options);
+function elect(next: NextState, options: PartitionChangeOptions): void {
+  const elected = electLeader(next, options);
   if (elected.unclean) {
-    work.isr = [elected.leader];
-    work.elr = [];
-    work.recovery = LeaderRecoveryState.RECOVERING;
-  } else if (elected.leader !== noLeader && !work.isr.includes(elected.leader)) {
+    next.isr = [elected.leader];
+    next.elr = [];
+    next.recovery = LeaderRecoveryState.RECOVERING;
+  } else if (elected.leader !== noLeader && !next.isr.includes(elected.leader)) {
     // The leader comes from the ELR. If it can commit records alone, the other ELR members become stale.
-    work.isr = [elected.leader];
-    work.elr = isEnough(work, options) ? [] : without(work.elr, work.isr);
+    next.isr = [elected.leader];
+    next.elr = meetsMinIsr(next, options) ? [] : without(next.elr, next.isr);
   }
-  work.leader = elected.leader;
+  next.leader = elected.leader;
 }
 
 interface Elected {
@@ -145,21 +147,22 @@ interface Elected {
   readonly unclean: boolean;
 }
 
-function electLeader(work: Work, options: PartitionChangeOptions): Elected {
-  const { partition, target, election, isAcceptableLeader, hasRoom, elrEnabled } = options;
+function electLeader(next: NextState, options: PartitionChangeOptions): Elected {
+  const { partition, target, election, isAcceptableLeader, isUncordoned, elrEnabled } = options;
   const isValid = (id: number): boolean =>
-    (work.isr.includes(id) || (elrEnabled && work.isr.length === 0 && work.elr.includes(id))) && isAcceptableLeader(id);
-  const best = work.replicas.find((id) => isValid(id) && hasRoom(id)) ?? work.replicas.find(isValid);
+    (next.isr.includes(id) || (elrEnabled && next.isr.length === 0 && next.elr.includes(id))) && isAcceptableLeader(id);
+  const best = next.replicas.find((id) => isValid(id) && isUncordoned(id)) ?? next.replicas.find(isValid);
   if (best !== undefined) {
-    const mayTakeOver = election === 'roomier' ? hasRoom(best) : election === 'preferred' && best === work.replicas[0];
+    const mayTakeOver =
+      election === 'uncordoned' ? isUncordoned(best) : election === 'preferred' && best === next.replicas[0];
     return clean(isValid(partition.leader) && !mayTakeOver ? partition.leader : best);
   }
-  const lastKnown = lastKnownLeader(work, options);
+  const lastKnown = lastKnownLeader(next, options);
   if (lastKnown !== undefined) return { leader: lastKnown, unclean: true };
-  const byLoss = [...(target.lastKnownElr ?? partition.lastKnownElr), ...work.replicas];
-  const isReplica = (id: number): boolean => work.replicas.includes(id);
-  const anyone = election === 'unclean' ? byLoss.find((id) => isReplica(id) && isAcceptableLeader(id)) : undefined;
-  return anyone === undefined ? clean(noLeader) : { leader: anyone, unclean: true };
+  const byLoss = [...(target.lastKnownElr ?? partition.lastKnownElr), ...next.replicas];
+  const isReplica = (id: number): boolean => next.replicas.includes(id);
+  const candidate = election === 'unclean' ? byLoss.find((id) => isReplica(id) && isAcceptableLeader(id)) : undefined;
+  return candidate === undefined ? clean(noLeader) : { leader: candidate, unclean: true };
 }
 
 function clean(leader: number): Elected {
@@ -167,50 +170,50 @@ function clean(leader: number): Elected {
 }
 
 /** Returns the last known leader if it is available and both the ISR and the ELR are empty. */
-function lastKnownLeader(work: Work, options: PartitionChangeOptions): number | undefined {
+function lastKnownLeader(next: NextState, options: PartitionChangeOptions): number | undefined {
   const { partition, target, elrEnabled, isAcceptableLeader } = options;
   const lastKnownElr = target.lastKnownElr ?? partition.lastKnownElr;
-  if (!elrEnabled || work.isr.length > 0 || work.elr.length > 0 || lastKnownElr.length !== 1) return undefined;
+  if (!elrEnabled || next.isr.length > 0 || next.elr.length > 0 || lastKnownElr.length !== 1) return undefined;
   const [last] = lastKnownElr;
-  return last !== undefined && work.replicas.includes(last) && isAcceptableLeader(last) ? last : undefined;
+  return last !== undefined && next.replicas.includes(last) && isAcceptableLeader(last) ? last : undefined;
 }
 
-function recordOf(work: Work, options: PartitionChangeOptions): PartitionChangeRecord | undefined {
+function recordOf(next: NextState, options: PartitionChangeOptions): PartitionChangeRecord | undefined {
   const { partition, topicId, partitionId } = options;
   const change: Change = { type: 'partitionChange', topicId, partitionId };
-  if (!sameMembers(work.isr, partition.isr)) change.isr = work.isr;
-  if (work.leader !== partition.leader) change.leader = work.leader;
+  if (!sameMembers(next.isr, partition.isr)) change.isr = next.isr;
+  if (next.leader !== partition.leader) change.leader = next.leader;
   // Setting the leader bumps the leader epoch, which fences the fetches of a removed replica.
-  else if (!partition.replicas.every((id) => work.replicas.includes(id))) change.leader = work.leader;
-  if (!sameMembers(work.elr, partition.elr)) change.eligibleLeaderReplicas = work.elr;
-  noteLastKnownLeader(change, work, options);
-  noteAssignment(change, work, options);
-  if (work.recovery !== partition.leaderRecoveryState) change.leaderRecoveryState = work.recovery;
+  else if (!partition.replicas.every((id) => next.replicas.includes(id))) change.leader = next.leader;
+  if (!sameMembers(next.elr, partition.elr)) change.eligibleLeaderReplicas = next.elr;
+  noteLastKnownLeader(change, next, options);
+  noteAssignment(change, next, options);
+  if (next.recovery !== partition.leaderRecoveryState) change.leaderRecoveryState = next.recovery;
   return Object.keys(change).length > 3 ? change : undefined;
 }
 
-function noteLastKnownLeader(change: Change, work: Work, options: PartitionChangeOptions): void {
+function noteLastKnownLeader(change: Change, next: NextState, options: PartitionChangeOptions): void {
   const { partition, target, elrEnabled } = options;
   const { lastKnownElr } = partition;
-  if (elrEnabled && work.isr.length === 0 && partition.leader !== noLeader) {
+  if (elrEnabled && next.isr.length === 0 && partition.leader !== noLeader) {
     if (lastKnownElr.length !== 1 || lastKnownElr[0] !== partition.leader) change.lastKnownElr = [partition.leader];
-  } else if (lastKnownElr.length > 0 && work.leader !== noLeader) {
+  } else if (lastKnownElr.length > 0 && next.leader !== noLeader) {
     change.lastKnownElr = [];
-  } else if (target.lastKnownElr !== undefined && work.leader === noLeader) {
+  } else if (target.lastKnownElr !== undefined && next.leader === noLeader) {
     change.lastKnownElr = target.lastKnownElr;
   }
 }
 
-function noteAssignment(change: Change, work: Work, options: PartitionChangeOptions): void {
+function noteAssignment(change: Change, next: NextState, options: PartitionChangeOptions): void {
   const { partition, target } = options;
-  const isMoved = !sameList(work.replicas, partition.replicas);
-  if (isMoved) change.replicas = work.replicas;
+  const isMoved = !sameList(next.replicas, partition.replicas);
+  if (isMoved) change.replicas = next.replicas;
   if (isMoved || target.directories !== undefined) {
-    const directories = work.replicas.map((id) => directoryOf(id, options));
+    const directories = next.replicas.map((id) => directoryOf(id, options));
     if (isMoved || !sameList(directories, partition.directories)) change.directories = directories;
   }
-  if (!sameList(work.adding, partition.addingReplicas)) change.addingReplicas = work.adding;
-  if (!sameList(work.removing, partition.removingReplicas)) change.removingReplicas = work.removing;
+  if (!sameList(next.adding, partition.addingReplicas)) change.addingReplicas = next.adding;
+  if (!sameList(next.removing, partition.removingReplicas)) change.removingReplicas = next.removing;
 }
 
 /** Returns a replica's log directory: the reported one, else the current one, else the default for a new replica. */

@@ -4,18 +4,18 @@
  */
 import type { Uuid } from '@tidelog/core';
 import {
-  type BrokerImage,
   DirectoryId,
   isOnlineDirectory,
+  type BrokerImage,
   type MetadataRecord,
   type PartitionChangeRecord,
   type PartitionImage,
   type TopicImage,
 } from '@tidelog/metadata';
+import { isReplicaUncordoned } from './cordoned-directories.ts';
 import type { DecisionContext } from './decision.ts';
 import { without } from './lists.ts';
 import { noLeader, planPartitionChange, type Election, type PartitionTarget } from './partition-change.ts';
-import { hasRoomFor } from './room.ts';
 import { isElrEnabled, minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
 
 /** Broker state changes that are part of the current decision and are not in the metadata image yet. */
@@ -53,7 +53,7 @@ export function planChange(context: DecisionContext, plan: PartitionChangePlan):
     target: plan.target ?? {},
     election: plan.election ?? (uncleanElectionEnabled(context, topic.name) ? 'unclean' : 'online'),
     isAcceptableLeader: (id) => isAcceptableLeader(context, plan, id),
-    hasRoom: (id) => hasRoom(context, plan, id),
+    isUncordoned: (id) => isUncordoned(context, plan, id),
     minInSyncReplicas: plan.minInSyncReplicas ?? minInSyncReplicas(context, topic.name),
     elrEnabled: isElrEnabled(context.image),
     ...(lossy === undefined ? {} : { uncleanShutdown: new Set([lossy]) }),
@@ -72,9 +72,13 @@ function isAcceptableLeader(context: DecisionContext, plan: PartitionChangePlan,
   return at < 0 || isOnlineDirectory(directory ?? DirectoryId.UNASSIGNED, broker.logDirs);
 }
 
-function hasRoom({ image }: DecisionContext, { partition, cordoning }: PartitionChangePlan, brokerId: number): boolean {
+function isUncordoned(
+  { image }: DecisionContext,
+  { partition, cordoning }: PartitionChangePlan,
+  brokerId: number,
+): boolean {
   const broker = image.cluster.broker(brokerId);
-  return brokerId !== cordoning && (broker === undefined || hasRoomFor(partition, broker));
+  return brokerId !== cordoning && (broker === undefined || isReplicaUncordoned(partition, broker));
 }
 
 /** Returns the log directory for a new replica on the broker, or UNASSIGNED if the broker has several. */
@@ -90,13 +94,13 @@ export interface BrokerLeaving {
   /** True if the broker restarted without one of its directories, which may have held its FULL replicas. */
   readonly lacksDirectory?: boolean;
   /** The maximum number of changes to plan. The caller handles the rest in a later call. */
-  readonly most?: number;
+  readonly maxChanges?: number;
 }
 
 /** Returns the records that remove a broker from every ISR and elect new leaders for its partitions. */
 export function planBrokerLeaving(
   context: DecisionContext,
-  { brokerId, unclean: isUnclean = false, lacksDirectory = false, most = Infinity }: BrokerLeaving,
+  { brokerId, unclean: isUnclean = false, lacksDirectory = false, maxChanges = Infinity }: BrokerLeaving,
 ): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const topic of topicsOf(context, context.index.topicsOn(brokerId))) {
@@ -107,7 +111,7 @@ export function planBrokerLeaving(
       const target = { isr: without(isr, [brokerId]) };
       const change = planChange(context, { topic, partitionId, partition, target, leaving: brokerId, unclean });
       if (change !== undefined) records.push(change);
-      if (records.length >= most) return records;
+      if (records.length >= maxChanges) return records;
     }
   }
   return records;
@@ -127,9 +131,13 @@ export function planBrokerJoining(context: DecisionContext, brokerId: number): M
 }
 
 /** Returns the records that move leadership from a broker's cordoned directories to uncordoned ISR members. */
-export function planRoomierLeaders(
+export function planUncordonedLeaders(
   context: DecisionContext,
-  { broker, cordonedLogDirs, most }: { readonly broker: BrokerImage; cordonedLogDirs: readonly Uuid[]; most: number },
+  {
+    broker,
+    cordonedLogDirs,
+    maxChanges,
+  }: { readonly broker: BrokerImage; cordonedLogDirs: readonly Uuid[]; maxChanges: number },
 ): MetadataRecord[] {
   const { index, image } = context;
   const records: MetadataRecord[] = [];
@@ -137,12 +145,12 @@ export function planRoomierLeaders(
   const others = [...image.cluster.brokers.values()].filter(({ id }) => id !== broker.id && image.cluster.isActive(id));
   for (const topic of topicsOf(context, index.topicsOn(broker.id))) {
     for (const [partitionId, partition] of topic.partitions) {
-      if (partition.leader !== broker.id || hasRoomFor(partition, { ...broker, cordonedLogDirs })) continue;
-      if (!others.some((other) => partition.isr.includes(other.id) && hasRoomFor(partition, other))) continue;
-      const plan = { topic, partitionId, partition, election: 'roomier', cordoning: broker.id } as const;
+      if (partition.leader !== broker.id || isReplicaUncordoned(partition, { ...broker, cordonedLogDirs })) continue;
+      if (!others.some((other) => partition.isr.includes(other.id) && isReplicaUncordoned(partition, other))) continue;
+      const plan = { topic, partitionId, partition, election: 'uncordoned', cordoning: broker.id } as const;
       const change = planChange(context, plan);
       if (change !== undefined) records.push(change);
-      if (records.length >= most) return records;
+      if (records.length >= maxChanges) return records;
     }
   }
   return records;

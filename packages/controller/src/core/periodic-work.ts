@@ -29,7 +29,7 @@ export type PeriodicWork =
 export const partPauseMs: Millis = 2;
 const lateMs = 500;
 /** How often to check for offline brokers and for the progress of replica replacements. */
-const absenceCheckMs: Millis = 1000;
+const offlineCheckIntervalMs: Millis = 1000;
 
 export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   readonly #config: ControllerConfig;
@@ -37,7 +37,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   #active = false;
   #balanceAt: Millis = Infinity;
   #missingLeadersAt: Millis = Infinity;
-  #absencesAt: Millis = Infinity;
+  #offlineCheckAt: Millis = Infinity;
   #tokensAt: Millis = Infinity;
 
   constructor(config: ControllerConfig, sessions: BrokerSessions) {
@@ -52,7 +52,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
         this.#balanceAt = this.#nextBalance(now);
         // Check immediately, because the previous controller may have failed in the middle of a series of elections.
         this.#missingLeadersAt = now;
-        this.#absencesAt = this.#nextAbsenceCheck(now);
+        this.#offlineCheckAt = this.#nextOfflineCheck(now);
         this.#tokensAt = now + this.#config.tokenExpiryCheckIntervalMs;
         return;
       case 'deactivated':
@@ -74,7 +74,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       this.#sessions.nextExpiry(),
       this.#balanceAt,
       this.#missingLeadersAt,
-      this.#absencesAt,
+      this.#offlineCheckAt,
       this.#tokensAt,
     );
   }
@@ -90,8 +90,8 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       this.#missingLeadersAt = now + this.#config.uncleanLeaderElectionIntervalMs;
       out.push('electMissingLeaders');
     }
-    if (this.#absencesAt <= now) {
-      this.#absencesAt = this.#nextAbsenceCheck(now);
+    if (this.#offlineCheckAt <= now) {
+      this.#offlineCheckAt = this.#nextOfflineCheck(now);
       out.push('replaceLostReplicas');
     }
     if (this.#tokensAt <= now) {
@@ -105,7 +105,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
     return autoLeaderRebalanceEnable ? now + leaderImbalanceCheckIntervalMs : Infinity;
   }
 
-  #nextAbsenceCheck(now: Millis): Millis {
-    return this.#config.replaceLostReplicasAfterMs < Infinity ? now + absenceCheckMs : Infinity;
+  #nextOfflineCheck(now: Millis): Millis {
+    return this.#config.replaceLostReplicasAfterMs < Infinity ? now + offlineCheckIntervalMs : Infinity;
   }
 }

@@ -50,7 +50,7 @@ describe('placement', () => {
     ['a cluster with only fenced brokers', brokers({ a: [1, 2] }, [1, 2]), 1],
     ['a cluster without brokers', [], 1],
     ['a replication factor of zero', brokers({ a: [1] }), 0],
-  ])('rejects %s', (_what, usable, replicationFactor) => {
+  ])('rejects %s', (_case, usable, replicationFactor) => {
     expect(() => place(usable, 1, replicationFactor)).toThrow(PlacementError);
   });
 });

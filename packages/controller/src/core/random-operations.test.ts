@@ -61,8 +61,8 @@ class Chaos {
     () => void this.harness.heartbeat(this.pick(brokerIds)),
     () => void this.harness.heartbeat(this.pick(brokerIds), { shutDown: true }),
     () => void this.harness.heartbeat(this.pick(brokerIds), { fence: true }),
-    () => this.harness.silence(...this.some(brokerIds)),
-    () => this.harness.silence(this.pick(brokerIds)),
+    () => this.harness.expireSessions(...this.some(brokerIds)),
+    () => this.harness.expireSessions(this.pick(brokerIds)),
     () => this.#failDirectory(),
     () => this.#assignDirectory(),
     () => this.#alterPartition(),
@@ -140,7 +140,7 @@ class Chaos {
     const brokerId = partition.leader;
     const { cluster } = this.image;
     const isr = this.random.below(3) === 0 ? [...partition.replicas] : this.some(partition.replicas);
-    const wish = {
+    const proposal = {
       partitionIndex: partitionId,
       leaderEpoch: partition.leaderEpoch,
       newIsr: [],
@@ -148,7 +148,11 @@ class Chaos {
       leaderRecoveryState: 0,
       partitionEpoch: partition.partitionEpoch,
     };
-    const request = { brokerId, brokerEpoch: cluster.brokerEpoch(brokerId), topics: [{ topicId, partitions: [wish] }] };
+    const request = {
+      brokerId,
+      brokerEpoch: cluster.brokerEpoch(brokerId),
+      topics: [{ topicId, partitions: [proposal] }],
+    };
     this.harness.decide((context) => decideAlterPartition(context, request));
   }
 

@@ -7,7 +7,7 @@ export interface Rejection {
 }
 
 /** The result of validating a request or one of its items: the error, or undefined if it is valid. */
-export type Verdict = Rejection | undefined;
+export type MaybeRejection = Rejection | undefined;
 
 export function rejection(errorCode: ErrorCode, errorMessage: string): Rejection {
   return { errorCode, errorMessage };

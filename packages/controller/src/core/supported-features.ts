@@ -15,8 +15,8 @@ export function unsupportedFeature(
     const supports =
       range === undefined ? level === 0 : level >= range.minSupportedVersion && level <= range.maxSupportedVersion;
     if (supports) continue;
-    const spoken = range === undefined ? 'none' : `${range.minSupportedVersion} to ${range.maxSupportedVersion}`;
-    return `the cluster uses ${name} level ${level}, but the node supports ${spoken}`;
+    const supported = range === undefined ? 'none' : `${range.minSupportedVersion} to ${range.maxSupportedVersion}`;
+    return `the cluster uses ${name} level ${level}, but the node supports ${supported}`;
   }
   return undefined;
 }

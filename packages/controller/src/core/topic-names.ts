@@ -5,11 +5,11 @@
 import { topicNameProblem } from '@tidelog/core';
 import type { MetadataChanges, MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
-import { rejection, type Verdict } from './rejection.ts';
+import { rejection, type MaybeRejection } from './rejection.ts';
 
 const metadataTopic = '__cluster_metadata';
 
-export function judgeTopicName(name: string): Verdict {
+export function checkTopicName(name: string): MaybeRejection {
   const detail = whyInvalid(name);
   return detail === undefined ? undefined : rejection(ErrorCode.INVALID_TOPIC_EXCEPTION, detail);
 }

@@ -148,7 +148,7 @@ export class CoreHarness {
   }
 
   /** Lets the sessions of the given brokers expire and fences them. All other unfenced brokers keep heartbeating. */
-  silence(...brokerIds: readonly number[]): void {
+  expireSessions(...brokerIds: readonly number[]): void {
     this.now += this.config.brokerSessionTimeoutMs;
     for (const { id, fenced } of this.state.image.cluster.brokers.values()) {
       if (!fenced && !brokerIds.includes(id)) this.heartbeat(id);

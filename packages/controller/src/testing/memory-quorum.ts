@@ -96,7 +96,7 @@ export class MemoryQuorum {
     this.commit();
   }
 
-  askForSnapshot(): void {
+  requestSnapshot(): void {
     for (const { listener } of this.#listeners) listener.onSnapshotDue?.({ reason: 'size', committedBytes: 1 });
   }
 

@@ -14,8 +14,8 @@ export function checkImage(image: MetadataImage): void {
 
 function checkPartition(image: MetadataImage, topic: TopicImage, id: number, partition: PartitionImage): void {
   const { replicas, isr, elr, leader, addingReplicas, removingReplicas, directories, lastKnownElr } = partition;
-  const check = (condition: boolean, what: string): void =>
-    assert(condition, () => `${topic.name}-${id}: ${what}: ${JSON.stringify(partition)}`);
+  const check = (condition: boolean, message: string): void =>
+    assert(condition, () => `${topic.name}-${id}: ${message}: ${JSON.stringify(partition)}`);
   check(!hasDuplicates(replicas) && !hasDuplicates(isr) && !hasDuplicates(elr), 'duplicate broker ID');
   check(
     isr.every((broker) => replicas.includes(broker)),
@@ -72,8 +72,8 @@ function checkTransition(
   after: PartitionImage,
   { alteredIsr }: { readonly alteredIsr: boolean },
 ): void {
-  const check = (condition: boolean, what: string): void =>
-    assert(condition, () => `${name}: ${what}: ${JSON.stringify(before)} -> ${JSON.stringify(after)}`);
+  const check = (condition: boolean, message: string): void =>
+    assert(condition, () => `${name}: ${message}: ${JSON.stringify(before)} -> ${JSON.stringify(after)}`);
   check(after.partitionEpoch > before.partitionEpoch, 'the partition epoch was not bumped');
   check(after.leaderEpoch >= before.leaderEpoch, 'the leader epoch decreased');
   check(

@@ -52,7 +52,7 @@ export class ShellHarness {
     return this.#handlers;
   }
 
-  async ask<A extends Api>(
+  async send<A extends Api>(
     api: A,
     request: RequestOf<A>,
     context: Partial<RequestContext> = {},
@@ -92,7 +92,7 @@ export class ShellHarness {
 
   register(brokerId: number, incarnationId?: Uuid): Promise<ResponseInputOf<typeof BrokerRegistration>> {
     const random = new SeededRandom(brokerId);
-    return this.ask(
+    return this.send(
       BrokerRegistration,
       {
         brokerId,
@@ -119,7 +119,7 @@ export class ShellHarness {
       offlineLogDirs: [],
       cordonedLogDirs: null,
     };
-    return this.ask(BrokerHeartbeat, request, { connectionId: brokerId });
+    return this.send(BrokerHeartbeat, request, { connectionId: brokerId });
   }
 
   /** Registers and unfences a broker. Returns its broker epoch. */
@@ -127,14 +127,14 @@ export class ShellHarness {
     const registered = this.register(brokerId);
     this.quorum.commit();
     const { brokerEpoch = -1 } = await registered;
-    const answered = this.heartbeat(brokerId, brokerEpoch);
+    const pending = this.heartbeat(brokerId, brokerEpoch);
     this.quorum.commit();
-    await answered;
+    await pending;
     return brokerEpoch;
   }
 
   createTopic(name: string, numPartitions = 1): Promise<ResponseInputOf<typeof CreateTopics>> {
     const topic = { name, numPartitions, replicationFactor: -1, assignments: [], configs: [] };
-    return this.ask(CreateTopics, { topics: [topic], timeoutMs: 1000, validateOnly: false });
+    return this.send(CreateTopics, { topics: [topic], timeoutMs: 1000, validateOnly: false });
   }
 }

@@ -49,7 +49,7 @@ test.each<[string, Partial<Creation>, ErrorCode]>([
   ['a principal without a type', { principal: 'alice' }, ErrorCode.INVALID_REQUEST],
   ['a CIDR host range', { host: '10.0.0.0/8' }, ErrorCode.UNSUPPORTED_VERSION],
   ['a malformed CIDR host range', { host: 'ten/8' }, ErrorCode.INVALID_REQUEST],
-])('rejected: %s', (_, creation, error) => {
+])('CreateAcls rejects %s', (_, creation, error) => {
   const harness = new CoreHarness();
   expect(create(harness, [creation, {}])).toEqual([error, 0]);
   expect(harness.state.image.acls.size).toBe(1);

@@ -3,7 +3,7 @@
  * is never reused, even if the broker does not use it.
  */
 import { type AllocateProducerIds, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { judgeBrokerEpoch } from '../broker-epoch.ts';
+import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 
 export const producerIdBlockSize = 1000;
@@ -15,7 +15,7 @@ export function decideAllocateProducerIds(
   const start = context.image.nextProducerId;
   const nextProducerId = start + producerIdBlockSize;
   const exhausted = nextProducerId > Number.MAX_SAFE_INTEGER ? ErrorCode.UNKNOWN_SERVER_ERROR : undefined;
-  const errorCode = judgeBrokerEpoch(context, { brokerId, brokerEpoch })?.errorCode ?? exhausted;
+  const errorCode = checkBrokerEpoch(context, { brokerId, brokerEpoch })?.errorCode ?? exhausted;
   if (errorCode !== undefined) {
     return { records: [], response: { errorCode, producerIdStart: -1, producerIdLen: 0 } };
   }

@@ -3,7 +3,7 @@ import { quotaEntityKey, sortedEntity, type MetadataRecord, type QuotaEntity } f
 import { ErrorCode, type AlterClientQuotas, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf, hasDuplicates } from '../lists.ts';
-import { rejection, type Rejection, type Verdict } from '../rejection.ts';
+import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
 
 export type AlterClientQuotasRequest = RequestOf<typeof AlterClientQuotas>;
 type Entry = AlterClientQuotasRequest['entries'][number];
@@ -34,10 +34,10 @@ export function decideAlterClientQuotas(
   const repeated = duplicatesOf(request.entries.map(({ entity }) => quotaEntityKey(entity)));
   const entries = request.entries.map((entry): AlterClientQuotasResponse['entries'][number] => {
     const entity = sortedEntity(entry.entity);
-    const verdict = repeated.has(quotaEntityKey(entity))
+    const failure = repeated.has(quotaEntityKey(entity))
       ? invalid('The quota entity appears more than once in the request.')
-      : judge(entry);
-    if (verdict !== undefined) return { ...verdict, entity: entry.entity };
+      : check(entry);
+    if (failure !== undefined) return { ...failure, entity: entry.entity };
     const current = image.clientQuotas.get(entity)?.values;
     for (const { key, value, remove } of request.validateOnly ? [] : entry.ops) {
       const isSame = remove ? current?.has(key) !== true : current?.get(key) === value;
@@ -48,7 +48,7 @@ export function decideAlterClientQuotas(
   return { records, response: { entries } };
 }
 
-function judge({ entity, ops }: Entry): Verdict {
+function check({ entity, ops }: Entry): MaybeRejection {
   const quotas = quotasOf(entity);
   if ('errorCode' in quotas) return quotas;
   if (hasDuplicates(ops.map(({ key }) => key))) return invalid('A quota key appears more than once for the entity.');

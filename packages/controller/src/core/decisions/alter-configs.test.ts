@@ -107,7 +107,7 @@ describe('IncrementalAlterConfigs', () => {
     ['per-broker min.insync.replicas', BROKER, '1', [['min.insync.replicas', SET, '1']], ErrorCode.INVALID_CONFIG],
     ['deleting the cluster min ISR', BROKER, '', [['min.insync.replicas', DELETE, null]], ErrorCode.INVALID_CONFIG],
   ];
-  it.each(rejections)('rejects %s without writing records', (_what, type, name, changes, errorCode) => {
+  it.each(rejections)('rejects %s without writing records', (_case, type, name, changes, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(alter(harness, type, name, ...changes)).toBe(errorCode);
@@ -124,11 +124,11 @@ describe('IncrementalAlterConfigs', () => {
   it.each([
     ['the topic', TOPIC, 't'],
     ['the cluster', BROKER, ''],
-  ])('clears the ELR when min.insync.replicas is lowered for %s', (_what, type, name) => {
+  ])('clears the ELR when min.insync.replicas is lowered for %s', (_case, type, name) => {
     const harness = new CoreHarness({ staticConfigs: new Map([['min.insync.replicas', '2']]) });
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
-    harness.silence(2);
+    harness.expireSessions(2);
     expect(harness.partition('t')).toMatchObject({ isr: [1], elr: [2] });
     expect(alter(harness, type, name, ['min.insync.replicas', SET, '1'])).toBe(0);
     expect(harness.partition('t')).toMatchObject({ isr: [1], elr: [] });

@@ -49,8 +49,8 @@ export function decideAlterConfigs(
 }
 
 /** Builds a response with the same error for every resource. */
-export function rejectedResources(resources: readonly ConfigResource[], why: Rejection): AlterConfigsResponse {
-  const responses = resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...why }));
+export function rejectedResources(resources: readonly ConfigResource[], error: Rejection): AlterConfigsResponse {
+  const responses = resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...error }));
   return { responses };
 }
 

@@ -9,7 +9,7 @@ import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metada
 import { ErrorCode, type AlterPartitionReassignments, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { without } from '../lists.ts';
-import { judgeAssignment } from '../manual-assignment.ts';
+import { checkAssignment } from '../manual-assignment.ts';
 import type { PartitionTarget } from '../partition-change.ts';
 import { planChange } from '../partition-changes.ts';
 import { rejection, type Rejection } from '../rejection.ts';
@@ -21,7 +21,7 @@ type ReassignablePartition = AlterPartitionReassignmentsRequest['topics'][number
 type AlterPartitionReassignmentsResponse = ResponseInputOf<typeof AlterPartitionReassignments>;
 type PartitionResult = AlterPartitionReassignmentsResponse['responses'][number]['partitions'][number];
 
-interface Move {
+interface ReassignedPartition {
   readonly topic: TopicImage;
   readonly partitionId: number;
   readonly partition: PartitionImage;
@@ -36,12 +36,12 @@ export function decideAlterPartitionReassignments(
   const seen = new Set<string>();
   const responses = request.topics.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map((wish): PartitionResult => {
-      const { partitionIndex } = wish;
+    partitions: partitions.map((requested): PartitionResult => {
+      const { partitionIndex } = requested;
       const key = `${name}:${partitionIndex}`;
       const outcome = seen.has(key)
         ? rejection(ErrorCode.INVALID_REQUEST, 'The partition appears more than once in the request.')
-        : reassign(context, { name, wish, allowReplicationFactorChange });
+        : reassign(context, { name, requested, allowReplicationFactorChange });
       seen.add(key);
       if ('errorCode' in outcome) return { partitionIndex, ...outcome };
       records.push(...outcome);
@@ -54,33 +54,39 @@ export function decideAlterPartitionReassignments(
 
 interface Reassignment {
   readonly name: string;
-  readonly wish: ReassignablePartition;
+  readonly requested: ReassignablePartition;
   readonly allowReplicationFactorChange: boolean;
 }
 
 function reassign(context: DecisionContext, reassignment: Reassignment): readonly MetadataRecord[] | Rejection {
-  const { name, wish } = reassignment;
+  const { name, requested } = reassignment;
   const topic = context.image.topics.get(name);
   if (topic === undefined) {
     return rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find a topic named ${name}.`);
   }
-  const partitionId = wish.partitionIndex;
+  const partitionId = requested.partitionIndex;
   const partition = topic.partitions.get(partitionId);
   if (partition === undefined) {
     return rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${partitionId}.`);
   }
   const move = { topic, partitionId, partition };
   const target =
-    wish.replicas === null
-      ? cancelled(context, move)
-      : begun(context, move, { replicas: wish.replicas, mayResize: reassignment.allowReplicationFactorChange });
+    requested.replicas === null
+      ? cancelTarget(context, move)
+      : startTarget(context, move, {
+          replicas: requested.replicas,
+          mayResize: reassignment.allowReplicationFactorChange,
+        });
   if ('errorCode' in target) return target;
   const change = planChange(context, { ...move, target });
   return change === undefined ? [] : [change];
 }
 
 /** Returns the target that cancels a reassignment: the original replicas, with the adding ones removed from the ISR. */
-function cancelled(context: DecisionContext, { topic, partitionId, partition }: Move): PartitionTarget | Rejection {
+function cancelTarget(
+  context: DecisionContext,
+  { topic, partitionId, partition }: ReassignedPartition,
+): PartitionTarget | Rejection {
   const { addingReplicas, removingReplicas } = partition;
   if (addingReplicas.length === 0 && removingReplicas.length === 0) {
     return rejection(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, 'No partition reassignment is in progress.');
@@ -101,13 +107,13 @@ function cancelled(context: DecisionContext, { topic, partitionId, partition }: 
   return { replicas, isr, addingReplicas: [], removingReplicas: [] };
 }
 
-function begun(
+function startTarget(
   context: DecisionContext,
-  { partition }: Move,
+  { partition }: ReassignedPartition,
   { replicas, mayResize }: { readonly replicas: readonly number[]; readonly mayResize: boolean },
 ): PartitionTarget | Rejection {
-  const verdict = judgeAssignment(context, replicas);
-  if (verdict !== undefined) return verdict;
+  const failure = checkAssignment(context, replicas);
+  if (failure !== undefined) return failure;
   const original = without(partition.replicas, partition.addingReplicas);
   if (!mayResize && replicas.length !== original.length) {
     const detail =

@@ -4,7 +4,7 @@ import { CoreHarness } from '../../testing/core-harness.ts';
 import { decideAlterPartitionReassignments } from './alter-partition-reassignments.ts';
 import { decideAlterPartition, type AlterPartitionResponse } from './alter-partition.ts';
 
-interface Wish {
+interface Proposal {
   readonly from?: number;
   readonly brokerEpoch?: number;
   readonly topicId?: string;
@@ -22,28 +22,28 @@ function cluster(): CoreHarness {
   harness.register(4);
   harness.createTopic('t', { assignments: [[1, 2, 3]] });
   // This makes broker 2 the leader, with leader epoch 1 and partition epoch 1.
-  harness.silence(1);
+  harness.expireSessions(1);
   harness.heartbeat(1);
   return harness;
 }
 
-function alter(harness: CoreHarness, wish: Wish): AlterPartitionResponse {
+function alter(harness: CoreHarness, proposal: Proposal): AlterPartitionResponse {
   const { cluster, topics } = harness.state.image;
-  const from = wish.from ?? 2;
+  const from = proposal.from ?? 2;
   const partition = harness.partition('t');
   const data = {
-    partitionIndex: wish.partition ?? 0,
-    leaderEpoch: wish.leaderEpoch ?? partition.leaderEpoch,
+    partitionIndex: proposal.partition ?? 0,
+    leaderEpoch: proposal.leaderEpoch ?? partition.leaderEpoch,
     newIsr: [],
-    newIsrWithEpochs: (wish.isr ?? [2, 3]).map((brokerId) => ({
+    newIsrWithEpochs: (proposal.isr ?? [2, 3]).map((brokerId) => ({
       brokerId,
-      brokerEpoch: wish.memberEpoch ?? cluster.brokerEpoch(brokerId),
+      brokerEpoch: proposal.memberEpoch ?? cluster.brokerEpoch(brokerId),
     })),
-    leaderRecoveryState: wish.recoveryState ?? 0,
-    partitionEpoch: wish.partitionEpoch ?? partition.partitionEpoch,
+    leaderRecoveryState: proposal.recoveryState ?? 0,
+    partitionEpoch: proposal.partitionEpoch ?? partition.partitionEpoch,
   };
-  const topicId = wish.topicId ?? topics.get('t')?.id ?? '';
-  const brokerEpoch = wish.brokerEpoch ?? cluster.brokerEpoch(from);
+  const topicId = proposal.topicId ?? topics.get('t')?.id ?? '';
+  const brokerEpoch = proposal.brokerEpoch ?? cluster.brokerEpoch(from);
   const request = { brokerId: from, brokerEpoch, topics: [{ topicId, partitions: [data] }] };
   return harness.decide((context) => decideAlterPartition(context, request));
 }
@@ -63,7 +63,7 @@ describe('AlterPartition', () => {
     expect(harness.nextOffset).toBe(before);
   });
 
-  const rejections: [string, Wish, ErrorCode][] = [
+  const rejections: [string, Proposal, ErrorCode][] = [
     ['an unknown topic', { topicId: 'KAFKAKAFKAKAFKAKAFKAKA' }, ErrorCode.UNKNOWN_TOPIC_ID],
     ['an unknown partition', { partition: 7 }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['a newer leader epoch', { leaderEpoch: 2 }, ErrorCode.NOT_CONTROLLER],
@@ -80,17 +80,17 @@ describe('AlterPartition', () => {
     ['RECOVERING with more than one ISR member', { isr: [2, 3], recoveryState: 1 }, ErrorCode.INVALID_REQUEST],
     ['an ISR member with a stale broker epoch', { isr: [2, 3], memberEpoch: 999 }, ErrorCode.INELIGIBLE_REPLICA],
   ];
-  it.each(rejections)('rejects %s', (_what, wish, errorCode) => {
+  it.each(rejections)('rejects %s', (_case, proposal, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
-    const { errorCode: whole, topics } = alter(harness, wish);
+    const { errorCode: whole, topics } = alter(harness, proposal);
     expect([whole, topics[0]?.partitions[0]?.errorCode]).toEqual([0, errorCode]);
     expect(harness.nextOffset).toBe(before);
   });
 
   it('rejects an ISR that includes a fenced broker', () => {
     const harness = cluster();
-    harness.silence(1);
+    harness.expireSessions(1);
     expect(alter(harness, { isr: [2, 3, 1] }).topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA);
   });
 

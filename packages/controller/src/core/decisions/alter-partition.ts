@@ -13,7 +13,7 @@ import {
   type PartitionImage,
 } from '@tidelog/metadata';
 import { type AlterPartition, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { judgeBrokerEpoch } from '../broker-epoch.ts';
+import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { planChange } from '../partition-changes.ts';
@@ -36,19 +36,19 @@ export function decideAlterPartition(
   request: AlterPartitionRequest,
 ): Decision<AlterPartitionResponse> {
   const { brokerId, brokerEpoch } = request;
-  const verdict = judgeBrokerEpoch(context, { brokerId, brokerEpoch });
-  if (verdict !== undefined) {
-    return { records: [], response: { errorCode: staleOf(verdict.errorCode), topics: [] } };
+  const failure = checkBrokerEpoch(context, { brokerId, brokerEpoch });
+  if (failure !== undefined) {
+    return { records: [], response: { errorCode: staleOf(failure.errorCode), topics: [] } };
   }
   const records: MetadataRecord[] = [];
   const seen = new Set<string>();
   const topics = request.topics.map(({ topicId, partitions }) => ({
     topicId,
-    partitions: partitions.map((wish) => {
-      const key = `${topicId}:${wish.partitionIndex}`;
-      if (seen.has(key)) return failed(wish, ErrorCode.INVALID_REQUEST);
+    partitions: partitions.map((proposal) => {
+      const key = `${topicId}:${proposal.partitionIndex}`;
+      if (seen.has(key)) return failed(proposal, ErrorCode.INVALID_REQUEST);
       seen.add(key);
-      return alterPartition(context, { brokerId, topicId, wish }, records);
+      return alterPartition(context, { brokerId, topicId, proposal }, records);
     }),
   }));
   return { records, response: { errorCode: ErrorCode.NONE, topics } };
@@ -62,47 +62,47 @@ function staleOf(errorCode: ErrorCode): ErrorCode {
 interface Alteration {
   readonly brokerId: number;
   readonly topicId: string;
-  readonly wish: PartitionData;
+  readonly proposal: PartitionData;
 }
 
 function alterPartition(context: DecisionContext, alteration: Alteration, records: MetadataRecord[]): PartitionResult {
-  const { brokerId, topicId, wish } = alteration;
+  const { brokerId, topicId, proposal } = alteration;
   const topic = context.image.topics.getById(topicId);
-  if (topic === undefined) return failed(wish, ErrorCode.UNKNOWN_TOPIC_ID);
-  const partition = topic.partitions.get(wish.partitionIndex);
-  if (partition === undefined) return failed(wish, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-  const members = membersOf(wish);
+  if (topic === undefined) return failed(proposal, ErrorCode.UNKNOWN_TOPIC_ID);
+  const partition = topic.partitions.get(proposal.partitionIndex);
+  if (partition === undefined) return failed(proposal, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  const members = membersOf(proposal);
   const errorCode =
-    judgeEpochs(partition, wish, brokerId) ?? judgeMembers(context, partition, members, wish) ?? undefined;
-  if (errorCode !== undefined) return failed(wish, errorCode);
+    checkEpochs(partition, proposal, brokerId) ?? checkMembers(context, partition, members, proposal) ?? undefined;
+  if (errorCode !== undefined) return failed(proposal, errorCode);
   const isr = members.map((member) => member.brokerId);
   const leaderRecoveryState =
-    wish.leaderRecoveryState === LeaderRecoveryState.RECOVERING
+    proposal.leaderRecoveryState === LeaderRecoveryState.RECOVERING
       ? LeaderRecoveryState.RECOVERING
       : LeaderRecoveryState.RECOVERED;
   const target = { isr, leaderRecoveryState };
-  const change = planChange(context, { topic, partitionId: wish.partitionIndex, partition, target });
-  if (change === undefined) return succeeded(wish, partition);
+  const change = planChange(context, { topic, partitionId: proposal.partitionIndex, partition, target });
+  if (change === undefined) return succeeded(proposal, partition);
   records.push(change);
   const after = changedPartition(partition, change);
   // The new ISR completed a reassignment that changed the leader. The change is applied despite the error.
-  if (after.leader !== brokerId) return failed(wish, ErrorCode.NEW_LEADER_ELECTED);
-  return succeeded(wish, after);
+  if (after.leader !== brokerId) return failed(proposal, ErrorCode.NEW_LEADER_ELECTED);
+  return succeeded(proposal, after);
 }
 
 function membersOf({ newIsr, newIsrWithEpochs }: PartitionData): readonly Member[] {
   return newIsrWithEpochs.length > 0 ? newIsrWithEpochs : newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
 }
 
-function judgeEpochs(partition: PartitionImage, wish: PartitionData, brokerId: number): ErrorCode | undefined {
-  const { leaderEpoch, partitionEpoch } = wish;
+function checkEpochs(partition: PartitionImage, proposal: PartitionData, brokerId: number): ErrorCode | undefined {
+  const { leaderEpoch, partitionEpoch } = proposal;
   if (leaderEpoch > partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) return ErrorCode.NOT_CONTROLLER;
   if (leaderEpoch < partition.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
   if (partition.leader !== brokerId) return ErrorCode.INVALID_REQUEST;
   return partitionEpoch < partition.partitionEpoch ? ErrorCode.INVALID_UPDATE_VERSION : undefined;
 }
 
-function judgeMembers(
+function checkMembers(
   { image }: DecisionContext,
   partition: PartitionImage,
   members: readonly Member[],

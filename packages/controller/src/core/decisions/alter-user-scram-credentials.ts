@@ -7,7 +7,7 @@ import type { MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type AlterUserScramCredentials, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@tidelog/security/sasl';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { rejection, type Rejection, type Verdict } from '../rejection.ts';
+import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
 
 export type AlterUserScramCredentialsRequest = RequestOf<typeof AlterUserScramCredentials>;
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number];
@@ -20,22 +20,22 @@ export function decideAlterUserScramCredentials(
   const rejections = new Map<string, Rejection>();
   const records = new Map<string, MetadataRecord[]>();
   const seen = new Set<string>();
-  const alter = (change: Deletion | Upsertion, verdict: Verdict, record: () => MetadataRecord): void => {
+  const alter = (change: Deletion | Upsertion, failure: MaybeRejection, record: () => MetadataRecord): void => {
     const { name, mechanism } = change;
     const key = `${mechanism}:${name}`;
-    const rejected = seen.has(key) ? twice : verdict;
+    const rejected = seen.has(key) ? twice : failure;
     seen.add(key);
     if (rejected !== undefined && !rejections.has(name)) rejections.set(name, rejected);
     records.set(name, [...(records.get(name) ?? []), ...(rejected === undefined ? [record()] : [])]);
   };
   for (const deletion of deletions) {
     const { name, mechanism } = deletion;
-    const isThere = image.scram.get(mechanism, name) !== undefined;
-    alter(deletion, judge(deletion) ?? (isThere ? undefined : unknown), () => {
+    const exists = image.scram.get(mechanism, name) !== undefined;
+    alter(deletion, check(deletion) ?? (exists ? undefined : unknown), () => {
       return { type: 'removeUserScramCredential', name, mechanism };
     });
   }
-  for (const upsertion of upsertions) alter(upsertion, judgeUpsertion(upsertion), () => recordOf(upsertion));
+  for (const upsertion of upsertions) alter(upsertion, checkUpsertion(upsertion), () => recordOf(upsertion));
   const results = Array.from(records.keys(), (user) => {
     return { user, errorCode: ErrorCode.NONE, errorMessage: null, ...rejections.get(user) };
   });
@@ -48,17 +48,17 @@ export function decideAlterUserScramCredentials(
 const twice = rejection(ErrorCode.DUPLICATE_RESOURCE, 'A credential cannot be altered twice in one request.');
 const unknown = rejection(ErrorCode.RESOURCE_NOT_FOUND, 'The user has no credential for this mechanism.');
 
-function judge({ name, mechanism }: Deletion): Verdict {
+function check({ name, mechanism }: Deletion): MaybeRejection {
   if (name === '') return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'The user name must not be empty.');
   if (scramMechanisms[mechanism] !== undefined) return undefined;
   return rejection(ErrorCode.UNSUPPORTED_SASL_MECHANISM, `Unknown SCRAM mechanism ${mechanism}.`);
 }
 
-function judgeUpsertion(upsertion: Upsertion): Verdict {
+function checkUpsertion(upsertion: Upsertion): MaybeRejection {
   const { iterations, salt, saltedPassword, mechanism } = upsertion;
   const { min, max } = storedIterations;
-  const verdict = judge(upsertion);
-  if (verdict !== undefined) return verdict;
+  const failure = check(upsertion);
+  if (failure !== undefined) return failure;
   if (iterations < min || iterations > max) {
     return rejection(ErrorCode.UNACCEPTABLE_CREDENTIAL, `Iterations must be between ${min} and ${max}.`);
   }

@@ -21,9 +21,9 @@ function lastLeaderWithEmptyDisk(replicas: number[]): CoreHarness {
   const harness = new CoreHarness();
   harness.bringUp([1, 2]);
   harness.createTopic('t', { assignments: [replicas] });
-  if (replicas.includes(1)) harness.silence(1);
+  if (replicas.includes(1)) harness.expireSessions(1);
   const logDirs = [randomUuid(random)];
-  harness.silence(2);
+  harness.expireSessions(2);
   harness.bringUp([2], { logDirs });
   expect(harness.partition('t')).toMatchObject({ leader: -1, isr: [], lastKnownElr: [2] });
   assign(harness, 2, logDirs[0] ?? '');
@@ -35,9 +35,9 @@ function lastInSyncWithEmptyDisk(replicas: number[]): CoreHarness {
   const harness = new CoreHarness({ bootstrapFeatures: new Map([['eligible.leader.replicas.version', 0]]) });
   harness.bringUp([1, 2]);
   harness.createTopic('t', { assignments: [replicas] });
-  harness.silence(1);
+  harness.expireSessions(1);
   const logDirs = [randomUuid(random)];
-  harness.silence(2);
+  harness.expireSessions(2);
   harness.bringUp([2], { logDirs });
   expect(harness.partition('t')).toMatchObject({ leader: -1, isr: [2] });
   assign(harness, 2, logDirs[0] ?? '');
@@ -68,7 +68,7 @@ describe('AssignReplicasToDirs', () => {
 
   it('removes a LOST replica from the ELR', () => {
     const harness = twoInSync();
-    harness.silence(1);
+    harness.expireSessions(1);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1] });
     assign(harness, 1, DirectoryId.LOST);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [] });
@@ -92,7 +92,7 @@ describe('AssignReplicasToDirs', () => {
 
   it('replaces a DEGRADED last ISR member with an ELR member once that member is back', () => {
     const harness = twoInSync();
-    harness.silence(1);
+    harness.expireSessions(1);
     assign(harness, 2, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
     harness.heartbeat(1);
@@ -106,7 +106,7 @@ describe('AssignReplicasToDirs', () => {
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1], leader: 2 });
     assign(harness, 2, DirectoryId.FULL);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
-    harness.silence(2);
+    harness.expireSessions(2);
     harness.bringUp([2]);
     expect(harness.partition('t')).toMatchObject({ isr: [], elr: [1], leader: -1 });
     assign(harness, 1, harness.state.image.cluster.broker(1)?.logDirs[0] ?? '');
@@ -123,7 +123,7 @@ describe('AssignReplicasToDirs', () => {
   it('elects the last known leader once the only ELR member changes from FULL to DEGRADED', () => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
-    harness.silence(2);
+    harness.expireSessions(2);
     harness.bringUp([2]);
     assign(harness, 1, DirectoryId.DEGRADED);
     expect(harness.partition('t')).toMatchObject({ isr: [2], leader: 2 });
@@ -142,7 +142,7 @@ describe('AssignReplicasToDirs', () => {
   ])('keeps a FULL replica in the ELR after a restart only with the same disk ($disk)', ({ disk, elr }) => {
     const harness = twoInSync();
     assign(harness, 1, DirectoryId.FULL);
-    harness.silence(1);
+    harness.expireSessions(1);
     const { logDirs = [], epoch = -1 } = harness.state.image.cluster.broker(1) ?? {};
     harness.bringUp([1], { logDirs: disk === 'replaced' ? [failed] : [...logDirs], previousBrokerEpoch: epoch });
     expect(harness.partition('t').elr).toEqual(elr);
@@ -156,8 +156,8 @@ describe('AssignReplicasToDirs', () => {
 
   it('does not elect an ELR member whose replica was recreated in a new directory', () => {
     const harness = twoInSync();
-    harness.silence(1);
-    harness.silence(2);
+    harness.expireSessions(1);
+    harness.expireSessions(2);
     restartWithOtherDirectory(harness);
     expect(harness.partition('t')).toMatchObject({ leader: -1, elr: [2] });
     harness.heartbeat(2);
@@ -166,9 +166,9 @@ describe('AssignReplicasToDirs', () => {
 
   it('does not elect a recreated replica if the leader fails before it has caught up', () => {
     const harness = twoInSync();
-    harness.silence(1);
+    harness.expireSessions(1);
     restartWithOtherDirectory(harness);
-    harness.silence(2);
+    harness.expireSessions(2);
     expect(harness.partition('t')).toMatchObject({ leader: -1, elr: [2] });
   });
 
@@ -176,7 +176,7 @@ describe('AssignReplicasToDirs', () => {
     const harness = new CoreHarness();
     harness.bringUp([1]);
     harness.createTopic('t', { assignments: [[1]] });
-    harness.silence(1);
+    harness.expireSessions(1);
     restartWithOtherDirectory(harness);
     expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1] });
   });
@@ -194,7 +194,7 @@ describe('AssignReplicasToDirs', () => {
   it('with ELR disabled, does not elect the last leader after a disk replacement and a restart', () => {
     const harness = lastInSyncWithEmptyDisk([2, 1]);
     const logDirs = [...(harness.state.image.cluster.broker(2)?.logDirs ?? [])];
-    harness.silence(2);
+    harness.expireSessions(2);
     harness.bringUp([2], { logDirs });
     harness.bringUp([1]);
     expect(harness.partition('t')).toMatchObject({ leader: -1, isr: [], lastKnownElr: [1, 2] });
@@ -207,8 +207,8 @@ describe('AssignReplicasToDirs', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
-    harness.silence(2);
-    harness.silence(1);
+    harness.expireSessions(2);
+    harness.expireSessions(1);
     const logDirs = [randomUuid(random)];
     harness.bringUp([2], { logDirs });
     assign(harness, 2, logDirs[0] ?? '');

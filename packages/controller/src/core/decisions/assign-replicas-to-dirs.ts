@@ -16,7 +16,7 @@ import {
   type PartitionImage,
 } from '@tidelog/metadata';
 import { type AssignReplicasToDirs, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { judgeBrokerEpoch } from '../broker-epoch.ts';
+import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { isReservedDirectory } from '../directories.ts';
 import { sameList, without } from '../lists.ts';
@@ -29,9 +29,9 @@ export function decideAssignReplicasToDirs(
   request: RequestOf<typeof AssignReplicasToDirs>,
 ): Decision<ResponseInputOf<typeof AssignReplicasToDirs>> {
   const { brokerId, brokerEpoch } = request;
-  const verdict = judgeBrokerEpoch(context, { brokerId, brokerEpoch });
-  if (verdict !== undefined) {
-    return { records: [], response: { errorCode: verdict.errorCode, directories: [] } };
+  const failure = checkBrokerEpoch(context, { brokerId, brokerEpoch });
+  if (failure !== undefined) {
+    return { records: [], response: { errorCode: failure.errorCode, directories: [] } };
   }
   const records: MetadataRecord[] = [];
   const seen = new Set<string>();

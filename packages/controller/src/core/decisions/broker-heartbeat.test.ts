@@ -29,7 +29,7 @@ describe('BrokerHeartbeat', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2, 3]);
     harness.createTopic('t', { assignments: [[1, 2, 3]] });
-    harness.silence(1);
+    harness.expireSessions(1);
     expect(harness.state.image.cluster.broker(1)?.fenced).toBe(true);
     expect(harness.partition('t')).toMatchObject({ isr: [2, 3], leader: 2, leaderEpoch: 1, partitionEpoch: 1 });
   });
@@ -39,7 +39,7 @@ describe('BrokerHeartbeat', () => {
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]] });
     const before = harness.nextOffset - 1;
-    harness.silence(1);
+    harness.expireSessions(1);
     const fencedAt = harness.nextOffset - 1;
     expect(harness.heartbeat(1, { offset: before })).toMatchObject({ isCaughtUp: false, isFenced: true });
     expect(harness.heartbeat(1, { offset: fencedAt })).toMatchObject({ isCaughtUp: true, isFenced: false });
@@ -49,7 +49,7 @@ describe('BrokerHeartbeat', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     const before = harness.nextOffset - 1;
-    harness.silence(1);
+    harness.expireSessions(1);
     harness.commit();
     harness.revert();
     const beganAt = harness.nextOffset - 1;

@@ -20,8 +20,8 @@ import type { BrokerImage, MetadataRecord } from '@tidelog/metadata';
 import { type BrokerHeartbeat, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { sameMembers } from '../lists.ts';
-import { planBrokerJoining, planBrokerLeaving, planRoomierLeaders } from '../partition-changes.ts';
-import { judgeBrokerEpoch } from '../broker-epoch.ts';
+import { planBrokerJoining, planBrokerLeaving, planUncordonedLeaders } from '../partition-changes.ts';
+import { checkBrokerEpoch } from '../broker-epoch.ts';
 import { planDirectoriesOffline } from '../offline-directories.ts';
 import { fenceBroker } from './fence-stale-brokers.ts';
 
@@ -40,15 +40,18 @@ export function decideBrokerHeartbeat(
   connectionId: number,
 ): Decision<BrokerHeartbeatResponse> & { readonly became?: BrokerState } {
   const { brokerId, brokerEpoch, currentMetadataOffset } = request;
-  const verdict = judgeBrokerEpoch(context, { brokerId, brokerEpoch });
+  const failure = checkBrokerEpoch(context, { brokerId, brokerEpoch });
   const broker = context.image.cluster.broker(brokerId);
-  if (verdict !== undefined || broker === undefined) {
-    const errorCode = verdict?.errorCode ?? ErrorCode.BROKER_ID_NOT_REGISTERED;
-    return { records: [], response: answer(errorCode, { isCaughtUp: false, isFenced: true, shouldShutDown: false }) };
+  if (failure !== undefined || broker === undefined) {
+    const errorCode = failure?.errorCode ?? ErrorCode.BROKER_ID_NOT_REGISTERED;
+    return {
+      records: [],
+      response: responseOf(errorCode, { isCaughtUp: false, isFenced: true, shouldShutDown: false }),
+    };
   }
   const current = stateOf(broker);
-  const leaving = request.wantShutDown ? planBrokerLeaving(context, { brokerId, most: changesAtOnce }) : [];
-  const next = nextState(context, request, { broker, isFarFromGone: leaving.length === changesAtOnce });
+  const leaving = request.wantShutDown ? planBrokerLeaving(context, { brokerId, maxChanges: changesAtOnce }) : [];
+  const next = nextState(context, request, { broker, hasMoreToLeave: leaving.length === changesAtOnce });
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: currentMetadataOffset, connectionId }, context.now);
   const isLeaving = next === 'CONTROLLED_SHUTDOWN' && leaving.length > 0;
   const records = [...transition(context, broker, next), ...(isLeaving ? leaving : []), ...cordon(broker, request)];
@@ -57,10 +60,10 @@ export function decideBrokerHeartbeat(
     context.sessions.setControlledShutdownOffset(brokerId, context.nextOffset + records.length - 1);
   }
   if (next === 'SHUTDOWN_NOW') context.sessions.remove(brokerId);
-  else if (next === 'UNFENCED') records.push(...roomierLeaders(context, broker, request));
+  else if (next === 'UNFENCED') records.push(...uncordonedLeaders(context, broker, request));
   // Handle failed directories only if there is no other change. The broker reports them again in each heartbeat.
   const decided = records.length > 0 ? records : planDirectoriesOffline(context, broker, request.offlineLogDirs);
-  const response = answer(ErrorCode.NONE, {
+  const response = responseOf(ErrorCode.NONE, {
     isCaughtUp: isCaughtUp(context, request, broker),
     isFenced: next === 'FENCED' || next === 'SHUTDOWN_NOW',
     shouldShutDown: next === 'SHUTDOWN_NOW',
@@ -68,7 +71,7 @@ export function decideBrokerHeartbeat(
   return { records: decided, response, divisible: true, ...(next === current ? {} : { became: next }) };
 }
 
-function answer(
+function responseOf(
   errorCode: ErrorCode,
   outcome: Pick<BrokerHeartbeatResponse, 'isCaughtUp' | 'isFenced' | 'shouldShutDown'>,
 ): BrokerHeartbeatResponse {
@@ -80,16 +83,16 @@ export function stateOf(broker: BrokerImage): Exclude<BrokerState, 'SHUTDOWN_NOW
   return broker.inControlledShutdown ? 'CONTROLLED_SHUTDOWN' : 'UNFENCED';
 }
 
-interface Leaver {
+interface ShutdownProgress {
   readonly broker: BrokerImage;
   /** True if the broker must leave more ISRs than one heartbeat can handle. */
-  readonly isFarFromGone: boolean;
+  readonly hasMoreToLeave: boolean;
 }
 
 function nextState(
   context: DecisionContext,
   request: BrokerHeartbeatRequest,
-  { broker, isFarFromGone }: Leaver,
+  { broker, hasMoreToLeave }: ShutdownProgress,
 ): BrokerState {
   const { wantFence, wantShutDown } = request;
   const leads = context.index.leaderships(broker.id) > 0;
@@ -98,10 +101,10 @@ function nextState(
       if (wantShutDown) return 'SHUTDOWN_NOW';
       return !wantFence && isCaughtUp(context, request, broker) ? 'UNFENCED' : 'FENCED';
     case 'UNFENCED':
-      if (wantShutDown) return leads || isFarFromGone ? 'CONTROLLED_SHUTDOWN' : 'SHUTDOWN_NOW';
+      if (wantShutDown) return leads || hasMoreToLeave ? 'CONTROLLED_SHUTDOWN' : 'SHUTDOWN_NOW';
       return wantFence ? 'FENCED' : 'UNFENCED';
     default:
-      if (leads || isFarFromGone) return 'CONTROLLED_SHUTDOWN';
+      if (leads || hasMoreToLeave) return 'CONTROLLED_SHUTDOWN';
       return othersHaveRead(context, broker.id) ? 'SHUTDOWN_NOW' : 'CONTROLLED_SHUTDOWN';
   }
 }
@@ -139,12 +142,12 @@ function transition(context: DecisionContext, broker: BrokerImage, next: BrokerS
 }
 
 /** Moves leaders off cordoned directories. Runs on every heartbeat, since another replica may have become suitable. */
-function roomierLeaders(
+function uncordonedLeaders(
   context: DecisionContext,
   broker: BrokerImage,
   { cordonedLogDirs }: BrokerHeartbeatRequest,
 ): MetadataRecord[] {
-  return planRoomierLeaders(context, { broker, cordonedLogDirs: cordonedLogDirs ?? [], most: changesAtOnce });
+  return planUncordonedLeaders(context, { broker, cordonedLogDirs: cordonedLogDirs ?? [], maxChanges: changesAtOnce });
 }
 
 /** Returns the record that updates the broker's cordoned log directories (KIP-1066), if they changed. */

@@ -53,7 +53,7 @@ describe('UpdateFeatures', () => {
   it("clears every partition's ELR when the ELR feature is disabled", () => {
     const harness = cluster();
     harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
-    harness.silence(2);
+    harness.expireSessions(2);
     expect(harness.partition('t').elr).toEqual([2]);
     expect(update(harness, elr, 0, 2)).toBe(0);
     expect(harness.partition('t').elr).toEqual([]);
@@ -63,7 +63,7 @@ describe('UpdateFeatures', () => {
   it('rejects disabling ELR while a partition has an empty ISR', () => {
     const harness = cluster();
     harness.createTopic('t', { assignments: [[2]] });
-    harness.silence(2);
+    harness.expireSessions(2);
     const rejected = update(harness, elr, 0, 2);
     harness.heartbeat(2);
     expect(harness.partition('t').leader).toBe(2);
@@ -77,7 +77,7 @@ describe('UpdateFeatures', () => {
     ['an unsafe metadata.version downgrade', 'metadata.version', 29, 3, ErrorCode.INVALID_UPDATE_VERSION],
     ['a metadata.version too low for ELR', 'metadata.version', 20, 2, ErrorCode.INVALID_UPDATE_VERSION],
     ['an unknown upgrade type', 'metadata.version', 29, 9, ErrorCode.INVALID_REQUEST],
-  ])('rejects %s', (_what, feature, level, upgradeType, errorCode) => {
+  ])('rejects %s', (_case, feature, level, upgradeType, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(update(harness, feature, level, upgradeType)).toBe(errorCode);
@@ -131,15 +131,15 @@ describe('AlterClientQuotas', () => {
     const app = { entityType: 'client-id', entityName: 'app' };
     const ops = [{ key: 'producer_byte_rate', value: 1, remove: false }];
     const entries = [[...alice, app], [app, ...alice], alice].map((entity) => ({ entity, ops }));
-    const answer = harness.decide((context) =>
+    const response = harness.decide((context) =>
       decideAlterClientQuotas(context, { entries, validateOnly: false }),
     ).entries;
     const { INVALID_REQUEST, NONE } = ErrorCode;
-    expect(answer.map(({ errorCode }) => errorCode)).toEqual([INVALID_REQUEST, INVALID_REQUEST, NONE]);
+    expect(response.map(({ errorCode }) => errorCode)).toEqual([INVALID_REQUEST, INVALID_REQUEST, NONE]);
     expect(harness.state.image.clientQuotas.entities.size).toBe(1);
   });
 
-  it.each(rejections)('rejects %s', (_what, entity, key, value) => {
+  it.each(rejections)('rejects %s', (_case, entity, key, value) => {
     expect(alter(cluster(), entity, key, value)).toBe(ErrorCode.INVALID_REQUEST);
   });
 });

@@ -16,7 +16,7 @@ import {
 } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { rejection, type Verdict } from '../rejection.ts';
+import { rejection, type MaybeRejection } from '../rejection.ts';
 
 export type CreateAclsRequest = RequestOf<typeof CreateAcls>;
 type Creation = CreateAclsRequest['creations'][number];
@@ -35,17 +35,17 @@ export function decideCreateAcls(
   for (const acl of image.acls.values()) existing.add(contentOf(acl));
   const results: CreateAclsResponse['results'][number][] = [];
   for (const { resourcePatternType: patternType, ...creation } of creations) {
-    const verdict = judge(creation, patternType);
-    results.push(verdict ?? { errorCode: ErrorCode.NONE, errorMessage: null });
+    const failure = check(creation, patternType);
+    results.push(failure ?? { errorCode: ErrorCode.NONE, errorMessage: null });
     const acl = { ...creation, patternType };
     const content = contentOf(acl);
-    if (verdict !== undefined || existing.has(content)) continue;
+    if (failure !== undefined || existing.has(content)) continue;
     if (records.length === aclsPerRequestMax) {
-      const why = rejection(
+      const error = rejection(
         ErrorCode.POLICY_VIOLATION,
         `The request exceeds the limit of ${aclsPerRequestMax} new ACLs.`,
       );
-      return { records: [], response: { results: creations.map(() => why) } };
+      return { records: [], response: { results: creations.map(() => error) } };
     }
     records.push({ type: 'accessControlEntry', id: randomUuid(random), ...acl });
     existing.add(content);
@@ -59,9 +59,9 @@ function contentOf(acl: Omit<AclImage, 'id'>): string {
   return `${codes} ${host} ${principal.length} ${principal} ${resourceName}`;
 }
 
-function judge(creation: Omit<Creation, 'resourcePatternType'>, patternType: number): Verdict {
+function check(creation: Omit<Creation, 'resourcePatternType'>, patternType: number): MaybeRejection {
   const { resourceType, resourceName, principal, operation, permissionType, host } = creation;
-  const invalid = (detail: string): Verdict => rejection(ErrorCode.INVALID_REQUEST, detail);
+  const invalid = (detail: string): MaybeRejection => rejection(ErrorCode.INVALID_REQUEST, detail);
   if (!isSpecific(AclResourceType, resourceType)) return invalid(`Invalid resourceType ${resourceType}`);
   if (patternType !== AclPatternType.LITERAL && patternType !== AclPatternType.PREFIXED) {
     return invalid(`Invalid patternType ${patternType}: expected LITERAL or PREFIXED`);

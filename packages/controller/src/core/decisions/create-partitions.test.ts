@@ -56,7 +56,7 @@ describe('CreatePartitions', () => {
     ['an unknown broker', 3, [[1, 9]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['a duplicate replica', 3, [[1, 1]], ErrorCode.INVALID_REPLICA_ASSIGNMENT],
   ];
-  it.each(rejections)('rejects %s', (_what, count, assignments, errorCode) => {
+  it.each(rejections)('rejects %s', (_case, count, assignments, errorCode) => {
     const harness = cluster();
     expect(grow(harness, count, assignments)).toBe(errorCode);
     expect(harness.state.image.topics.get('t')?.partitions.size).toBe(2);

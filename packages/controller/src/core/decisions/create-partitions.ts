@@ -6,9 +6,9 @@ import type { MetadataRecord, PartitionRecord, TopicImage } from '@tidelog/metad
 import { ErrorCode, type CreatePartitions, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
-import { judgeAssignment } from '../manual-assignment.ts';
+import { checkAssignment } from '../manual-assignment.ts';
 import { newPartitionRecord } from '../new-partition.ts';
-import { rejection, type Rejection, type Verdict } from '../rejection.ts';
+import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
 import { noneActive, placePartitions } from './create-topics.ts';
 
 export type CreatePartitionsRequest = RequestOf<typeof CreatePartitions>;
@@ -24,7 +24,7 @@ export function decideCreatePartitions(
   request: CreatePartitionsRequest,
 ): Decision<CreatePartitionsResponse> {
   const duplicates = duplicatesOf(request.topics.map(({ name }) => name));
-  const tooMany = judgePartitionTotal(context, request);
+  const tooMany = checkPartitionTotal(context, request);
   const records: MetadataRecord[] = [];
   const names = new Set<string>();
   const results: CreatePartitionsResponse['results'][number][] = [];
@@ -45,7 +45,7 @@ export function decideCreatePartitions(
   return { records, response: { results } };
 }
 
-function judgePartitionTotal({ config, image }: DecisionContext, request: CreatePartitionsRequest): Verdict {
+function checkPartitionTotal({ config, image }: DecisionContext, request: CreatePartitionsRequest): MaybeRejection {
   let added = 0;
   for (const { name, count } of request.topics) {
     const existing = image.topics.get(name)?.partitions.size;
@@ -70,7 +70,7 @@ function addPartitions(context: DecisionContext, wanted: CreatePartitionsTopic):
     return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
   if (coordinatorTopics.has(name)) {
-    const detail = `Cannot add partitions to ${name}: coordinators locate their state by its current count of ${existing}.`;
+    const detail = `Cannot add partitions to ${name}: coordinators depend on its partition count (${existing}).`;
     return rejection(ErrorCode.INVALID_PARTITIONS, detail);
   }
   const added = count - existing;
@@ -104,8 +104,8 @@ function assigned(
   const from = topic.partitions.size;
   const replicationFactor = replicationFactorOf(topic);
   for (const [at, replicas] of assignments.entries()) {
-    const verdict = judgeAssignment(context, replicas, replicationFactor);
-    if (verdict !== undefined) return verdict;
+    const failure = checkAssignment(context, replicas, replicationFactor);
+    if (failure !== undefined) return failure;
     const record = newPartitionRecord(context, { topicId: topic.id, partitionId: from + at, replicas });
     if (record === undefined) return rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, noneActive(from + at));
     records.push(record);

@@ -77,7 +77,7 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it.each(rejections)('rejects %s', (_what, name, topic, errorCode) => {
+  it.each(rejections)('rejects %s', (_case, name, topic, errorCode) => {
     const harness = cluster();
     harness.register(4);
     harness.createTopic('taken');

@@ -9,15 +9,15 @@ import { ConfigResourceType } from '@tidelog/config';
 import { randomUuid, zeroUuid, type Uuid } from '@tidelog/core';
 import type { MetadataRecord, PartitionRecord } from '@tidelog/metadata';
 import { ErrorCode, type CreateTopics, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
-import { judgeTopicConfigs } from '../config-changes.ts';
+import { checkTopicConfigs } from '../config-changes.ts';
+import { createdTopicConfigs } from '../created-topic-configs.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { duplicatesOf } from '../lists.ts';
-import { judgeAssignment } from '../manual-assignment.ts';
+import { checkAssignment } from '../manual-assignment.ts';
 import { newPartitionRecord, placementOf } from '../new-partition.ts';
 import { PlacementError } from '../placement.ts';
-import { rejection, type Rejection, type Verdict } from '../rejection.ts';
-import { shownTopicConfigs } from '../shown-configs.ts';
-import { judgeTopicName, TopicCollisions } from '../topic-names.ts';
+import { rejection, type MaybeRejection, type Rejection } from '../rejection.ts';
+import { checkTopicName, TopicCollisions } from '../topic-names.ts';
 
 export type CreateTopicsRequest = RequestOf<typeof CreateTopics>;
 type CreatableTopic = CreateTopicsRequest['topics'][number];
@@ -30,17 +30,17 @@ export function decideCreateTopics(
   request: CreateTopicsRequest,
 ): Decision<CreateTopicsResponse> {
   const duplicates = duplicatesOf(request.topics.map((topic) => topic.name));
-  const tooMany = judgePartitionTotal(context, request);
+  const tooMany = checkPartitionTotal(context, request);
   const records: MetadataRecord[] = [];
   const topics: CreatableTopicResult[] = [];
-  const answered = new Set<string>();
+  const seen = new Set<string>();
   /** The topics created by this request, which are not in the image yet. */
   const created = new TopicCollisions();
   for (const topic of request.topics) {
-    if (answered.has(topic.name)) continue;
-    answered.add(topic.name);
-    const verdict = tooMany ?? judgeTopic(context, topic, { duplicates, created });
-    const outcome = verdict ?? createTopic(context, topic);
+    if (seen.has(topic.name)) continue;
+    seen.add(topic.name);
+    const failure = tooMany ?? checkTopic(context, topic, { duplicates, created });
+    const outcome = failure ?? createTopic(context, topic);
     if ('errorCode' in outcome) {
       topics.push(rejectedTopic(topic.name, outcome));
       continue;
@@ -58,7 +58,7 @@ export function rejectedTopic(name: string, { errorCode, errorMessage }: Rejecti
 }
 
 /** Limits the partitions per request, so that its records do not overload the metadata log or the brokers. */
-function judgePartitionTotal({ config }: DecisionContext, request: CreateTopicsRequest): Verdict {
+function checkPartitionTotal({ config }: DecisionContext, request: CreateTopicsRequest): MaybeRejection {
   let total = 0;
   for (const { assignments, numPartitions } of request.topics) {
     const wanted = numPartitions === -1 ? config.numPartitions : numPartitions;
@@ -71,14 +71,14 @@ function judgePartitionTotal({ config }: DecisionContext, request: CreateTopicsR
   return rejection(ErrorCode.POLICY_VIOLATION, detail);
 }
 
-function judgeTopic(
+function checkTopic(
   context: DecisionContext,
   topic: CreatableTopic,
   { duplicates, created }: { readonly duplicates: ReadonlySet<string>; readonly created: TopicCollisions },
-): Verdict {
+): MaybeRejection {
   const { name, configs } = topic;
   if (duplicates.has(name)) return rejection(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.');
-  const invalid = judgeTopicName(name);
+  const invalid = checkTopicName(name);
   if (invalid !== undefined) return invalid;
   if (context.image.topics.get(name) !== undefined) {
     return rejection(ErrorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
@@ -87,7 +87,7 @@ function judgeTopic(
   if (other !== undefined) {
     return rejection(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic '${name}' collides with existing topic: ${other}`);
   }
-  return judgeTopicConfigs(configs);
+  return checkTopicConfigs(configs);
 }
 
 interface Created {
@@ -117,7 +117,7 @@ function createTopic(context: DecisionContext, topic: CreatableTopic): Created |
       errorMessage: null,
       numPartitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? -1,
-      configs: shownTopicConfigs(context, topic.configs),
+      configs: createdTopicConfigs(context, topic.configs),
     },
   };
 }
@@ -135,8 +135,8 @@ function assigned(context: DecisionContext, topic: CreatableTopic, topicId: Uuid
     if (partitionIndex === inOrder[at - 1]?.partitionIndex) {
       return invalid(`Found multiple manual partition assignments for partition ${partitionIndex}`);
     }
-    const verdict = judgeAssignment(context, brokerIds, replicationFactor);
-    if (verdict !== undefined) return verdict;
+    const failure = checkAssignment(context, brokerIds, replicationFactor);
+    if (failure !== undefined) return failure;
     if (partitionIndex !== at) return invalid('partitions should be a consecutive 0-based integer sequence');
     const record = newPartitionRecord(context, { topicId, partitionId: at, replicas: brokerIds });
     if (record === undefined) return invalid(noneActive(at));

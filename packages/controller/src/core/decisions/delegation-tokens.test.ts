@@ -27,8 +27,10 @@ function change(
   { principal = owner, periodMs = -1 } = {},
 ): number {
   const [token] = harness.state.image.delegationTokens.values();
-  const answer: Expiry = harness.decide((context) => decide(context, { token, principal, periodMs }));
-  return answer.errorCode === ErrorCode.NONE ? answer.expiryTimestampMs - harness.context.wallNow : answer.errorCode;
+  const response: Expiry = harness.decide((context) => decide(context, { token, principal, periodMs }));
+  return response.errorCode === ErrorCode.NONE
+    ? response.expiryTimestampMs - harness.context.wallNow
+    : response.errorCode;
 }
 
 test("a token's lifetime is the requested one, capped by the configured maximum", () => {

@@ -98,8 +98,8 @@ export function hasExpired({ expirationTimestamp }: DelegationTokenImage, wallNo
 }
 
 /** Returns the requested duration capped at the limit, or the limit if the request is not positive. */
-function shorter(limitMs: number, askedMs: number): number {
-  return askedMs > 0 ? Math.min(limitMs, askedMs) : limitMs;
+function shorter(limitMs: number, requestedMs: number): number {
+  return requestedMs > 0 ? Math.min(limitMs, requestedMs) : limitMs;
 }
 
 function rejected(errorCode: ErrorCode): Decision<ErrorCode> {

@@ -70,7 +70,7 @@ describe('DeleteTopics', () => {
       [ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST],
     ],
   ];
-  it.each(rejections)('rejects %s', (_what, topics, errorCodes) => {
+  it.each(rejections)('rejects %s', (_case, topics, errorCodes) => {
     const harness = cluster();
     expect(remove(harness, topics)).toEqual(errorCodes);
     expect(harness.state.image.topics.size).toBe(1);

@@ -15,10 +15,10 @@ function imbalanced(): CoreHarness {
       [3, 2],
     ],
   });
-  harness.silence(1);
+  harness.expireSessions(1);
   harness.heartbeat(1);
   const { topics, cluster } = harness.state.image;
-  const wish = {
+  const proposal = {
     partitionIndex: 0,
     leaderEpoch: 1,
     newIsr: [2, 1],
@@ -27,7 +27,7 @@ function imbalanced(): CoreHarness {
     partitionEpoch: 1,
   };
   const topicId = topics.get('t')?.id ?? '';
-  const request = { brokerId: 2, brokerEpoch: cluster.brokerEpoch(2), topics: [{ topicId, partitions: [wish] }] };
+  const request = { brokerId: 2, brokerEpoch: cluster.brokerEpoch(2), topics: [{ topicId, partitions: [proposal] }] };
   harness.decide((context) => decideAlterPartition(context, request));
   return harness;
 }
@@ -62,14 +62,14 @@ describe('ElectLeaders', () => {
 
   it('returns PREFERRED_LEADER_NOT_AVAILABLE if the preferred leader is fenced', () => {
     const harness = imbalanced();
-    harness.silence(1);
+    harness.expireSessions(1);
     expect(codes(elect(harness, 0, [0]))).toEqual([[0, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE]]);
   });
 
   it('elects an out-of-sync replica in an unclean election', () => {
     const harness = imbalanced();
-    harness.silence(1);
-    harness.silence(2);
+    harness.expireSessions(1);
+    harness.expireSessions(2);
     expect(harness.partition('t').leader).toBe(-1);
     expect(codes(elect(harness, 1, [0]))).toEqual([[0, ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE]]);
     harness.heartbeat(1);

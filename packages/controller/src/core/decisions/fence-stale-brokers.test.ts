@@ -45,7 +45,7 @@ it('also removes a broker from partitions that were created between two fencing 
   harness.apply(first?.records ?? []);
   harness.createTopic('later', { numPartitions: 30, replicationFactor: 3 });
   expect(heldBy(harness, 'later', 1)).toBe(30);
-  harness.silence(1);
+  harness.expireSessions(1);
   expect(harness.state.image.cluster.broker(1)?.fenced).toBe(true);
   expect([heldBy(harness, 'many', 1), heldBy(harness, 'later', 1)]).toEqual([0, 0]);
 });

@@ -30,7 +30,7 @@ export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | 
       context.sessions.remove(brokerId);
       continue;
     }
-    const leaving = planBrokerLeaving(context, { brokerId, most: recordsAtOnce });
+    const leaving = planBrokerLeaving(context, { brokerId, maxChanges: recordsAtOnce });
     const unfinished = leaving.length === recordsAtOnce;
     const records = unfinished ? leaving : [...leaving, fencing(broker)];
     context.sessions.leadershipsTaken(brokerId, context.nextOffset + records.length - 1);

@@ -25,11 +25,11 @@ export function decideListPartitionReassignments(
 }
 
 function ongoing(topic: TopicImage, wanted: readonly number[] | undefined): OngoingReassignment[] {
-  const moves: OngoingReassignment[] = [];
+  const reassignments: OngoingReassignment[] = [];
   for (const [partitionIndex, { replicas, addingReplicas, removingReplicas }] of topic.partitions) {
     if (addingReplicas.length === 0 && removingReplicas.length === 0) continue;
     if (wanted !== undefined && !wanted.includes(partitionIndex)) continue;
-    moves.push({ partitionIndex, replicas, addingReplicas, removingReplicas });
+    reassignments.push({ partitionIndex, replicas, addingReplicas, removingReplicas });
   }
-  return moves;
+  return reassignments;
 }

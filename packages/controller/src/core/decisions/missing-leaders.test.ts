@@ -7,7 +7,7 @@ test('the periodic check elects the remaining leaders if unfencing was only part
   const harness = new CoreHarness();
   harness.bringUp([1]);
   harness.createTopic('t', { assignments: [[1], [1], [1]] });
-  harness.silence(1);
+  harness.expireSessions(1);
   const request = {
     brokerId: 1,
     brokerEpoch: harness.state.image.cluster.brokerEpoch(1),

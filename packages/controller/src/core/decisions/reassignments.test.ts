@@ -63,8 +63,8 @@ describe('AlterPartitionReassignments', () => {
     const topics = [{ topicId, partitions: [{ partitionIndex: 0, leaderEpoch, partitionEpoch, ...isr }] }];
     const brokerEpoch = harness.state.image.cluster.brokerEpoch(1);
     harness.decide((context) => decideAlterPartition(context, { brokerId: 1, brokerEpoch, topics }));
-    harness.silence(1);
-    harness.silence(2);
+    harness.expireSessions(1);
+    harness.expireSessions(2);
     expect(harness.partition('u')).toMatchObject({ leader: -1, isr: [], elr: [2] });
     expect(reassign(harness, null, { topic: 'u' })).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
     harness.heartbeat(2);
@@ -92,7 +92,7 @@ describe('AlterPartitionReassignments', () => {
     ['a disallowed replication factor change', [1, 2], { resize: false }, ErrorCode.INVALID_REPLICATION_FACTOR],
     ['a cancellation without a reassignment', null, {}, ErrorCode.NO_REASSIGNMENT_IN_PROGRESS],
   ];
-  it.each(rejections)('rejects %s', (_what, replicas, options, errorCode) => {
+  it.each(rejections)('rejects %s', (_case, replicas, options, errorCode) => {
     const harness = cluster();
     const before = harness.nextOffset;
     expect(reassign(harness, replicas, options)).toBe(errorCode);

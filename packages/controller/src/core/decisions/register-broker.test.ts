@@ -36,7 +36,7 @@ describe('BrokerRegistration', () => {
       ErrorCode.UNSUPPORTED_VERSION,
     ],
   ];
-  it.each(rejections)('rejects %s', (_what, options, errorCode) => {
+  it.each(rejections)('rejects %s', (_case, options, errorCode) => {
     const harness = new CoreHarness();
     expect(harness.register(1, options)).toMatchObject({ errorCode, brokerEpoch: -1 });
     expect(harness.state.image.cluster.broker(1)).toBeUndefined();
@@ -52,7 +52,7 @@ describe('BrokerRegistration', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     expect(harness.register(1).errorCode).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
-    harness.silence(1);
+    harness.expireSessions(1);
     expect(harness.register(1).errorCode).toBe(ErrorCode.NONE);
   });
 
@@ -86,7 +86,7 @@ describe('BrokerRegistration', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
-    harness.silence(1);
+    harness.expireSessions(1);
     const previousBrokerEpoch = harness.state.image.cluster.brokerEpoch(1);
     harness.apply([{ type: 'unregisterBroker', brokerId: 1, brokerEpoch: previousBrokerEpoch }]);
     expect(harness.partition('t')).toMatchObject({ elr: [1] });

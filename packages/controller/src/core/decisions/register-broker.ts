@@ -12,7 +12,7 @@ import type { Decision, DecisionContext } from '../decision.ts';
 import { isReservedDirectory } from '../directories.ts';
 import { hasDuplicates } from '../lists.ts';
 import { planBrokerLeaving } from '../partition-changes.ts';
-import { rejection, type Verdict } from '../rejection.ts';
+import { rejection, type MaybeRejection } from '../rejection.ts';
 import { unsupportedFeature } from '../supported-features.ts';
 
 export type BrokerRegistrationRequest = RequestOf<typeof BrokerRegistration>;
@@ -24,10 +24,10 @@ export function decideRegisterBroker(
 ): Decision<ResponseInputOf<typeof BrokerRegistration>> & { readonly detail?: string } {
   const { brokerId, incarnationId } = request;
   const existing = context.image.cluster.broker(brokerId);
-  const verdict = judge(context, request, existing);
-  if (verdict !== undefined) {
-    const response = { errorCode: verdict.errorCode, brokerEpoch: -1 };
-    return { records: [], response, detail: verdict.errorMessage };
+  const failure = check(context, request, existing);
+  if (failure !== undefined) {
+    const response = { errorCode: failure.errorCode, brokerEpoch: -1 };
+    return { records: [], response, detail: failure.errorMessage };
   }
   const isSame = existing?.incarnationId === incarnationId;
   // Treat a broker without a registration as unclean, because the state of its disks is unknown.
@@ -40,11 +40,11 @@ export function decideRegisterBroker(
   return { records, response: { errorCode: ErrorCode.NONE, brokerEpoch }, divisible: true };
 }
 
-function judge(
+function check(
   context: DecisionContext,
   request: BrokerRegistrationRequest,
   existing: BrokerImage | undefined,
-): Verdict {
+): MaybeRejection {
   if (request.clusterId !== context.clusterId) {
     const detail = `Expected cluster ID ${context.clusterId}, but got cluster ID ${request.clusterId}`;
     return rejection(ErrorCode.INCONSISTENT_CLUSTER_ID, detail);
@@ -59,11 +59,14 @@ function judge(
       'the broker has just restarted, registration succeeds once the old session expires.';
     return rejection(ErrorCode.DUPLICATE_BROKER_REGISTRATION, detail);
   }
-  return judgeDirectories(context, request) ?? judgeFeatures(context, request);
+  return checkDirectories(context, request) ?? checkFeatures(context, request);
 }
 
-function judgeDirectories({ image }: DecisionContext, { brokerId, logDirs }: BrokerRegistrationRequest): Verdict {
-  const invalid = (detail: string): Verdict => rejection(ErrorCode.INVALID_REGISTRATION, detail);
+function checkDirectories(
+  { image }: DecisionContext,
+  { brokerId, logDirs }: BrokerRegistrationRequest,
+): MaybeRejection {
+  const invalid = (detail: string): MaybeRejection => rejection(ErrorCode.INVALID_REGISTRATION, detail);
   if (logDirs.length === 0) return invalid('No directories specified in request');
   const reserved = logDirs.find(isReservedDirectory);
   if (reserved !== undefined) return invalid(`Reserved directory ID in request: ${reserved}`);
@@ -75,7 +78,7 @@ function judgeDirectories({ image }: DecisionContext, { brokerId, logDirs }: Bro
   return undefined;
 }
 
-function judgeFeatures({ image }: DecisionContext, { brokerId, features }: BrokerRegistrationRequest): Verdict {
+function checkFeatures({ image }: DecisionContext, { brokerId, features }: BrokerRegistrationRequest): MaybeRejection {
   const detail = unsupportedFeature(image.features, features);
   return detail === undefined
     ? undefined

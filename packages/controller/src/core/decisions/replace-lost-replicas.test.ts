@@ -27,7 +27,7 @@ const without = (count: number): Record<number, null> =>
 function lost3(racks: Readonly<Record<number, string | null>> = without(4)): Cluster {
   const cluster = new Cluster(racks);
   cluster.createTopic('t', { assignments: [[1, 2, 3]] });
-  cluster.silence(3);
+  cluster.expireSessions(3);
   return cluster;
 }
 
@@ -48,7 +48,7 @@ test('an unfinished replacement is canceled when the offline broker returns', ()
   cluster.heartbeat(3);
   cluster.later(1000);
   expect(cluster.partition('t')).toMatchObject({ replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] });
-  cluster.silence(3);
+  cluster.expireSessions(3);
   expect(cluster.later(1000), 'the offline timer restarts').toEqual([]);
 });
 
@@ -56,7 +56,7 @@ test('no replacement starts while several brokers of a small cluster are offline
   const cluster = lost3(without(6));
   cluster.later(0);
   cluster.createTopic('u', { assignments: [[1, 2, 4]] });
-  cluster.silence(3, 4);
+  cluster.expireSessions(3, 4);
   expect(cluster.later(afterMs)).toEqual([]);
   cluster.register(4);
   cluster.heartbeat(4);
@@ -66,7 +66,7 @@ test('no replacement starts while several brokers of a small cluster are offline
 test('replacements start in a large cluster if at most 10% of the brokers are offline', () => {
   const cluster = lost3(without(20));
   cluster.createTopic('u', { assignments: [[1, 3, 4]] });
-  cluster.silence(3, 4);
+  cluster.expireSessions(3, 4);
   cluster.later(0);
   expect(cluster.later(afterMs)).toHaveLength(2);
 });
@@ -74,7 +74,7 @@ test('replacements start in a large cluster if at most 10% of the brokers are of
 test('an offline broker without replicas does not count toward the offline limit', () => {
   const cluster = new Cluster(without(6));
   cluster.createTopic('t', { assignments: [[1, 2, 4]] });
-  cluster.silence(3, 4);
+  cluster.expireSessions(3, 4);
   cluster.later(0);
   expect(cluster.later(afterMs)).toHaveLength(1);
 });
@@ -90,7 +90,7 @@ test('a replacement does not reduce the number of racks of a partition', () => {
 test('concurrent reassignments are limited to the number of active brokers', () => {
   const busy = new Cluster(without(4));
   busy.createTopic('many', { assignments: Array.from({ length: 9 }, () => [1, 2, 3]) });
-  busy.silence(3);
+  busy.expireSessions(3);
   busy.later(0);
   expect(busy.later(afterMs)).toHaveLength(3);
   expect(busy.later(1000)).toEqual([]);
@@ -102,7 +102,7 @@ test('no replacement starts without a spare broker or without a partition leader
   expect(three.later(afterMs)).toEqual([]);
   const single = new Cluster(without(4));
   single.createTopic('t', { assignments: [[3]] });
-  single.silence(3);
+  single.expireSessions(3);
   single.later(0);
   expect(single.later(afterMs)).toEqual([]);
 });

@@ -13,12 +13,12 @@
  * - Concurrent reassignments, including manual ones, are limited to the number of active brokers.
  */
 import type { MetadataRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
-import type { Absences, Replacement } from '../absences.ts';
+import { takesReplicas } from '../cordoned-directories.ts';
 import type { DecisionContext } from '../decision.ts';
 import { without } from '../lists.ts';
+import type { OfflineBrokers, Replacement } from '../offline-brokers.ts';
 import { noLeader } from '../partition-change.ts';
 import { topicsOf } from '../partition-changes.ts';
-import { takesReplicas } from '../room.ts';
 import { decideAlterPartitionReassignments } from './alter-partition-reassignments.ts';
 
 export interface LostReplicas {
@@ -30,59 +30,62 @@ export interface LostReplicas {
 
 export function decideReplaceLostReplicas(context: DecisionContext): LostReplicas {
   const { config, index, now, sessions } = context;
-  const { absences } = sessions;
+  const { offlineBrokers } = sessions;
   const { cluster } = context.image;
-  const away = index.holders().filter((id) => !cluster.isActive(id));
-  absences.look(away, now);
-  const returned = takeBack(context, absences);
+  const offline = index.holders().filter((id) => !cluster.isActive(id));
+  offlineBrokers.update(offline, now);
+  const returned = cancelForReturnedBrokers(context, offlineBrokers);
   const serving = [...cluster.brokers.keys()].filter((id) => cluster.isActive(id));
-  const most = Math.max(1, Math.floor((serving.length + away.length) / 10));
-  if (away.length === 0 || away.length > most) return { records: returned, begun: [] };
-  const lost = absences.longerThan(config.replaceLostReplicasAfterMs, now);
+  const maxOffline = Math.max(1, Math.floor((serving.length + offline.length) / 10));
+  if (offline.length === 0 || offline.length > maxOffline) return { records: returned, begun: [] };
+  const lost = offlineBrokers.longerThan(config.replaceLostReplicasAfterMs, now);
   const substitutes = new Substitutes(context);
   const begun: Replacement[] = [];
   const records: MetadataRecord[] = [...returned];
-  let room = serving.length - index.reassigning.total;
+  let remainingSlots = serving.length - index.reassigning.total;
   for (const { topic, partitionId, partition, brokerId } of replicasOn(context, lost)) {
-    if (room <= 0) break;
+    if (remainingSlots <= 0) break;
     const substitute = substitutes.take(partition, brokerId);
     if (substitute === undefined) continue;
     const replicas = partition.replicas.map((id) => (id === brokerId ? substitute : id));
     records.push(...reassign(context, { topic: topic.name, partitionId, replicas }));
     begun.push({ topic: topic.name, partitionId, lost: brokerId });
-    room--;
+    remainingSlots--;
   }
-  const isFirst = begun.length > 0 && absences.replacements.length === 0;
-  absences.began(begun);
+  const isFirst = begun.length > 0 && offlineBrokers.replacements.length === 0;
+  offlineBrokers.began(begun);
   return { records, begun, notice: isFirst ? noticeOf(lost) : undefined };
 }
 
 function noticeOf(lost: readonly number[]): string {
-  const who = `broker ${lost.join(' and ')}`;
+  const brokers = `broker ${lost.join(' and ')}`;
   return (
-    `${who} has been offline for longer than replace.lost.replicas.after.ms; reassigning its replicas to other ` +
+    `${brokers} has been offline for longer than replace.lost.replicas.after.ms; reassigning its replicas to other ` +
     'brokers'
   );
 }
 
 /** Cancels this controller's unfinished replacements for brokers that are active again. */
-function takeBack(context: DecisionContext, absences: Absences): MetadataRecord[] {
+function cancelForReturnedBrokers(context: DecisionContext, offlineBrokers: OfflineBrokers): MetadataRecord[] {
   const { cluster, topics } = context.image;
   const isMoving = ({ topic, partitionId, lost }: Replacement): boolean =>
     topics.get(topic)?.partitions.get(partitionId)?.removingReplicas.includes(lost) === true;
-  absences.forget((one) => !isMoving(one));
-  const returned = absences.replacements.filter(({ lost }) => cluster.isActive(lost));
-  absences.forget((one) => returned.includes(one));
+  offlineBrokers.forget((one) => !isMoving(one));
+  const returned = offlineBrokers.replacements.filter(({ lost }) => cluster.isActive(lost));
+  offlineBrokers.forget((one) => returned.includes(one));
   return returned.flatMap(({ topic, partitionId }) => reassign(context, { topic, partitionId, replicas: null }));
 }
 
-interface Wish {
+interface ReplicaTarget {
   readonly topic: string;
   readonly partitionId: number;
   readonly replicas: number[] | null;
 }
 
-function reassign(context: DecisionContext, { topic, partitionId, replicas }: Wish): readonly MetadataRecord[] {
+function reassign(
+  context: DecisionContext,
+  { topic, partitionId, replicas }: ReplicaTarget,
+): readonly MetadataRecord[] {
   const topics = [{ name: topic, partitions: [{ partitionIndex: partitionId, replicas }] }];
   const request = { timeoutMs: 0, allowReplicationFactorChange: false, topics };
   return decideAlterPartitionReassignments(context, request).records;

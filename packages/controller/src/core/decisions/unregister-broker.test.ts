@@ -14,7 +14,7 @@ describe('UnregisterBroker', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', twoInSync);
-    harness.silence(1);
+    harness.expireSessions(1);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [1] });
     expect(unregister(harness, 1)).toBe(ErrorCode.NONE);
     expect(harness.partition('t')).toMatchObject({ isr: [2], elr: [] });
@@ -24,9 +24,9 @@ describe('UnregisterBroker', () => {
     const harness = new CoreHarness();
     harness.bringUp([1, 2]);
     harness.createTopic('t', twoInSync);
-    harness.silence(1);
+    harness.expireSessions(1);
     unregister(harness, 1);
-    harness.silence(2);
+    harness.expireSessions(2);
     harness.bringUp([1]);
     expect(harness.partition('t')).toMatchObject({ isr: [], elr: [2], leader: -1 });
   });

@@ -9,7 +9,7 @@ import { ErrorCode, type RequestOf, type ResponseInputOf, type UpdateFeatures } 
 import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { topicsOf } from '../partition-changes.ts';
-import { rejection, type Rejection, type Verdict } from '../rejection.ts';
+import { rejection, type Rejection, type MaybeRejection } from '../rejection.ts';
 import { elrFeature, isElrEnabled } from '../topic-settings.ts';
 import { planElrSafety } from './bootstrap.ts';
 
@@ -29,33 +29,33 @@ export function decideUpdateFeatures(
   apiVersion: number,
 ): Decision<UpdateFeaturesResponse> {
   const updates = request.featureUpdates;
-  const verdict = judgeUpdates(context, updates, apiVersion);
-  if (verdict !== undefined) return { records: [], response: { ...verdict, results: [] } };
+  const failure = checkUpdates(context, updates, apiVersion);
+  if (failure !== undefined) return { records: [], response: { ...failure, results: [] } };
   const records = request.validateOnly ? [] : updates.flatMap((update) => recordsOf(context, update));
   const results = updates.map(({ feature }) => ({ feature, errorCode: ErrorCode.NONE, errorMessage: null }));
   return { records, response: { errorCode: ErrorCode.NONE, errorMessage: null, results } };
 }
 
-function judgeUpdates(context: DecisionContext, updates: readonly FeatureUpdate[], apiVersion: number): Verdict {
+function checkUpdates(context: DecisionContext, updates: readonly FeatureUpdate[], apiVersion: number): MaybeRejection {
   if (hasDuplicates(updates.map(({ feature }) => feature))) {
     return rejection(ErrorCode.INVALID_REQUEST, 'A feature appears more than once in the request.');
   }
   for (const update of updates) {
-    const verdict = judgeUpdate(context, update, upgradeTypeOf(update, apiVersion));
-    if (verdict === undefined) continue;
-    const errorMessage = `No features were updated because the ${update.feature} update is invalid: ${verdict.errorMessage}`;
-    return { ...verdict, errorMessage };
+    const failure = checkUpdate(context, update, upgradeTypeOf(update, apiVersion));
+    if (failure === undefined) continue;
+    const errorMessage = `No features were updated. Invalid update of ${update.feature}: ${failure.errorMessage}`;
+    return { ...failure, errorMessage };
   }
   const levels = new Map(context.image.features);
   for (const { feature, maxVersionLevel } of updates) levels.set(feature, maxVersionLevel);
   if ((levels.get(elrFeature) ?? 0) > 0 && (levels.get(metadataVersion) ?? 0) < elrMetadataVersion) {
     return invalid(`${elrFeature} requires ${metadataVersion} ${elrMetadataVersion} or higher.`);
   }
-  return isElrEnabled(context.image) && levels.get(elrFeature) === 0 ? judgeWithoutElr(context) : undefined;
+  return isElrEnabled(context.image) && levels.get(elrFeature) === 0 ? checkWithoutElr(context) : undefined;
 }
 
 /** Rejects disabling ELR if a partition has an empty ISR, because that partition could not elect a leader again. */
-function judgeWithoutElr(context: DecisionContext): Verdict {
+function checkWithoutElr(context: DecisionContext): MaybeRejection {
   for (const { name, partitions } of topicsOf(context, context.index.leaderless.topics())) {
     for (const [partitionId, { isr }] of partitions) {
       if (isr.length > 0) continue;
@@ -71,7 +71,7 @@ function upgradeTypeOf({ upgradeType, allowDowngrade }: FeatureUpdate, apiVersio
   return allowDowngrade ? UpgradeType.SAFE_DOWNGRADE : UpgradeType.UPGRADE;
 }
 
-function judgeUpdate({ image, config }: DecisionContext, update: FeatureUpdate, upgradeType: number): Verdict {
+function checkUpdate({ image, config }: DecisionContext, update: FeatureUpdate, upgradeType: number): MaybeRejection {
   const { feature, maxVersionLevel: level } = update;
   const { UPGRADE, SAFE_DOWNGRADE, UNSAFE_DOWNGRADE } = UpgradeType;
   if (upgradeType !== UPGRADE && upgradeType !== SAFE_DOWNGRADE && upgradeType !== UNSAFE_DOWNGRADE) {
@@ -93,10 +93,10 @@ function judgeUpdate({ image, config }: DecisionContext, update: FeatureUpdate, 
   if (level < current && feature === metadataVersion && upgradeType === UNSAFE_DOWNGRADE) {
     return invalid(`Unsafe ${metadataVersion} downgrades are not supported.`);
   }
-  return judgeNodes(image.cluster, feature, level);
+  return checkNodes(image.cluster, feature, level);
 }
 
-function judgeNodes(cluster: DecisionContext['image']['cluster'], feature: string, level: number): Verdict {
+function checkNodes(cluster: DecisionContext['image']['cluster'], feature: string, level: number): MaybeRejection {
   const supports = (features: readonly SupportedFeature[]): boolean => {
     if (level === 0) return true;
     const range = features.find(({ name }) => name === feature);

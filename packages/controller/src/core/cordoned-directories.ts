@@ -13,7 +13,7 @@ export function takesReplicas({ logDirs, cordonedLogDirs }: Directories): boolea
 }
 
 /** Returns true if the broker's replica of the partition is in a log directory that is not cordoned. */
-export function hasRoomFor(
+export function isReplicaUncordoned(
   { replicas, directories }: Pick<PartitionImage, 'replicas' | 'directories'>,
   broker: Directories & Pick<BrokerImage, 'id'>,
 ): boolean {

@@ -7,7 +7,7 @@ import { decideReplaceLostReplicas } from './decisions/replace-lost-replicas.ts'
 import { decideMissingLeaders } from './decisions/missing-leaders.ts';
 import type { PeriodicWork } from './periodic-work.ts';
 
-export interface OwnDecision {
+export interface PeriodicDecision {
   readonly records: readonly MetadataRecord[];
   /** True if more work of the same kind remains for a later event loop iteration. */
   readonly unfinished?: boolean;
@@ -16,15 +16,15 @@ export interface OwnDecision {
 }
 
 /** Excludes fencing, which runs in its own loop because each broker's result depends on the previous one. */
-type OwnWork = Exclude<PeriodicWork, 'fenceStaleBrokers'>;
+type PeriodicTask = Exclude<PeriodicWork, 'fenceStaleBrokers'>;
 
-const decisions: Readonly<Record<OwnWork, (context: DecisionContext) => OwnDecision>> = {
+const decisions: Readonly<Record<PeriodicTask, (context: DecisionContext) => PeriodicDecision>> = {
   balancePreferredLeaders: decideBalancePreferredLeaders,
   electMissingLeaders: (context) => ({ records: decideMissingLeaders(context) }),
   replaceLostReplicas: decideReplaceLostReplicas,
   removeExpiredTokens: (context) => ({ records: decideRemoveExpiredTokens(context) }),
 };
 
-export function decideOwn(work: OwnWork, context: DecisionContext): OwnDecision {
+export function decidePeriodic(work: PeriodicTask, context: DecisionContext): PeriodicDecision {
   return decisions[work](context);
 }

@@ -4,7 +4,7 @@ import { ConfigsImage, resourceKey } from '@tidelog/metadata';
 import type { TopicConfigs } from './config-changes.ts';
 import type { DecisionContext } from './decision.ts';
 
-export interface ShownConfig {
+export interface CreatedTopicConfig {
   readonly name: string;
   readonly value: string | null;
   readonly readOnly: boolean;
@@ -17,13 +17,13 @@ type ConfigsContext = Pick<DecisionContext, 'image' | 'config'>;
 /** The cached effective configs of a topic without overrides, valid for the given cluster defaults. */
 interface Defaults {
   readonly clusterDefault: ConfigTexts;
-  readonly shown: readonly ShownConfig[];
+  readonly shown: readonly CreatedTopicConfig[];
 }
 
 /** Caches the defaults per static configuration, because most topics are created without overrides. */
 const defaultsOf = new WeakMap<ConfigTexts, Defaults>();
 
-export function shownTopicConfigs(context: ConfigsContext, configs: TopicConfigs): readonly ShownConfig[] {
+export function createdTopicConfigs(context: ConfigsContext, configs: TopicConfigs): readonly CreatedTopicConfig[] {
   if (configs.length > 0) return compute(context, configs);
   const { staticConfigs } = context.config;
   const clusterDefault = context.image.configs.clusterDefault();
@@ -34,7 +34,7 @@ export function shownTopicConfigs(context: ConfigsContext, configs: TopicConfigs
   return shown;
 }
 
-function compute({ image, config }: ConfigsContext, configs: TopicConfigs): ShownConfig[] {
+function compute({ image, config }: ConfigsContext, configs: TopicConfigs): CreatedTopicConfig[] {
   const texts = new Map(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
   const name = '';
   const overlay = new ConfigsImage(image.configs.byResource.set(resourceKey(ConfigResourceType.TOPIC, name), texts));

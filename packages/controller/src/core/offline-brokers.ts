@@ -12,7 +12,7 @@ export interface Replacement {
   readonly lost: number;
 }
 
-export class Absences {
+export class OfflineBrokers {
   readonly #since = new Map<number, Millis>();
   #replacements: readonly Replacement[] = [];
 
@@ -22,9 +22,9 @@ export class Absences {
   }
 
   /** Updates the set of offline brokers, recording `now` for those that are newly offline. */
-  look(away: readonly number[], now: Millis): void {
-    for (const id of this.#since.keys()) if (!away.includes(id)) this.#since.delete(id);
-    for (const id of away) if (!this.#since.has(id)) this.#since.set(id, now);
+  update(offline: readonly number[], now: Millis): void {
+    for (const id of this.#since.keys()) if (!offline.includes(id)) this.#since.delete(id);
+    for (const id of offline) if (!this.#since.has(id)) this.#since.set(id, now);
   }
 
   /** Returns the brokers that have been offline for at least `durationMs`. */
