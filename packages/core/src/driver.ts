@@ -51,10 +51,10 @@ export class Driver<Input, Effect> {
   #schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#options.world.timers.endOfTurn(() => this.#turn());
+    this.#options.world.timers.endOfTurn(() => this.#runBatch());
   }
 
-  #turn(): void {
+  #runBatch(): void {
     this.#scheduled = false;
     if (this.#stopped) return;
     const { world, core, tick, perform } = this.#options;

@@ -60,13 +60,13 @@ test('an endOfTurn callback that throws does not prevent later callbacks from ru
   timers.endOfTurn(() => {
     throw new Error('bug');
   });
-  timers.endOfTurn(() => seen.push('behind'));
+  timers.endOfTurn(() => seen.push('next'));
   await nextTurn();
   for (const listener of listeners) process.on('uncaughtException', listener);
   timers.endOfTurn(() => seen.push('later'));
   await nextTurn();
   expect(errors).toMatchObject([{ message: 'bug' }]);
-  expect(seen).toEqual(['behind', 'later']);
+  expect(seen).toEqual(['next', 'later']);
 });
 
 test('a timer fires once, and a canceled timer does not fire', async () => {

@@ -86,14 +86,14 @@ function dial({ port }: ListeningSocket, tls: NonNullable<Parameters<Network['co
 }
 
 const alice = { subject: 'C=DE\nO=Acme\\, Inc.\nOU=Billing\nCN=alice' };
-const nameless = { subject: undefined };
-const silent = { code: 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE' };
-const foreign = { code: 'SELF_SIGNED_CERT_IN_CHAIN' };
+const anonymous = { subject: undefined };
+const noCertificate = { code: 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE' };
+const untrusted = { code: 'SELF_SIGNED_CERT_IN_CHAIN' };
 
 test.each([
-  ['required', mutual, [alice, silent, foreign]],
-  ['requested', { ...mutual, rejectUnauthorized: false }, [alice, nameless, foreign]],
-  ['not requested', testNode, [nameless, nameless, nameless]],
+  ['required', mutual, [alice, noCertificate, untrusted]],
+  ['requested', { ...mutual, rejectUnauthorized: false }, [alice, anonymous, untrusted]],
+  ['not requested', testNode, [anonymous, anonymous, anonymous]],
 ])('the listener identifies clients correctly when a client certificate is %s', async (_, options, expected) => {
   let trusted = testCa;
   const { listening, outcomes, close } = await listen(() => ({ ...options, ca: trusted }));
