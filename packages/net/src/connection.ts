@@ -256,9 +256,9 @@ export class Connection {
   #expectUse(withinMs: Millis): void {
     this.#idleCheck = this.#deadlines.after(withinMs, () => {
       const { world, maxIdleMs } = this.#options;
-      const leftMs = this.#lastUse + maxIdleMs - world.clock.monotonic();
+      const remainingMs = this.#lastUse + maxIdleMs - world.clock.monotonic();
       if (this.#link === undefined) return;
-      if (leftMs > 0) this.#expectUse(leftMs);
+      if (remainingMs > 0) this.#expectUse(remainingMs);
       else if (this.#link.inFlight > 0) this.#expectUse(maxIdleMs);
       else
         this.#link.close(

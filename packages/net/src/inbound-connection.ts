@@ -312,9 +312,9 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     const idleMs = world.clock.monotonic() - this.#lastActivity;
     const isOpen = this.#state === 'open' && !this.#hasPeerEnded;
     const isAwaitingResponse = isOpen && this.#pipeline.size > 0 && !this.#outbox.isBackpressured;
-    const leftMs = isAwaitingResponse ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
-    if (leftMs > 0) {
-      this.#idleCheck = deadlines.after(leftMs, () => this.#checkIdle());
+    const remainingMs = isAwaitingResponse ? limits.connectionsMaxIdleMs : limits.connectionsMaxIdleMs - idleMs;
+    if (remainingMs > 0) {
+      this.#idleCheck = deadlines.after(remainingMs, () => this.#checkIdle());
       return;
     }
     metrics.expiredConnections.add(1, { listener: this.peer.listenerName });

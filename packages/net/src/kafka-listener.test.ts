@@ -175,8 +175,8 @@ test('a broker returns REBOOTSTRAP_REQUIRED to a client that expects another nod
   ];
   expectations.forEach((expected, id) => client.apiVersions(5, id, expected));
   await until(() => client.frames.length === expectations.length);
-  const answers = client.frames.map((_, at) => versionsOf(client, at, 5));
-  expect(answers.map(({ errorCode }) => errorName(errorCode))).toEqual([
+  const responses = client.frames.map((_, at) => versionsOf(client, at, 5));
+  expect(responses.map(({ errorCode }) => errorName(errorCode))).toEqual([
     'NONE',
     'NONE',
     'REBOOTSTRAP_REQUIRED',
@@ -184,7 +184,7 @@ test('a broker returns REBOOTSTRAP_REQUIRED to a client that expects another nod
     'INVALID_REQUEST',
     'INVALID_REQUEST',
   ]);
-  expect(answers.map(({ apiKeys }) => apiKeys.length > 0)).toEqual([true, true, false, false, false, false]);
+  expect(responses.map(({ apiKeys }) => apiKeys.length > 0)).toEqual([true, true, false, false, false, false]);
   expect(log.warnings).toHaveLength(1);
 });
 

@@ -113,9 +113,9 @@ export class PartialFrames {
     if (holder.isPaused) partial.beganAt = now;
     const { partialFrameTimeoutMs, partialFrameMinBytesPerSecond } = this.#limits;
     const allowedMs = partialFrameTimeoutMs + (partial.bytes / partialFrameMinBytesPerSecond) * 1000;
-    const leftMs = partial.beganAt + allowedMs - now;
-    if (leftMs <= 0) return this.#drop(holder, 'slow');
+    const remainingMs = partial.beganAt + allowedMs - now;
+    if (remainingMs <= 0) return this.#drop(holder, 'slow');
     // Check again within the base timeout, so that the next frame does not inherit this frame's extended deadline.
-    partial.check = this.#deadlines.after(Math.min(leftMs, partialFrameTimeoutMs), () => this.#check(holder));
+    partial.check = this.#deadlines.after(Math.min(remainingMs, partialFrameTimeoutMs), () => this.#check(holder));
   }
 }

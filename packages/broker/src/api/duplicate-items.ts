@@ -3,7 +3,7 @@
  * but can take megabytes in the response, so duplicates would allow an amplification attack.
  */
 export function distinctItems<T>(items: readonly T[], keyOf: (one: T) => unknown): readonly T[] {
-  return firstOfEach(items, keyOf).once;
+  return firstOfEach(items, keyOf).distinct;
 }
 
 export interface DistinctPartitions<Partition> {
@@ -26,8 +26,8 @@ export function distinctPartitions<Partition>(
     else for (const partition of partitions) before.push(partition);
   }
   return Array.from(byName, ([name, partitions]) => {
-    const { once, repeated } = firstOfEach(partitions, indexOf);
-    return { name, partitions: once, repeated };
+    const { distinct, repeated } = firstOfEach(partitions, indexOf);
+    return { name, partitions: distinct, repeated };
   });
 }
 
@@ -35,7 +35,7 @@ export function distinctPartitions<Partition>(
 export function firstOfEach<T>(
   items: readonly T[],
   keyOf: (one: T) => unknown,
-): { once: readonly T[]; repeated: Set<T> } {
+): { distinct: readonly T[]; repeated: Set<T> } {
   const byKey = new Map<unknown, T>();
   const repeated = new Set<T>();
   for (const one of items) {
@@ -44,5 +44,5 @@ export function firstOfEach<T>(
     if (first === undefined) byKey.set(key, one);
     else repeated.add(first);
   }
-  return { once: repeated.size === 0 ? items : [...byKey.values()], repeated };
+  return { distinct: repeated.size === 0 ? items : [...byKey.values()], repeated };
 }

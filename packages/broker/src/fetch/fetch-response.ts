@@ -53,7 +53,7 @@ function recordSent(result: PartitionResult, session: FetchSession): void {
   partition.sentHighWatermark = isError ? -1 : result.highWatermark;
   partition.sentLogStartOffset = result.logStartOffset;
   const isRegular = !isError && result.divergingEpoch === undefined && result.preferredReadReplica === undefined;
-  const isClean = isRegular && result.records.byteLength === 0 && !result.isCutShort;
+  const isClean = isRegular && result.records.byteLength === 0 && !result.hasUnsentData;
   if (isClean && partition.changes === result.changesAtRead) partition.dirty = false;
   session.settle(partition, result.records.byteLength > 0);
 }

@@ -52,7 +52,7 @@ export class FetchRound {
     this.#bytes += size;
     this.#remaining = Math.max(0, this.#remaining - size);
     if (isUrgent(result) || result.isFromDisk) this.#isUrgent = true;
-    if (mustRespond(result) || result.isCutShort) result.partition.dirty = true;
+    if (mustRespond(result) || result.hasUnsentData) result.partition.dirty = true;
     this.#results.push(result);
   }
 }

@@ -32,7 +32,7 @@ export interface PartitionResult {
   readonly logStartOffset: number;
   readonly records: Chunks;
   /** True if data is available but none was returned because of a size limit or a replication quota. */
-  readonly isCutShort: boolean;
+  readonly hasUnsentData: boolean;
   /** True if the records came from disk rather than the tail cache. Repeating such a read is expensive. */
   readonly isFromDisk: boolean;
   /** Releases the records' buffer for reuse. Call it after the records have been sent or discarded. */
@@ -82,7 +82,7 @@ export class PartitionReader {
     const before = empty(partition, replica);
     if (replica.endOf(bound) <= position.fetchOffset) return this.#withAborted(before, replica);
     const isLimited = limits.maxBytes <= 0 && !limits.minOneBatch;
-    if (isLimited || this.#isThrottled(replica)) return this.#withAborted({ ...before, isCutShort: true }, replica);
+    if (isLimited || this.#isThrottled(replica)) return this.#withAborted({ ...before, hasUnsentData: true }, replica);
     const outcome = replica.read({
       offset: position.fetchOffset,
       maxBytes: Math.max(0, Math.min(limits.maxBytes, position.partitionMaxBytes)),
@@ -203,7 +203,7 @@ export class PartitionReader {
     const { records, release } = outcome;
     const isEmpty = records.byteLength === 0;
     const isFromDisk = !isEmpty && !outcome.fromMemory;
-    return this.#withAborted({ ...before, records, isCutShort: isEmpty, isFromDisk, release }, replica);
+    return this.#withAborted({ ...before, records, hasUnsentData: isEmpty, isFromDisk, release }, replica);
   }
 
   #withAborted(result: PartitionResult, replica: Replica): PartitionResult {
@@ -245,7 +245,7 @@ function empty(partition: FetchPartition, replica: Replica): PartitionResult {
     lastStableOffset: replica.lastStableOffset,
     logStartOffset: replica.logStartOffset,
     records: Chunks.empty,
-    isCutShort: false,
+    hasUnsentData: false,
     isFromDisk: false,
     abortedTransactions: null,
   };
@@ -264,7 +264,7 @@ function failed(partition: FetchPartition, errorCode: ErrorCode): PartitionResul
     lastStableOffset: -1,
     logStartOffset: -1,
     records: Chunks.empty,
-    isCutShort: false,
+    hasUnsentData: false,
     isFromDisk: false,
     abortedTransactions: null,
   };

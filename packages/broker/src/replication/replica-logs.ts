@@ -1,5 +1,5 @@
 /**
- * Manages the logs of this broker's replicas. It opens each log in its assigned directory, deletes removed logs, and
+ * Manages the logs of this broker's replicas. It opens logs from their assigned directories, deletes removed logs, and
  * marks unassigned ones as strays. It never creates a new log while the old one may just be inaccessible, because
  * electing an empty replica loses committed records.
  *

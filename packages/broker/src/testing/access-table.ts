@@ -156,7 +156,7 @@ function groupAccess(): Access[] {
     })),
     access(SyncGroup, ['READ GROUP'], ({ name: groupId }) => ({ groupId, ...member, assignments: [] })),
     access(Heartbeat, ['READ GROUP'], ({ name: groupId }) => ({ groupId, ...member })),
-    access(LeaveGroup, ['READ GROUP'], ({ name: groupId }) => ({ groupId, members: [{ memberId: 'nobody' }] })),
+    access(LeaveGroup, ['READ GROUP'], ({ name: groupId }) => ({ groupId, members: [{ memberId: 'unknown-member' }] })),
     access(OffsetCommit, ['READ GROUP', 'READ TOPIC'], commitRequest, { version: byName.commit }),
     access(OffsetCommit, ['READ GROUP', 'READ TOPIC'], commitRequest, { isById: true }),
     ...[{ version: byName.fetchOffsets }, { isById: true }].map((options) =>
@@ -176,7 +176,7 @@ function groupAccess(): Access[] {
     access(DescribeGroups, ['DESCRIBE GROUP'], ({ name }) => ({ groups: [name], includeAuthorizedOperations: true })),
     access(ConsumerGroupHeartbeat, ['READ GROUP', 'DESCRIBE TOPIC'], ({ name }) => ({
       groupId: name,
-      memberId: 'somebody',
+      memberId: 'member',
       memberEpoch: 0,
       rebalanceTimeoutMs: 10_000,
       subscribedTopicNames: [name],

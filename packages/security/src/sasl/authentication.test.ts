@@ -253,7 +253,7 @@ test('SaslAuthenticate without a preceding SaslHandshake closes the connection',
     errorCode: ErrorCode.ILLEGAL_SASL_STATE,
   });
   await until(() => early.ended);
-  expect(running.log.warnings[0]).toContain('SaslHandshake comes first');
+  expect(running.log.warnings[0]).toContain('without a preceding SaslHandshake');
 });
 
 test('a second SaslHandshake during authentication closes the connection', async () => {

@@ -13,7 +13,7 @@ const any = (entityType: string) => ({ entityType, matchType: 2, match: null });
 
 const entities: Readonly<Record<string, QuotaEntity[]>> = {
   alice: [{ entityType: 'user', entityName: 'alice' }],
-  everybody: [{ entityType: 'user', entityName: null }],
+  defaultUser: [{ entityType: 'user', entityName: null }],
   'alice by app': [
     { entityType: 'client-id', entityName: 'app' },
     { entityType: 'user', entityName: 'alice' },
@@ -42,9 +42,9 @@ function describe(components: Components, strict: boolean): ResponseOf<typeof De
 test.each<[Components, strict: boolean, names: string[]]>([
   [[], false, Object.keys(entities)],
   [[], true, []],
-  [[any('user')], false, ['alice', 'everybody', 'alice by app']],
-  [[any('user')], true, ['alice', 'everybody']],
-  [[byDefault('user')], false, ['everybody']],
+  [[any('user')], false, ['alice', 'defaultUser', 'alice by app']],
+  [[any('user')], true, ['alice', 'defaultUser']],
+  [[byDefault('user')], false, ['defaultUser']],
   [[exact('user', 'alice')], false, ['alice', 'alice by app']],
   [[exact('user', 'alice'), any('client-id')], true, ['alice by app']],
   [[exact('ip', '127.0.0.1')], true, ['home']],

@@ -33,8 +33,8 @@ export const describeUserScramCredentials = handler(
       known.set(name, [...(known.get(name) ?? []), { mechanism, iterations }]);
     }
     const requested = users === null || users.length === 0 ? Array.from(known.keys(), (name) => ({ name })) : users;
-    const { once, repeated } = firstOfEach(requested, ({ name }) => name);
-    const results = once.map((user) => {
+    const { distinct, repeated } = firstOfEach(requested, ({ name }) => name);
+    const results = distinct.map((user) => {
       const credentialInfos = known.get(user.name) ?? [];
       if (repeated.has(user)) return { user: user.name, ...rejected.twice, credentialInfos: [] };
       if (credentialInfos.length === 0) return { user: user.name, ...rejected.unknown, credentialInfos };

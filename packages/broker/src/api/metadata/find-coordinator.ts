@@ -56,7 +56,7 @@ export const findCoordinator = handler(FindCoordinator, [0, 6], async (deps: Fin
   checkRequestItemLimit(keys.length, 'coordinator keys');
   const loading = new Map<number, Promise<boolean>>();
   const isServed = (partition: number): Promise<boolean> => {
-    const known = loading.get(partition) ?? isServedHere(deps, request.keyType, partition);
+    const known = loading.get(partition) ?? awaitLocalCoordinator(deps, request.keyType, partition);
     loading.set(partition, known);
     return known;
   };
@@ -106,7 +106,7 @@ async function find(
   return { error: ErrorCode.NONE, message: null, node };
 }
 
-async function isServedHere(deps: FindCoordinatorDeps, keyType: number, partition: number): Promise<boolean> {
+async function awaitLocalCoordinator(deps: FindCoordinatorDeps, keyType: number, partition: number): Promise<boolean> {
   for (let waitedMs = 0; waitedMs < loadWaitMs; waitedMs += loadPollMs) {
     if (deps.coordinators.get(keyType)?.serves(partition) === true) return true;
     await new Promise<void>((resolve) => void deps.world.timers.after(loadPollMs, resolve));
