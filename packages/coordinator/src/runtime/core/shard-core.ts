@@ -1,7 +1,7 @@
 /**
  * The interface between the coordinator runtime and a coordinator: a pure state machine for one partition of the
  * coordinator's internal topic. It handles inputs (`step`), is rebuilt from the log (`load`) and can be rolled back
- * (`timeline`). The group, transaction and share coordinators each implement it.
+ * (`timeline`). The group and transaction coordinators each implement it.
  */
 import type { Millis } from '@tidelog/core';
 import type { ErrorCode } from '@tidelog/protocol';
