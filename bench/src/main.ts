@@ -4,55 +4,55 @@
  * alternately in the same run. `--help` lists the benchmarks.
  */
 import { readFlags } from '@tidelog/harness';
-import { authorization } from './parts/acls.ts';
-import { append } from './parts/append.ts';
-import { attacked } from './parts/attacked.ts';
-import { clientFigures } from './parts/clients.ts';
-import { clusterScale } from './parts/cluster-scale.ts';
-import { clusterStart } from './parts/cluster-start.ts';
-import { codec } from './parts/codec.ts';
-import { coldStart } from './parts/cold-start.ts';
-import { commits } from './parts/commits.ts';
-import { compaction } from './parts/compaction.ts';
-import { consolePage } from './parts/console.ts';
-import { failover } from './parts/failover.ts';
-import { groups } from './parts/groups.ts';
-import { idleMemory } from './parts/idle-memory.ts';
-import { kafkaClients } from './parts/kafka-clients.ts';
-import { kafkaJs } from './parts/kafkajs.ts';
-import { logins } from './parts/logins.ts';
-import { manyPartitions } from './parts/many-partitions.ts';
-import { offsetsReload } from './parts/offsets-reload.ts';
-import { quotas } from './parts/quotas.ts';
-import { replication } from './parts/replication.ts';
-import { scrapes } from './parts/scrapes.ts';
-import { simulate } from './parts/simulate.ts';
-import { tail } from './parts/tail.ts';
-import { takeover } from './parts/takeover.ts';
-import { fetchThroughput, produceThroughput } from './parts/throughput.ts';
-import { tls } from './parts/tls.ts';
-import { transactionalIds } from './parts/transactional-ids.ts';
-import { transactions } from './parts/transactions.ts';
+import { authorization } from './benchmarks/acls.ts';
+import { append } from './benchmarks/append.ts';
+import { attackResilience } from './benchmarks/attacks.ts';
+import { authentication } from './benchmarks/authentication.ts';
+import { clientComparison } from './benchmarks/clients.ts';
+import { clusterScale } from './benchmarks/cluster-scale.ts';
+import { clusterStart } from './benchmarks/cluster-start.ts';
+import { codec } from './benchmarks/codec.ts';
+import { coldStart } from './benchmarks/cold-start.ts';
+import { commits } from './benchmarks/commits.ts';
+import { compaction } from './benchmarks/compaction.ts';
+import { consolePage } from './benchmarks/console.ts';
+import { failover } from './benchmarks/failover.ts';
+import { groups } from './benchmarks/groups.ts';
+import { idleMemory } from './benchmarks/idle-memory.ts';
+import { kafkaClients } from './benchmarks/kafka-clients.ts';
+import { kafkaJs } from './benchmarks/kafkajs.ts';
+import { manyPartitions } from './benchmarks/many-partitions.ts';
+import { offsetsReload } from './benchmarks/offsets-reload.ts';
+import { quotas } from './benchmarks/quotas.ts';
+import { replication } from './benchmarks/replication.ts';
+import { scrapes } from './benchmarks/scrapes.ts';
+import { simulate } from './benchmarks/simulate.ts';
+import { tail } from './benchmarks/tail.ts';
+import { takeover } from './benchmarks/takeover.ts';
+import { fetchThroughput, produceThroughput } from './benchmarks/throughput.ts';
+import { tls } from './benchmarks/tls.ts';
+import { transactionalIds } from './benchmarks/transactional-ids.ts';
+import { transactions } from './benchmarks/transactions.ts';
+import type { Benchmark } from './support/benchmark.ts';
 import { ensureBuilt } from './support/ensure-built.ts';
-import type { Figure } from './support/figure.ts';
-import type { Part } from './support/part.ts';
+import type { BenchmarkResult } from './support/result.ts';
 import { printTable } from './support/table.ts';
 
-const parts: readonly Part[] = [
+const benchmarks: readonly Benchmark[] = [
   codec,
   append,
   produceThroughput,
   fetchThroughput,
   tls,
-  logins,
+  authentication,
   authorization,
   tail,
-  attacked,
+  attackResilience,
   quotas,
   coldStart,
   idleMemory,
   manyPartitions,
-  clientFigures,
+  clientComparison,
   kafkaJs,
   kafkaClients,
   clusterStart,
@@ -79,47 +79,47 @@ const flags = readFlags(help(), {
   list: { type: 'boolean', default: false },
 });
 
-if (flags.list) console.log(parts.map(({ name }) => name).join('\n'));
+if (flags.list) console.log(benchmarks.map(({ name }) => name).join('\n'));
 else await main();
 
 async function main(): Promise<void> {
-  const chosen = chosenParts(flags.only);
+  const chosen = selectBenchmarks(flags.only);
   if (!flags['no-build']) ensureBuilt();
-  const figures: Figure[] = [];
+  const results: BenchmarkResult[] = [];
   const skipped: string[] = [];
   const failed: string[] = [];
   const startedAt = performance.now();
-  for (const part of chosen) {
+  for (const benchmark of chosen) {
     const note = (what: string): void => {
       const seconds = Math.round((performance.now() - startedAt) / 1000);
-      console.error(`${String(seconds).padStart(5)} s  ${part.name}: ${what}`);
+      console.error(`${String(seconds).padStart(5)} s  ${benchmark.name}: ${what}`);
     };
     note('...');
     const context = { rounds: Number(flags.rounds), skip: (what: string) => void skipped.push(what), note };
     try {
-      figures.push(...(await part.run(context)));
+      results.push(...(await benchmark.run(context)));
     } catch (error) {
       // Continue with the remaining benchmarks.
       console.error(error);
-      failed.push(`${part.name}: ${String(error)}`);
+      failed.push(`${benchmark.name}: ${String(error)}`);
     }
   }
-  if (flags.json) console.log(JSON.stringify({ figures, skipped, failed }, null, 2));
-  else printTable(figures, [...skipped.map((what) => `skipped: ${what}`), ...failed.map((what) => `FAILED: ${what}`)]);
-  process.exitCode = failed.length === 0 && figures.every(({ reached }) => reached) ? 0 : 1;
+  if (flags.json) console.log(JSON.stringify({ figures: results, skipped, failed }, null, 2));
+  else printTable(results, [...skipped.map((what) => `skipped: ${what}`), ...failed.map((what) => `FAILED: ${what}`)]);
+  process.exitCode = failed.length === 0 && results.every(({ reached }) => reached) ? 0 : 1;
 }
 
-function chosenParts(only: string | undefined): readonly Part[] {
+function selectBenchmarks(only: string | undefined): readonly Benchmark[] {
   const wanted = only?.split(',');
-  const unknown = wanted?.filter((name) => !parts.some((part) => part.name === name)) ?? [];
-  if (unknown.length === 0) return parts.filter(({ name }) => wanted === undefined || wanted.includes(name));
+  const unknown = wanted?.filter((name) => !benchmarks.some((benchmark) => benchmark.name === name)) ?? [];
+  if (unknown.length === 0) return benchmarks.filter(({ name }) => wanted === undefined || wanted.includes(name));
   throw new Error(
-    `unknown benchmark ${unknown.join(', ')}; expected one of ${parts.map(({ name }) => name).join(', ')}`,
+    `unknown benchmark ${unknown.join(', ')}; expected one of ${benchmarks.map(({ name }) => name).join(', ')}`,
   );
 }
 
 function help(): string {
-  const width = Math.max(...parts.map(({ name }) => name.length));
+  const width = Math.max(...benchmarks.map(({ name }) => name.length));
   return [
     'npm run bench                               run all benchmarks (about an hour, including Apache Kafka)',
     'npm run bench -- --only produce,fetch       run only the listed benchmarks',
@@ -132,7 +132,7 @@ function help(): string {
     'Apache Kafka is measured for comparison if Java and its jars are available (they are installed on demand).',
     "In the table, '±' is half the range between the best and the worst round, relative to the median.",
     '',
-    ...parts.map(({ name, about }) => `  ${name.padEnd(width)}  ${about}`),
+    ...benchmarks.map(({ name, description }) => `  ${name.padEnd(width)}  ${description}`),
     '',
     'Microbenchmarks without goals run separately, with node --conditions=source bench/src/programs/<name>.ts:',
     '  group-core, metadata-image, net-echo, records',

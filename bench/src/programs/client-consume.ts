@@ -3,25 +3,25 @@
  * `ConsumeJob` and returns a `ClientSpeed`. It reads the topic once beforehand to warm up.
  */
 import { connect } from 'node:net';
-import { Kafka, string, topic as typed } from '@tidelog/client';
 import { Consumer as PlatformaticConsumer, stringDeserializers } from '@platformatic/kafka';
-import kafkajs from 'kafkajs';
-import { answerOrders } from '../support/answer-orders.ts';
+import { Kafka, string, topic as typed } from '@tidelog/client';
 import { measureSpeed, type ClientName, type ClientSpeed, type ClientWork } from '../support/client-work.ts';
 import { FrameCounter } from '../support/frame-counter.ts';
 import { fetchRequest } from '../support/requests.ts';
+import { serveJobs } from '../support/serve-jobs.ts';
+import kafkajs from 'kafkajs';
 
 /** `socket` is not a real client. It does the minimum work that any client needs, as a lower bound. */
 export type ReaderName = ClientName | 'socket';
 
 /** `records` must be the number of records in the topic. */
-export type ConsumeOrder = ClientWork<ReaderName>;
+export type ConsumeJob = ClientWork<ReaderName>;
 
 const maxBytes = 2 ** 20;
 
 /** One consume loop per client. Each calls `read` for every value until it returns false. */
 const readers: Readonly<
-  Record<ReaderName, (order: ConsumeOrder, group: string, read: (value: string) => boolean) => Promise<void>>
+  Record<ReaderName, (job: ConsumeJob, group: string, read: (value: string) => boolean) => Promise<void>>
 > = {
   tidelog: async ({ port, topic }, group, read) => {
     await using kafka = new Kafka(`127.0.0.1:${port}`);
@@ -54,14 +54,14 @@ const readers: Readonly<
   /** Slices the raw responses into value-sized strings, ignoring record boundaries. */
   socket: async ({ port, topic, valueBytes }, _group, read) => {
     const frame = fetchRequest(topic, { offset: 0, maxBytes });
-    const answers = new FrameCounter();
+    const responses = new FrameCounter();
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     await new Promise<void>((done, fail) => {
       socket.on('error', fail).on('data', (chunk: Buffer) => {
         for (let at = 0; at + valueBytes <= chunk.length; at += valueBytes) {
           if (!read(chunk.toString('latin1', at, at + valueBytes))) return done();
         }
-        if (answers.push(chunk) > 0) socket.write(frame);
+        if (responses.push(chunk) > 0) socket.write(frame);
       });
       socket.write(frame);
     });
@@ -69,22 +69,22 @@ const readers: Readonly<
   },
 };
 
-answerOrders(run);
+serveJobs(run);
 
-async function run(order: ConsumeOrder): Promise<ClientSpeed> {
-  await readOnce(order);
-  return await readOnce(order);
+async function run(job: ConsumeJob): Promise<ClientSpeed> {
+  await readOnce(job);
+  return await readOnce(job);
 }
 
 /** Consumes the topic and measures from the first record to the last, which excludes joining the group. */
-async function readOnce(order: ConsumeOrder): Promise<ClientSpeed> {
-  let left = order.records;
+async function readOnce(job: ConsumeJob): Promise<ClientSpeed> {
+  let left = job.records;
   let speedOf = measureSpeed();
   let speed: ClientSpeed | undefined;
-  await readers[order.client](order, `bench-${process.pid}-${performance.now()}`, () => {
-    if (left === order.records) speedOf = measureSpeed();
+  await readers[job.client](job, `bench-${process.pid}-${performance.now()}`, () => {
+    if (left === job.records) speedOf = measureSpeed();
     if (--left > 0) return true;
-    speed ??= speedOf(order.records);
+    speed ??= speedOf(job.records);
     return false;
   });
   if (speed === undefined) throw new Error('the consumer stopped before it received all records');

@@ -2,12 +2,12 @@
  * Child process that sends records at a fixed rate, without waiting for acknowledgments. Receives a `LatencyJob` and
  * returns a `LatencyResult`. The first fifth of the records is a warm-up.
  */
-import { answerOrders } from '../support/answer-orders.ts';
 import { openSender } from '../support/client-senders.ts';
 import type { ClientWork } from '../support/client-work.ts';
+import { serveJobs } from '../support/serve-jobs.ts';
 import { quantileOf } from '../support/statistics.ts';
 
-export interface LatencyOrder extends ClientWork {
+export interface LatencyJob extends ClientWork {
   readonly perSecond: number;
 }
 
@@ -17,11 +17,11 @@ export interface LatencyResult {
   readonly p99: number;
 }
 
-answerOrders(run);
+serveJobs(run);
 
-async function run(order: LatencyOrder): Promise<LatencyResult> {
-  const sender = await openSender(order);
-  const value = 'x'.repeat(order.valueBytes);
+async function run(job: LatencyJob): Promise<LatencyResult> {
+  const sender = await openSender(job);
+  const value = 'x'.repeat(job.valueBytes);
   const sends: Promise<number>[] = [];
   const send = async (): Promise<number> => {
     const sentAt = performance.now();
@@ -31,14 +31,14 @@ async function run(order: LatencyOrder): Promise<LatencyResult> {
   await new Promise<void>((done) => {
     const startedAt = performance.now();
     const timer = setInterval(() => {
-      const due = Math.min(order.records, ((performance.now() - startedAt) / 1000) * order.perSecond);
+      const due = Math.min(job.records, ((performance.now() - startedAt) / 1000) * job.perSecond);
       while (sends.length < due) sends.push(send());
-      if (sends.length < order.records) return;
+      if (sends.length < job.records) return;
       clearInterval(timer);
       done();
     }, 1);
   });
-  const times = (await Promise.all(sends)).slice(order.records / 5);
+  const times = (await Promise.all(sends)).slice(job.records / 5);
   await sender.close();
   return { p50: quantileOf(times, 0.5), p99: quantileOf(times, 0.99) };
 }

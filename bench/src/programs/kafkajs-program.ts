@@ -4,11 +4,11 @@
  */
 import * as ours from '@tidelog/kafkajs';
 import theirs, { type Kafka } from 'kafkajs';
-import { answerOrders } from '../support/answer-orders.ts';
+import { serveJobs } from '../support/serve-jobs.ts';
 
 export type PackageName = 'adapter' | 'kafkajs';
 
-export interface KafkaJsOrder {
+export interface KafkaJsJob {
   readonly package: PackageName;
   readonly port: number;
   readonly topic: string;
@@ -25,16 +25,16 @@ const value = 'x'.repeat(100);
 const inFlight = 100;
 const perBatch = 100;
 
-answerOrders(run);
+serveJobs(run);
 
-async function run(order: KafkaJsOrder): Promise<KafkaJsResult> {
-  const { Kafka: Client }: Pick<typeof theirs, 'Kafka'> = order.package === 'adapter' ? ours : theirs;
-  const kafka = new Client({ brokers: [`127.0.0.1:${order.port}`], logLevel: theirs.logLevel.ERROR });
-  const isProducing = order.work === 'single' || order.work === 'batches';
-  return await (isProducing ? produce(kafka, order) : consume(kafka, order));
+async function run(job: KafkaJsJob): Promise<KafkaJsResult> {
+  const { Kafka: Client }: Pick<typeof theirs, 'Kafka'> = job.package === 'adapter' ? ours : theirs;
+  const kafka = new Client({ brokers: [`127.0.0.1:${job.port}`], logLevel: theirs.logLevel.ERROR });
+  const isProducing = job.work === 'single' || job.work === 'batches';
+  return await (isProducing ? produce(kafka, job) : consume(kafka, job));
 }
 
-async function produce(kafka: Kafka, { topic, work, records }: KafkaJsOrder): Promise<KafkaJsResult> {
+async function produce(kafka: Kafka, { topic, work, records }: KafkaJsJob): Promise<KafkaJsResult> {
   const producer = kafka.producer();
   await producer.connect();
   const size = work === 'single' ? 1 : perBatch;
@@ -57,7 +57,7 @@ async function produce(kafka: Kafka, { topic, work, records }: KafkaJsOrder): Pr
 }
 
 /** Measures consuming. The first tenth of the records is a warm-up, which also excludes the time to join the group. */
-async function consume(kafka: Kafka, { topic, work, records, package: name }: KafkaJsOrder): Promise<KafkaJsResult> {
+async function consume(kafka: Kafka, { topic, work, records, package: name }: KafkaJsJob): Promise<KafkaJsResult> {
   const consumer = kafka.consumer({ groupId: `${name}-${process.pid}`, maxWaitTimeInMs: 100 });
   await consumer.connect();
   await consumer.subscribe({ topics: [topic], fromBeginning: true });

@@ -6,11 +6,11 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, TLSSocket } from 'node:tls';
 import { testCa, writeLargeBuffersSeparately } from '@tidelog/core';
-import { answerOrders } from '../support/answer-orders.ts';
 import { FrameCounter } from '../support/frame-counter.ts';
 import { fetchRequest, produceRequest, type Shape } from '../support/requests.ts';
+import { serveJobs } from '../support/serve-jobs.ts';
 
-export interface LoadOrder {
+export interface LoadJob {
   readonly port: number;
   /** True to connect with TLS, trusting the test CA. */
   readonly usesTls?: boolean;
@@ -37,13 +37,13 @@ const kept = new Map<number, Socket>();
 /** Reused for every read. Otherwise garbage collection would take CPU time from the broker. */
 const readInto = Buffer.allocUnsafeSlow(65_536);
 
-answerOrders(run);
+serveJobs(run);
 
-async function run(order: LoadOrder): Promise<LoadResult> {
-  const { topic, shape, requests, firstBatch = 0 } = order;
+async function run(job: LoadJob): Promise<LoadResult> {
+  const { topic, shape, requests, firstBatch = 0 } = job;
   const produce = produceRequest(topic, shape);
   const frames =
-    order.kind === 'produce'
+    job.kind === 'produce'
       ? (): Buffer => produce.frame
       : (i: number): Buffer =>
           fetchRequest(topic, {
@@ -51,19 +51,19 @@ async function run(order: LoadOrder): Promise<LoadResult> {
             maxBytes: produce.batchBytes,
             clientId: shape.clientId,
           });
-  const socket = kept.get(order.port) ?? (await open(order));
+  const socket = kept.get(job.port) ?? (await open(job));
   const startedAt = performance.now();
-  const received = await exchange(socket, frames, order);
+  const received = await exchange(socket, frames, job);
   const seconds = (performance.now() - startedAt) / 1000;
-  if (order.keepsConnection === true) kept.set(order.port, socket);
+  if (job.keepsConnection === true) kept.set(job.port, socket);
   else socket.destroy();
   const bytes = requests * produce.batchBytes;
   // Empty or failed fetches would inflate the result, so check that the requested bytes arrived.
-  if (order.kind === 'fetch' && received < bytes) throw new Error(`fetched ${received} of ${bytes} bytes`);
+  if (job.kind === 'fetch' && received < bytes) throw new Error(`fetched ${received} of ${bytes} bytes`);
   return { seconds, records: requests * produce.records, bytes };
 }
 
-async function open({ port, usesTls = false }: LoadOrder): Promise<Socket> {
+async function open({ port, usesTls = false }: LoadJob): Promise<Socket> {
   const callback = (length: number): boolean => socket.emit('data', readInto.subarray(0, length));
   const to = { port, host: '127.0.0.1', onread: { buffer: readInto, callback } };
   const socket = usesTls ? connectTls({ ...to, ca: testCa }) : connect(to);
@@ -75,17 +75,17 @@ async function open({ port, usesTls = false }: LoadOrder): Promise<Socket> {
 }
 
 /** Sends the job's requests. Resolves with the number of bytes received once the last response has arrived. */
-function exchange(socket: Socket, frame: (i: number) => Buffer, order: LoadOrder): Promise<number> {
-  const { requests, inFlight, perSecond = Infinity } = order;
+function exchange(socket: Socket, frame: (i: number) => Buffer, job: LoadJob): Promise<number> {
+  const { requests, inFlight, perSecond = Infinity } = job;
   const counter = new FrameCounter();
   let sent = 0;
-  let answered = 0;
+  let completed = 0;
   let received = 0;
   const startedAt = performance.now();
   const allowed = (): number => Math.ceil(((performance.now() - startedAt) / 1000) * perSecond) + 1;
   return new Promise((resolve, reject) => {
     const send = (): void => {
-      const upTo = Math.min(requests, answered + inFlight, allowed());
+      const upTo = Math.min(requests, completed + inFlight, allowed());
       if (upTo <= sent) return;
       if (upTo - sent === 1) return void socket.write(frame(sent++));
       socket.cork();
@@ -96,14 +96,14 @@ function exchange(socket: Socket, frame: (i: number) => Buffer, order: LoadOrder
     const end = (): void => {
       clearInterval(pace);
       socket.off('data', onData).off('close', end);
-      if (answered === requests) resolve(received);
+      if (completed === requests) resolve(received);
       else reject(new Error('the server closed the connection', { cause: socket.errored }));
     };
     const onData = (chunk: Buffer): void => {
       received += chunk.length;
-      answered += counter.push(chunk);
-      if (answered === requests) end();
-      else if (sent - answered <= inFlight / 2) send();
+      completed += counter.push(chunk);
+      if (completed === requests) end();
+      else if (sent - completed <= inFlight / 2) send();
     };
     socket.on('data', onData).on('close', end);
     send();

@@ -16,9 +16,9 @@ import Table from 'cli-table3';
 type Kind = 'tidelog' | 'tidelog async' | 'bare';
 
 const requestsPerRound = 200_000;
-const answer = { errorCode: 0 };
+const response = { errorCode: 0 };
 /** Size of a response frame: length, correlation ID, empty tagged fields and body. */
-const responseBytes = 4 + 4 + 1 + Heartbeat.response.encode(answer, 4).byteLength;
+const responseBytes = 4 + 4 + 1 + Heartbeat.response.encode(response, 4).byteLength;
 
 function requestBytes(): Buffer {
   const header = { requestApiKey: Heartbeat.key, requestApiVersion: 4, correlationId: 1, clientId: 'bench' };
@@ -38,8 +38,8 @@ async function serve(kind: Kind): Promise<number> {
   const world = createNodeWorld();
   const heartbeat =
     kind === 'tidelog'
-      ? handler(Heartbeat, [0, 4], () => answer)
-      : handler(Heartbeat, [0, 4], () => Promise.resolve(answer), { pipelined: true });
+      ? handler(Heartbeat, [0, 4], () => response)
+      : handler(Heartbeat, [0, 4], () => Promise.resolve(response), { pipelined: true });
   const shared = { world, logger: silentLogger, metrics: noMetrics };
   const dispatcher = new Dispatcher({ ...shared, handlers: [bind(heartbeat, {})], listenerKind: 'broker' });
   const listener = new KafkaListener({ ...shared, name: 'BENCH', host: '127.0.0.1', port: 0, dispatcher });
@@ -50,14 +50,14 @@ async function serve(kind: Kind): Promise<number> {
 /** Starts the baseline server, which only counts request bytes and writes fixed-size responses. Returns its port. */
 function serveBare(): Promise<number> {
   const size = requestBytes().length;
-  const answers = Buffer.alloc(responseBytes * 100_000, 1);
+  const responses = Buffer.alloc(responseBytes * 100_000, 1);
   const server = createServer({ noDelay: true }, (socket) => {
     let received = 0;
     socket.on('data', (chunk) => {
       received += chunk.length;
       const requests = Math.floor(received / size);
       received -= requests * size;
-      socket.write(answers.subarray(0, requests * responseBytes));
+      socket.write(responses.subarray(0, requests * responseBytes));
     });
     socket.on('error', () => undefined);
   });
@@ -69,7 +69,7 @@ function serveBare(): Promise<number> {
   });
 }
 
-interface Figures {
+interface Result {
   readonly requestsPerSecond: number;
   readonly cpuMicrosPerRequest: number;
 }
@@ -86,8 +86,8 @@ async function drive(port: number, connections: number, window: number): Promise
       let sent = 0;
       let bytes = 0;
       const send = (): void => {
-        const answered = Math.floor(bytes / responseBytes);
-        const count = Math.min(window - (sent - answered), each - sent);
+        const completed = Math.floor(bytes / responseBytes);
+        const count = Math.min(window - (sent - completed), each - sent);
         if (count === 0) return;
         sent += count;
         socket.write(batch.subarray(0, count * request.length));
@@ -103,19 +103,19 @@ async function drive(port: number, connections: number, window: number): Promise
   return performance.now() - started;
 }
 
-async function ask<T>(child: ChildProcess, question: string): Promise<T> {
-  const answer = new Promise<T>((resolve) => child.once('message', (message) => resolve(message as T)));
-  child.send(question);
-  return answer;
+async function query<T>(child: ChildProcess, request: string): Promise<T> {
+  const response = new Promise<T>((resolve) => child.once('message', (message) => resolve(message as T)));
+  child.send(request);
+  return response;
 }
 
-async function measure(kind: Kind, connections: number, window: number): Promise<Figures> {
+async function measure(kind: Kind, connections: number, window: number): Promise<Result> {
   const child = fork(new URL(import.meta.url), ['serve', kind], { execArgv: process.execArgv });
-  const port = await ask<number>(child, 'port');
+  const port = await query<number>(child, 'port');
   await drive(port, connections, window);
-  const before = await ask<number>(child, 'cpu');
+  const before = await query<number>(child, 'cpu');
   const elapsedMs = await drive(port, connections, window);
-  const cpuMicros = (await ask<number>(child, 'cpu')) - before;
+  const cpuMicros = (await query<number>(child, 'cpu')) - before;
   child.kill();
   return {
     requestsPerSecond: (requestsPerRound / elapsedMs) * 1000,
@@ -133,12 +133,12 @@ async function main(rounds: number): Promise<void> {
     [1, 100],
     [20, 50],
   ] as const) {
-    const figures = new Map<Kind, Figures[]>(kinds.map((kind) => [kind, []]));
+    const results = new Map<Kind, Result[]>(kinds.map((kind) => [kind, []]));
     for (let round = 0; round < rounds; round++) {
-      for (const kind of kinds) figures.get(kind)?.push(await measure(kind, connections, window));
+      for (const kind of kinds) results.get(kind)?.push(await measure(kind, connections, window));
     }
-    const bare = median((figures.get('bare') ?? []).map((one) => one.cpuMicrosPerRequest));
-    for (const [kind, all] of figures) {
+    const bare = median((results.get('bare') ?? []).map((one) => one.cpuMicrosPerRequest));
+    for (const [kind, all] of results) {
       const cpu = median(all.map((one) => one.cpuMicrosPerRequest));
       const rate = Math.round(median(all.map((one) => one.requestsPerSecond)));
       table.push([connections, window, kind, rate.toLocaleString('en'), cpu.toFixed(2), (cpu - bare).toFixed(2)]);
@@ -150,9 +150,9 @@ async function main(rounds: number): Promise<void> {
 const [mode, kind] = process.argv.slice(2);
 if (mode === 'serve') {
   const port = await serve(kind as Kind);
-  process.on('message', (question) => {
+  process.on('message', (request) => {
     const { user, system } = process.cpuUsage();
-    process.send?.(question === 'port' ? port : user + system);
+    process.send?.(request === 'port' ? port : user + system);
   });
 } else {
   await main(Number(mode ?? 3));

@@ -100,10 +100,15 @@ function workloads(): Workload[] {
 }
 
 function compression(codec: Codec, plain: Buffer): Workload[] {
-  const packed = compress(codec, plain);
+  const compressed = compress(codec, plain);
   return [
     { name: `compress ${codec}`, unit: 'bytes', items: plain.length, run: () => compress(codec, plain) },
-    { name: `decompress ${codec}`, unit: 'bytes', items: plain.length, run: () => decompress(codec, packed, 1 << 26) },
+    {
+      name: `decompress ${codec}`,
+      unit: 'bytes',
+      items: plain.length,
+      run: () => decompress(codec, compressed, 1 << 26),
+    },
   ];
 }
 
@@ -141,6 +146,6 @@ function measure({ items, run }: Workload): number {
 const wanted = process.argv[2] ?? '';
 for (const workload of workloads().filter(({ name }) => name.includes(wanted))) {
   const nanoseconds = measure(workload);
-  const figures = { nanoseconds: Number(nanoseconds.toPrecision(4)), perSecond: Math.round(1e9 / nanoseconds) };
-  console.log(JSON.stringify({ bench: 'records', name: workload.name, unit: workload.unit, ...figures }));
+  const results = { nanoseconds: Number(nanoseconds.toPrecision(4)), perSecond: Math.round(1e9 / nanoseconds) };
+  console.log(JSON.stringify({ bench: 'records', name: workload.name, unit: workload.unit, ...results }));
 }

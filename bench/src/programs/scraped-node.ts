@@ -20,7 +20,7 @@ export interface ScrapedNode {
 /** CPU usage since the previous request. */
 export interface ScrapedNodeUsage {
   readonly cpuMs: number;
-  readonly longestTurnMs: number;
+  readonly longestIterationMs: number;
 }
 
 const topics = 10;
@@ -47,12 +47,12 @@ await TidelogNode.start({
 });
 await fill();
 
-let longestTurnMs = 0;
+let longestIterationMs = 0;
 let usage = process.cpuUsage();
 process.on('message', ({ watches }: { readonly watches: boolean }) => {
   const { user, system } = process.cpuUsage(usage);
-  process.send?.({ cpuMs: (user + system) / 1000, longestTurnMs } satisfies ScrapedNodeUsage);
-  longestTurnMs = 0;
+  process.send?.({ cpuMs: (user + system) / 1000, longestIterationMs } satisfies ScrapedNodeUsage);
+  longestIterationMs = 0;
   usage = process.cpuUsage();
   if (watches) watch();
 });
@@ -64,13 +64,13 @@ process.send?.({ httpPort } satisfies ScrapedNode);
 function watch(): void {
   const until = performance.now() + 2000;
   let before = process.threadCpuUsage();
-  const look = (): void => {
+  const sample = (): void => {
     const { user, system } = process.threadCpuUsage(before);
-    longestTurnMs = Math.max(longestTurnMs, (user + system) / 1000);
+    longestIterationMs = Math.max(longestIterationMs, (user + system) / 1000);
     before = process.threadCpuUsage();
-    if (performance.now() < until) setImmediate(look);
+    if (performance.now() < until) setImmediate(sample);
   };
-  setImmediate(look);
+  setImmediate(sample);
 }
 
 async function fill(): Promise<void> {
@@ -92,8 +92,8 @@ async function fill(): Promise<void> {
       topics: [{ name: names[group % topics] ?? '', partitions }],
     };
     for (;;) {
-      const answer = await connection.send(OffsetCommit, request, { version: 8 });
-      const error = answer.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+      const response = await connection.send(OffsetCommit, request, { version: 8 });
+      const error = response.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (error === ErrorCode.NONE) break;
       if (performance.now() > 120_000) throw new Error(`cannot commit offsets: ${errorName(error)}`);
       await sleep(100);

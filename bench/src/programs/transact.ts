@@ -3,9 +3,9 @@
  * groups, and either wraps each group in a transaction or waits for its acknowledgments.
  */
 import { Kafka, type Producer } from '@tidelog/client';
-import { answerOrders } from '../support/answer-orders.ts';
+import { serveJobs } from '../support/serve-jobs.ts';
 
-export interface TransactOrder {
+export interface TransactJob {
   readonly port: number;
   readonly topic: string;
   readonly isTransactional: boolean;
@@ -24,12 +24,12 @@ export interface TransactResult {
 const partitions = 6;
 const producers = new Map<string, Producer>();
 
-answerOrders(run);
+serveJobs(run);
 
-async function run(order: TransactOrder): Promise<TransactResult> {
-  const { isTransactional, groups, recordsPerGroup, recordBytes, topic } = order;
+async function run(job: TransactJob): Promise<TransactResult> {
+  const { isTransactional, groups, recordsPerGroup, recordBytes, topic } = job;
   const value = 'x'.repeat(recordBytes);
-  const producer = producerFor(order);
+  const producer = producerFor(job);
   const commitMs: number[] = [];
   const cpu = process.cpuUsage();
   const startedAt = performance.now();
@@ -50,7 +50,7 @@ async function run(order: TransactOrder): Promise<TransactResult> {
 }
 
 /** Reuses producers across jobs, so that their connections stay open and their code stays optimized. */
-function producerFor({ port, isTransactional }: TransactOrder): Producer {
+function producerFor({ port, isTransactional }: TransactJob): Producer {
   const key = `${port} ${isTransactional}`;
   let producer = producers.get(key);
   if (producer === undefined) {

@@ -16,7 +16,7 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import { assign, type Assignor } from './classic-assignors.ts';
-import { Nap, type GroupMember, type MemberOptions } from './group-member.ts';
+import { InterruptibleSleep, type GroupMember, type MemberOptions } from './group-member.ts';
 
 /** Kafka's consumer defaults for heartbeat.interval.ms, session.timeout.ms and max.poll.interval.ms. */
 const heartbeatIntervalMs = 3000;
@@ -30,10 +30,10 @@ type Joined = ResponseOf<typeof JoinGroup>;
 
 export class ClassicMember implements GroupMember {
   assigned: ReadonlySet<number> = new Set();
-  settledIn: number | undefined;
-  givenUp = 0;
+  stableGeneration: number | undefined;
+  revokedCount = 0;
   readonly #options: MemberOptions & { readonly assignor: Assignor };
-  readonly #nap = new Nap();
+  readonly #sleeper = new InterruptibleSleep();
   #memberId = '';
   #generation = -1;
   #stopped = false;
@@ -48,11 +48,11 @@ export class ClassicMember implements GroupMember {
       if (joined === undefined) continue;
       const assigned = await this.#sync(joined);
       if (assigned === undefined || !this.#take(assigned)) continue;
-      await this.#beatWhileStable();
+      await this.#heartbeatWhileStable();
     }
   }
 
-  async beat(): Promise<void> {
+  async sendHeartbeat(): Promise<void> {
     const errorCode = await this.#heartbeat();
     if (errorCode !== ErrorCode.NONE) throw new Error(`heartbeat failed: ${errorName(errorCode)}`);
   }
@@ -65,12 +65,12 @@ export class ClassicMember implements GroupMember {
 
   stop(): void {
     this.#stopped = true;
-    this.#nap.wake();
+    this.#sleeper.wake();
   }
 
   async #join(): Promise<Joined | undefined> {
     const { connection, groupId, topic, assignor } = this.#options;
-    if (assignor === 'range') this.#giveUp(new Set());
+    if (assignor === 'range') this.#revoke(new Set());
     const ownedPartitions = this.assigned.size === 0 ? [] : [{ topic, partitions: [...this.assigned] }];
     const subscription = ConsumerProtocolSubscription.encode({ topics: [topic], ownedPartitions }, protocolVersion);
     const request = {
@@ -129,27 +129,27 @@ export class ClassicMember implements GroupMember {
 
   /** Applies an assignment. Returns false if partitions were revoked, in which case the member must rejoin. */
   #take(assigned: ReadonlySet<number>): boolean {
-    const gaveUp = this.#giveUp(assigned);
+    const hasRevoked = this.#revoke(assigned);
     this.assigned = assigned;
-    if (!gaveUp) this.settledIn = this.#generation;
+    if (!hasRevoked) this.stableGeneration = this.#generation;
     this.#options.onChange();
-    return !gaveUp;
+    return !hasRevoked;
   }
 
-  #giveUp(allBut: ReadonlySet<number>): boolean {
+  #revoke(allBut: ReadonlySet<number>): boolean {
     const lost = [...this.assigned].filter((partition) => !allBut.has(partition));
-    this.givenUp += lost.length;
+    this.revokedCount += lost.length;
     this.assigned = new Set([...this.assigned].filter((partition) => allBut.has(partition)));
     return lost.length > 0;
   }
 
-  async #beatWhileStable(): Promise<void> {
+  async #heartbeatWhileStable(): Promise<void> {
     while (!this.#stopped) {
-      await this.#nap.sleep(heartbeatIntervalMs);
+      await this.#sleeper.sleep(heartbeatIntervalMs);
       if (this.#stopped) return;
       const errorCode = await this.#heartbeat();
       if (errorCode === ErrorCode.NONE) continue;
-      this.settledIn = undefined;
+      this.stableGeneration = undefined;
       this.#options.onChange();
       await this.#recover(errorCode);
       return;
@@ -173,7 +173,7 @@ export class ClassicMember implements GroupMember {
         return;
       case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
       case ErrorCode.COORDINATOR_NOT_AVAILABLE:
-        await this.#nap.sleep(retryMs);
+        await this.#sleeper.sleep(retryMs);
         return;
       default:
         throw new Error(`group ${this.#options.groupId} rejected a member: ${errorName(errorCode)}`);

@@ -5,18 +5,18 @@
  */
 import { randomUUID } from 'node:crypto';
 import { ConsumerGroupHeartbeat, ErrorCode, errorName, type ResponseOf } from '@tidelog/protocol';
-import { Nap, type GroupMember, type MemberOptions } from './group-member.ts';
+import { InterruptibleSleep, type GroupMember, type MemberOptions } from './group-member.ts';
 
 const rebalanceTimeoutMs = 300_000;
 const retryMs = 20;
 
 export class ConsumerMember implements GroupMember {
   assigned: ReadonlySet<number> = new Set();
-  settledIn: number | undefined;
-  givenUp = 0;
+  stableGeneration: number | undefined;
+  revokedCount = 0;
   readonly #options: MemberOptions & { readonly topicId: string };
   readonly #memberId = randomUUID();
-  readonly #nap = new Nap();
+  readonly #sleeper = new InterruptibleSleep();
   #epoch = 0;
   #stopped = false;
   /** True if the assignment has changed and has not yet been acknowledged to the coordinator. */
@@ -30,11 +30,11 @@ export class ConsumerMember implements GroupMember {
     while (!this.#stopped) {
       const response = await this.#heartbeat();
       const intervalMs = this.#onResponse(response);
-      if (!this.#unconfirmed && !this.#stopped) await this.#nap.sleep(intervalMs);
+      if (!this.#unconfirmed && !this.#stopped) await this.#sleeper.sleep(intervalMs);
     }
   }
 
-  async beat(): Promise<void> {
+  async sendHeartbeat(): Promise<void> {
     const { errorCode } = await this.#heartbeat();
     if (errorCode !== ErrorCode.NONE) throw new Error(`heartbeat failed: ${errorName(errorCode)}`);
   }
@@ -48,7 +48,7 @@ export class ConsumerMember implements GroupMember {
 
   stop(): void {
     this.#stopped = true;
-    this.#nap.wake();
+    this.#sleeper.wake();
   }
 
   async #heartbeat(): Promise<ResponseOf<typeof ConsumerGroupHeartbeat>> {
@@ -75,7 +75,7 @@ export class ConsumerMember implements GroupMember {
       case ErrorCode.FENCED_MEMBER_EPOCH:
       case ErrorCode.UNKNOWN_MEMBER_ID:
         this.#epoch = 0;
-        this.settledIn = undefined;
+        this.stableGeneration = undefined;
         this.#take([]);
         return 0;
       case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
@@ -86,7 +86,7 @@ export class ConsumerMember implements GroupMember {
     }
     this.#epoch = memberEpoch;
     if (assignment !== null) this.#take(assignment.topicPartitions.flatMap(({ partitions }) => partitions));
-    this.settledIn = this.#unconfirmed ? undefined : memberEpoch;
+    this.stableGeneration = this.#unconfirmed ? undefined : memberEpoch;
     this.#options.onChange();
     return heartbeatIntervalMs;
   }
@@ -95,7 +95,7 @@ export class ConsumerMember implements GroupMember {
     const before = this.assigned;
     this.assigned = new Set(partitions);
     const lost = [...before].filter((partition) => !this.assigned.has(partition)).length;
-    this.givenUp += lost;
+    this.revokedCount += lost;
     this.#unconfirmed = lost > 0 || this.assigned.size > before.size;
   }
 }

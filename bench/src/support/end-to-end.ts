@@ -33,8 +33,8 @@ export async function endToEndLatencies(cluster: LiveCluster, topic: string, rec
 
 async function leaderOf(cluster: LiveCluster, topic: string): Promise<number> {
   for (;;) {
-    const answer = await cluster.first.connection.send(Metadata, { topics: [{ name: topic }] }, { version: 9 });
-    const leader = answer.topics[0]?.partitions[0]?.leaderId;
+    const response = await cluster.first.connection.send(Metadata, { topics: [{ name: topic }] }, { version: 9 });
+    const leader = response.topics[0]?.partitions[0]?.leaderId;
     const node = cluster.running.find(({ id }) => id === leader);
     if (node !== undefined) return node.port;
     await sleep(20);
@@ -44,8 +44,8 @@ async function leaderOf(cluster: LiveCluster, topic: string): Promise<number> {
 async function send(producer: Connection, topic: string): Promise<void> {
   const records = Chunks.of(buildBatch({ records: [{ key: null, value: Buffer.alloc(100), timestamp: Date.now() }] }));
   const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
-  const answer = await producer.send(Produce, { acks: -1, timeoutMs: 30_000, topicData }, { version: 9 });
-  const code = answer.responses[0]?.partitionResponses[0]?.errorCode;
+  const response = await producer.send(Produce, { acks: -1, timeoutMs: 30_000, topicData }, { version: 9 });
+  const code = response.responses[0]?.partitionResponses[0]?.errorCode;
   if (code !== ErrorCode.NONE) throw new Error(`produce failed: ${errorName(code ?? -1)}`);
 }
 
@@ -54,8 +54,8 @@ async function receive(consumer: Connection, topic: string, fetchOffset: number)
   const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }];
   const wanted = { maxWaitMs: 10_000, minBytes: 1, maxBytes: 1 << 20, topics: [{ topic, partitions }] };
   for (;;) {
-    const answer = await consumer.send(Fetch, wanted, { version: 12 });
-    const bytes = answer.responses[0]?.partitions[0]?.records?.byteLength ?? 0;
+    const response = await consumer.send(Fetch, wanted, { version: 12 });
+    const bytes = response.responses[0]?.partitions[0]?.records?.byteLength ?? 0;
     if (bytes > 0) return performance.now();
   }
 }

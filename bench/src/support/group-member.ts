@@ -16,13 +16,13 @@ export interface GroupMember {
   /** The partitions that the member currently owns. */
   readonly assigned: ReadonlySet<number>;
   /** The generation or epoch in which the member is stable, or undefined while it is joining, syncing or revoking. */
-  readonly settledIn: number | undefined;
+  readonly stableGeneration: number | undefined;
   /** Total number of partitions revoked from this member. */
-  readonly givenUp: number;
+  readonly revokedCount: number;
   /** Joins the group and remains a member until `leave` or `stop` is called. Rejects on a fatal coordinator error. */
   run(): Promise<void>;
   /** Sends one heartbeat as a stable member. Rejects if the coordinator returns an error. */
-  beat(): Promise<void>;
+  sendHeartbeat(): Promise<void>;
   /** Stops the member and leaves the group. */
   leave(): Promise<void>;
   /** Stops the member without leaving. The coordinator keeps it in the group until its session expires. */
@@ -30,7 +30,7 @@ export interface GroupMember {
 }
 
 /** A sleep that can be interrupted. */
-export class Nap {
+export class InterruptibleSleep {
   #wake: () => void = () => undefined;
 
   async sleep(ms: number): Promise<void> {

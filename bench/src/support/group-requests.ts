@@ -70,9 +70,9 @@ export async function fetchOffsets(
     return { groupId: group, topics: [{ name: topic, partitionIndexes: [...partitions] }] };
   });
   const response = await connection.send(OffsetFetch, { groups }, { version: 8, timeoutMs: 5000 });
-  const answered = response.groups.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+  const succeeded = response.groups.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
   return new Map(
-    answered.map(({ groupId, topics }) => {
+    succeeded.map(({ groupId, topics }) => {
       const partitions = topics.flatMap((topic) => topic.partitions);
       const offsets = partitions.map((one) => [one.partitionIndex, one.committedOffset] as const);
       return [groupId, new Map(offsets)];

@@ -4,7 +4,7 @@ import { connectTo, createTopics, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DescribeQuorum, Metadata } from '@tidelog/protocol';
 import { prepareCluster, type Product } from './broker-process.ts';
-import { cpuSeconds } from './process-facts.ts';
+import { cpuSeconds } from './process-stats.ts';
 
 export interface LiveNode {
   readonly id: number;
@@ -35,7 +35,7 @@ export class LiveCluster implements AsyncDisposable {
       cluster.#running.set(id, { id, port, httpPort, connection: connectTo(port) });
     }
     try {
-      await cluster.#untilTogether();
+      await cluster.#waitForAllBrokers();
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
       throw error;
@@ -89,7 +89,7 @@ export class LiveCluster implements AsyncDisposable {
     await this.#processes[Symbol.asyncDispose]();
   }
 
-  async #untilTogether(): Promise<void> {
+  async #waitForAllBrokers(): Promise<void> {
     const deadline = performance.now() + 180_000;
     for (const { connection } of this.running) {
       while ((await brokersSeen(connection)).length < this.running.length) {

@@ -1,10 +1,10 @@
 /** Selects the brokers to compare: Tidelog, and Apache Kafka if Java and its jars are available. */
+import type { BenchmarkContext } from './benchmark.ts';
 import { tidelog, type Product } from './broker-process.ts';
 import { findKafka } from './kafka-jars.ts';
-import type { PartContext } from './part.ts';
 
 /** Returns the available products, starting with Tidelog. */
-export function products({ skip }: PartContext, what: string): readonly Product[] {
+export function products({ skip }: BenchmarkContext, what: string): readonly Product[] {
   const kafka = findKafka();
   if (!('missing' in kafka)) return [tidelog, { name: 'kafka', jars: kafka }];
   skip(`${what} compared with Apache Kafka: ${kafka.missing}`);
@@ -12,7 +12,7 @@ export function products({ skip }: PartContext, what: string): readonly Product[
 }
 
 /** Collects samples by product name. */
-export class Turns<Sample> {
+export class ProductSamples<Sample> {
   readonly samples = new Map<Product['name'], Sample[]>();
 
   add(product: Product['name'], sample: Sample): void {
@@ -21,7 +21,7 @@ export class Turns<Sample> {
   }
 
   /** Extracts one value from each sample. Returns Tidelog's values, with Kafka's as the baseline. */
-  figures(of: (sample: Sample) => number): {
+  results(of: (sample: Sample) => number): {
     readonly values: readonly number[];
     readonly against: { readonly name: string; readonly values: readonly number[] } | undefined;
   } {

@@ -28,14 +28,14 @@ export class TestGroup implements Disposable {
   readonly #connections: readonly Connection[];
   #present: GroupMember[] = [];
   #failed: Error | undefined;
-  #onRest: (() => void) | undefined;
+  #onStable: (() => void) | undefined;
 
   private constructor(options: TestGroupOptions, connections: readonly Connection[], topicId: string) {
     this.#options = options;
     this.#connections = connections;
     const { kind, groupId, topic, partitions } = options;
     this.members = connections.map((connection) => {
-      const own: MemberOptions = { connection, groupId, topic, partitions, onChange: () => this.#look() };
+      const own: MemberOptions = { connection, groupId, topic, partitions, onChange: () => this.#checkStable() };
       return kind === 'consumer'
         ? new ConsumerMember({ ...own, topicId })
         : new ClassicMember({ ...own, assignor: kind });
@@ -58,24 +58,24 @@ export class TestGroup implements Disposable {
       this.#present.push(member);
       member.run().catch((error: unknown) => {
         this.#failed ??= error instanceof Error ? error : new Error(String(error));
-        this.#onRest?.();
+        this.#onStable?.();
       });
     }
-    return await this.#untilAtRest();
+    return await this.#waitUntilStable();
   }
 
   /**
    * Removes one member. Returns the time until the group is stable, and the number of partitions revoked from others.
    */
-  async leave(): Promise<{ readonly tookMs: number; readonly disturbed: number }> {
+  async leave(): Promise<{ readonly tookMs: number; readonly revoked: number }> {
     const [gone, ...others] = this.#present;
     if (gone === undefined) throw new Error('the group has no members');
-    const givenUp = (): number => others.reduce((sum, member) => sum + member.givenUp, 0);
-    const before = givenUp();
+    const revokedCount = (): number => others.reduce((sum, member) => sum + member.revokedCount, 0);
+    const before = revokedCount();
     this.#present = others;
     await gone.leave();
-    const tookMs = await this.#untilAtRest();
-    return { tookMs, disturbed: givenUp() - before };
+    const tookMs = await this.#waitUntilStable();
+    return { tookMs, revoked: revokedCount() - before };
   }
 
   /** Stops all members without leaving the group. */
@@ -90,38 +90,38 @@ export class TestGroup implements Disposable {
     for (const connection of this.#connections) connection.close();
   }
 
-  async #untilAtRest(): Promise<number> {
+  async #waitUntilStable(): Promise<number> {
     const from = performance.now();
-    const inVain = setTimeout(() => this.#fail(), 120_000);
+    const timeout = setTimeout(() => this.#fail(), 120_000);
     await new Promise<void>((resolve) => {
-      this.#onRest = resolve;
-      this.#look();
+      this.#onStable = resolve;
+      this.#checkStable();
     });
-    clearTimeout(inVain);
-    this.#onRest = undefined;
+    clearTimeout(timeout);
+    this.#onStable = undefined;
     if (this.#failed !== undefined) throw this.#failed;
     return performance.now() - from;
   }
 
   #fail(): void {
     this.#failed ??= new Error(`group ${this.#options.groupId} did not stabilize within two minutes`);
-    this.#onRest?.();
+    this.#onStable?.();
   }
 
-  #look(): void {
-    if (this.#onRest !== undefined && this.#isAtRest()) this.#onRest();
+  #checkStable(): void {
+    if (this.#onStable !== undefined && this.#isStable()) this.#onStable();
   }
 
   /** Returns true if all members are stable, each has its fair share, and every partition has exactly one owner. */
-  #isAtRest(): boolean {
+  #isStable(): boolean {
     const { kind, partitions } = this.#options;
     const fair = Math.floor(partitions / this.#present.length);
-    const generation = this.#present[0]?.settledIn;
+    const generation = this.#present[0]?.stableGeneration;
     if (generation === undefined) return false;
     const owned = new Set<number>();
     let count = 0;
-    for (const { settledIn, assigned } of this.#present) {
-      const isIn = kind === 'consumer' ? settledIn !== undefined : settledIn === generation;
+    for (const { stableGeneration, assigned } of this.#present) {
+      const isIn = kind === 'consumer' ? stableGeneration !== undefined : stableGeneration === generation;
       if (!isIn || assigned.size < fair || assigned.size > fair + 1) return false;
       for (const partition of assigned) owned.add(partition);
       count += assigned.size;

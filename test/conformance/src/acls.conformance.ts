@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
@@ -15,7 +15,7 @@ if (typeof kcat !== 'string' && process.env['CI'] === 'true') throw new Error(kc
 
 const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const users = ['node', 'admin', 'alice'].map((name) => `user_${name}="${name}-secret"`).join(' ');
-const login = (name: string): string => `${module} username="${name}" password="${name}-secret"`;
+const auth = (name: string): string => `${module} username="${name}" password="${name}-secret"`;
 
 /** The settings as they would appear in a server.properties file copied from Kafka. */
 const settings = {
@@ -23,8 +23,8 @@ const settings = {
   'sasl.enabled.mechanisms': 'PLAIN',
   'sasl.mechanism.inter.broker.protocol': 'PLAIN',
   'sasl.mechanism.controller.protocol': 'PLAIN',
-  'listener.name.plaintext.plain.sasl.jaas.config': `${login('node')} ${users};`,
-  'listener.name.controller.plain.sasl.jaas.config': `${login('node')} ${users};`,
+  'listener.name.plaintext.plain.sasl.jaas.config': `${auth('node')} ${users};`,
+  'listener.name.controller.plain.sasl.jaas.config': `${auth('node')} ${users};`,
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:node;User:admin',
 };
@@ -49,13 +49,13 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('ACLs', () => {
     await expect(produce('orders')).rejects.toThrow(/authorization failed/i);
 
     const config = join(directory, 'admin.properties');
-    const lines = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=PLAIN', `sasl.jaas.config=${login('admin')};`];
+    const lines = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=PLAIN', `sasl.jaas.config=${auth('admin')};`];
     writeFileSync(config, lines.join('\n'));
     const where = ['--bootstrap-server', cluster.bootstrap, '--command-config', config];
     const what = ['--add', '--allow-principal', 'User:alice', '--producer', '--topic', 'ord'];
     const prefixed = ['--resource-pattern-type', 'prefixed'];
-    const said = await runProgram(java('org.apache.kafka.tools.AclCommand', ...where, ...what, ...prefixed));
-    expect(said).toContain('principal=User:alice, host=*, operation=WRITE, permissionType=ALLOW');
+    const printed = await runProgram(java('org.apache.kafka.tools.AclCommand', ...where, ...what, ...prefixed));
+    expect(printed).toContain('principal=User:alice, host=*, operation=WRITE, permissionType=ALLOW');
 
     await produce('orders');
     await expect(produce('other')).rejects.toThrow(/authorization failed/i);

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { findPrometheus } from '@tidelog/harness';
 import { expect, test } from 'vitest';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 
 const prometheus = findPrometheus();
 if (typeof prometheus !== 'string' && process.env['CI'] === 'true') throw new Error(prometheus.missing);

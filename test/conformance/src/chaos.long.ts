@@ -6,7 +6,7 @@
 import { findKcat } from '@tidelog/harness';
 import { describe, expect, test } from 'vitest';
 import { runChaos } from './chaos/chaos-run.ts';
-import { figuresOf } from './chaos/figures.ts';
+import { formatResult } from './chaos/report.ts';
 
 const kcat = findKcat();
 if (typeof kcat !== 'string') {
@@ -20,7 +20,7 @@ describe.skipIf(typeof kcat !== 'string')('chaos', () => {
   test.each([{ proxies: false }, { proxies: true }])('a short run (%o) finds no anomalies', async ({ proxies }) => {
     const lines: string[] = [];
     const result = await runChaos({ seed, minutes: 0.6, proxies, log: (line) => lines.push(line) });
-    for (const line of figuresOf(result)) console.log(line);
+    for (const line of formatResult(result)) console.log(line);
     expect(result.findings, lines.join('\n')).toEqual([]);
     expect(result.acknowledged).toBeGreaterThan(1000);
     expect(result.rejected).toBeGreaterThan(0);

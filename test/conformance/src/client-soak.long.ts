@@ -8,17 +8,17 @@ import { runInNewContext } from 'node:vm';
 import { Kafka, type Consumer, type Message } from '@tidelog/client';
 import { SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
-import { patiently } from './support/patience.ts';
 import { startCluster } from './support/start-cluster.ts';
+import { pollOptions } from './support/timeouts.ts';
 
 const minutes = Number(process.env['TIDELOG_SOAK_MINUTES'] ?? 3);
 const partitions = 6;
-const turnMs = 20;
-const recordsPerTurn = 2 * partitions;
+const sendIntervalMs = 20;
+const recordsPerSend = 2 * partitions;
 /** Tolerance for variation in garbage collection and Node.js caches. */
 const growthMaxMebibytes = 24;
 
-function heldMebibytes(): number {
+function retainedMebibytes(): number {
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();
   const { heapUsed, external } = process.memoryUsage();
@@ -66,7 +66,7 @@ class Writer {
   async #send(producer: ReturnType<Kafka['producer']>): Promise<void> {
     while (!this.#isStopped) {
       const from = performance.now();
-      const records = Array.from({ length: recordsPerTurn }, () => {
+      const records = Array.from({ length: recordsPerSend }, () => {
         const number = this.sent++;
         return { partition: number % partitions, value: String(Math.floor(number / partitions)) };
       });
@@ -74,7 +74,7 @@ class Writer {
         () => (this.longestMs = Math.max(this.longestMs, performance.now() - from)),
         (error) => this.failures.push(error),
       );
-      await sleep(turnMs);
+      await sleep(sendIntervalMs);
     }
     await producer.flush();
   }
@@ -93,7 +93,7 @@ test(
     const members = [1, 2].map(() => kafka.consumer({ group: 'readers', topics: ['soak'] }));
     const running = members.map(async (member: Consumer) => await member.run((message: Message) => read.take(message)));
 
-    let heldAtFirst = 0;
+    let initialRetained = 0;
     for (let minute = 0; minute < minutes; minute++) {
       const node = cluster.node(1 + random.below(3));
       const signal = minute % 2 === 0 ? 'SIGKILL' : 'SIGTERM';
@@ -102,18 +102,18 @@ test(
       node.spawn();
       await node.ready();
       await sleep(60_000 - random.below(10_000));
-      const held = heldMebibytes();
-      if (minute === 0) heldAtFirst = held;
+      const retained = retainedMebibytes();
+      if (minute === 0) initialRetained = retained;
       const { sent, longestMs } = writer;
       const reading = `${read.count} consumed, ${read.repeated} redelivered`;
-      const state = `${held.toFixed(1)} MiB retained, slowest send ${Math.round(longestMs)} ms`;
+      const state = `${retained.toFixed(1)} MiB retained, slowest send ${Math.round(longestMs)} ms`;
       console.log(`minute ${minute + 1}, ${signal}: ${sent} sent, ${reading}; ${state}`);
     }
     await writer.finish();
     expect(writer.failures).toEqual([]);
-    await expect.poll(() => read.count, patiently).toBe(writer.sent);
+    await expect.poll(() => read.count, pollOptions).toBe(writer.sent);
     expect(read.gaps).toEqual([]);
-    expect(heldMebibytes() - heldAtFirst).toBeLessThan(growthMaxMebibytes);
+    expect(retainedMebibytes() - initialRetained).toBeLessThan(growthMaxMebibytes);
     await Promise.all(members.map(async (member) => await member.close()));
     await Promise.all(running);
 

@@ -2,9 +2,9 @@
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { patiently } from './support/patience.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
+import { pollOptions } from './support/timeouts.ts';
 
 let cluster: ProcessCluster;
 
@@ -35,8 +35,8 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
     const leader = cluster.node(leaderOf(before));
     await leader.signal('SIGKILL');
     const others = [1, 2, 3].filter((id) => id !== leader.nodeId);
-    const asked = async (): Promise<number> => leaderOf(await quorum('describe', '--status'));
-    await expect.poll(asked, patiently).toBeOneOf(others);
+    const request = async (): Promise<number> => leaderOf(await quorum('describe', '--status'));
+    await expect.poll(request, pollOptions).toBeOneOf(others);
     leader.spawn();
     await leader.ready();
   });
@@ -52,7 +52,7 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
       };
     };
     // The most recently restarted node may still be catching up.
-    await expect.poll(described, patiently).toEqual({
+    await expect.poll(described, pollOptions).toEqual({
       ids: ['1', '2', '3'],
       keepUp: true,
       statuses: ['Follower', 'Follower', 'Leader'],
@@ -80,12 +80,12 @@ describe.skipIf(!hasKafka)("Apache Kafka's tools", () => {
     };
     // Poll, because the broker that the tool queries may receive the metadata later than the others.
     const all = ['1,2,3', '1,2,3', '1,2,3'];
-    await expect.poll(describeTopic, patiently).toEqual(all);
+    await expect.poll(describeTopic, pollOptions).toEqual(all);
     const node = cluster.node(2);
     await node.signal('SIGTERM');
-    await expect.poll(describeTopic, patiently).toEqual(['1,3', '1,3', '1,3']);
+    await expect.poll(describeTopic, pollOptions).toEqual(['1,3', '1,3', '1,3']);
     node.spawn();
     await node.ready();
-    await expect.poll(describeTopic, patiently).toEqual(all);
+    await expect.poll(describeTopic, pollOptions).toEqual(all);
   });
 });

@@ -9,12 +9,12 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { composeServices, type ComposeService } from './compose-services.ts';
-import { makeSecrets } from './support/compose-secrets.ts';
+import { createSecrets } from './support/compose-secrets.ts';
 
-const patienceMs = 300_000;
+const waitTimeoutMs = 300_000;
 const [, , image = 'tidelog:local', part = ''] = process.argv;
 const services = composeServices().filter(({ name }) => name.includes(part));
-const secrets = makeSecrets(services.map(({ environment }) => environment));
+const secrets = createSecrets(services.map(({ environment }) => environment));
 
 function docker(...args: readonly string[]): string {
   return execFileSync('docker', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
@@ -39,7 +39,7 @@ async function outcomeOf(service: ComposeService): Promise<string> {
   const mounted = ['-v', `${secrets}:/etc/kafka/secrets:ro`];
   const container = docker('run', '-d', '--hostname', service.service, ...mounted, ...variables, image);
   try {
-    const deadline = Date.now() + patienceMs;
+    const deadline = Date.now() + waitTimeoutMs;
     for (;;) {
       const isRunning = docker('inspect', '-f', '{{.State.Running}}', container) === 'true';
       const log = docker('logs', container);

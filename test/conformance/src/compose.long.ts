@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 
 const hasDocker = spawnSync('docker', ['info'], { stdio: 'ignore' }).status === 0;
 if (!hasDocker) console.log('docker compose test skipped: no Docker engine is available');

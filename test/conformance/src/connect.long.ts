@@ -9,13 +9,13 @@ import { findKafkaConnect, type ProcessCluster } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
-import { Restarted } from './support/restarted.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersIn } from './support/steady-writer.ts';
+import { SupervisedProcess } from './support/supervised-process.ts';
 
 const partitions = 4;
 const testMs = 3_600_000;
-const patiently = { timeout: testMs / 4, interval: 1000 };
+const pollOptions = { timeout: testMs / 4, interval: 1000 };
 
 test('a Kafka Connect source writes exactly once despite broker and worker failures', { timeout: testMs }, async () => {
   using program = new JavaProgram('Numbers', findKafkaConnect());
@@ -28,33 +28,33 @@ test('a Kafka Connect source writes exactly once despite broker and worker failu
   try {
     for (const [round, ids] of [[1], [2], [1, 2, 3], [3]].entries()) {
       // Changing the task count makes the leader fence the producers of all previous tasks.
-      await expect.poll(() => configure({ port, tasks: 3 - (round % 2) }), patiently).toMatch(/^20/);
-      await goesOn(kafka);
+      await expect.poll(() => configure({ port, tasks: 3 - (round % 2) }), pollOptions).toMatch(/^20/);
+      await waitForProgress(kafka);
       const killed = ids.map((id) => cluster.node(id));
       await Promise.all(killed.map((node) => node.signal('SIGKILL')));
       for (const node of killed) node.spawn();
       await Promise.all(killed.map((node) => node.ready()));
-      await goesOn(kafka);
+      await waitForProgress(kafka);
       (round % 2 === 0 ? one : other).kill('SIGKILL');
     }
-    await goesOn(kafka);
+    await waitForProgress(kafka);
     for (const numbers of await numbersIn(kafka, 'numbers', partitions)) expect(numbers).toEqual([...numbers.keys()]);
   } catch (error) {
-    console.log([one, other].map(({ printed }) => printed).join('\n---\n'));
+    console.log([one, other].map(({ output }) => output).join('\n---\n'));
     throw error;
   }
 });
 
 /** Waits until every partition has grown by more records than could have been in flight. */
-async function goesOn(kafka: Kafka): Promise<void> {
+async function waitForProgress(kafka: Kafka): Promise<void> {
   const counts = async (): Promise<number[]> =>
     (await numbersIn(kafka, 'numbers', partitions)).map(({ length }) => length);
   const before = await counts();
   const least = async (): Promise<number> => Math.min(...(await counts()).map((now, i) => now - (before[i] ?? 0)));
-  await expect.poll(least, patiently).toBeGreaterThan(50);
+  await expect.poll(least, pollOptions).toBeGreaterThan(50);
 }
 
-function startWorker(program: JavaProgram, { bootstrap }: ProcessCluster, port: number): Restarted {
+function startWorker(program: JavaProgram, { bootstrap }: ProcessCluster, port: number): SupervisedProcess {
   const settings = {
     'bootstrap.servers': bootstrap,
     listeners: `http://127.0.0.1:${port}`,
@@ -77,7 +77,7 @@ function startWorker(program: JavaProgram, { bootstrap }: ProcessCluster, port: 
   const file = join(program.directory, `${port}.properties`);
   const lines = Object.entries(settings).map((line) => `${line.join('=')}\n`);
   writeFileSync(file, lines.join(''));
-  return new Restarted(program.command(file));
+  return new SupervisedProcess(program.command(file));
 }
 
 /** Creates or updates the connector. Returns the HTTP status followed by the response body. */

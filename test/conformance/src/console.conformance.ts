@@ -21,7 +21,12 @@ if (typeof program !== 'string') {
 }
 
 /** Stops Chromium from contacting Google's servers at startup. */
-const quietly = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run'];
+const offlineFlags = [
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+  '--no-first-run',
+];
 const builtPage = resolve(import.meta.dirname, '../../../packages/console/dist/page');
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
@@ -30,24 +35,24 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
   let browser: Browser;
   let page: Page;
   let address: string;
-  const complaints: string[] = [];
+  const pageErrors: string[] = [];
 
   beforeAll(async () => {
     await buildConsole(builtPage);
     const [port = 0] = await freePorts(1);
     address = `http://localhost:${port}/`;
     cluster = await createCluster({ settings: { 'admin.listeners': address.slice(0, -1) } });
-    browser = await chromium.launch({ executablePath: program as string, args: quietly });
+    browser = await chromium.launch({ executablePath: program as string, args: offlineFlags });
     page = await browser.newPage({ viewport: { width: 360, height: 740 } });
     // This timeout only catches hangs, so it allows for a heavily loaded machine.
     page.setDefaultTimeout(300_000);
     page.on('console', (message) => {
       // A busy broker may return an HTTP error. The page displays it and retries.
-      const isAnswer = message.text().startsWith('Failed to load resource');
-      if (message.type() === 'error' && !isAnswer) complaints.push(message.text());
+      const isHttpError = message.text().startsWith('Failed to load resource');
+      if (message.type() === 'error' && !isHttpError) pageErrors.push(message.text());
     });
-    page.on('pageerror', (error) => complaints.push(error.message));
-    page.on('dialog', (dialog) => complaints.push(`a script in a record was executed: ${dialog.message()}`));
+    page.on('pageerror', (error) => pageErrors.push(error.message));
+    page.on('dialog', (dialog) => pageErrors.push(`a script in a record was executed: ${dialog.message()}`));
   });
 
   afterAll(async () => {
@@ -62,12 +67,12 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
 
   test('creates a topic, produces a record and displays it escaped, on a small screen', async () => {
     // The admin listener opens shortly after the broker is ready.
-    const isThere = (): Promise<boolean> =>
+    const isUp = (): Promise<boolean> =>
       fetch(address).then(
         ({ ok }) => ok,
         () => false,
       );
-    await expect.poll(isThere, { timeout: 60_000 }).toBe(true);
+    await expect.poll(isUp, { timeout: 60_000 }).toBe(true);
     await page.goto(address);
     await page.getByText('Ready for the first topic').waitFor();
     await page.getByRole('link', { name: 'Topics' }).click();
@@ -82,7 +87,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     await page.getByText('item: "<img src=x onerror=alert(1)>"').waitFor();
     expect(await page.locator('main img').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
-    expect(complaints).toEqual([]);
+    expect(pageErrors).toEqual([]);
   });
 
   test('the live view shows new records and resumes after a broker restart', async () => {
@@ -98,7 +103,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     await producer.send('orders', { value: 'seen afterwards' });
     await page.getByText('seen afterwards').waitFor();
     expect(await page.getByText('seen at once').count()).toBe(1);
-    expect(complaints).toEqual([]);
+    expect(pageErrors).toEqual([]);
   });
 
   test('supports searching, editing a config and deleting a topic with the keyboard', async () => {
@@ -126,7 +131,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     await page.keyboard.type('orders');
     await press('Enter');
     await page.getByText('No topics yet').waitFor();
-    expect(complaints).toEqual([]);
+    expect(pageErrors).toEqual([]);
   });
 
   test('no page has axe-core accessibility violations', async () => {
@@ -149,7 +154,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
         expect([path, colorScheme, found]).toEqual([path, colorScheme, []]);
       }
     }
-    expect(complaints).toEqual([]);
+    expect(pageErrors).toEqual([]);
   });
 });
 

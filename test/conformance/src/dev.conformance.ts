@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { tidelogCommand } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { patiently } from './support/patience.ts';
+import { pollOptions } from './support/timeouts.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-dev-'));
 const data = join(directory, 'data');
@@ -46,13 +46,13 @@ function isFree(): Promise<boolean> {
 
 test('a second instance reports the running cluster, and SIGKILL leaves no broker running', async () => {
   const running = dev('--brokers', '1', '--port', String(port));
-  await expect.poll(running.output, patiently).toContain(`1 broker ready. Bootstrap: localhost:${port}`);
+  await expect.poll(running.output, pollOptions).toContain(`1 broker ready. Bootstrap: localhost:${port}`);
   const second = dev();
   expect(await second.ended).toBe(1);
   expect(second.output()).toContain('a cluster runs on');
   expect(second.output()).toContain(`its bootstrap servers are localhost:${port}`);
   running.child.kill('SIGKILL');
-  await expect.poll(isFree, patiently).toBe(true);
+  await expect.poll(isFree, pollOptions).toBe(true);
 });
 
 test('rejects data from a different number of brokers and suggests a command', async () => {
@@ -65,20 +65,20 @@ test('rejects data from a different number of brokers and suggests a command', a
 test('rejects a requested port that is in use and names the process that holds it', async () => {
   const server = createServer();
   await new Promise<void>((done) => void server.listen(port, '127.0.0.1', done));
-  const asked = dev('--port', String(port));
-  expect(await asked.ended).toBe(1);
-  expect(asked.output()).toContain(`port ${port} is taken by`);
-  expect(asked.output()).toContain(`(process ${process.pid})`);
+  const request = dev('--port', String(port));
+  expect(await request.ended).toBe(1);
+  expect(request.output()).toContain(`port ${port} is taken by`);
+  expect(request.output()).toContain(`(process ${process.pid})`);
   await new Promise((done) => void server.close(done));
 });
 
 test('exits silently with code 0 on SIGTERM', async () => {
   const running = dev('--port', String(port));
-  await expect.poll(running.output, patiently).toContain('Ctrl-C stops it cleanly.');
-  const said = running.output();
+  await expect.poll(running.output, pollOptions).toContain('Ctrl-C stops it cleanly.');
+  const printed = running.output();
   running.child.kill('SIGTERM');
   expect(await running.ended).toBe(0);
-  expect(running.output()).toBe(said);
+  expect(running.output()).toBe(printed);
 });
 
 test('reports a broker that exits during startup while the others keep running', async () => {
@@ -90,7 +90,7 @@ test('reports a broker that exits during startup while the others keep running',
   );
   const running = dev('--data', broken, '--brokers', '3', '--port', String(port));
   try {
-    await expect.poll(running.output, patiently).toContain('Broker 2 has ended with code 1; its log is in');
+    await expect.poll(running.output, pollOptions).toContain('Broker 2 has ended with code 1; its log is in');
   } finally {
     running.child.kill('SIGTERM');
     await running.ended;

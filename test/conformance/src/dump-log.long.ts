@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { startKafka } from './support/kafka-cluster.ts';
 import { writeLines } from './support/records.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 
 const count = 30_000;
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -103,16 +103,16 @@ describe.skipIf(!hasKafka)('dump-log on files written by Apache Kafka', () => {
   test('detects a corrupt byte and a truncated batch', async () => {
     const path = join(kafka.dataDirectory, 'dump-lz4-0', '00000000000000000000.log');
     const bytes = readFileSync(path);
-    const spoilt = join(directory, '00000000000000000000.log');
+    const corrupted = join(directory, '00000000000000000000.log');
     // This byte is inside the first batch even if that batch holds only one record.
-    const place = 65;
-    bytes[place] = (bytes[place] ?? 0) ^ 1;
-    writeFileSync(spoilt, bytes);
-    expect((await summaries('--deep-iteration', '--files', spoilt))[0]?.problems).toEqual([
+    const position = 65;
+    bytes[position] = (bytes[position] ?? 0) ^ 1;
+    writeFileSync(corrupted, bytes);
+    expect((await summaries('--deep-iteration', '--files', corrupted))[0]?.problems).toEqual([
       'the batch of offset 0 at byte 0: wrong checksum',
     ]);
-    bytes[place] = (bytes[place] ?? 0) ^ 1;
-    writeFileSync(spoilt, bytes.subarray(0, -1));
-    expect((await summaries('--files', spoilt))[0]?.problems[0]).toMatch(/are no whole batch/);
+    bytes[position] = (bytes[position] ?? 0) ^ 1;
+    writeFileSync(corrupted, bytes.subarray(0, -1));
+    expect((await summaries('--files', corrupted))[0]?.problems[0]).toMatch(/are no whole batch/);
   });
 });

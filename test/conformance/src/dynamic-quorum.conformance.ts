@@ -5,8 +5,8 @@
 import { join } from 'node:path';
 import { clusterId, ProcessCluster, tidelogCommand } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { patiently } from './support/patience.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
+import { pollOptions } from './support/timeouts.ts';
 
 let cluster: ProcessCluster;
 
@@ -41,24 +41,24 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 
 test('formatting a dynamic quorum controller requires a choice of initial voters', async () => {
   const properties = cluster.node(1).propertiesFile;
-  const unsaid = tidelog('storage', 'format', '-c', properties, '-t', clusterId, '--ignore-formatted');
-  await expect(unsaid).rejects.toThrow('give --standalone or --initial-controllers');
+  const withoutFlag = tidelog('storage', 'format', '-c', properties, '-t', clusterId, '--ignore-formatted');
+  await expect(withoutFlag).rejects.toThrow('give --standalone or --initial-controllers');
 });
 
 test('controllers can be added to the quorum, and the leader can be removed', async () => {
-  await expect.poll(describe, patiently).toEqual({ leaderId: 1, voters: [1] });
+  await expect.poll(describe, pollOptions).toEqual({ leaderId: 1, voters: [1] });
   for (const id of [2, 3]) {
     const { controllerPort } = cluster.node(id);
     const endpoint = ['--endpoint', `CONTROLLER://127.0.0.1:${controllerPort}`];
     await quorum(3, 'add-controller', ...(await voterKeyOf(id)), ...endpoint);
   }
-  await expect.poll(async () => (await describe()).voters, patiently).toEqual([1, 2, 3]);
+  await expect.poll(async () => (await describe()).voters, pollOptions).toEqual([1, 2, 3]);
   await quorum(2, 'remove-controller', ...(await voterKeyOf(1)));
   const left = async (): Promise<unknown> => {
     const { leaderId, voters } = await describe();
     return { voters, isLed: voters.includes(leaderId) };
   };
-  await expect.poll(left, patiently).toEqual({ voters: [2, 3], isLed: true });
+  await expect.poll(left, pollOptions).toEqual({ voters: [2, 3], isLed: true });
   // The removed voter still works as a broker.
   await tidelog('topics', 'create', '--topic', 't', '--bootstrap-server', cluster.node(1).bootstrap);
 });

@@ -13,9 +13,9 @@ import { SeededRandom } from '@tidelog/core';
 import { findLibrdkafka, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
-import { Restarted } from './support/restarted.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { numbersBy, numbersIn } from './support/steady-writer.ts';
+import { SupervisedProcess } from './support/supervised-process.ts';
 
 const records = Number(process.env['TIDELOG_CONFORMANCE_RECORDS'] ?? 50_000);
 const kills = Number(process.env['TIDELOG_CONFORMANCE_KILLS'] ?? 14);
@@ -43,8 +43,8 @@ beforeAll(async () => {
   await kafka.admin.createTopics({ from: { partitions } });
   await using producer = kafka.producer({ lingerMs: 5 });
   for (let i = 0; i < records; i++) {
-    const isRoomy = producer.enqueue('from', { value: String(i), partition: i % partitions });
-    if (!isRoomy) await producer.ready();
+    const hasCapacity = producer.enqueue('from', { value: String(i), partition: i % partitions });
+    if (!hasCapacity) await producer.ready();
   }
   await producer.flush();
 });
@@ -74,7 +74,7 @@ test('@tidelog/client copies exactly once', { timeout: testMs }, () =>
 
 async function copyUnderKills(to: string, command: readonly string[]): Promise<void> {
   await kafka.admin.createTopics({ [to]: { partitions } });
-  using copier = new Restarted([...command, cluster.bootstrap, 'from', to]);
+  using copier = new SupervisedProcess([...command, cluster.bootstrap, 'from', to]);
   // The group's offsets measure progress, because they are committed in the same transaction as the copies.
   const copied = async (): Promise<number> => {
     const offsets = await kafka.admin.committedOffsets(to).catch(() => ({ from: {} }));
@@ -100,7 +100,7 @@ async function copyUnderKills(to: string, command: readonly string[]): Promise<v
     await sleep(10_000);
     expect(await numbersIn(kafka, to, partitions)).toEqual(numbersBy(partitions, records));
   } catch (error) {
-    console.log(copier.printed);
+    console.log(copier.output);
     throw error;
   }
 }

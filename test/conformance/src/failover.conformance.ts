@@ -12,8 +12,8 @@ import { Metadata } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RawClient } from './support/raw-client.ts';
 import { writeLines } from './support/records.ts';
+import { runProgram } from './support/run-program.ts';
 import { scaled } from './support/scale.ts';
-import { runProgram } from './support/shell.ts';
 import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
@@ -43,9 +43,12 @@ async function createTopic(name: string, partitions: number): Promise<void> {
 async function inSyncWith({ nodeId, port }: NodeProcess): Promise<boolean[]> {
   const client = new RawClient(port);
   await client.opened();
-  const answer = await client.ask(Metadata, 12, { topics: [{ name: 'failover' }], allowAutoTopicCreation: false });
+  const response = await client.request(Metadata, 12, {
+    topics: [{ name: 'failover' }],
+    allowAutoTopicCreation: false,
+  });
   client.socket.destroy();
-  return (answer?.topics[0]?.partitions ?? []).map(({ isrNodes }) => isrNodes.includes(nodeId));
+  return (response?.topics[0]?.partitions ?? []).map(({ isrNodes }) => isrNodes.includes(nodeId));
 }
 
 /** Yields the bytes in four parts, waiting for the corresponding promise after each part. */
@@ -71,7 +74,7 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
     await createTopic('failover', 3);
     const input = join(directory, 'input');
     writeLines(input, count);
-    const said = join(directory, 'said');
+    const stderrFile = join(directory, 'stderr');
     const safe = ['-X', 'acks=all', '-X', 'enable.idempotence=true', '-X', 'message.timeout.ms=500000'];
     // The queue is small relative to the input, so that records are in flight during every fault.
     const pace = ['-X', 'linger.ms=5', '-X', 'queue.buffering.max.messages=5000', '-X', 'batch.num.messages=500'];
@@ -80,16 +83,18 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
     const killed = [1, 2, 3].map(() => Promise.withResolvers<void>());
     // Hold back a quarter of the input for each of the first three kills, however fast the machine is.
     const quarters = inQuarters(readFileSync(input), killed);
-    const producing = runProgram({ program: 'kcat', args, input: quarters, stderr: said }).finally(() => ended.abort());
+    const producing = runProgram({ program: 'kcat', args, input: quarters, stderr: stderrFile }).finally(() =>
+      ended.abort(),
+    );
     producing.catch(() => undefined);
     let kills = 0;
-    for (let turn = 0; turn < 3 || !ended.signal.aborted; turn++) {
-      const node = cluster.node((turn % 3) + 1);
+    for (let round = 0; round < 3 || !ended.signal.aborted; round++) {
+      const node = cluster.node((round % 3) + 1);
       await sleep(500);
-      if (turn >= 3 && ended.signal.aborted) break;
+      if (round >= 3 && ended.signal.aborted) break;
       kills += ended.signal.aborted ? 0 : 1;
       await node.signal('SIGKILL');
-      killed[turn]?.resolve();
+      killed[round]?.resolve();
       await sleep(500);
       node.spawn();
       await node.ready();
@@ -99,7 +104,7 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
     await producing;
     expect(kills).toBeGreaterThanOrEqual(3);
     const acknowledged = new Set<string>();
-    for (const line of await linesOf(said)) {
+    for (const line of await linesOf(stderrFile)) {
       const match = /delivered to partition (\d+) \(offset (\d+)\)/.exec(line);
       if (match !== null) acknowledged.add(`${match[1]} ${match[2]}`);
     }

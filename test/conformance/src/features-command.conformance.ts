@@ -1,7 +1,7 @@
 /** Tests describing, upgrading and downgrading features with `tidelog features` on one broker. */
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 
 let cluster: ProcessCluster;

@@ -3,9 +3,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { patiently } from './support/patience.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
+import { pollOptions } from './support/timeouts.ts';
 import kafkajs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
 
 const { Kafka, logLevel } = kafkajs;
@@ -92,11 +92,11 @@ test.each([
 ])('describe shows a %s member and its assignment in a %s group', async (client, type) => {
   const group = `group-${client}`;
   startMember(client, group);
-  const whatItReads = async (): Promise<unknown> =>
+  const assignments = async (): Promise<unknown> =>
     (await json('describe', '--group', group, '--members').catch(() => [])).map(({ assignment }) =>
       (assignment as { partition: number }[]).map(({ partition }) => partition).toSorted((one, other) => one - other),
     );
-  await expect.poll(whatItReads, { ...patiently, interval: 500 }).toEqual([[0, 1, 2]]);
+  await expect.poll(assignments, { ...pollOptions, interval: 500 }).toEqual([[0, 1, 2]]);
   expect(await groups('describe', '--group', group, '--members', '--verbose')).toMatch(/ 3 .* orders:0,1,2/);
   expect(await json('describe', '--group', group, '--state')).toMatchObject([{ type, state: 'Stable', members: 1 }]);
   expect((await json('describe', '--group', group)).every(({ consumerId }) => consumerId !== null)).toBe(true);
@@ -105,8 +105,8 @@ test.each([
 });
 
 test('reset-offsets rejects a group that has members', async () => {
-  const asked = ['--group', 'group-kafkajs', '--topic', topic, '--to-earliest'];
-  await expect(groups('reset-offsets', ...asked, '--execute')).rejects.toThrow('NON_EMPTY_GROUP. Stop the members');
+  const request = ['--group', 'group-kafkajs', '--topic', topic, '--to-earliest'];
+  await expect(groups('reset-offsets', ...request, '--execute')).rejects.toThrow('NON_EMPTY_GROUP. Stop the members');
 });
 
 test('delete rejects a group that has members', async () => {
@@ -167,6 +167,6 @@ test('delete removes a group', async () => {
 });
 
 test('reset-offsets reports an unknown topic by name', async () => {
-  const asked = ['--group', 'reset', '--topic', 'nowhere', '--to-latest'];
-  await expect(groups('reset-offsets', ...asked)).rejects.toThrow('topic nowhere does not exist');
+  const request = ['--group', 'reset', '--topic', 'nowhere', '--to-latest'];
+  await expect(groups('reset-offsets', ...request)).rejects.toThrow('topic nowhere does not exist');
 });

@@ -42,10 +42,10 @@ function start(command: readonly [string, ...string[]]): MemberProcess {
 }
 
 /** Repeatedly produces one record to each partition until the condition holds. Returns all produced values. */
-async function produceUntil(topic: string, isSo: () => boolean): Promise<string[]> {
+async function produceUntil(topic: string, condition: () => boolean): Promise<string[]> {
   const values: string[] = [];
-  while (!isSo()) {
-    for (const member of running) member.assertRuns();
+  while (!condition()) {
+    for (const member of running) member.assertRunning();
     const messages = Array.from({ length: partitions }, (_, partition) => ({
       partition,
       value: `${partition}-${values.length}`,

@@ -8,7 +8,7 @@ import type { ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
 import { hasKafka, java } from './support/java.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import kafkajs, { type Admin, type Kafka as KafkaClient } from 'kafkajs';
 
@@ -65,8 +65,10 @@ describe('consumer groups', () => {
       if (Date.now() > deadline) {
         const args = ['-b', cluster.bootstrap, '-L'];
         const state = await runProgram({ program: 'kcat', args, mayFail: true, timeoutMs: 10_000 });
-        const said = [...members.map(({ errors }) => errors), state].join('\n');
-        throw new Error(`${missing.length} of ${count} records were not delivered, such as ${missing[0]}\n${said}`);
+        const recentLog = [...members.map(({ errors }) => errors), state].join('\n');
+        throw new Error(
+          `${missing.length} of ${count} records were not delivered, such as ${missing[0]}\n${recentLog}`,
+        );
       }
       await new Promise((done) => void setTimeout(done, 100));
     }

@@ -9,8 +9,8 @@ import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
 import { digestOf, writeLines } from './support/records.ts';
+import { runProgram } from './support/run-program.ts';
 import { scaled } from './support/scale.ts';
-import { runProgram } from './support/shell.ts';
 import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
@@ -21,7 +21,7 @@ const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 /** The codecs tested with Java. The short run uses only one, because each JVM takes seconds of CPU time to start. */
 const byJava = scaled(['lz4'], codecs);
 /** Matches the problems that DumpLogSegments reports for a file. */
-const complaint = /mismatch|corrupt|invalid|exception|not found/i;
+const problemPattern = /mismatch|corrupt|invalid|exception|not found/i;
 
 describe.skipIf(!hasKafka || typeof kcat !== 'string')("Apache Kafka's tools", () => {
   let cluster: ProcessCluster;
@@ -77,9 +77,9 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')("Apache Kafka's tools", (
     });
     const list = files.map((name) => join(node.dataDirectory, name)).join(',');
     for (const what of ['--deep-iteration', '--index-sanity-check']) {
-      const said = await runProgram(java('org.apache.kafka.tools.DumpLogSegments', what, '--files', list));
-      expect(said).toContain('java-zstd-0');
-      expect(said).not.toMatch(complaint);
+      const printed = await runProgram(java('org.apache.kafka.tools.DumpLogSegments', what, '--files', list));
+      expect(printed).toContain('java-zstd-0');
+      expect(printed).not.toMatch(problemPattern);
     }
   });
 

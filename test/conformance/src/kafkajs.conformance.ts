@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { compress, decompress } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { lineBatches, OrderedDigest } from './support/ordered-lines.ts';
-import { patiently } from './support/patience.ts';
 import { writeLines } from './support/records.ts';
 import { scaled } from './support/scale.ts';
 import { startCluster } from './support/start-cluster.ts';
+import { pollOptions } from './support/timeouts.ts';
 import * as ours from '@tidelog/kafkajs';
 import theirs, { type Admin, type CompressionTypes, type Kafka as KafkaClient, type Producer } from 'kafkajs';
 
@@ -125,11 +125,11 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
     const configEntries = [{ name: 'retention.ms', value: '86400000' }];
     expect(await admin.createTopics({ topics: [{ topic, numPartitions: 3, configEntries }] })).toBe(true);
     expect(await admin.createTopics({ topics: [{ topic }] })).toBe(false);
-    await expect.poll(() => admin.listTopics(), patiently).toContain(topic);
+    await expect.poll(() => admin.listTopics(), pollOptions).toContain(topic);
     await admin.createPartitions({ topicPartitions: [{ topic, count: 4 }] });
     const partitions = async (): Promise<number | undefined> =>
       (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]?.partitions.length;
-    await expect.poll(partitions, patiently).toBe(4);
+    await expect.poll(partitions, pollOptions).toBe(4);
     const { brokers, controller, clusterId } = await admin.describeCluster();
     const addresses = brokers.map(({ nodeId, host, port }) => ({ nodeId, address: `${host}:${port}` }));
     const expected = inject('bootstrap')
@@ -147,12 +147,12 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
       });
       return resources[0]?.configEntries.find(({ configName }) => configName === name)?.configValue;
     };
-    await expect.poll(() => configOf('retention.ms'), patiently).toBe('86400000');
+    await expect.poll(() => configOf('retention.ms'), pollOptions).toBe('86400000');
     const entries = [{ name: 'max.message.bytes', value: '2000000' }];
     await admin.alterConfigs({ validateOnly: false, resources: [{ ...resource, configEntries: entries }] });
-    await expect.poll(() => configOf('max.message.bytes'), patiently).toBe('2000000');
+    await expect.poll(() => configOf('max.message.bytes'), pollOptions).toBe('2000000');
     // AlterConfigs replaces the whole configuration, so omitted keys revert to their defaults.
-    await expect.poll(() => configOf('retention.ms'), patiently).toBe('604800000');
+    await expect.poll(() => configOf('retention.ms'), pollOptions).toBe('604800000');
 
     const { path } = input(topic, 5000);
     await produce(kafka, topic, path, Compression.None);
@@ -162,7 +162,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
     const offsets = await admin.fetchTopicOffsets(topic);
     expect(offsets.find(({ partition }) => partition === 0)).toMatchObject({ low: '4000', high: '5000' });
     await admin.deleteTopics({ topics: [topic] });
-    await expect.poll(() => admin.listTopics(), patiently).not.toContain(topic);
+    await expect.poll(() => admin.listTopics(), pollOptions).not.toContain(topic);
   });
 
   test.each(scaled([], [1_000_000]))('a group consumes %i records before and after a broker crash', async (count) => {
@@ -191,7 +191,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
       await observer.createTopics({ topics: [{ topic, numPartitions: 1 }] });
       const options = { idempotent: true, maxInFlightRequests: 1 };
       const producing = produce(alone, topic, path, Compression.None, options);
-      await partWritten(observer, topic, count / 10);
+      await waitForRecords(observer, topic, count / 10);
       const node = cluster.node(1);
       await node.signal('SIGKILL');
       node.spawn();
@@ -203,7 +203,7 @@ describe.each(Object.entries(packages))('%s', (client, { Kafka }) => {
   );
 });
 
-async function partWritten(admin: Admin, topic: string, records: number): Promise<void> {
+async function waitForRecords(admin: Admin, topic: string, records: number): Promise<void> {
   for (;;) {
     const [partition] = await admin.fetchTopicOffsets(topic);
     if (Number(partition?.high ?? 0) > records) return;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { digestOf, writeLines } from './support/records.ts';
+import { runProgram } from './support/run-program.ts';
 import { scaled } from './support/scale.ts';
-import { runProgram } from './support/shell.ts';
 import { startCluster } from './support/start-cluster.ts';
 
 const kcat = findKcat();
@@ -36,7 +36,7 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
       args: ['-b', bootstrap, '-P', '-t', topic, '-p', '0', '-z', codec, '-l', input],
     });
     const stdout = join(directory, `${topic}.out`);
-    await runProgram({ program: 'kcat', args: everythingOf(bootstrap, topic), stdout });
+    await runProgram({ program: 'kcat', args: consumeAllArgs(bootstrap, topic), stdout });
     expect(digestOf(stdout)).toBe(digest);
     rmSync(stdout);
   });
@@ -47,19 +47,24 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
       await using cluster = await startCluster({ brokers: 1 });
       const node = cluster.node(1);
       const topic = `killed-${codec}`;
-      const said = join(directory, `${topic}.err`);
+      const stderrFile = join(directory, `${topic}.err`);
       // kcat exits when its only broker dies. Until then, -v -v -v makes it log every acknowledged offset.
       const args = ['-b', cluster.bootstrap, '-P', '-t', topic, '-p', '0', '-z', codec, '-l', '-v', '-v', '-v'];
       const flags = ['-X', 'enable.idempotence=true', '-X', 'linger.ms=2'];
-      const producing = runProgram({ program: 'kcat', args: [...args, ...flags, input], stderr: said, mayFail: true });
-      await partWritten(cluster, topic);
+      const producing = runProgram({
+        program: 'kcat',
+        args: [...args, ...flags, input],
+        stderr: stderrFile,
+        mayFail: true,
+      });
+      await waitForRecords(cluster, topic);
       await node.signal('SIGKILL');
       await producing;
       node.spawn();
       await node.ready();
-      const acknowledged = lastAcknowledged(said);
+      const acknowledged = lastAcknowledged(stderrFile);
       const stdout = join(directory, `${topic}.out`);
-      await runProgram({ program: 'kcat', args: everythingOf(cluster.bootstrap, topic), stdout });
+      await runProgram({ program: 'kcat', args: consumeAllArgs(cluster.bootstrap, topic), stdout });
       const found = readFileSync(stdout);
       const lines = found.reduce((sum, byte) => sum + (byte === 10 ? 1 : 0), 0);
       expect(acknowledged).toBeGreaterThan(0);
@@ -69,7 +74,7 @@ describe.skipIf(typeof kcat !== 'string')('kcat', () => {
   );
 });
 
-function everythingOf(bootstrap: string, topic: string): string[] {
+function consumeAllArgs(bootstrap: string, topic: string): string[] {
   return ['-b', bootstrap, '-C', '-t', topic, '-p', '0', '-o', 'beginning', '-e', '-q'];
 }
 
@@ -81,10 +86,10 @@ function lastAcknowledged(path: string): number {
 }
 
 /** Waits until a twentieth of the records has been written. */
-async function partWritten(cluster: ProcessCluster, topic: string): Promise<void> {
+async function waitForRecords(cluster: ProcessCluster, topic: string): Promise<void> {
   for (;;) {
     const args = ['-b', cluster.bootstrap, '-Q', '-t', `${topic}:0:-1`];
-    const answer = await runProgram({ program: 'kcat', args }).catch(() => '');
-    if (Number(/offset (\d+)/.exec(answer)?.[1] ?? 0) > count / 20) return;
+    const response = await runProgram({ program: 'kcat', args }).catch(() => '');
+    if (Number(/offset (\d+)/.exec(response)?.[1] ?? 0) > count / 20) return;
   }
 }

@@ -10,8 +10,8 @@ import { findKcat } from '@tidelog/harness';
 import { afterAll, describe, expect, inject, test } from 'vitest';
 import { groupClients, MemberProcess } from './support/group-clients.ts';
 import { hasKafka, java } from './support/java.ts';
-import { patiently } from './support/patience.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
+import { pollOptions } from './support/timeouts.ts';
 
 const partitions = 6;
 const keys = Array.from({ length: 60 }, (_, i) => `key-${i}`);
@@ -42,12 +42,12 @@ describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('clients in differe
       keys.map((key) => ({ key, value: `ours/${key}` })),
     );
     await writeAs('others');
-    const places = new Map<string, number[]>();
+    const positions = new Map<string, number[]>();
     for await (const { key, partition } of kafka.consumer({ topics: [mixed], stopAtEnd: true })) {
-      places.set(key, [...(places.get(key) ?? []), partition]);
+      positions.set(key, [...(positions.get(key) ?? []), partition]);
     }
-    expect(new Set([...places.values()].flat()).size).toBe(partitions);
-    for (const [key, found] of places) expect([key, found]).toEqual([key, Array(3).fill(found[0])]);
+    expect(new Set([...positions.values()].flat()).size).toBe(partitions);
+    for (const [key, found] of positions) expect([key, found]).toEqual([key, Array(3).fill(found[0])]);
   });
 
   test('share a group', async () => {
@@ -64,11 +64,11 @@ describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('clients in differe
         const { members } = await kafka.admin.describeGroup('mixed');
         return members.map(({ assignment }) => assignment[mixed.name]?.length ?? 0);
       };
-      await expect.poll(shares, patiently).toEqual([2, 2, 2]);
+      await expect.poll(shares, pollOptions).toEqual([2, 2, 2]);
       await writeAs('late');
       const late = (values: ReadonlySet<string>): string[] => [...values].filter((value) => value.startsWith('late/'));
       const all = [ours, ...others.map(({ values }) => values)];
-      await expect.poll(() => new Set(all.flatMap(late)).size, patiently).toBe(keys.length);
+      await expect.poll(() => new Set(all.flatMap(late)).size, pollOptions).toBe(keys.length);
       for (const values of all) expect(late(values).length).toBeGreaterThan(0);
     } finally {
       for (const each of others) each.kill();
@@ -87,8 +87,8 @@ describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('clients in differe
       const javas = groupClients.find((client) => client.name === 'java-classic')?.command;
       const members: MemberProcess[] = [];
       const runs: Promise<void>[] = [];
-      const join = (who: string): unknown => {
-        if (who === 'Java' && javas !== undefined) {
+      const join = (source: string): unknown => {
+        if (source === 'Java' && javas !== undefined) {
           return members.push(
             new MemberProcess(javas({ bootstrap, group: name, topic: name, sessionMs: 45_000, assignor })),
           );
@@ -103,12 +103,12 @@ describe.skipIf(!hasKafka || typeof findKcat() !== 'string')('clients in differe
       const sizes = async (): Promise<number[]> => [...(await shares()).values()].map(({ length }) => length);
       try {
         join(leader);
-        await expect.poll(sizes, patiently).toEqual([12]);
+        await expect.poll(sizes, pollOptions).toEqual([12]);
         join(leader === 'Java' ? 'ours' : 'Java');
-        await expect.poll(sizes, patiently).toEqual([6, 6]);
+        await expect.poll(sizes, pollOptions).toEqual([6, 6]);
         const before = await shares();
         join('ours');
-        await expect.poll(sizes, patiently).toEqual([4, 4, 4]);
+        await expect.poll(sizes, pollOptions).toEqual([4, 4, 4]);
         const after = await shares();
         for (const [memberId, had] of before)
           expect(had).toEqual(expect.arrayContaining([...(after.get(memberId) ?? [])]));

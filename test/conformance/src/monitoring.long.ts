@@ -33,7 +33,7 @@ let traffic: Promise<void> | undefined;
 const end = new AbortController();
 
 /** Generates activity for the dashboards: records, groups that keep up, and a group that lags. */
-async function makeTraffic(): Promise<void> {
+async function generateTraffic(): Promise<void> {
   const producer = kafka.producer();
   for (let i = 0; !end.signal.aborted; i++) {
     const values = Array.from({ length: 20 }, (_, n) => `${i}-${n}`);
@@ -54,7 +54,7 @@ beforeAll(async () => {
   const settings = { 'broker.rack': 'here', 'min.insync.replicas': 2, 'prometheus.names': names, 'num.partitions': 3 };
   cluster = await startCluster({ brokers: 3, settings });
   kafka = new Kafka(cluster.bootstrap);
-  traffic = makeTraffic();
+  traffic = generateTraffic();
   watcher = await Prometheus.start(cluster);
   await sleep(45_000);
 });
@@ -111,8 +111,8 @@ describe.skipIf(typeof prometheus !== 'string')('Prometheus', () => {
     for (const [name, labels] of Object.entries(exporterNames)) {
       const samples = await watcher.query(name);
       // Prometheus drops empty labels, such as the member of an unconsumed partition, so one complete sample is enough.
-      const isWhole = samples.some(({ metric }) => labels.every((label) => metric[label] !== undefined));
-      if (!isWhole) missing.push(`${name}: ${JSON.stringify(samples[0]?.metric)}`);
+      const isComplete = samples.some(({ metric }) => labels.every((label) => metric[label] !== undefined));
+      if (!isComplete) missing.push(`${name}: ${JSON.stringify(samples[0]?.metric)}`);
     }
     expect(missing).toEqual([]);
   });

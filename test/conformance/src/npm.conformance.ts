@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { NodeProcess, ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { patiently } from './support/patience.ts';
 import { startCluster } from './support/start-cluster.ts';
+import { pollOptions } from './support/timeouts.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 let cluster: ProcessCluster;
@@ -31,9 +31,9 @@ test.each([
   const marker = join(node.dataDirectory, '.kafka_cleanshutdown');
   const properties = join(node.directory, 'server.properties');
   const npm = spawn(program, [...args, 'server', properties], { cwd: root, stdio: 'ignore' });
-  await expect.poll(isReady, patiently).toBe(true);
+  await expect.poll(isReady, pollOptions).toBe(true);
   expect(existsSync(marker)).toBe(false);
   npm.kill('SIGTERM');
-  await expect.poll(() => existsSync(marker), patiently).toBe(true);
-  await expect.poll(isReady, patiently).toBe(false);
+  await expect.poll(() => existsSync(marker), pollOptions).toBe(true);
+  await expect.poll(isReady, pollOptions).toBe(false);
 });

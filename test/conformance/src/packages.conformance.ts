@@ -14,13 +14,13 @@ import { isAll } from './support/scale.ts';
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-packages-'));
 const project = join(directory, 'project');
 /** A project that installs @tidelog/kafkajs under the name kafkajs. */
-const changedOver = join(directory, 'changed-over');
+const migratedProject = join(directory, 'changed-over');
 const root = resolve(import.meta.dirname, '../../..');
 
 beforeAll(async () => {
   const files = await packAll(join(directory, 'release'));
   install(project, [...files.values()]);
-  install(changedOver, [must(files.get('@tidelog/testing')), `kafkajs@file:${files.get('@tidelog/kafkajs')}`]);
+  install(migratedProject, [must(files.get('@tidelog/testing')), `kafkajs@file:${files.get('@tidelog/kafkajs')}`]);
   symlinkSync(resolve(import.meta.dirname, '../node_modules/kafkajs'), join(project, 'node_modules/kafkajs'));
 });
 
@@ -81,7 +81,7 @@ test.each([
      const { Kafka } = require('kafkajs');`,
   ],
 ])('a test written as %s can use a cluster with kafkajs or @tidelog/kafkajs', (_, file, imports) => {
-  for (const where of [project, changedOver]) {
+  for (const where of [project, migratedProject]) {
     writeFileSync(join(where, file), imports + body);
     expect(runIn(where, process.execPath, '--test', '--test-reporter=tap', file)).toContain('# pass 1');
   }
@@ -109,8 +109,8 @@ test("a program that uses kafkajs's types compiles against @tidelog/kafkajs", ()
     void consumer.run({ eachMessage: handle });
     const messages = [{ key: 'a', value: Buffer.from('b'), headers: { c: 'd' } }];
     void new Kafka(config).producer().send({ topic: 'orders', compression: CompressionTypes.GZIP, messages });`;
-  writeFileSync(join(changedOver, 'typed.mts'), program);
-  expect(runIn(changedOver, join(root, 'node_modules/.bin/tsc'), ...typed, 'typed.mts')).toBe('');
+  writeFileSync(join(migratedProject, 'typed.mts'), program);
+  expect(runIn(migratedProject, join(root, 'node_modules/.bin/tsc'), ...typed, 'typed.mts')).toBe('');
 });
 
 test('the published type declarations are self-contained', () => {

@@ -1,7 +1,7 @@
 /** Tests setting and describing quotas with Apache Kafka's kafka-configs. */
 import { describe, expect, inject, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 
 describe.skipIf(!hasKafka)('quotas', () => {
   const configs = (...args: readonly string[]): Promise<string> =>

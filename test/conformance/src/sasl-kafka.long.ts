@@ -3,16 +3,16 @@ import { Kafka, type SaslOptions } from '@tidelog/client';
 import { describe, expect, test } from 'vitest';
 import { hasKafka } from './support/java.ts';
 import { startKafka } from './support/kafka-cluster.ts';
-import { patienceMs } from './support/patience.ts';
+import { waitTimeoutMs } from './support/timeouts.ts';
 
-const login = 'username="admin" password="secret" user_admin="secret"';
+const auth = 'username="admin" password="secret" user_admin="secret"';
 const modules = 'org.apache.kafka.common.security';
 const tokens = 'OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="admin";';
 const settings = {
   'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
   'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
   'sasl.mechanism.inter.broker.protocol': 'PLAIN',
-  'listener.name.plaintext.plain.sasl.jaas.config': `${modules}.plain.PlainLoginModule required ${login};`,
+  'listener.name.plaintext.plain.sasl.jaas.config': `${modules}.plain.PlainLoginModule required ${auth};`,
   'listener.name.plaintext.scram-sha-256.sasl.jaas.config': `${modules}.scram.ScramLoginModule required;`,
   'listener.name.plaintext.scram-sha-512.sasl.jaas.config': `${modules}.scram.ScramLoginModule required;`,
   'listener.name.plaintext.oauthbearer.sasl.jaas.config': `${modules}.oauthbearer.${tokens}`,
@@ -31,13 +31,13 @@ describe.skipIf(!hasKafka)('Apache Kafka', () => {
     await using broker = await startKafka(1, settings);
     const open = (sasl: SaslOptions): Kafka => new Kafka({ brokers: broker.bootstrap, sasl });
     await using admin = open({ mechanism: 'PLAIN', username: 'admin', password: 'secret' });
-    await admin.admin.createTopics({ logins: { partitions: 1 } });
+    await admin.admin.createTopics({ auth: { partitions: 1 } });
     for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
       await admin.admin.setScramPassword('alice', { password: 'hush', mechanism });
     }
     // The broker receives new credentials shortly after the controller commits them.
     const credentials = async (): Promise<unknown> => (await admin.admin.listScramUsers())[0]?.credentials ?? [];
-    await expect.poll(credentials, { timeout: patienceMs }).toHaveLength(2);
+    await expect.poll(credentials, { timeout: waitTimeoutMs }).toHaveLength(2);
     await using clients = new AsyncDisposableStack();
     const producers = [
       { mechanism: 'SCRAM-SHA-256', username: 'alice', password: 'hush' } as const,
@@ -46,13 +46,13 @@ describe.skipIf(!hasKafka)('Apache Kafka', () => {
     ].map((sasl) => clients.use(open(sasl)).producer());
     const until = Date.now() + 10_000;
     for (let sent = 0; Date.now() < until; sent++) {
-      await Promise.all(producers.map((producer) => producer.send('logins', { value: String(sent) })));
+      await Promise.all(producers.map((producer) => producer.send('auth', { value: String(sent) })));
       await new Promise((done) => void setTimeout(done, 50));
     }
     await expect(
       open({ mechanism: 'SCRAM-SHA-512', username: 'alice', password: 'wrong' })
         .producer()
-        .send('logins', { value: 'x' }),
+        .send('auth', { value: 'x' }),
     ).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED' });
   });
 });

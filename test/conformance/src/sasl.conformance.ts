@@ -8,7 +8,7 @@ import { findKcat, type ProcessCluster } from '@tidelog/harness';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { signedToken, tokenAudience, tokenIssuer, tokenKeys } from './support/token-issuer.ts';
 
@@ -59,9 +59,9 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('SASL authentication', ()
   });
 
   /** Writes a client properties file for the Java tools and returns its path. */
-  const clientProperties = (mechanism: string, login: string): string => {
+  const clientProperties = (mechanism: string, auth: string): string => {
     const file = join(directory, `${mechanism}.properties`);
-    writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${mechanism}\nsasl.jaas.config=${login};\n`);
+    writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${mechanism}\nsasl.jaas.config=${auth};\n`);
     return file;
   };
 
@@ -73,17 +73,17 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('SASL authentication', ()
     await runProgram(java('org.apache.kafka.tools.ConfigCommand', ...alter, '--add-config', config));
 
     for (const mechanism of passwords) {
-      const login = { username, password: mechanism === 'PLAIN' ? password : 'secret' };
-      await produceByKcat(mechanism, login);
-      await produceByKafkaJs({ mechanism: mechanism.toLowerCase(), ...login } as SASLOptions);
-      await produceByOurs({ mechanism, ...login });
+      const auth = { username, password: mechanism === 'PLAIN' ? password : 'secret' };
+      await produceByKcat(mechanism, auth);
+      await produceByKafkaJs({ mechanism: mechanism.toLowerCase(), ...auth } as SASLOptions);
+      await produceByOurs({ mechanism, ...auth });
     }
     const token = async (): Promise<{ value: string }> => ({ value: signedToken(username) });
     await produceByKafkaJs({ mechanism: 'oauthbearer', oauthBearerProvider: token });
     await produceByOurs({ mechanism: 'OAUTHBEARER', token });
 
     const properties = clientProperties('SCRAM-SHA-512', `${scramModule} username="${username}" password="secret"`);
-    const consume = [...of, '--topic', 'logins', '--from-beginning', '--max-messages', '11'];
+    const consume = [...of, '--topic', 'auth', '--from-beginning', '--max-messages', '11'];
     const read = await runProgram(
       java('org.apache.kafka.tools.consumer.ConsoleConsumer', ...consume, '--command-config', properties),
     );
@@ -98,8 +98,8 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('SASL authentication', ()
       const config = ['--command-config', clientProperties('PLAIN', `${plain} ${admin}`)];
       return runProgram(java('org.apache.kafka.tools.DelegationTokenCommand', ...of, ...config, ...what));
     };
-    const made = await tokens('--create', '--max-life-time-period', '-1', '--renewer-principal', 'User:alice');
-    const [id = '', hmac = ''] = /^(\S{22})\s+(\S{88})\s.*User:admin/m.exec(made)?.slice(1) ?? [];
+    const created = await tokens('--create', '--max-life-time-period', '-1', '--renewer-principal', 'User:alice');
+    const [id = '', hmac = ''] = /^(\S{22})\s+(\S{88})\s.*User:admin/m.exec(created)?.slice(1) ?? [];
     await produceByOurs({ mechanism: 'SCRAM-SHA-256', username: id, password: hmac, isToken: true });
   });
 
@@ -110,29 +110,29 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('SASL authentication', ()
     expect(cluster.node(1).output()).not.toMatch(/secret/);
   });
 
-  async function produceByKcat(mechanism: string, login: { username: string; password: string }): Promise<void> {
+  async function produceByKcat(mechanism: string, auth: { username: string; password: string }): Promise<void> {
     const input = join(directory, 'input');
     writeFileSync(input, 'kcat\n');
     const options = {
       'security.protocol': 'SASL_PLAINTEXT',
       'sasl.mechanisms': mechanism,
-      'sasl.username': login.username,
-      'sasl.password': login.password,
+      'sasl.username': auth.username,
+      'sasl.password': auth.password,
     };
     const args = Object.entries(options).flatMap(([key, value]) => ['-X', `${key}=${value}`]);
-    await runProgram({ program: 'kcat', args: ['-b', cluster.bootstrap, '-P', '-t', 'logins', ...args], stdin: input });
+    await runProgram({ program: 'kcat', args: ['-b', cluster.bootstrap, '-P', '-t', 'auth', ...args], stdin: input });
   }
 
   async function produceByKafkaJs(sasl: SASLOptions): Promise<void> {
     const kafka = new KafkaJs({ brokers: [cluster.bootstrap], sasl, ssl: false, logLevel: logLevel.NOTHING });
     const producer = kafka.producer();
     await producer.connect();
-    await producer.send({ topic: 'logins', messages: [{ value: 'kafkajs' }] });
+    await producer.send({ topic: 'auth', messages: [{ value: 'kafkajs' }] });
     await producer.disconnect();
   }
 
   async function produceByOurs(sasl: SaslOptions): Promise<void> {
     await using kafka = new Kafka({ brokers: cluster.bootstrap, sasl });
-    await kafka.producer().send('logins', { value: 'ours' });
+    await kafka.producer().send('auth', { value: 'ours' });
   }
 });

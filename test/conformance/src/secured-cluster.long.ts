@@ -12,7 +12,7 @@ import { findKcat, findLibrdkafka, ProcessCluster } from '@tidelog/harness';
 import { Kafka as KafkaJs, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import {
   openTokenEndpoint,
   signedToken,
@@ -29,7 +29,7 @@ const plain = `${security}.plain.PlainLoginModule required`;
 const scram = `${security}.scram.ScramLoginModule required`;
 const bearer = `${security}.oauthbearer.OAuthBearerLoginModule required`;
 const validator = `${security}.oauthbearer.OAuthBearerValidatorCallbackHandler`;
-const login = (user: string): string => `username="${user}" password="${user}-secret"`;
+const auth = (user: string): string => `username="${user}" password="${user}-secret"`;
 /** The PLAIN users, on continuation lines as in Kafka's documentation. */
 const plainUsers = ['admin', 'alice'].map((user) => `\\\n    user_${user}="${user}-secret"`).join(' ');
 const storePassword = 'test1234';
@@ -43,7 +43,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
 
   beforeAll(async () => {
     endpoint = await openTokenEndpoint();
-    await makeStores(directory);
+    await createKeystores(directory);
     cluster = await prepareSecuredCluster(directory, endpoint);
     bootstrap = cluster.bootstrap;
     await cluster.startAll();
@@ -72,7 +72,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
             `sasl.oauthbearer.client.credentials.client.id=${user}`,
             'sasl.oauthbearer.client.credentials.client.secret=any',
           ]
-        : [`sasl.jaas.config=${jaas ?? `${module} ${login(user)}`};`]),
+        : [`sasl.jaas.config=${jaas ?? `${module} ${auth(user)}`};`]),
     ];
     writeFileSync(path, lines.join('\n'));
     return path;
@@ -87,21 +87,21 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
   const asAdmin = (name: string, ...args: string[]): Promise<string> =>
     tool(name, { as: clientProperties('SCRAM-SHA-512', 'admin') }, ...args);
   const ours = (sasl: SaslOptions): Kafka =>
-    new Kafka({ brokers: bootstrap, tls: { ca: readFileSync(file('authority.pem')) }, sasl });
+    new Kafka({ brokers: bootstrap, tls: { ca: readFileSync(file('ca.pem')) }, sasl });
 
   test('a user set up by kafka-configs and kafka-acls produces with every client and mechanism', async () => {
     const alice = ['--entity-type', 'users', '--entity-name', 'alice'];
     const password = 'SCRAM-SHA-256=[password=alice-secret],SCRAM-SHA-512=[iterations=8192,password=alice-secret]';
     await asAdmin('ConfigCommand', ...alice, '--alter', '--add-config', password);
     expect(await asAdmin('ConfigCommand', ...alice, '--describe')).toContain('iterations=8192');
-    await asAdmin('TopicCommand', '--create', '--topic', 'doors', '--partitions', '3', '--replication-factor', '3');
+    await asAdmin('TopicCommand', '--create', '--topic', 'orders', '--partitions', '3', '--replication-factor', '3');
     const plainly = { mechanism: 'PLAIN', username: 'alice', password: 'alice-secret' } as const;
     await expect(writeByOurs(plainly)).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
     const byToken = { mechanism: 'OAUTHBEARER', token: () => signedToken('alice') } as const;
-    const allow = ['--add', '--allow-principal', 'User:alice', '--topic', 'doors'];
+    const allow = ['--add', '--allow-principal', 'User:alice', '--topic', 'orders'];
     await asAdmin('AclCommand', ...allow, '--producer');
     await asAdmin('AclCommand', ...allow, '--consumer', '--group', 'readers');
-    expect(await asAdmin('AclCommand', '--list', '--topic', 'doors')).toMatch(/User:alice.*operation=WRITE/);
+    expect(await asAdmin('AclCommand', '--list', '--topic', 'orders')).toMatch(/User:alice.*operation=WRITE/);
 
     for (const mechanism of mechanisms) {
       await writeByKcat(mechanism);
@@ -111,13 +111,13 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
     }
     const seen: string[] = [];
     await using kafka = ours(byToken);
-    for await (const { value } of kafka.consumer({ group: 'readers', topics: ['doors'], stopAtEnd: true })) {
+    for await (const { value } of kafka.consumer({ group: 'readers', topics: ['orders'], stopAtEnd: true })) {
       seen.push(String(value));
     }
     const writers = ['java', 'kafkajs', 'kcat', 'ours'];
     expect(seen.toSorted()).toEqual(writers.flatMap((writer) => mechanisms.map((by) => `${writer} ${by}`)).toSorted());
 
-    const remove = ['--remove', '--force', '--allow-principal', 'User:alice', '--topic', 'doors', '--producer'];
+    const remove = ['--remove', '--force', '--allow-principal', 'User:alice', '--topic', 'orders', '--producer'];
     await asAdmin('AclCommand', ...remove);
     await expect(writeByKcat('PLAIN')).rejects.toThrow(/authorization failed/i);
   });
@@ -132,14 +132,14 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
 
   test('Java and our client authenticate with a token from kafka-delegation-tokens', async () => {
     const tokens = (...what: string[]): Promise<string> => asAdmin('DelegationTokenCommand', ...what);
-    const made = await tokens('--create', '--max-life-time-period', '-1', '--renewer-principal', 'User:alice');
-    const [id = '', hmac = ''] = /^(\S{22})\s+(\S{88})\s.*User:admin/m.exec(made)?.slice(1) ?? [];
+    const created = await tokens('--create', '--max-life-time-period', '-1', '--renewer-principal', 'User:alice');
+    const [id = '', hmac = ''] = /^(\S{22})\s+(\S{88})\s.*User:admin/m.exec(created)?.slice(1) ?? [];
     for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
       await using kafka = ours({ mechanism, username: id, password: hmac, isToken: true });
-      expect(await kafka.admin.listTopics()).toContain('doors');
+      expect(await kafka.admin.listTopics()).toContain('orders');
       const jaas = `${scram} username="${id}" password="${hmac}" tokenauth="true"`;
       const as = clientProperties(mechanism, 'token', jaas);
-      expect(await tool('TopicCommand', { as }, '--list')).toContain('doors');
+      expect(await tool('TopicCommand', { as }, '--list')).toContain('orders');
     }
     expect(await tokens('--describe')).toContain(hmac);
     expect(await tokens('--renew', '--renew-time-period', '-1', '--hmac', hmac)).toContain('renew');
@@ -149,7 +149,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
 
   test('the broker logs when a client does not trust its certificate', async () => {
     const foreign = ['-X', 'security.protocol=SASL_SSL', '-X', 'sasl.mechanisms=PLAIN', '-X', 'sasl.username=alice'];
-    const ask = [
+    const listArgs = [
       '-b',
       cluster.nodes[0]?.bootstrap ?? '',
       '-L',
@@ -159,7 +159,7 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
       '-X',
       'sasl.password=alice-secret',
     ];
-    await expect(runProgram({ program: 'kcat', args: ask })).rejects.toThrow(/certificate verify failed/i);
+    await expect(runProgram({ program: 'kcat', args: listArgs })).rejects.toThrow(/certificate verify failed/i);
     expect(cluster.nodes[0]?.output()).toContain("the client does not trust this node's certificate");
   });
 
@@ -167,15 +167,15 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
     const options = {
       'bootstrap.servers': bootstrap,
       'security.protocol': 'SASL_SSL',
-      'ssl.ca.location': file('authority.pem'),
+      'ssl.ca.location': file('ca.pem'),
       'sasl.mechanisms': mechanism,
     };
     if (mechanism === 'OAUTHBEARER') return await writeByLibrdkafka({ ...options, ...oidc(endpoint) });
     const input = file('kcat-input');
     writeFileSync(input, `kcat ${mechanism}\n`);
-    const login = { 'sasl.username': 'alice', 'sasl.password': 'alice-secret', 'message.timeout.ms': 30_000 };
-    const args = Object.entries({ ...options, ...login }).flatMap((entry) => ['-X', entry.join('=')]);
-    await runProgram({ program: 'kcat', args: ['-P', '-t', 'doors', ...args], stdin: input });
+    const auth = { 'sasl.username': 'alice', 'sasl.password': 'alice-secret', 'message.timeout.ms': 30_000 };
+    const args = Object.entries({ ...options, ...auth }).flatMap((entry) => ['-X', entry.join('=')]);
+    await runProgram({ program: 'kcat', args: ['-P', '-t', 'orders', ...args], stdin: input });
   }
 
   async function writeByKafkaJs(mechanism: Mechanism): Promise<void> {
@@ -185,25 +185,25 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
         : { mechanism: mechanism.toLowerCase(), username: 'alice', password: 'alice-secret' };
     const kafka = new KafkaJs({
       brokers: bootstrap.split(','),
-      ssl: { ca: readFileSync(file('authority.pem'), 'utf8') },
+      ssl: { ca: readFileSync(file('ca.pem'), 'utf8') },
       sasl: sasl as SASLOptions,
       logLevel: logLevel.NOTHING,
     });
     const producer = kafka.producer();
     await producer.connect();
-    await producer.send({ topic: 'doors', messages: [{ value: `kafkajs ${mechanism}` }] });
+    await producer.send({ topic: 'orders', messages: [{ value: `kafkajs ${mechanism}` }] });
     await producer.disconnect();
   }
 
   async function writeByJava(mechanism: Mechanism): Promise<void> {
     const input = file('java-input');
     writeFileSync(input, `java ${mechanism}\n`);
-    await tool('ConsoleProducer', { as: clientProperties(mechanism, 'alice'), stdin: input }, '--topic', 'doors');
+    await tool('ConsoleProducer', { as: clientProperties(mechanism, 'alice'), stdin: input }, '--topic', 'orders');
   }
 
   async function writeByOurs(sasl: SaslOptions): Promise<void> {
     await using kafka = ours(sasl);
-    await kafka.producer().send('doors', { value: `ours ${sasl.mechanism}` });
+    await kafka.producer().send('orders', { value: `ours ${sasl.mechanism}` });
   }
 });
 
@@ -223,7 +223,7 @@ async function writeByLibrdkafka(options: Readonly<Record<string, string>>): Pro
     'import json, sys',
     'from confluent_kafka import Producer',
     'producer = Producer(json.loads(sys.argv[1]))',
-    "producer.produce('doors', 'kcat OAUTHBEARER')",
+    "producer.produce('orders', 'kcat OAUTHBEARER')",
     'sys.exit(producer.flush(60))',
   ].join('\n');
   const args = ['-c', program, JSON.stringify(options)];
@@ -234,21 +234,21 @@ const keytool = (...args: string[]): Promise<string> =>
   runProgram({ program: 'keytool', args: [...args, '-storepass', storePassword, '-noprompt'] });
 
 /** Creates a CA, a node keystore signed by it, and truststores, with the file names from Kafka's documentation. */
-async function makeStores(directory: string): Promise<void> {
-  const [authority = '', server = '', ca = '', request = '', signed = ''] = [
-    'authority.jks',
+async function createKeystores(directory: string): Promise<void> {
+  const [caStore = '', server = '', ca = '', request = '', signed = ''] = [
+    'ca.jks',
     'server.keystore.jks',
-    'authority.pem',
+    'ca.pem',
     'server.csr',
     'server.pem',
   ].map((name) => join(directory, name));
-  const make = ['-genkeypair', '-keyalg', 'EC', '-validity', '30'];
+  const generate = ['-genkeypair', '-keyalg', 'EC', '-validity', '30'];
   const names = ['-ext', 'SAN=DNS:localhost,IP:127.0.0.1'];
-  await keytool(...make, '-keystore', authority, '-alias', 'caroot', '-dname', 'CN=authority', '-ext', 'bc:c');
-  await keytool('-exportcert', '-rfc', '-keystore', authority, '-alias', 'caroot', '-file', ca);
-  await keytool(...make, '-keystore', server, '-alias', 'localhost', '-dname', 'CN=localhost', ...names);
+  await keytool(...generate, '-keystore', caStore, '-alias', 'caroot', '-dname', 'CN=test-ca', '-ext', 'bc:c');
+  await keytool('-exportcert', '-rfc', '-keystore', caStore, '-alias', 'caroot', '-file', ca);
+  await keytool(...generate, '-keystore', server, '-alias', 'localhost', '-dname', 'CN=localhost', ...names);
   await keytool('-certreq', '-keystore', server, '-alias', 'localhost', '-file', request);
-  const sign = ['-gencert', '-rfc', '-keystore', authority, '-alias', 'caroot', '-infile', request, '-outfile', signed];
+  const sign = ['-gencert', '-rfc', '-keystore', caStore, '-alias', 'caroot', '-infile', request, '-outfile', signed];
   await keytool(...sign, ...names);
   for (const store of [server, join(directory, 'server.truststore.jks'), join(directory, 'client.truststore.jks')]) {
     await keytool('-importcert', '-keystore', store, '-alias', 'CARoot', '-file', ca);
@@ -257,7 +257,7 @@ async function makeStores(directory: string): Promise<void> {
 }
 
 /** Returns the security settings that all nodes share. */
-const protection = (directory: string, keysUrl: string): NodeSettings => ({
+const securitySettings = (directory: string, keysUrl: string): NodeSettings => ({
   'ssl.keystore.location': join(directory, 'server.keystore.jks'),
   'ssl.keystore.password': storePassword,
   'ssl.key.password': storePassword,
@@ -266,10 +266,10 @@ const protection = (directory: string, keysUrl: string): NodeSettings => ({
   'sasl.enabled.mechanisms': mechanisms.join(','),
   'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512',
   'sasl.mechanism.controller.protocol': 'PLAIN',
-  'listener.name.controller.plain.sasl.jaas.config': `${plain} ${login('admin')} user_admin="admin-secret";`,
-  'listener.name.sasl_ssl.plain.sasl.jaas.config': `${plain} ${login('admin')} ${plainUsers};`,
-  'listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config': `${scram} ${login('admin')};`,
-  'listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config': `${scram} ${login('admin')};`,
+  'listener.name.controller.plain.sasl.jaas.config': `${plain} ${auth('admin')} user_admin="admin-secret";`,
+  'listener.name.sasl_ssl.plain.sasl.jaas.config': `${plain} ${auth('admin')} ${plainUsers};`,
+  'listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config': `${scram} ${auth('admin')};`,
+  'listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config': `${scram} ${auth('admin')};`,
   'listener.name.sasl_ssl.oauthbearer.sasl.jaas.config': `${bearer};`,
   'listener.name.sasl_ssl.oauthbearer.sasl.server.callback.handler.class': validator,
   'sasl.oauthbearer.jwks.endpoint.url': keysUrl,
@@ -282,7 +282,7 @@ const protection = (directory: string, keysUrl: string): NodeSettings => ({
 
 /** Returns three formatted nodes, not yet started, that accept only SASL_SSL connections. */
 async function prepareSecuredCluster(directory: string, { keysUrl }: TokenEndpoint): Promise<ProcessCluster> {
-  const cluster = await ProcessCluster.prepare({ brokers: 3, settings: protection(directory, keysUrl) });
+  const cluster = await ProcessCluster.prepare({ brokers: 3, settings: securitySettings(directory, keysUrl) });
   for (const node of cluster.nodes) {
     node.configure({
       listeners: `SASL_SSL://${node.bootstrap},CONTROLLER://${node.host}:${node.controllerPort}`,

@@ -7,9 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { expect, test } from 'vitest';
 import { JavaProgram } from './support/java-program.ts';
-import { Restarted } from './support/restarted.ts';
 import { startCluster } from './support/start-cluster.ts';
 import { SteadyWriter } from './support/steady-writer.ts';
+import { SupervisedProcess } from './support/supervised-process.ts';
 
 const words = 50;
 const testMs = 3_600_000;
@@ -22,8 +22,8 @@ test('a Kafka Streams word count is exact despite broker and instance failures',
   await using cluster = await startCluster({ brokers: 3, settings: { 'min.insync.replicas': 2 } });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ lines: { partitions: 4 }, counts: { partitions: 4 } });
-  const start = (name: string): Restarted =>
-    new Restarted(program.command(cluster.bootstrap, join(program.directory, name)));
+  const start = (name: string): SupervisedProcess =>
+    new SupervisedProcess(program.command(cluster.bootstrap, join(program.directory, name)));
   using one = start('one');
   using other = start('other');
   try {
@@ -50,7 +50,7 @@ test('a Kafka Streams word count is exact despite broker and instance failures',
     await sleep(10_000);
     expect(await countsIn(kafka)).toEqual(wanted);
   } catch (error) {
-    console.log([one, other].map(({ printed }) => printed).join('\n---\n'));
+    console.log([one, other].map(({ output }) => output).join('\n---\n'));
     throw error;
   }
 });

@@ -11,7 +11,7 @@ import { findKcat } from '@tidelog/harness';
 import { createCluster, type LogLine } from '@tidelog/testing';
 import { Kafka as KafkaJs, logLevel } from 'kafkajs';
 import { expect, test } from 'vitest';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 
 const settings = {
   'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:SSL',
@@ -23,7 +23,7 @@ const settings = {
   'ssl.client.auth': 'required',
 };
 const secrets = topic('secrets', { key: string, value: string });
-const everybody = ['tidelog', 'kafkajs', ...(typeof findKcat() === 'string' ? ['kcat'] : [])];
+const clientNames = ['tidelog', 'kafkajs', ...(typeof findKcat() === 'string' ? ['kcat'] : [])];
 
 test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async () => {
   const warnings: LogLine[] = [];
@@ -36,7 +36,7 @@ test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async
 
   await kafka.producer().send(secrets, { key: 'tidelog', value: 'from tidelog' });
   await writeWithKafkaJs(new KafkaJs({ brokers, ssl, logLevel: logLevel.NOTHING }));
-  if (everybody.includes('kcat')) expect(await writeAndReadWithKcat(cluster.bootstrap)).toEqual(expected());
+  if (clientNames.includes('kcat')) expect(await writeAndReadWithKcat(cluster.bootstrap)).toEqual(expected());
 
   const seen: string[] = [];
   for await (const { key, value } of kafka.consumer({ group: 'all', topics: [secrets], stopAtEnd: true })) {
@@ -50,7 +50,7 @@ test('kcat, kafkajs and @tidelog/client exchange records over mutual TLS', async
   expect(warnings[0]?.message).toContain('the client sent plaintext to a TLS port');
 });
 
-const expected = (): string[] => everybody.map((name) => `${name} from ${name}`).toSorted();
+const expected = (): string[] => clientNames.map((name) => `${name} from ${name}`).toSorted();
 
 async function writeWithKafkaJs(kafka: KafkaJs): Promise<void> {
   const producer = kafka.producer();

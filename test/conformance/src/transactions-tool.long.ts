@@ -8,9 +8,9 @@ import type { ProcessCluster } from '@tidelog/harness';
 import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { patiently } from './support/patience.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
+import { pollOptions } from './support/timeouts.ts';
 
 const minuteMs = 60_000;
 
@@ -20,8 +20,8 @@ let kafka: Kafka;
 /** Runs kafka-transactions and returns the rows of its output table, keyed by column name. */
 async function tool(...args: string[]): Promise<Record<string, string | undefined>[]> {
   const at = ['--bootstrap-server', cluster.bootstrap];
-  const printed = await runProgram(java('org.apache.kafka.tools.TransactionsCommand', ...at, ...args));
-  const lines = printed.split('\n').filter((line) => line.includes('\t'));
+  const output = await runProgram(java('org.apache.kafka.tools.TransactionsCommand', ...at, ...args));
+  const lines = output.split('\n').filter((line) => line.includes('\t'));
   const [names = [], ...rows] = lines.map((line) => line.trim().split(/\s+/));
   return rows.map((row) => Object.fromEntries(names.map((name, i) => [name, row[i]])));
 }
@@ -54,7 +54,7 @@ describe.skipIf(!hasKafka)('kafka-transactions', () => {
     cluster = await startCluster({ brokers: 3, settings });
     kafka = new Kafka(cluster.bootstrap);
     const shape = { partitions: 1, replicationFactor: 3 };
-    await kafka.admin.createTopics({ well: shape, stuck: shape });
+    await kafka.admin.createTopics({ healthy: shape, stuck: shape });
   });
 
   afterAll(async () => {
@@ -66,7 +66,7 @@ describe.skipIf(!hasKafka)('kafka-transactions', () => {
     const producer = kafka.producer({ transactionalId: 'alive', transactionTimeoutMs: 10 * minuteMs });
     await producer.transaction(async (transaction) => {
       // The record is old enough to make find-hanging check the transaction with its coordinator.
-      await transaction.send('well', { value: 'open', timestamp: Date.now() - 20 * minuteMs });
+      await transaction.send('healthy', { value: 'open', timestamp: Date.now() - 20 * minuteMs });
       const listed = await tool('list');
       expect(listed).toMatchObject([{ TransactionalId: 'alive', TransactionState: 'Ongoing' }]);
       const [{ ProducerId, Coordinator } = {}] = listed;
@@ -76,15 +76,15 @@ describe.skipIf(!hasKafka)('kafka-transactions', () => {
           CoordinatorId: Coordinator,
           TransactionState: 'Ongoing',
           TransactionTimeoutMs: '600000',
-          TopicPartitions: 'well-0',
+          TopicPartitions: 'healthy-0',
         },
       ]);
-      expect(await tool('describe-producers', '--topic', 'well', '--partition', '0')).toMatchObject([
+      expect(await tool('describe-producers', '--topic', 'healthy', '--partition', '0')).toMatchObject([
         { ProducerId, LastSequence: '0', CurrentTransactionStartOffset: '0' },
       ]);
-      expect(await tool('find-hanging', '--topic', 'well')).toEqual([]);
+      expect(await tool('find-hanging', '--topic', 'healthy')).toEqual([]);
     });
-    await expect.poll(() => committedIn('well'), patiently).toEqual(['open']);
+    await expect.poll(() => committedIn('healthy'), pollOptions).toEqual(['open']);
   });
 
   test('find-hanging finds a hanging transaction, and abort unblocks read_committed consumers', async () => {

@@ -7,7 +7,7 @@ import { Kafka as Tidelog } from '@tidelog/client';
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasKafka, java } from './support/java.ts';
-import { runProgram } from './support/shell.ts';
+import { runProgram } from './support/run-program.ts';
 import { startCluster } from './support/start-cluster.ts';
 import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
 

@@ -39,7 +39,7 @@ function supportsAdminListeners(checkout: string): boolean {
 }
 
 /** Resumes consuming as a group member, and returns up to `wanted` records. */
-async function readOn(kafka: Kafka, wanted = Infinity): Promise<string[]> {
+async function consume(kafka: Kafka, wanted = Infinity): Promise<string[]> {
   const values: string[] = [];
   await using consumer = kafka.consumer({ group: 'audit', topics: ['orders'], stopAtEnd: true });
   for await (const { partition, value } of consumer) {
@@ -59,7 +59,7 @@ test(`a rolling upgrade from ${from} under load loses no records`, { timeout: te
   await kafka.admin.createTopics({ orders: { partitions } });
   const load = new SteadyWriter({ kafka, topic: 'orders', partitions });
   await expect.poll(() => load.count, { timeout: testMs }).toBeGreaterThan(5000);
-  const seen = await readOn(kafka, 2000);
+  const seen = await consume(kafka, 2000);
 
   for (const node of cluster.nodes) {
     expect(await node.signal('SIGTERM')).toBe(0);
@@ -73,7 +73,7 @@ test(`a rolling upgrade from ${from} under load loses no records`, { timeout: te
   const count = await load.stop();
   expect(await numbersIn(kafka, 'orders', partitions)).toEqual(numbersBy(partitions, count));
   // The group resumes after its committed offsets, without duplicates or gaps.
-  const all = seen.concat(await readOn(kafka));
+  const all = seen.concat(await consume(kafka));
   expect(all).toHaveLength(count);
   expect(new Set(all).size).toBe(count);
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '@tidelog/core';
 import { ProcessCluster, tidelogCommand } from '@tidelog/harness';
-import { runProgram } from '../support/shell.ts';
+import { runProgram } from '../support/run-program.ts';
 import { faults } from './faults.ts';
 import { check, type Finding, type Observed } from './history.ts';
 import { nodeIds, type Links } from './links.ts';
@@ -147,8 +147,10 @@ async function progress(producer: Producer): Promise<void> {
   const from = performance.now();
   while (!producer.outage.hasAllSince(from)) {
     if (performance.now() - from > recoverWithinMs) {
-      const said = producer.said.join('\n');
-      throw new Error(`a partition was still unavailable ${recoverWithinMs} ms after the fault ended; kcat:\n${said}`);
+      const recentLog = producer.recentLog.join('\n');
+      throw new Error(
+        `a partition was still unavailable ${recoverWithinMs} ms after the fault ended; kcat:\n${recentLog}`,
+      );
     }
     await sleep(10);
   }

@@ -44,7 +44,7 @@ const killMajority: Fault = async ({ cluster, random, log }) => {
  * Pauses a node with SIGSTOP, either briefly or for longer than its session, so that it is fenced and resumes as a
  * zombie.
  */
-const stand: Fault = async ({ cluster, random, log }) => {
+const pause: Fault = async ({ cluster, random, log }) => {
   const node = anyNode(random);
   const forMs = random.below(3) === 0 ? between(random, 9500, 12_000) : between(random, 200, 5000);
   log(`pausing node ${node} for ${forMs} ms`);
@@ -54,7 +54,7 @@ const stand: Fault = async ({ cluster, random, log }) => {
 };
 
 /** Performs a rolling restart with controlled shutdowns. */
-const roll: Fault = async ({ cluster, log }) => {
+const rollingRestart: Fault = async ({ cluster, log }) => {
   log('rolling restart');
   for (const node of nodeIds) {
     const code = await cluster.node(node).signal('SIGTERM');
@@ -74,31 +74,31 @@ const isolate: Fault = async ({ links, random, log }) => {
   const direction = ['in', 'out', 'both'][random.below(3)] ?? 'both';
   log(`isolating node ${node} (${direction}) for ${forMs} ms`);
   for (const other of othersOf(node)) {
-    if (direction !== 'out') links.cut(other, node);
-    if (direction !== 'in') links.cut(node, other);
+    if (direction !== 'out') links.block(other, node);
+    if (direction !== 'in') links.block(node, other);
   }
   await sleep(forMs);
   links.heal();
 };
 
 /** Partitions two nodes from each other. The third node can still reach both. */
-const cutPair: Fault = async ({ links, random, log }) => {
+const partitionPair: Fault = async ({ links, random, log }) => {
   const [one = 1, other = 2] = othersOf(anyNode(random));
   const forMs = between(random, 500, 6000);
   log(`partitioning node ${one} from node ${other} for ${forMs} ms`);
-  links.cut(one, other);
-  links.cut(other, one);
+  links.block(one, other);
+  links.block(other, one);
   await sleep(forMs);
   links.heal();
 };
 
 /** Kills one node while the other two are briefly partitioned from each other. */
-const killDuringCut: Fault = async ({ cluster, links, random, log }) => {
+const killDuringPartition: Fault = async ({ cluster, links, random, log }) => {
   const node = anyNode(random);
   const [one = 1, other = 2] = othersOf(node);
   log(`killing node ${node} while nodes ${one} and ${other} are partitioned`);
-  links.cut(one, other);
-  links.cut(other, one);
+  links.block(one, other);
+  links.block(other, one);
   await sleep(between(random, 200, 1500));
   await cluster.node(node).signal('SIGKILL');
   await sleep(between(random, 200, 1500));
@@ -109,10 +109,10 @@ const killDuringCut: Fault = async ({ cluster, links, random, log }) => {
 
 export const faults: Readonly<Record<string, Fault>> = {
   kill,
-  stand,
-  roll,
+  pause,
+  rollingRestart,
   isolate,
-  cutPair,
-  killDuringCut,
+  partitionPair,
+  killDuringPartition,
   killMajority,
 };

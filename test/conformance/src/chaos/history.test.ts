@@ -3,7 +3,7 @@ import { anomalies, check, type Anomaly, type History, type Observed } from './h
 
 const records = (...values: string[]): Observed[] => values.map((value, offset) => ({ partition: 0, offset, value }));
 
-const sound: History = {
+const healthy: History = {
   allDelivered: true,
   sent: 3,
   acknowledged: [0, 1, 2].map((offset) => ({ partition: 0, offset })),
@@ -13,7 +13,7 @@ const sound: History = {
 };
 
 const kinds = (history: Partial<History>): string[] => [
-  ...new Set(check({ ...sound, ...history }).map(({ anomaly }) => anomaly)),
+  ...new Set(check({ ...healthy, ...history }).map(({ anomaly }) => anomaly)),
 ];
 
 test('a valid history has no findings', () => {

@@ -59,7 +59,7 @@ export interface Finding {
   readonly detail: string;
 }
 
-const placeOf = ({ partition, offset }: Acknowledged): string => `${partition}@${offset}`;
+const positionOf = ({ partition, offset }: Acknowledged): string => `${partition}@${offset}`;
 
 export function check(history: History): Finding[] {
   return [
@@ -74,16 +74,16 @@ export function check(history: History): Finding[] {
 
 function lostAndRepeated({ acknowledged, final, sent, allDelivered }: History): Finding[] {
   const found: Finding[] = [];
-  const places = new Map(final.map((record) => [placeOf(record), record.value]));
-  for (const place of acknowledged) {
-    if (!places.has(placeOf(place)))
-      found.push({ anomaly: 'lost-write', detail: `acknowledged record ${placeOf(place)} is missing` });
+  const positions = new Map(final.map((record) => [positionOf(record), record.value]));
+  for (const position of acknowledged) {
+    if (!positions.has(positionOf(position)))
+      found.push({ anomaly: 'lost-write', detail: `acknowledged record ${positionOf(position)} is missing` });
   }
-  const firstPlace = new Map<string, string>();
+  const firstPosition = new Map<string, string>();
   for (const record of final) {
-    const other = firstPlace.get(record.value);
-    if (other === undefined) firstPlace.set(record.value, placeOf(record));
-    else found.push({ anomaly: 'duplicate', detail: `${record.value} is at ${other} and at ${placeOf(record)}` });
+    const other = firstPosition.get(record.value);
+    if (other === undefined) firstPosition.set(record.value, positionOf(record));
+    else found.push({ anomaly: 'duplicate', detail: `${record.value} is at ${other} and at ${positionOf(record)}` });
     if (!(Number(record.value) < sent) && !wasRejected(record)) {
       found.push({ anomaly: 'phantom', detail: `${record.value} was never sent` });
     }
@@ -94,7 +94,7 @@ function lostAndRepeated({ acknowledged, final, sent, allDelivered }: History): 
   }
   const due = allDelivered ? sent : 0;
   for (let n = 0; n < due; n++) {
-    if (!firstPlace.has(String(n))) found.push({ anomaly: 'lost-write', detail: `delivered value ${n} is missing` });
+    if (!firstPosition.has(String(n))) found.push({ anomaly: 'lost-write', detail: `delivered value ${n} is missing` });
   }
   return found;
 }
@@ -110,10 +110,10 @@ function nonmonotonic({ during, final }: History): Finding[] {
     for (const record of records) {
       const before = last.get(record.partition);
       if (before !== undefined && record.offset <= before.offset) {
-        const detail = `${name}: ${placeOf(record)} was read after ${placeOf(before)}`;
+        const detail = `${name}: ${positionOf(record)} was read after ${positionOf(before)}`;
         found.push({ anomaly: 'nonmonotonic', detail });
       } else if (before !== undefined && Number(record.value) <= Number(before.value)) {
-        const detail = `${name}: ${record.value} at ${placeOf(record)} follows ${before.value}`;
+        const detail = `${name}: ${record.value} at ${positionOf(record)} follows ${before.value}`;
         found.push({ anomaly: 'nonmonotonic', detail });
       }
       last.set(record.partition, record);
@@ -128,15 +128,15 @@ function nonmonotonic({ during, final }: History): Finding[] {
  */
 function skipped({ during, final }: History): Finding[] {
   const found: Finding[] = [];
-  for (const [partition, there] of Map.groupBy(final, (record) => record.partition)) {
+  for (const [partition, present] of Map.groupBy(final, (record) => record.partition)) {
     const read = during.filter((record) => record.partition === partition).map(({ offset }) => offset);
     const given = new Set(read);
     const last = read.reduce((highest, offset) => Math.max(highest, offset), -1);
-    const missed = there.filter(({ offset }) => offset < last && !given.has(offset));
+    const missed = present.filter(({ offset }) => offset < last && !given.has(offset));
     const [first] = missed;
     if (first === undefined) continue;
     const detail = `the live consumer reached ${partition}@${last} but skipped ${missed.length} records`;
-    found.push({ anomaly: 'poll-skip', detail: `${detail}, the first at ${placeOf(first)}` });
+    found.push({ anomaly: 'poll-skip', detail: `${detail}, the first at ${positionOf(first)}` });
   }
   return found;
 }
@@ -144,29 +144,29 @@ function skipped({ during, final }: History): Finding[] {
 /** Checks that the live consumer and every replica agree with the final read. */
 function inconsistent({ during, final, replicas }: History): Finding[] {
   const found: Finding[] = [];
-  const truth = new Map(final.map((record) => [placeOf(record), record.value]));
-  const compare = (who: string, records: readonly Observed[]): void => {
+  const truth = new Map(final.map((record) => [positionOf(record), record.value]));
+  const compare = (source: string, records: readonly Observed[]): void => {
     for (const record of records) {
-      const value = truth.get(placeOf(record));
+      const value = truth.get(positionOf(record));
       if (value === undefined || value === record.value) continue;
-      const detail = `${placeOf(record)} is ${value}, but ${who} has ${record.value}`;
+      const detail = `${positionOf(record)} is ${value}, but ${source} has ${record.value}`;
       found.push({ anomaly: 'inconsistent-offsets', detail });
     }
   };
   compare('the live consumer', during);
   for (const [node, records] of replicas) {
     compare(`replica ${node}`, records);
-    const phantoms = records.filter((record) => !truth.has(placeOf(record)));
+    const phantoms = records.filter((record) => !truth.has(positionOf(record)));
     const [unread] = phantoms;
     if (unread !== undefined) {
       const what = `${phantoms.length} records that are never served`;
-      found.push({ anomaly: 'phantom', detail: `replica ${node} holds ${what}, the first at ${placeOf(unread)}` });
+      found.push({ anomaly: 'phantom', detail: `replica ${node} holds ${what}, the first at ${positionOf(unread)}` });
     }
-    const there = new Set(records.map(placeOf));
-    const missing = final.filter((record) => !there.has(placeOf(record)));
+    const present = new Set(records.map(positionOf));
+    const missing = final.filter((record) => !present.has(positionOf(record)));
     const [first] = missing;
     if (first === undefined) continue;
-    const detail = `replica ${node} lacks ${missing.length} records, the first at ${placeOf(first)}`;
+    const detail = `replica ${node} lacks ${missing.length} records, the first at ${positionOf(first)}`;
     found.push({ anomaly: 'inconsistent-offsets', detail });
   }
   return found;
@@ -174,12 +174,12 @@ function inconsistent({ during, final, replicas }: History): Finding[] {
 
 /** Checks for records that were consumed during the run but are missing from the final read. */
 function unseen({ during, final }: History): Finding[] {
-  const there = new Set(final.map(placeOf));
+  const present = new Set(final.map(positionOf));
   return during
-    .filter((record) => !there.has(placeOf(record)))
+    .filter((record) => !present.has(positionOf(record)))
     .map((record) => ({
       anomaly: 'unseen',
-      detail: `${placeOf(record)} was consumed during the run but is now missing`,
+      detail: `${positionOf(record)} was consumed during the run but is now missing`,
     }));
 }
 
@@ -188,8 +188,8 @@ const wasRejected = ({ value }: Observed): boolean => value.startsWith(rejectedP
 /** Checks that no rejected record was consumed or stored. */
 function rejectedAndRead({ during, final, replicas }: History): Finding[] {
   const everywhere = [during, final, ...replicas.values()].flat().filter(wasRejected);
-  const places = new Map(everywhere.map((record) => [placeOf(record), record.value]));
-  return [...places].map(([place, value]) => {
-    return { anomaly: 'G1a', detail: `rejected record ${value.slice(0, 20)} is stored at ${place}` };
+  const positions = new Map(everywhere.map((record) => [positionOf(record), record.value]));
+  return [...positions].map(([position, value]) => {
+    return { anomaly: 'G1a', detail: `rejected record ${value.slice(0, 20)} is stored at ${position}` };
   });
 }

@@ -13,7 +13,7 @@ export interface Links extends AsyncDisposable {
   launcherOf(nodeId: number): readonly string[];
   addressOf(nodeId: number): Required<NodeAddress>;
   /** Blocks traffic from `from` to `to`, in that direction only, until `heal` is called. */
-  cut(from: number, to: number): void;
+  block(from: number, to: number): void;
   heal(): void;
 }
 

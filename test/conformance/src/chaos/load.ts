@@ -49,7 +49,7 @@ export class Producer {
   readonly #ended: Promise<number | null>;
   #sent = 0;
   #undelivered = 0;
-  readonly #said: string[] = [];
+  readonly #log: string[] = [];
 
   constructor({ bootstrap, topic, ratePerSecond, partitions }: ProducerOptions) {
     this.outage = new Outage(partitions);
@@ -68,8 +68,8 @@ export class Producer {
   }
 
   /** The last lines that kcat logged, other than delivery reports. */
-  get said(): readonly string[] {
-    return this.#said.slice(-20);
+  get recentLog(): readonly string[] {
+    return this.#log.slice(-20);
   }
 
   get acknowledged(): number {
@@ -102,7 +102,7 @@ export class Producer {
 
   #onLine(line: string): void {
     const match = /delivered to partition (\d+) \(offset (\d+)\)/.exec(line);
-    if (match === null) this.#said.push(line);
+    if (match === null) this.#log.push(line);
     else {
       const partition = Number(match[1]);
       this.#acknowledged.push({ partition, offset: Number(match[2]) });

@@ -5,7 +5,7 @@
  */
 import { findKcat, readFlags } from '@tidelog/harness';
 import { runChaos } from './chaos-run.ts';
-import { figuresOf } from './figures.ts';
+import { formatResult } from './report.ts';
 
 const help = `npm run chaos                                 inject faults for five minutes, with a time-based seed
 npm run chaos -- --minutes 10 --seed 7        set the duration and the seed
@@ -37,7 +37,7 @@ const result = await runChaos({
   proxies: flags.proxies,
   log: flags.quiet ? () => undefined : (line) => console.error(line),
 });
-for (const line of figuresOf(result)) console.log(line);
+for (const line of formatResult(result)) console.log(line);
 for (const { anomaly, detail } of result.findings.slice(0, 20)) console.error(`${anomaly}: ${detail}`);
 if (result.findings.length > 0) {
   console.error(`replay: npm run chaos -- --seed ${seed} --minutes ${flags.minutes}`);

@@ -17,7 +17,7 @@ export class NamespaceLinks implements Links {
   readonly kind = 'namespaces';
   readonly #name: string;
   readonly #subnet: string;
-  readonly #cuts = new Set<string>();
+  readonly #blocked = new Set<string>();
 
   private constructor() {
     this.#name = `tl${process.pid}`;
@@ -49,18 +49,18 @@ export class NamespaceLinks implements Links {
     return { nodeId, host: this.#ipOf(nodeId), port: brokerPort, controllerPort, httpPort };
   }
 
-  cut(from: number, to: number): void {
-    this.#cuts.add(`${from} ${to}`);
+  block(from: number, to: number): void {
+    this.#blocked.add(`${from} ${to}`);
     this.#inside(from, ['route', 'replace', 'blackhole', `${this.#ipOf(to)}/32`]);
   }
 
   heal(): void {
-    for (const cut of this.#cuts) {
-      const [from = 0, to = 0] = cut.split(' ').map(Number);
+    for (const block of this.#blocked) {
+      const [from = 0, to = 0] = block.split(' ').map(Number);
       this.#inside(from, ['route', 'del', 'blackhole', `${this.#ipOf(to)}/32`]);
       this.#restore(from, to);
     }
-    this.#cuts.clear();
+    this.#blocked.clear();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -25,7 +25,7 @@ export class ProxyLinks implements Links {
   readonly #ports: ReadonlyMap<string, number>;
   readonly #servers: Server[] = [];
   readonly #pairs = new Set<Pair>();
-  readonly #cuts = new Set<string>();
+  readonly #blocked = new Set<string>();
 
   private constructor(ports: ReadonlyMap<string, number>) {
     this.#ports = ports;
@@ -37,8 +37,8 @@ export class ProxyLinks implements Links {
     const ports = new Map(keys.map((key, i) => [key, free[i] ?? 0]));
     const links = new ProxyLinks(ports);
     for (const id of nodeIds) {
-      await links.#serve(id, { at: links.#port('brokerProxy', id), behind: links.#port('broker', id) });
-      await links.#serve(id, { at: links.#port('controllerProxy', id), behind: links.#port('controller', id) });
+      await links.#serve(id, { at: links.#port('brokerProxy', id), target: links.#port('broker', id) });
+      await links.#serve(id, { at: links.#port('controllerProxy', id), target: links.#port('controller', id) });
     }
     return links;
   }
@@ -65,13 +65,13 @@ export class ProxyLinks implements Links {
     return { nodeId, host: '127.0.0.1', port, controllerPort, httpPort: this.#port('http', nodeId) };
   }
 
-  cut(from: number, to: number): void {
-    this.#cuts.add(`${from} ${to}`);
+  block(from: number, to: number): void {
+    this.#blocked.add(`${from} ${to}`);
     for (const pair of this.#pairs) this.#apply(pair);
   }
 
   heal(): void {
-    this.#cuts.clear();
+    this.#blocked.clear();
     for (const pair of this.#pairs) this.#apply(pair);
   }
 
@@ -88,20 +88,20 @@ export class ProxyLinks implements Links {
     return this.#ports.get(`${purpose} ${nodeId}`) ?? 0;
   }
 
-  async #serve(nodeId: number, { at, behind }: { at: number; behind: number }): Promise<void> {
+  async #serve(nodeId: number, { at, target }: { at: number; target: number }): Promise<void> {
     const server = createServer({ noDelay: true, pauseOnConnect: true }, (outward) => {
       outward.on('error', () => outward.destroy());
       outward.once('data', (first: Buffer) => {
         outward.pause();
-        this.#join({ outward, first, to: nodeId, behind });
+        this.#join({ outward, first, to: nodeId, target });
       });
       outward.resume();
     });
     this.#servers.push(await listen(server, at));
   }
 
-  #join({ outward, first, to, behind }: { outward: Socket; first: Buffer; to: number; behind: number }): void {
-    const inward = connect({ host: '127.0.0.1', port: behind, noDelay: true });
+  #join({ outward, first, to, target }: { outward: Socket; first: Buffer; to: number; target: number }): void {
+    const inward = connect({ host: '127.0.0.1', port: target, noDelay: true });
     const pair = { from: clientOf(first), to, outward, inward };
     this.#pairs.add(pair);
     const end = (): void => {
@@ -117,9 +117,9 @@ export class ProxyLinks implements Links {
   }
 
   #apply({ from, to, outward, inward }: Pair): void {
-    if (this.#cuts.has(`${from} ${to}`)) outward.pause();
+    if (this.#blocked.has(`${from} ${to}`)) outward.pause();
     else outward.resume();
-    if (this.#cuts.has(`${to} ${from}`)) inward.pause();
+    if (this.#blocked.has(`${to} ${from}`)) inward.pause();
     else inward.resume();
   }
 }

@@ -36,8 +36,8 @@ const modelTests = [
   'packages/log/src/partition/log-model.test.ts',
   'packages/log/src/compaction/compaction-model.test.ts',
   'packages/broker/src/replication/core/invariants.test.ts',
-  'packages/broker/src/coordinator/group/core/group-random.test.ts',
-  'packages/broker/src/coordinator/group/core/classic/classic-random.test.ts',
+  'packages/coordinator/src/group/core/group-random.test.ts',
+  'packages/coordinator/src/group/core/classic/classic-random.test.ts',
 ];
 
 const run = (task: string, ...args: readonly string[]): string[] => ['node', 'scripts/run.mjs', task, ...args];
@@ -72,14 +72,14 @@ const findings: string[] = [];
 const endsAt = Date.now() + Number(flags.minutes) * 60_000;
 const leftMinutes = (): number => (endsAt - Date.now()) / 60_000;
 
-for (let turn = 0; leftMinutes() > 0; turn++) {
-  const explorer = chosen[turn % chosen.length];
-  if (explorer !== undefined) explore(explorer, turn);
+for (let round = 0; leftMinutes() > 0; round++) {
+  const explorer = chosen[round % chosen.length];
+  if (explorer !== undefined) explore(explorer, round);
 }
 console.log(findings.length === 0 ? '\nexplore: nothing found' : `\nexplore: found\n${findings.join('\n')}`);
 process.exitCode = findings.length === 0 ? 0 : 1;
 
-function explore({ name, minutes, command }: Explorer, turn: number): void {
+function explore({ name, minutes, command }: Explorer, round: number): void {
   const seed = Math.floor(Math.random() * 0x7fff_0000);
   const limit = Math.max(0.2, Math.min(minutes, leftMinutes())).toFixed(1);
   const [program = '', ...args] = command({ seed, minutes: Number(limit) });
@@ -92,7 +92,7 @@ function explore({ name, minutes, command }: Explorer, turn: number): void {
   const summary = output.split('\n').findLast((line) => /^(simulate: |socket: |chaos recovery| +Tests )/.test(line));
   console.log(`${name} from seed ${seed}, ${limit} min: ${summary?.trim() ?? ''}`);
   if (status === 0) return;
-  const log = join(logs, `${turn}-${name}.log`);
+  const log = join(logs, `${round}-${name}.log`);
   writeFileSync(log, output);
   const failures = output.split('\n').filter((line) => /FAILED|^\w[\w ]*: .*(lost|twice)|Error: seed/.test(line));
   for (const line of failures.slice(0, 5)) console.log(`  ${line.trim()}`);

@@ -6,9 +6,15 @@
  */
 import type { NodeProcess } from '@tidelog/harness';
 import { fuzzDecoders } from '@tidelog/protocol';
-import { Neighbor } from '../support/neighbor.ts';
+import {
+  retainedMebibytes,
+  longestIterationMs,
+  residentMebibytes,
+  unexpectedFiles,
+  suspiciousLines,
+} from '../support/broker-health.ts';
+import { Canary } from '../support/canary.ts';
 import { startCluster } from '../support/start-cluster.ts';
-import { heldMebibytes, longestTurnMs, residentMebibytes, strangeFiles, suspiciousLines } from '../support/watch.ts';
 import { SocketWalks } from './socket-walks.ts';
 
 export interface FuzzRun {
@@ -37,9 +43,9 @@ const growthMaxMebibytes = 64;
 const residentGrowthMaxMebibytes = 256;
 const warmUpShare = 1 / 4;
 /** Limit on the canary's p99 latency, which must hold even on a slow machine. */
-const neighborP99MaxMs = 500;
+const canaryP99MaxMs = 500;
 /** Limit on the CPU time of one event loop iteration, normally under 50 ms. Module loading at startup is excluded. */
-const turnMaxMs = 200;
+const iterationMaxMs = 200;
 
 export async function runFuzz(run: FuzzRun): Promise<FuzzRunReport> {
   const failures: string[] = [];
@@ -72,9 +78,9 @@ async function overSocket(run: FuzzRun, failures: string[]): Promise<{ text: str
   await using cluster = await startCluster({ brokers: 1, probe: true });
   const node = cluster.node(1);
   const pid = node.pid;
-  const neighbor = new Neighbor(node.port);
+  const canary = new Canary(node.port);
   const walks = await SocketWalks.over(node.port, run.seed);
-  await neighbor.served();
+  await canary.served();
   const servedAt = Date.now();
   const socketMs = (run.durationMs * 4) / 5;
   const warmAt = performance.now() + socketMs * warmUpShare;
@@ -91,39 +97,43 @@ async function overSocket(run: FuzzRun, failures: string[]): Promise<{ text: str
     if (performance.now() < reportAt) continue;
     reportAt += 10_000;
     suspicious = suspiciousLines(node.output());
-    run.onProgress?.(`${walks.figures()}, resident ${Math.round(residentMebibytes(pid))} MiB`);
+    run.onProgress?.(`${walks.summary()}, resident ${Math.round(residentMebibytes(pid))} MiB`);
   } while (performance.now() < end && run.walk === undefined && suspicious.length === 0);
   const ended = !node.isRunning;
   if (ended) failures.push(`the broker exited: ${node.output().slice(-2000)}`);
-  const growth = ended || warm === undefined ? { held: 0, resident: 0 } : growthOf(warm, await memoryOf(node));
-  if (growth.held > growthMaxMebibytes) failures.push(`retained memory grew by ${growth.held} MiB`);
+  const growth = ended || warm === undefined ? { retained: 0, resident: 0 } : growthOf(warm, await memoryOf(node));
+  if (growth.retained > growthMaxMebibytes) failures.push(`retained memory grew by ${growth.retained} MiB`);
   if (growth.resident > residentGrowthMaxMebibytes) failures.push(`resident memory grew by ${growth.resident} MiB`);
-  const turnMs = longestTurnMs(node.output(), servedAt);
-  if (turnMs > turnMaxMs) failures.push(`an event loop iteration took ${turnMs} ms, limit ${turnMaxMs} ms`);
-  const { failures: seen, rounds, p99Ms, maxMs } = await neighbor.end();
+  const iterationMs = longestIterationMs(node.output(), servedAt);
+  if (iterationMs > iterationMaxMs)
+    failures.push(`an event loop iteration took ${iterationMs} ms, limit ${iterationMaxMs} ms`);
+  const { failures: seen, rounds, p99Ms, maxMs } = await canary.end();
   failures.push(...seen.map((failure) => `canary: ${failure}`));
-  if (p99Ms > neighborP99MaxMs) failures.push(`canary: p99 latency ${p99Ms} ms, limit ${neighborP99MaxMs} ms`);
+  if (p99Ms > canaryP99MaxMs) failures.push(`canary: p99 latency ${p99Ms} ms, limit ${canaryP99MaxMs} ms`);
   failures.push(...suspiciousLines(node.output()).map((line) => `suspicious log line: ${line.slice(0, 1500)}`));
   failures.push(
-    ...strangeFiles(node).map((name) => `unexpected file in the node's directory: ${JSON.stringify(name)}`),
+    ...unexpectedFiles(node).map((name) => `unexpected file in the node's directory: ${JSON.stringify(name)}`),
   );
   const text =
-    `socket: ${walks.figures()}, crashes ${ended ? 1 : 0}, RSS growth ${growth.resident} MiB since the warm-up ` +
-    `(${growth.held} MiB retained), longest event loop iteration ${turnMs} ms, canary ${rounds} rounds, p99 ` +
+    `socket: ${walks.summary()}, crashes ${ended ? 1 : 0}, RSS growth ${growth.resident} MiB since the warm-up ` +
+    `(${growth.retained} MiB retained), longest event loop iteration ${iterationMs} ms, canary ${rounds} rounds, p99 ` +
     `${p99Ms} ms, max ${maxMs} ms`;
   return { text, failedWalk: failures.length > 0 ? Math.max(0, next - walksAtOnce) : undefined };
 }
 
 interface Memory {
-  readonly held: number;
+  readonly retained: number;
   readonly resident: number;
 }
 
 async function memoryOf(node: NodeProcess): Promise<Memory> {
   const resident = residentMebibytes(node.pid);
-  return { held: await heldMebibytes(node), resident };
+  return { retained: await retainedMebibytes(node), resident };
 }
 
 function growthOf(before: Memory, after: Memory): Memory {
-  return { held: Math.round(after.held - before.held), resident: Math.round(after.resident - before.resident) };
+  return {
+    retained: Math.round(after.retained - before.retained),
+    resident: Math.round(after.resident - before.resident),
+  };
 }

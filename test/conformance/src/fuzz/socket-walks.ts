@@ -22,9 +22,15 @@ import {
 import { RawClient, requestFrame } from '../support/raw-client.ts';
 
 /** APIs that are not fuzzed, because a valid request would remove or throttle the broker. */
-const leftOut = new Set(['UnregisterBroker', 'RemoveRaftVoter', 'AddRaftVoter', 'UpdateFeatures', 'AlterClientQuotas']);
+const excludedApis = new Set([
+  'UnregisterBroker',
+  'RemoveRaftVoter',
+  'AddRaftVoter',
+  'UpdateFeatures',
+  'AlterClientQuotas',
+]);
 /** How long a walk waits for a response before it continues. */
-const patienceMs = 50;
+const responseWaitMs = 50;
 const topic = 'fuzz';
 
 export class SocketWalks {
@@ -36,7 +42,7 @@ export class SocketWalks {
   #walks = 0;
   #frames = 0;
   #mutations = 0;
-  #answers = 0;
+  #responses = 0;
   #closes = 0;
 
   private constructor(options: { port: number; seed: number; tools: FuzzTools; topicId: string }) {
@@ -44,22 +50,22 @@ export class SocketWalks {
     this.#seed = options.seed;
     this.#tools = options.tools;
     this.#topicId = options.topicId;
-    this.#apis = apis.filter(({ name }) => !leftOut.has(name));
+    this.#apis = apis.filter(({ name }) => !excludedApis.has(name));
   }
 
   static async over(port: number, seed: number): Promise<SocketWalks> {
     const client = new RawClient(port);
     const spec = { name: topic, numPartitions: 3, replicationFactor: 1, assignments: [], configs: [] };
-    await client.ask(CreateTopics, 7, { topics: [spec], timeoutMs: 10_000 });
-    const metadata = await client.ask(Metadata, 13, { topics: [{ name: topic }], allowAutoTopicCreation: false });
+    await client.request(CreateTopics, 7, { topics: [spec], timeoutMs: 10_000 });
+    const metadata = await client.request(Metadata, 13, { topics: [{ name: topic }], allowAutoTopicCreation: false });
     client.destroy();
     const { topicId } = must(metadata?.topics[0]);
     return new SocketWalks({ port, seed, tools: await loadFuzzTools(), topicId });
   }
 
-  figures(): string {
+  summary(): string {
     return (
-      `${this.#walks} walks, ${this.#frames} frames, ${this.#mutations} mutations, ${this.#answers} responses, ` +
+      `${this.#walks} walks, ${this.#frames} frames, ${this.#mutations} mutations, ${this.#responses} responses, ` +
       `${this.#closes} closed by the broker`
     );
   }
@@ -73,7 +79,7 @@ export class SocketWalks {
     for (let steps = 1 + random.below(12); steps > 0 && !client.closed; steps--)
       await this.#step(client, random, reads);
     if (client.closed) this.#closes++;
-    this.#answers += client.frames.length;
+    this.#responses += client.frames.length;
     if (random.below(3) === 0) client.socket.resetAndDestroy();
     else if (random.below(2) === 0) client.socket.end();
     client.destroy();
@@ -89,19 +95,19 @@ export class SocketWalks {
     if (random.below(16) === 0) await dribble(client, bytes, random);
     else client.send(bytes);
     if (!reads || random.below(4) === 0) return;
-    const frame = await client.nextFrame(patienceMs).catch(() => undefined);
-    if (frame !== undefined) this.#answers++;
+    const frame = await client.nextFrame(responseWaitMs).catch(() => undefined);
+    if (frame !== undefined) this.#responses++;
   }
 
   #request(random: SeededRandom): Buffer {
     const frame = this.#legalRequest(random);
     if (random.below(2) === 0) return frame;
     this.#mutations++;
-    const spoilt = this.#tools.mutate(frame.subarray(4), random);
-    if (random.below(30) === 0) return Buffer.concat([frame.subarray(0, 4), spoilt]);
+    const corrupted = this.#tools.mutate(frame.subarray(4), random);
+    if (random.below(30) === 0) return Buffer.concat([frame.subarray(0, 4), corrupted]);
     const length = Buffer.alloc(4);
-    length.writeInt32BE(spoilt.length);
-    return Buffer.concat([length, spoilt]);
+    length.writeInt32BE(corrupted.length);
+    return Buffer.concat([length, corrupted]);
   }
 
   #legalRequest(random: SeededRandom): Buffer {

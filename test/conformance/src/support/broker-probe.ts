@@ -17,13 +17,13 @@ const collect = runInNewContext('gc') as () => void;
 setInterval(() => {
   const { user, system } = process.threadCpuUsage(last);
   last = process.threadCpuUsage();
-  const longTurnMs = Math.round((user + system) / 1000) - everyMs;
-  if (longTurnMs > longMs) console.log(JSON.stringify({ level: 30, time: Date.now(), longTurnMs }));
+  const longIterationMs = Math.round((user + system) / 1000) - everyMs;
+  if (longIterationMs > longMs) console.log(JSON.stringify({ level: 30, time: Date.now(), longIterationMs }));
 }, everyMs).unref();
 
 process.on('SIGUSR2', () => {
   collect();
   const { heapUsed, external } = process.memoryUsage();
-  console.log(JSON.stringify({ level: 30, time: Date.now(), heldBytes: heapUsed + external }));
+  console.log(JSON.stringify({ level: 30, time: Date.now(), retainedBytes: heapUsed + external }));
   last = process.threadCpuUsage();
 });

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 const password = 'confluent';
 
 /** Creates every secret file that the environments refer to, and returns the directory to mount. */
-export function makeSecrets(environments: readonly Readonly<Record<string, string>>[]): string {
+export function createSecrets(environments: readonly Readonly<Record<string, string>>[]): string {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-secrets-'));
   const at = (name: string): string => join(directory, name);
   const keytool = (...args: readonly string[]): void => {

@@ -74,7 +74,7 @@ export class MemberProcess {
   readonly values = new Set<string>();
   readonly ended: Promise<void>;
   readonly #child: ChildProcess;
-  #isDismissed = false;
+  #isStopping = false;
   errors = '';
 
   constructor([program, ...args]: readonly [string, ...string[]]) {
@@ -114,18 +114,18 @@ export class MemberProcess {
 
   /** Makes the member leave the group gracefully. */
   leave(): void {
-    this.#isDismissed = true;
+    this.#isStopping = true;
     this.#child.kill('SIGTERM');
   }
 
   kill(): void {
-    this.#isDismissed = true;
+    this.#isStopping = true;
     this.#child.kill('SIGKILL');
   }
 
   /** Throws with the member's error output if it exited unexpectedly. */
-  assertRuns(): void {
-    if (!this.#isDismissed && this.#child.exitCode !== null)
+  assertRunning(): void {
+    if (!this.#isStopping && this.#child.exitCode !== null)
       throw new Error(`a group member exited unexpectedly: ${this.errors}`);
   }
 }

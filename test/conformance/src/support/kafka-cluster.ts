@@ -8,7 +8,7 @@ import { replicationSettings, type NodeSettings } from '@tidelog/config';
 import { apacheKafka, clusterId, ProcessCluster } from '@tidelog/harness';
 import type { ClusterOptions, TestCluster } from '@tidelog/testing';
 import { classPath } from './java.ts';
-import { patienceMs } from './patience.ts';
+import { waitTimeoutMs } from './timeouts.ts';
 
 /** Starts Apache Kafka processes in combined KRaft mode. */
 export function startKafka(brokers: number, settings: NodeSettings = {}): Promise<ProcessCluster> {
@@ -16,7 +16,7 @@ export function startKafka(brokers: number, settings: NodeSettings = {}): Promis
     brokers,
     runtime: apacheKafka(['-Xmx512m', '-cp', classPath]),
     // On a loaded machine the default of one minute can expire, and the broker then exits silently.
-    settings: { ...replicationSettings(brokers), 'initial.broker.registration.timeout.ms': patienceMs, ...settings },
+    settings: { ...replicationSettings(brokers), 'initial.broker.registration.timeout.ms': waitTimeoutMs, ...settings },
   });
 }
 

@@ -77,8 +77,8 @@ export class Prometheus implements AsyncDisposable {
 
   async #get<Data>(path: string): Promise<Data> {
     const response = await fetch(`http://127.0.0.1:${this.#port}/api/v1/${path}`);
-    const answer = (await response.json()) as { readonly data: Data; readonly error?: string };
-    if (!response.ok) throw new Error(`Prometheus request ${path} failed: ${answer.error}`);
-    return answer.data;
+    const body = (await response.json()) as { readonly data: Data; readonly error?: string };
+    if (!response.ok) throw new Error(`Prometheus request ${path} failed: ${body.error}`);
+    return body.data;
   }
 }

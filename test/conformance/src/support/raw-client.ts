@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { Chunks } from '@tidelog/core';
 import { RequestHeader, ResponseHeader, type Api, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
-import { patienceMs } from './patience.ts';
+import { waitTimeoutMs } from './timeouts.ts';
 
 export class RawClient {
   readonly socket: Socket;
@@ -41,20 +41,24 @@ export class RawClient {
   }
 
   /** Sends a request and returns the response, or undefined if the broker closes the connection instead. */
-  async ask<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
+  async request<A extends Api>(
+    api: A,
+    version: number,
+    request: RequestInputOf<A>,
+  ): Promise<ResponseOf<A> | undefined> {
     this.send(requestFrame(api, version, request));
     const frame = await this.nextFrame();
     return frame === undefined ? undefined : decodeResponse(api, version, frame);
   }
 
   /** Returns the next unread frame, or undefined if the connection closes first. Throws on timeout. */
-  async nextFrame(timeoutMs = patienceMs): Promise<Buffer | undefined> {
+  async nextFrame(timeoutMs = waitTimeoutMs): Promise<Buffer | undefined> {
     const deadline = Date.now() + timeoutMs;
     while (this.frames.length === 0 && !this.closed) await this.#change(deadline);
     return this.frames.shift();
   }
 
-  async whenClosed(timeoutMs = patienceMs): Promise<void> {
+  async whenClosed(timeoutMs = waitTimeoutMs): Promise<void> {
     const deadline = Date.now() + timeoutMs;
     while (!this.closed) await this.#change(deadline);
   }

@@ -4,6 +4,6 @@
  */
 export const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
 
-export function scaled<T>(gate: T, all: T): T {
-  return isAll ? all : gate;
+export function scaled<T>(small: T, large: T): T {
+  return isAll ? large : small;
 }

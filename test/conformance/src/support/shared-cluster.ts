@@ -4,8 +4,8 @@
  */
 import { findKafka, findKcat } from '@tidelog/harness';
 import type { TestProject } from 'vitest/node';
+import { suspiciousLines } from './broker-health.ts';
 import { startCluster } from './start-cluster.ts';
-import { suspiciousLines } from './watch.ts';
 
 declare module 'vitest' {
   export interface ProvidedContext {

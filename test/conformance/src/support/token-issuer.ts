@@ -32,10 +32,10 @@ export async function openTokenEndpoint(): Promise<TokenEndpoint> {
   const server = createServer((request, response) => {
     const [, credentials = ''] = /^Basic (.+)$/.exec(request.headers.authorization ?? '') ?? [];
     const [client = ''] = Buffer.from(credentials, 'base64').toString().split(':');
-    const answer = JSON.stringify({ access_token: signedToken(client), token_type: 'Bearer', expires_in: 600 });
+    const token = JSON.stringify({ access_token: signedToken(client), token_type: 'Bearer', expires_in: 600 });
     request.resume();
     request.on('end', () => {
-      response.setHeader('content-type', 'application/json').end(request.url === '/keys' ? tokenKeys : answer);
+      response.setHeader('content-type', 'application/json').end(request.url === '/keys' ? tokenKeys : token);
     });
   });
   await new Promise<void>((done) => void server.listen(0, '127.0.0.1', done));

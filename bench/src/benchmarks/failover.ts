@@ -1,0 +1,183 @@
+/**
+ * Measures how long an acks=all producer stalls when one of three nodes fails: a controlled shutdown of the partition
+ * leader, SIGKILL of the leader, and SIGKILL of the active controller. Apache Kafka is measured with fewer repetitions,
+ * because each takes ten seconds or more. The result is the p99, which is the maximum for fewer than 100 samples.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Kafka, KafkaError } from '@tidelog/client';
+import type { ProcessCluster } from '@tidelog/harness';
+import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
+import { prepareCluster, type Product } from '../support/broker-process.ts';
+import { waitedMs } from '../support/process-stats.ts';
+import { products, ProductSamples } from '../support/products.ts';
+import { atMost, resultOf, type BenchmarkResult } from '../support/result.ts';
+import { clientOf, SteadyProducer } from '../support/steady-producer.ts';
+
+/** Number of failures of each kind per round. */
+const timesPerRound: Readonly<Record<Product['name'], number>> = { tidelog: 4, kafka: 1 };
+
+const gaps = [
+  { name: 'leader stopped: producer stall', maxMs: 200 },
+  { name: 'leader killed: producer stall', maxMs: 3000 },
+  { name: 'controller killed: election time', maxMs: 1500 },
+  { name: 'controller killed: producer stall, no replica on it', maxMs: 200 },
+  { name: 'controller killed: producer stall, replica on it', maxMs: 3000 },
+] as const;
+
+type Gap = (typeof gaps)[number]['name'];
+
+interface Sample {
+  readonly gap: Gap;
+  readonly ms: number;
+}
+
+export const failover: Benchmark = {
+  name: 'failover',
+  description: 'how long an acks=all producer stalls when one of three nodes is stopped or killed',
+  async run(context) {
+    const measured = new ProductSamples<Sample>();
+    for (const product of products(context, 'failover')) {
+      await using cluster = await prepareCluster(product);
+      for (const node of cluster.nodes) node.spawn();
+      await using scenarios = new FailoverScenarios(cluster, context, (sample) => measured.add(product.name, sample));
+      await scenarios.failLeader('SIGTERM');
+      await scenarios.failLeader('SIGKILL');
+      await scenarios.failController();
+    }
+    return gaps.map(({ name, maxMs }) => resultOfGap(measured, name, maxMs));
+  },
+};
+
+function resultOfGap(measured: ProductSamples<Sample>, gap: Gap, maxMs: number): BenchmarkResult {
+  const of = (samples: readonly Sample[] | undefined): readonly number[] | undefined =>
+    samples?.filter((sample) => sample.gap === gap).map(({ ms }) => ms);
+  const theirs = of(measured.samples.get('kafka'));
+  return resultOf({
+    part: 'failover',
+    name: gap,
+    unit: 'ms',
+    values: of(measured.samples.get('tidelog')) ?? [],
+    against: theirs && { name: 'Apache Kafka', values: theirs },
+    goals: atMost(maxMs),
+    quantile: 0.99,
+  });
+}
+
+class FailoverScenarios implements AsyncDisposable {
+  readonly #cluster: ProcessCluster;
+  readonly #kafka: Kafka;
+  readonly #context: BenchmarkContext;
+  readonly #add: (sample: Sample) => void;
+
+  constructor(cluster: ProcessCluster, context: BenchmarkContext, add: (sample: Sample) => void) {
+    this.#cluster = cluster;
+    this.#kafka = clientOf(cluster);
+    this.#context = context;
+    this.#add = add;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#kafka.close();
+  }
+
+  /** Measures the producer's stall when the partition leader receives the signal. */
+  async failLeader(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    const topic = `leader-${signal.toLowerCase()}`;
+    const gap = signal === 'SIGTERM' ? gaps[0].name : gaps[1].name;
+    await this.#createTopic(topic, [1, 2, 3]);
+    const producer = new SteadyProducer(this.#kafka, topic);
+    for (let i = 0; i < this.#times; i++) {
+      const { leader } = await this.#waitUntilInSync([topic]);
+      await producer.more(50);
+      const others = this.#cluster.nodes.filter(({ nodeId }) => nodeId !== leader).map(({ pid }) => pid);
+      const waitedBefore = others.map(waitedMs);
+      const from = performance.now();
+      await this.#cluster.node(leader).signal(signal);
+      await producer.more(100);
+      const waited = others.map((pid, i) => waitedMs(pid) - (waitedBefore[i] ?? 0));
+      // Reported only for Tidelog, because a JVM's main thread does none of the broker's work.
+      const detail = `; the other nodes waited ${Math.round(Math.max(...waited))} ms for a CPU`;
+      this.#report(gap, producer.longestGapSince(from), this.#cluster.node(1).runtime.name === 'tidelog' ? detail : '');
+      this.#cluster.node(leader).spawn();
+    }
+    await this.#waitUntilInSync([topic]);
+    await producer.stop();
+  }
+
+  /**
+   * Kills the active controller and measures the election time and the stalls of two producers: one whose partition has
+   * a replica on the controller's node, and one whose partition does not.
+   */
+  async failController(): Promise<void> {
+    for (let i = 0; i < this.#times; i++) {
+      const controller = await this.#controller();
+      const others = [1, 2, 3].filter((id) => id !== controller);
+      const topics = [`beside-${i}`, `across-${i}`];
+      await this.#createTopic(`beside-${i}`, others);
+      await this.#createTopic(`across-${i}`, [...others, controller]);
+      await this.#waitUntilInSync([`across-${i}`]);
+      await this.#killController(controller, topics);
+      this.#cluster.node(controller).spawn();
+      await this.#waitUntilInSync([`across-${i}`]);
+    }
+  }
+
+  async #killController(controller: number, topics: readonly string[]): Promise<void> {
+    // Each producer has its own connections. Responses are ordered, so a stalled partition would block the other.
+    const clients = topics.map(() => clientOf(this.#cluster));
+    const producers = topics.map((topic, at) => new SteadyProducer(clients[at] ?? this.#kafka, topic));
+    for (const producer of producers) await producer.more(50);
+    const from = performance.now();
+    const ended = this.#cluster.node(controller).signal('SIGKILL');
+    await this.#controller(controller);
+    this.#report(gaps[2].name, performance.now() - from);
+    await ended;
+    for (const producer of producers) await producer.more(100);
+    const [beside = Number.NaN, across = Number.NaN] = producers.map((producer) => producer.longestGapSince(from));
+    this.#report(gaps[3].name, beside);
+    this.#report(gaps[4].name, across);
+    for (const producer of producers) await producer.stop();
+    for (const client of clients) await client.close();
+  }
+
+  /** Waits until all replicas are in sync and the cluster has settled. Returns the first partition's leader. */
+  async #waitUntilInSync(topics: readonly string[]): Promise<{ leader: number }> {
+    for (;;) {
+      const found = Object.values(await this.#kafka.admin.describeTopics(topics));
+      const all = found.flatMap(({ partitions }) => partitions);
+      const [first] = all;
+      const isInSync = all.every(({ leaderId, inSyncReplicas }) => leaderId >= 0 && inSyncReplicas.length === 3);
+      if (isInSync && first !== undefined) {
+        await sleep(300);
+        return { leader: first.leaderId };
+      }
+      await sleep(20);
+    }
+  }
+
+  /** Creates a single-partition topic with replicas on `brokers`, the first of which is the preferred leader. */
+  async #createTopic(name: string, brokers: readonly number[]): Promise<void> {
+    await this.#kafka.admin.createTopics({ [name]: { assignment: [brokers] } }).catch((error: KafkaError) => {
+      // A broker that had just started may have delayed the request, so that the client retried it on another.
+      if (error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
+    });
+  }
+
+  /** Waits until a node other than `except` is the active controller, and returns its ID. */
+  async #controller(except = -1): Promise<number> {
+    for (;;) {
+      const quorum = await this.#kafka.admin.describeMetadataQuorum({ timeoutMs: 300 }).catch(() => undefined);
+      if (quorum !== undefined && quorum.leaderId >= 0 && quorum.leaderId !== except) return quorum.leaderId;
+      await sleep(10);
+    }
+  }
+
+  get #times(): number {
+    return this.#context.rounds * timesPerRound[this.#cluster.node(1).runtime.name];
+  }
+
+  #report(gap: Gap, ms: number, detail = ''): void {
+    this.#context.note(`${this.#cluster.node(1).runtime.name}, ${gap}: ${Math.round(ms)} ms${detail}`);
+    this.#add({ gap, ms });
+  }
+}

@@ -1,0 +1,20 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { flushPageCache } from './flush-page-cache.ts';
+
+const pollMs = 500;
+/** The share of one CPU below which the brokers count as idle. Six idle brokers use about half of this. */
+const idleShare = 0.2;
+const maxPolls = 30;
+
+/**
+ * Waits up to 15 seconds for the measured processes to become idle. A JVM keeps compiling for seconds after a run and
+ * would otherwise take CPU time from the next one.
+ */
+export async function waitUntilIdle(cpuSeconds: () => number): Promise<void> {
+  flushPageCache();
+  for (let poll = 0; poll < maxPolls; poll++) {
+    const before = cpuSeconds();
+    await sleep(pollMs);
+    if (cpuSeconds() - before <= (idleShare * pollMs) / 1000) return;
+  }
+}
