@@ -1,7 +1,6 @@
 /**
- * The words of access control lists under their codes, which records and requests have: what is protected, how its name
- * is meant, what may be done to it, and whether that is allowed. ANY and MATCH are for filters only. Many descriptions
- * say what their reader may do, with one bit for each operation that makes sense for the resource.
+ * The numeric codes of ACL resource types, pattern types, operations and permission types, as used in requests and
+ * metadata records. ANY and MATCH are valid only in filters.
  */
 export const AclResourceType = {
   ANY: 1,
@@ -35,12 +34,15 @@ export const AclOperationCode = {
 
 export const AclPermissionType = { ANY: 1, DENY: 2, ALLOW: 3 } as const;
 
-/** What can be done to a resource. */
+/** An operation that can be authorized on a resource. */
 export type AclOperation = Exclude<keyof typeof AclOperationCode, 'ANY' | 'ALL'>;
 
-/** The word that has the code; undefined where none has. */
-export function aclWord<Word extends string>(words: Readonly<Record<Word, number>>, code: number): Word | undefined {
-  return (Object.keys(words) as Word[]).find((word) => words[word] === code);
+/** Returns the name that has this code in one of the tables above, or undefined if the code is unknown. */
+export function aclCodeName<Name extends string>(
+  codes: Readonly<Record<Name, number>>,
+  code: number,
+): Name | undefined {
+  return (Object.keys(codes) as Name[]).find((name) => codes[name] === code);
 }
 
 const operationsOn = {
@@ -49,7 +51,7 @@ const operationsOn = {
   CLUSTER: ['CREATE', 'CLUSTER_ACTION', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE', 'ALTER', 'DESCRIBE'],
 } as const;
 
-/** The bits of those operations on a resource of the type that are allowed. */
+/** Returns the `authorizedOperations` bit field: one bit per allowed operation that applies to the resource type. */
 export function authorizedBits(
   type: keyof typeof operationsOn,
   isAllowed: (operation: AclOperation) => boolean,

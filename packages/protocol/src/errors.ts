@@ -1,9 +1,9 @@
 /**
- * Kafka's error codes (4.4) as data, and the one error that codecs throw.
+ * The error codes of Kafka 4.4, and the ProtocolError that codecs throw.
  *
- * A code is what a client acts on: whether it retries and whether it refreshes its metadata first. A client that does
- * not know a code treats it as UNKNOWN_SERVER_ERROR, so a handler must not answer an old version with a newer code. A
- * violated invariant is an assertion, never one of these.
+ * Clients use the code to decide whether to retry and whether to refresh metadata first. They treat an unknown code as
+ * UNKNOWN_SERVER_ERROR, so a handler must not return a newer code for an older request version. Internal invariant
+ * violations are assertions, never error codes.
  */
 export const ErrorCode = {
   UNKNOWN_SERVER_ERROR: -1,
@@ -186,18 +186,18 @@ const retriable: ReadonlySet<number> = new Set([
 
 let names: Map<number, string> | undefined;
 
-/** The name of a code, `UNKNOWN_SERVER_ERROR(999)` for one that this version does not know. */
+/** Returns the name of an error code. An unknown code such as 999 gives `UNKNOWN_SERVER_ERROR(999)`. */
 export function errorName(code: number): string {
   names ??= new Map(Object.entries(ErrorCode).map(([name, value]) => [value, name]));
   return names.get(code) ?? `UNKNOWN_SERVER_ERROR(${code})`;
 }
 
-/** Whether the same request may succeed later without anything having to be repaired by the application. */
+/** Returns true if the error is transient, so that retrying the same request may succeed. */
 export function isRetriable(code: number): boolean {
   return retriable.has(code);
 }
 
-/** What went wrong on the wire: the code for the peer, the detail for the log. */
+/** An error with a Kafka error code to return to the peer, and a human-readable detail for the log. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
   readonly code: ErrorCode;

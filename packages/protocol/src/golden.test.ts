@@ -1,7 +1,7 @@
 /**
- * The wire must not change unnoticed. `testdata/wire-hashes.json` holds a hash of every message's schema and of the
- * bytes of one sample per version; TIDELOG_GOLDEN=1 writes it anew. The bytes below were worked out by hand from the
- * protocol.
+ * Detects accidental changes to the wire format. `testdata/wire-hashes.json` has hashes of each message's schema and of
+ * encoded samples for each version; TIDELOG_GOLDEN=1 regenerates it. The hex strings below were derived by hand from
+ * the protocol specification.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -43,7 +43,7 @@ function wireHashes(): Record<string, Record<string, string>> {
   return out;
 }
 
-test('schemas and the bytes of samples are the ones that were recorded', () => {
+test('schemas and encoded samples match the recorded hashes', () => {
   const found = wireHashes();
   if (process.env['TIDELOG_GOLDEN'] === '1') writeFileSync(path, `${JSON.stringify(found, null, 1)}\n`);
   expect(found).toEqual(JSON.parse(readFileSync(path, 'utf8')));
@@ -68,7 +68,7 @@ const goldens: Golden[] = [
     hex: '0011 0001 00000007 ffff',
   },
   {
-    title: 'a request header v2, whose client id is not compact',
+    title: 'a request header v2 with a non-compact client ID',
     message: RequestHeader,
     version: 2,
     value: clientId,
@@ -82,7 +82,7 @@ const goldens: Golden[] = [
     hex: '00000007 00',
   },
   {
-    title: 'a request without a flexible version',
+    title: 'a request of an API that has no flexible version',
     message: SaslHandshake.request,
     version: 1,
     value: { mechanism: 'PLAIN' },
@@ -96,7 +96,7 @@ const goldens: Golden[] = [
     hex: '02 78 04 312e30 00',
   },
   {
-    title: 'tagged fields in rising order, defaults left out',
+    title: 'tagged fields in ascending order, with defaults omitted',
     message: ApiVersions.response,
     version: 3,
     value: {
@@ -108,16 +108,16 @@ const goldens: Golden[] = [
     },
     hex: '0000 02 0012 0000 0004 00 00000000 02 01 08 0000000000000005 03 01 01',
   },
-  { title: 'a null list', message: Metadata.request, version: 1, value: { topics: null }, hex: 'ffffffff' },
+  { title: 'a null array', message: Metadata.request, version: 1, value: { topics: null }, hex: 'ffffffff' },
   {
-    title: 'a null compact list',
+    title: 'a null compact array',
     message: Metadata.request,
     version: 12,
     value: { topics: null, allowAutoTopicCreation: true },
     hex: '00 01 00 00',
   },
   {
-    title: 'record batches between a compact length and the next tag section',
+    title: 'record batches followed by tagged fields',
     message: Produce.request,
     version: 13,
     value: {
@@ -134,14 +134,14 @@ const goldens: Golden[] = [
     hex: '00 ffff 000005dc 02 00000000000000000000000000000001 02 00000002 04 616263 00 00 00',
   },
   {
-    title: 'a tagged structure',
+    title: 'a tagged struct',
     message: Fetch.request,
     version: 15,
     value: { maxWaitMs: 1, minBytes: 2, topics: [], replicaState: { replicaId: 3, replicaEpoch: 4 } },
     hex: '00000001 00000002 7fffffff 00 00000000 ffffffff 01 01 01 01 01 0d 00000003 0000000000000004 00',
   },
   {
-    title: 'a coordinator key',
+    title: 'a coordinator record key',
     message: OffsetCommitKey,
     version: 0,
     value: { group: 'g', topic: 't', partition: 1 },
@@ -155,7 +155,7 @@ const goldens: Golden[] = [
     hex: '00000001 0001 74 ffffffff 00000001 0001 74 00000002 00000000 00000001',
   },
   {
-    title: 'tags that are declared out of order',
+    title: 'tagged fields that are declared out of order',
     message: TransactionLogValue,
     version: 1,
     value: {
@@ -174,7 +174,7 @@ const goldens: Golden[] = [
 ];
 
 for (const { title, message, version, value, hex } of goldens) {
-  test(`${title}: ${message.name} v${version}`, () => {
+  test(`encodes and decodes ${title}: ${message.name} v${version}`, () => {
     const bytes = message.encode(value, version).toBuffer();
     expect(bytes.toString('hex')).toBe(hex.replaceAll(' ', ''));
     expect(message.decode(Chunks.of(bytes), version)).toMatchObject(value as object);

@@ -1,10 +1,10 @@
-/** Bytes that nobody honest sends: only ProtocolError comes out, quickly and without much memory. */
+/** Tests that malformed and malicious input causes only a ProtocolError, with bounded time and memory. */
 import { Chunks, must, SeededRandom } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { ApiVersions, CreateTopics, Fetch, Metadata, ProtocolError, RequestHeader, type Message } from './index.ts';
 import { allMessages, sampleValue, versionsOf } from './testing/sample-value.ts';
 
-/** The error of a decode, undefined where it succeeds. Anything but a ProtocolError fails the test. */
+/** Returns the ProtocolError from decoding, or undefined on success. Any other error fails the test. */
 function rejection(message: Message, bytes: Chunks, version: number): ProtocolError | undefined {
   try {
     message.decode(bytes, version);
@@ -15,21 +15,21 @@ function rejection(message: Message, bytes: Chunks, version: number): ProtocolEr
   }
 }
 
-test('a message cut short anywhere is rejected', () => {
+test('a message truncated at any position is rejected', () => {
   for (const message of allMessages()) {
     for (const version of versionsOf(message)) {
-      // Older versions have the same fields in other combinations.
+      // Test older versions more sparsely, since they mostly reuse the same fields.
       const step = version === message.versions.max ? 1 : 7;
       const whole = message.encode(sampleValue(message, version, 5), version).toBuffer();
       for (let length = 0; length < Math.min(whole.length, 400); length += step) {
         if (rejection(message, Chunks.of(whole.subarray(0, length)), version) !== undefined) continue;
-        expect.fail(`${message.name} v${version} cut to ${length} of ${whole.length} bytes was decoded`);
+        expect.fail(`${message.name} v${version} was decoded from ${length} of ${whole.length} bytes`);
       }
     }
   }
 });
 
-test('mutated messages decode or are rejected', () => {
+test('a mutated message either decodes or throws a ProtocolError', () => {
   const random = new SeededRandom(2026);
   let rejected = 0;
   let tried = 0;
@@ -50,7 +50,7 @@ test('mutated messages decode or are rejected', () => {
   expect(rejected).toBeGreaterThan(tried / 10);
 });
 
-test('noise decodes or is rejected', () => {
+test('random bytes either decode or throw a ProtocolError', () => {
   const random = new SeededRandom(4711);
   for (const message of allMessages()) {
     for (let i = 0; i < 20; i++) rejection(message, Chunks.of(random.bytes(random.below(200))), message.versions.max);
@@ -60,13 +60,13 @@ test('noise decodes or is rejected', () => {
 const billions = Buffer.from('ffffffff0f', 'hex');
 
 test.each<[string, Message, number, Buffer]>([
-  ['a count of billions in compact form', Metadata.request, 12, billions],
-  ['a count of billions', Metadata.request, 4, Buffer.from('7fffffff', 'hex')],
-  ['a count below -1', Metadata.request, 4, Buffer.from('fffffffe', 'hex')],
+  ['a compact array length in the billions', Metadata.request, 12, billions],
+  ['an array length in the billions', Metadata.request, 4, Buffer.from('7fffffff', 'hex')],
+  ['an array length below -1', Metadata.request, 4, Buffer.from('fffffffe', 'hex')],
   ['a string length below -1', ApiVersions.response, 0, Buffer.from('fffe', 'hex')],
   ['a varint of six bytes', Metadata.request, 12, Buffer.from('ffffffffff01', 'hex')],
   ['a varint of 33 bits', Metadata.request, 12, Buffer.from('ffffffff1f', 'hex')],
-  ['null where a string must be', ApiVersions.request, 3, Buffer.from('000200', 'hex')],
+  ['null for a non-nullable string', ApiVersions.request, 3, Buffer.from('000200', 'hex')],
   [
     'a string longer than 32,767 bytes',
     ApiVersions.request,
@@ -74,12 +74,12 @@ test.each<[string, Message, number, Buffer]>([
     Buffer.concat([Buffer.from('818002', 'hex'), Buffer.alloc(40_000)]),
   ],
   ['65 tagged fields', ApiVersions.request, 3, Buffer.concat([Buffer.from('010141', 'hex'), Buffer.alloc(200)])],
-  ['a tagged field that claims more than there is', ApiVersions.request, 3, Buffer.from('010101637f', 'hex')],
-])('rejected: %s', (_, message, version, bytes) => {
+  ['a tagged field size beyond the end of the message', ApiVersions.request, 3, Buffer.from('010101637f', 'hex')],
+])('decode rejects %s', (_, message, version, bytes) => {
   expect(rejection(message, Chunks.of(bytes), version)).toBeInstanceOf(ProtocolError);
 });
 
-test('a known tagged field must take the size it claims', () => {
+test('a known tagged field whose content differs from its declared size is rejected', () => {
   const good = Buffer.from(
     '00000001 00000002 7fffffff 00 00000000 ffffffff 01 01 01 01 01 0d 00000003 0000000000000004 00'.replaceAll(
       ' ',
@@ -101,7 +101,7 @@ test('unknown tagged fields are skipped', () => {
   });
 });
 
-test('a request of nothing but empty structures runs into its memory budget', () => {
+test('a request with a million empty structs exceeds the memory budget', () => {
   const count = 1_000_000;
   const length = Buffer.from([...varint(count + 1)]);
   const empty = Buffer.from('01 00000000 0000 01 01 00'.replaceAll(' ', ''), 'hex');
@@ -115,7 +115,7 @@ test('a request of nothing but empty structures runs into its memory budget', ()
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(bytes.length);
 });
 
-test('an honest fetch of 100,000 partitions fits its budget', () => {
+test('a valid Fetch request for 100,000 partitions fits the memory budget', () => {
   const partitions = Array.from({ length: 100_000 }, (_, partition) => ({
     partition,
     fetchOffset: 2 ** 40,
@@ -126,7 +126,7 @@ test('an honest fetch of 100,000 partitions fits its budget', () => {
   expect(Fetch.request.decode(bytes, 12).topics[0]?.partitions).toHaveLength(100_000);
 });
 
-test('an honest description of 30,000 partitions fits its budget', () => {
+test('a valid Metadata response with 30,000 partitions fits the memory budget', () => {
   const nodes = [1, 2, 3];
   const partitions = Array.from({ length: 30_000 }, (_, partitionIndex) => ({
     errorCode: 0,
@@ -143,21 +143,23 @@ test('an honest description of 30,000 partitions fits its budget', () => {
   expect(Metadata.response.decode(bytes, 12).topics[0]?.partitions).toHaveLength(30_000);
 });
 
-test('a budget of the caller is kept', () => {
+test('decode enforces a memory budget set by the caller', () => {
   const bytes = Metadata.request.encode({ topics: [{ name: 'a' }, { name: 'b' }] }, 4);
   expect(() => Metadata.request.decode(bytes, 4, 0, { memoryBudget: 100 })).toThrow(ProtocolError);
   expect(Metadata.request.decode(bytes, 4, 0, { memoryBudget: 1000 }).topics).toHaveLength(2);
 });
 
-test('a header is read from at most 8 KiB', () => {
+test('a request header larger than 8 KiB is rejected', () => {
   const header = { requestApiKey: 3, requestApiVersion: 12, correlationId: 1, clientId: 'c'.repeat(8000) };
   expect(RequestHeader.decode(RequestHeader.encode(header, 2), 2)).toEqual(header);
   const long = RequestHeader.encode({ ...header, clientId: 'c'.repeat(9000) }, 2);
   expect(rejection(RequestHeader, long, 2)).toBeInstanceOf(ProtocolError);
 });
 
-test('versions that do not exist are rejected by name', () => {
-  expect(rejection(Fetch.request, Chunks.empty, 3)?.detail).toBe('FetchRequest has versions 4 to 18, not 3');
+test('an unsupported version is rejected with UNSUPPORTED_VERSION and the supported range', () => {
+  expect(rejection(Fetch.request, Chunks.empty, 3)?.detail).toBe(
+    'FetchRequest version 3 is not supported: expected 4 to 18',
+  );
   expect(rejection(Fetch.request, Chunks.empty, 19)?.code).toBe(35);
   expect(rejection(must(allMessages()[0]), Chunks.empty, Number.NaN)?.code).toBe(35);
 });

@@ -4,7 +4,7 @@ export {
   AclPatternType,
   AclPermissionType,
   AclResourceType,
-  aclWord,
+  aclCodeName,
   authorizedBits,
   type AclOperation,
 } from './acl-codes.ts';

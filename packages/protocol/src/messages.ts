@@ -1,6 +1,6 @@
 /**
- * Every message of Kafka 4.4, by name: the APIs by key, then what belongs to none. This is the one list of them: to add
- * an API write its file, and its line here.
+ * Exports all messages of Kafka 4.4: the APIs in key order, then the data messages. This is the only registry; to add
+ * an API, create its file and export it here.
  */
 export { Produce } from './apis/produce.ts';
 export { Fetch } from './apis/fetch.ts';

@@ -1,4 +1,4 @@
-/** The declarations against Kafka's own definitions: every message, version by version, field by field. */
+/** Compares every message declaration with Apache Kafka's JSON definitions, by version and field. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { expect, test } from 'vitest';
@@ -7,11 +7,12 @@ import { compareWithReference, declaredLines, type ReferenceMessage } from './te
 
 const directory = referenceDirectory();
 if (directory === undefined) {
-  console.log('reference comparison skipped: set TIDELOG_KAFKA_MESSAGES to the definitions');
-  if (process.env['CI'] === 'true') throw new Error('TIDELOG_KAFKA_MESSAGES names no directory of message definitions');
+  console.log('skipping the comparison with Kafka: set TIDELOG_KAFKA_MESSAGES to its message definitions');
+  if (process.env['CI'] === 'true')
+    throw new Error('TIDELOG_KAFKA_MESSAGES must point to the Kafka message definitions');
 }
 
-test.skipIf(directory === undefined)('every message of Kafka is declared as Kafka defines it', () => {
+test.skipIf(directory === undefined)('every message declaration matches its Kafka definition', () => {
   const reference = readReference(directory as string);
   const messages = allMessages();
   const differences = messages.flatMap((message) => compareWithReference(message, reference.get(message.name)));
@@ -24,14 +25,14 @@ test.skipIf(directory === undefined)('every message of Kafka is declared as Kafk
   expect(undeclared).toEqual([]);
 });
 
-test.skipIf(directory === undefined)('a declaration that strays is noticed', () => {
+test.skipIf(directory === undefined)('the comparison detects a mismatched declaration', () => {
   const reference = readReference(directory as string);
   const [request, response] = allMessages() as [never, never];
   expect(compareWithReference(request, reference.get('ProduceResponse'))).not.toEqual([]);
   expect(compareWithReference(response, reference.get('ProduceResponse'))).toEqual([]);
 });
 
-test.skipIf(directory === undefined)("record types of coordinator keys and values, and API keys, are Kafka's", () => {
+test.skipIf(directory === undefined)('the record types of coordinator keys and values match those of Kafka', () => {
   const reference = readReference(directory as string);
   const wrong = allMessages().filter(({ name, recordType }) => {
     const key = reference.get(name)?.apiKey;
@@ -40,19 +41,20 @@ test.skipIf(directory === undefined)("record types of coordinator keys and value
   expect(wrong.map(({ name }) => name)).toEqual([]);
 });
 
-/** The directory with Kafka's definitions, undefined where there is none. */
+/** Returns the directory with Kafka's message definitions, or undefined if it does not exist. */
 function referenceDirectory(): string | undefined {
   const besideTheRepository = resolve(import.meta.dirname, '../../../../shared/reference/kafka-messages');
   const directory = process.env['TIDELOG_KAFKA_MESSAGES'] ?? besideTheRepository;
   return existsSync(directory) ? directory : undefined;
 }
 
-/** Every definition but those of metadata records, which Tidelog keeps as protobuf, and of APIs that are gone. */
+/** Reads Kafka's definitions, except for removed APIs and metadata records, which Tidelog stores as protobuf. */
 function readReference(from: string): Map<string, ReferenceMessage> {
   const paths = globSync(`${from}/*/*.json`).filter((path) => !path.includes('/metadata/'));
   const messages = paths.map((path) => {
     const message = JSON.parse(readFileSync(path, 'utf8')) as ReferenceMessage;
-    if (message.name !== basename(path, '.json')) throw new Error(`${path} defines ${message.name}`);
+    if (message.name !== basename(path, '.json'))
+      throw new Error(`${path} defines the unexpected message ${message.name}`);
     return message;
   });
   return new Map(messages.filter(({ validVersions }) => validVersions !== 'none').map((m) => [m.name, m]));

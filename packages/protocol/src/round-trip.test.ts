@@ -1,4 +1,4 @@
-/** Every version of every message: what is encoded comes back, and both codecs write and read the same bytes. */
+/** Tests that every version of every message round-trips, and that the compiled and closure codecs agree. */
 import { Chunks, must } from '@tidelog/core';
 import { expect, test } from 'vitest';
 import { Metadata } from './apis/metadata.ts';
@@ -9,18 +9,18 @@ import { lazyList } from './schema/lazy-list.ts';
 import type { Message } from './schema/message.ts';
 import { planMessage } from './schema/plan.ts';
 import { Reader } from './schema/reader.ts';
-import { giveBack, lendWriter } from './schema/writer.ts';
+import { releaseWriter, acquireWriter } from './schema/writer.ts';
 import { allMessages, completed, plain, planOf, sampleValue, versionsOf } from './testing/sample-value.ts';
 
 const seeds = [1, 2, 3, 4];
 
 function encode(codec: Codec, value: unknown): Chunks {
-  const writer = lendWriter();
+  const writer = acquireWriter();
   try {
     codec.encode(writer, value);
     return Chunks.of(Buffer.from(writer.finish().toBuffer()));
   } finally {
-    giveBack(writer);
+    releaseWriter(writer);
   }
 }
 
@@ -28,7 +28,7 @@ function decode(codec: Codec, bytes: Chunks): unknown {
   return codec.decode(new Reader(bytes, 0, { memoryBudget: Infinity, maxBytes: Infinity }));
 }
 
-test('a decoded value has every field, in order, and encodes to the same bytes', () => {
+test('a decoded value has all fields in declaration order and re-encodes to the same bytes', () => {
   let tried = 0;
   for (const message of allMessages()) {
     for (const version of versionsOf(message)) {
@@ -48,7 +48,7 @@ test('a decoded value has every field, in order, and encodes to the same bytes',
   expect(tried).toBeGreaterThan(2000);
 });
 
-test('the closure codec and the compiled codec agree', () => {
+test('the closure codec and the compiled codec produce the same bytes and values', () => {
   for (const message of allMessages()) {
     for (const version of versionsOf(message)) {
       const plan = planMessage(message.name, message.declaration, version);
@@ -64,7 +64,7 @@ test('the closure codec and the compiled codec agree', () => {
   }
 });
 
-test('a message that is encoded in steps is the same, also with lists that are made as they are written', () => {
+test('encodeInSteps with lazy lists produces the same bytes as encode', () => {
   for (const message of allMessages()) {
     for (const version of versionsOf(message)) {
       for (const seed of seeds) {
@@ -80,7 +80,7 @@ test('a message that is encoded in steps is the same, also with lists that are m
   }
 });
 
-test('a long list is written an element at a time, while other messages are written', () => {
+test('encodeInSteps yields after each element and tolerates other encodes in between', () => {
   const topics = Array.from({ length: 3000 }, (_, i) => ({ name: `${i}`.padStart(200, 'x') }));
   const value = { topics: lazyList(topics, (topic) => topic), allowAutoTopicCreation: true };
   const whole = Metadata.request.encode(value, 12).toBuffer();
@@ -102,7 +102,7 @@ function inSteps(message: Message, value: unknown, version: number): Buffer {
   for (let next = encoding.next(); ; next = encoding.next()) if (next.done === true) return next.value.toBuffer();
 }
 
-test('bytes read the same in whatever pieces they come', () => {
+test('a message decodes to the same value in any chunking', () => {
   for (const message of allMessages()) {
     const version = message.versions.max;
     const whole = message.encode(sampleValue(message, version, 7), version).toBuffer();
@@ -117,7 +117,7 @@ test('bytes read the same in whatever pieces they come', () => {
   }
 });
 
-test('a message is found behind a prefix and leaves what follows it alone', () => {
+test('decodePrefix reads a message at an offset and ignores the bytes after it', () => {
   const message = must(allMessages().find(({ name }) => name === 'MetadataRequest'));
   const bytes = message.encode(sampleValue(message, 12, 3), 12).toBuffer();
   const framed = Chunks.of(Buffer.alloc(9), bytes, Buffer.from('behind'));

@@ -1,14 +1,14 @@
-/** The epochs of requests in a fetch session (KIP-227), as those who fetch and those who serve them count. */
+/** The special epoch values of a fetch session (KIP-227), shared by clients and brokers. */
 export const SessionEpoch = {
-  /** All partitions without a session; ends the one that is named. */
+  /** A full fetch without a session. It closes the session whose ID is in the request, if any. */
   NONE: -1,
-  /** All partitions, and a session begins if the broker has room for one. */
+  /** A full fetch that creates a session if the broker's session cache has capacity. */
   BEGIN: 0,
 } as const;
 
 const last = 0x7fffffff;
 
-/** The epoch after this one: what has changed since. */
+/** Returns the epoch of the next incremental fetch. It wraps around to 1. */
 export function nextSessionEpoch(epoch: number): number {
   return epoch === last ? 1 : epoch + 1;
 }

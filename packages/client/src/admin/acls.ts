@@ -4,7 +4,7 @@ import {
   AclPatternType,
   AclPermissionType,
   AclResourceType,
-  aclWord,
+  aclCodeName,
   CreateAcls,
   DeleteAcls,
   DescribeAcls,
@@ -116,7 +116,7 @@ interface WireAcl {
 /** A newer server may have words that this client does not: they are shown as their numbers. */
 function aclOf(acl: WireAcl): Acl {
   const word = <W extends string>(words: Readonly<Record<W, number>>, code: number): W =>
-    aclWord(words, code) ?? (String(code) as W);
+    aclCodeName(words, code) ?? (String(code) as W);
   const { principal, host, resourceName } = acl;
   return {
     principal,

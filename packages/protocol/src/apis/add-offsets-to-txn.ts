@@ -1,10 +1,10 @@
 import { api } from '../schema/api.ts';
 import { int16, int32, int64, string } from '../schema/field.ts';
 
-/** Adds a group's offsets to a transaction. */
-// v2  PRODUCER_FENCED may come back (KIP-588)
-// v3  flexible encoding
-// v4  TRANSACTION_ABORTABLE may come back (KIP-890)
+/** Registers a consumer group with a transaction, so that the producer can commit that group's offsets in it. */
+// v2  can return PRODUCER_FENCED (KIP-588)
+// v3  uses the flexible encoding
+// v4  can return TRANSACTION_ABORTABLE (KIP-890)
 export const AddOffsetsToTxn = api('AddOffsetsToTxn', {
   key: 25,
   versions: [0, 4],

@@ -16,11 +16,11 @@ const topicResult = {
   resultsByPartition: array(partitionResult),
 };
 
-/** Adds partitions to a transaction, or verifies that they are in it. */
-// v2  PRODUCER_FENCED may come back (KIP-588)
-// v3  flexible encoding
-// v4  from brokers only: several transactions, verification (KIP-890)
-// v5  TRANSACTION_ABORTABLE may come back (KIP-890)
+/** Adds partitions to a transaction, or verifies that they have already been added. */
+// v2  can return PRODUCER_FENCED (KIP-588)
+// v3  uses the flexible encoding
+// v4  sent only by brokers; batches transactions and supports verification (KIP-890)
+// v5  can return TRANSACTION_ABORTABLE (KIP-890)
 export const AddPartitionsToTxn = api('AddPartitionsToTxn', {
   key: 24,
   versions: [0, 5],

@@ -2,7 +2,7 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, string, uint16, uuid } from '../schema/field.ts';
 
 /** Adds a voter to the metadata quorum (KIP-853). */
-// v1  may answer before the change is committed
+// v1  the leader can respond before the change is committed
 export const AddRaftVoter = api('AddRaftVoter', {
   key: 80,
   versions: [0, 1],

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { ApiVersions, InitProducerId, Produce, SaslHandshake } from '../index.ts';
 import { apiByKey, apis } from './all.ts';
 
-test('every key from 0 to 94 has its API, but for the four that went with ZooKeeper', () => {
+test('API keys 0 to 94 are all declared, except the four removed with ZooKeeper', () => {
   const keys = Array.from({ length: 95 }, (_, key) => key).filter((key) => key < 4 || key > 7);
   expect(apis.map(({ key }) => key)).toEqual(keys);
   expect(apiByKey(0)).toBe(Produce);
   expect([4, 7, 95, -1, 1.5].map(apiByKey)).toEqual([undefined, undefined, undefined, undefined, undefined]);
 });
 
-test('headers are flexible with the body, but never the one of an ApiVersions response', () => {
+test('headers are flexible when the body is, except for the ApiVersions response header', () => {
   expect([8, 9].map((version) => Produce.requestHeaderVersion(version))).toEqual([1, 2]);
   expect([8, 9].map((version) => Produce.responseHeaderVersion(version))).toEqual([0, 1]);
   expect([2, 3].map((version) => ApiVersions.requestHeaderVersion(version))).toEqual([1, 2]);
@@ -17,7 +17,7 @@ test('headers are flexible with the body, but never the one of an ApiVersions re
   expect(SaslHandshake.requestHeaderVersion(1)).toBe(1);
 });
 
-test('the newest version is stable, but for the one that is not', () => {
+test('the latest version is stable for every API except InitProducerId', () => {
   const unstable = apis.filter(({ latestStable, versions }) => latestStable !== versions.max);
   expect(unstable).toEqual([InitProducerId]);
   expect(InitProducerId.latestStable).toBe(5);

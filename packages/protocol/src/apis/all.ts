@@ -1,5 +1,5 @@
 /**
- * Every API of Kafka 4.4 with a live key, by key. Keys 4 to 7 belonged to the ZooKeeper controller and are gone.
+ * All APIs of Kafka 4.4, sorted by API key. Keys 4 to 7 were used by the ZooKeeper controller and have been removed.
  */
 import { assert } from '@tidelog/core';
 import * as messages from '../messages.ts';
@@ -12,11 +12,11 @@ export const apis: readonly Api[] = Object.values<Api | Message>(messages)
 
 const byKey: (Api | undefined)[] = [];
 for (const api of apis) {
-  assert(byKey[api.key] === undefined, () => `two APIs have key ${api.key}`);
+  assert(byKey[api.key] === undefined, () => `duplicate API key ${api.key}`);
   byKey[api.key] = api;
 }
 
-/** The API of a key, undefined for one that does not exist or no longer does. */
+/** Returns the API with this key, or undefined if the key is unknown or has been removed. */
 export function apiByKey(key: number): Api | undefined {
   return byKey[key];
 }

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { int16, int32, int64 } from '../schema/field.ts';
 
-/** A broker asks the controller for a block of producer ids (KIP-730). */
+/** Sent by a broker to obtain a block of producer IDs from the controller (KIP-730). */
 export const AllocateProducerIds = api('AllocateProducerIds', {
   key: 67,
   versions: [0, 0],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, float64, int16, int32, string } from '../schema/field.ts';
 
-/** Sets and removes quotas (KIP-546). */
-// v1  flexible encoding
+/** Sets and removes client quotas (KIP-546). */
+// v1  uses the flexible encoding
 export const AlterClientQuotas = api('AlterClientQuotas', {
   key: 49,
   versions: [0, 1],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Replaces whole configurations. IncrementalAlterConfigs is its successor. */
-// v2  flexible encoding
+/** Replaces the entire dynamic configuration of a resource. Superseded by IncrementalAlterConfigs. */
+// v2  uses the flexible encoding
 export const AlterConfigs = api('AlterConfigs', {
   key: 33,
   versions: [0, 2],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, string } from '../schema/field.ts';
 
-/** Starts and cancels moves of partitions to other replicas (KIP-455). */
-// v1  a client may forbid a change of the replication factor (KIP-860)
+/** Starts and cancels partition reassignments (KIP-455). */
+// v1  the client can disallow changing the replication factor (KIP-860)
 export const AlterPartitionReassignments = api('AlterPartitionReassignments', {
   key: 45,
   versions: [0, 1],

@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, int8, uuid } from '../schema/field.ts';
 
-/** A leader proposes new in-sync replicas to the controller (KIP-497). */
-// v2  topic ids instead of names
-// v3  in-sync replicas with their broker epochs (KIP-903)
+/** Sent by a partition leader to propose an ISR change to the controller (KIP-497). */
+// v2  topics are identified by ID instead of name
+// v3  ISR members carry their broker epochs (KIP-903)
 export const AlterPartition = api('AlterPartition', {
   key: 56,
   versions: [2, 3],

@@ -2,7 +2,7 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, string } from '../schema/field.ts';
 
 /** Moves replicas between the log directories of a broker. */
-// v2  flexible encoding
+// v2  uses the flexible encoding
 export const AlterReplicaLogDirs = api('AlterReplicaLogDirs', {
   key: 34,
   versions: [1, 2],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, bytes, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Sets and removes SCRAM credentials; the client salts the password (KIP-554). */
+/** Sets and deletes SCRAM credentials. The client sends the salted password, not the password itself (KIP-554). */
 export const AlterUserScramCredentials = api('AlterUserScramCredentials', {
   key: 51,
   versions: [0, 0],

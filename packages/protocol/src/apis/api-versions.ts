@@ -1,11 +1,11 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, string } from '../schema/field.ts';
 
-/** Tells which APIs, versions and features a broker speaks. The response header is always version 0. */
-// v1  throttle time
-// v3  flexible encoding; software of the client, features of the cluster (KIP-511, KIP-584)
-// v4  a supported feature may begin at 0 (KIP-1022)
-// v5  the cluster and the node that the client means to reach (KIP-1242)
+/** Returns the APIs, versions and features that a broker supports. The response header is always version 0. */
+// v1  the response reports the throttle time
+// v3  flexible encoding; adds the client software name and version, and cluster features (KIP-511, KIP-584)
+// v4  a supported feature can have minimum version 0 (KIP-1022)
+// v5  the request names the expected cluster ID and node ID (KIP-1242)
 export const ApiVersions = api('ApiVersions', {
   key: 18,
   versions: [0, 5],

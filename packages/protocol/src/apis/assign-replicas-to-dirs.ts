@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, uuid } from '../schema/field.ts';
 
-/** A broker tells the controller which log directory holds which replica (KIP-858). */
+/** Sent by a broker to report to the controller which log directory holds each replica (KIP-858). */
 export const AssignReplicasToDirs = api('AssignReplicasToDirs', {
   key: 73,
   versions: [0, 0],

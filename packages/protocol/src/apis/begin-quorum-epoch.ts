@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string, uint16, uuid } from '../schema/field.ts';
 
-/** A new leader of the metadata quorum makes itself known (KIP-595). */
-// v1  flexible encoding; directory id of the voter, addresses of the leader (KIP-853)
+/** Sent by a newly elected leader of the metadata quorum to announce its epoch to the voters (KIP-595). */
+// v1  flexible encoding; adds the voter's directory ID and the leader's endpoints (KIP-853)
 export const BeginQuorumEpoch = api('BeginQuorumEpoch', {
   key: 53,
   versions: [0, 1],

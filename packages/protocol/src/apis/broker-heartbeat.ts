@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, uuid } from '../schema/field.ts';
 
-/** A broker keeps its lease, catches up with metadata, and asks to be unfenced or shut down (KIP-631). */
-// v1  log directories that went offline (KIP-858)
-// v2  log directories that are cordoned (KIP-1066)
+/** Renews a broker's lease, reports its metadata offset, and requests unfencing or controlled shutdown (KIP-631). */
+// v1  reports offline log directories (KIP-858)
+// v2  reports cordoned log directories (KIP-1066)
 export const BrokerHeartbeat = api('BrokerHeartbeat', {
   key: 63,
   versions: [0, 2],

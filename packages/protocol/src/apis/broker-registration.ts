@@ -1,11 +1,11 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, string, uint16, uuid } from '../schema/field.ts';
 
-/** A broker makes itself known to the controller at start (KIP-631). */
-// v1  whether it migrates from ZooKeeper (KIP-866)
-// v2  directory ids (KIP-858)
-// v3  the epoch of its last clean life (KIP-966)
-// v4  a supported feature may begin at 0 (KIP-1022)
+/** Registers a broker with the controller at startup (KIP-631). */
+// v1  flags a broker that is migrating from ZooKeeper (KIP-866)
+// v2  adds the broker's log directory IDs (KIP-858)
+// v3  adds the broker epoch before the last clean shutdown (KIP-966)
+// v4  a supported feature can have minimum version 0 (KIP-1022)
 export const BrokerRegistration = api('BrokerRegistration', {
   key: 62,
   versions: [0, 4],

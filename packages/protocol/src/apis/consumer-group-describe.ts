@@ -11,8 +11,8 @@ const assignment = {
   topicPartitions: array(topicPartitions),
 };
 
-/** Describes groups of the consumer protocol (KIP-848). */
-// v1  type of each member (KIP-1099)
+/** Describes consumer groups that use the `consumer` group protocol (KIP-848). */
+// v1  reports whether each member uses the classic or the consumer protocol (KIP-1099)
 export const ConsumerGroupDescribe = api('ConsumerGroupDescribe', {
   key: 69,
   versions: [0, 1],

@@ -6,8 +6,8 @@ const topicPartitions = {
   partitions: array(int32()),
 };
 
-/** All that a member of the consumer protocol says and hears (KIP-848). */
-// v1  subscription by regular expression; the client makes its member id (KIP-1082)
+/** Used by a consumer group member to join, stay alive, receive its assignment and leave (KIP-848). */
+// v1  adds regex subscriptions; the client generates its own member ID (KIP-1082)
 export const ConsumerGroupHeartbeat = api('ConsumerGroupHeartbeat', {
   key: 68,
   versions: [0, 1],

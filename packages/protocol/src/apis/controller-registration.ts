@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, string, uint16, uuid } from '../schema/field.ts';
 
-/** A controller makes its endpoints and features known to the active one (KIP-919). */
+/** Registers a controller's endpoints and supported features with the active controller (KIP-919). */
 export const ControllerRegistration = api('ControllerRegistration', {
   key: 70,
   versions: [0, 0],

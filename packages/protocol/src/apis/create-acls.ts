@@ -1,10 +1,10 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Adds access control entries. */
-// v1  pattern types (KIP-290)
-// v2  flexible encoding
-// v3  users as resources (KIP-373)
+/** Creates ACLs. */
+// v1  adds resource pattern types (KIP-290)
+// v2  uses the flexible encoding
+// v3  adds the USER resource type (KIP-373)
 export const CreateAcls = api('CreateAcls', {
   key: 30,
   versions: [1, 3],

@@ -2,8 +2,8 @@ import { api } from '../schema/api.ts';
 import { array, bytes, int16, int32, int64, string } from '../schema/field.ts';
 
 /** Issues a delegation token. */
-// v2  flexible encoding
-// v3  on behalf of another owner (KIP-373)
+// v2  uses the flexible encoding
+// v3  a token can be created for another principal (KIP-373)
 export const CreateDelegationToken = api('CreateDelegationToken', {
   key: 38,
   versions: [1, 3],

@@ -2,8 +2,8 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, string } from '../schema/field.ts';
 
 /** Adds partitions to topics. */
-// v2  flexible encoding
-// v3  THROTTLING_QUOTA_EXCEEDED may come back (KIP-599)
+// v2  uses the flexible encoding
+// v3  can return THROTTLING_QUOTA_EXCEEDED (KIP-599)
 export const CreatePartitions = api('CreatePartitions', {
   key: 37,
   versions: [0, 3],

@@ -2,10 +2,10 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string, uuid } from '../schema/field.ts';
 
 /** Creates topics. */
-// v4  -1 asks for the default partitions and replicas (KIP-464)
-// v5  flexible encoding; the response describes what was made (KIP-525)
-// v6  THROTTLING_QUOTA_EXCEEDED may come back (KIP-599)
-// v7  topic id in the response (KIP-516)
+// v4  -1 selects the default partition count or replication factor (KIP-464)
+// v5  flexible encoding; the response describes the created topic (KIP-525)
+// v6  can return THROTTLING_QUOTA_EXCEEDED (KIP-599)
+// v7  the response includes the topic ID (KIP-516)
 export const CreateTopics = api('CreateTopics', {
   key: 19,
   versions: [2, 7],

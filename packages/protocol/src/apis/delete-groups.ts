@@ -1,10 +1,10 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string } from '../schema/field.ts';
 
-/** Deletes empty groups and their offsets. */
-// v1  throttle time
-// v2  flexible encoding
-// v3  a message beside the error
+/** Deletes empty groups and their committed offsets. */
+// v1  the response reports the throttle time
+// v2  uses the flexible encoding
+// v3  the response includes an error message
 export const DeleteGroups = api('DeleteGroups', {
   key: 42,
   versions: [0, 3],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string } from '../schema/field.ts';
 
-/** Deletes the records of partitions below an offset; -1 is the high watermark. */
-// v2  flexible encoding
+/** Deletes the records before a given offset in each partition. Offset -1 means the high watermark. */
+// v2  uses the flexible encoding
 export const DeleteRecords = api('DeleteRecords', {
   key: 21,
   versions: [0, 2],

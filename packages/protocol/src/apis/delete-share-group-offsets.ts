@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string, uuid } from '../schema/field.ts';
 
-/** Forgets the start offsets of an empty share group (KIP-932). */
+/** Deletes the start offsets of an empty share group (KIP-932). */
 export const DeleteShareGroupOffsets = api('DeleteShareGroupOffsets', {
   key: 92,
   versions: [0, 0],

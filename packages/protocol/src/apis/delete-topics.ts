@@ -2,9 +2,9 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, string, uuid } from '../schema/field.ts';
 
 /** Deletes topics. */
-// v4  flexible encoding
-// v5  an error message; THROTTLING_QUOTA_EXCEEDED may come back (KIP-599)
-// v6  by topic id as well (KIP-516)
+// v4  uses the flexible encoding
+// v5  adds an error message; can return THROTTLING_QUOTA_EXCEEDED (KIP-599)
+// v6  topics can also be identified by ID (KIP-516)
 export const DeleteTopics = api('DeleteTopics', {
   key: 20,
   versions: [1, 6],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, float64, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Lists the quotas that match a filter (KIP-546). */
-// v1  flexible encoding
+/** Lists the client quotas that match a filter (KIP-546). */
+// v1  uses the flexible encoding
 export const DescribeClientQuotas = api('DescribeClientQuotas', {
   key: 48,
   versions: [0, 1],

@@ -2,8 +2,8 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string } from '../schema/field.ts';
 
 /** Describes the brokers, or the controllers, of the cluster (KIP-700). */
-// v1  brokers or controllers (KIP-919)
-// v2  fenced brokers too (KIP-1073)
+// v1  can describe controllers instead of brokers (KIP-919)
+// v2  can include fenced brokers (KIP-1073)
 export const DescribeCluster = api('DescribeCluster', {
   key: 60,
   versions: [0, 2],

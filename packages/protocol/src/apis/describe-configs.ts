@@ -2,9 +2,9 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string } from '../schema/field.ts';
 
 /** Describes the configuration of topics, brokers, groups and client metrics. */
-// v1  synonyms and the source of a value (KIP-226)
-// v3  type and documentation (KIP-569)
-// v4  flexible encoding
+// v1  adds config synonyms and the source of each value (KIP-226)
+// v3  adds the type and documentation of each config (KIP-569)
+// v4  uses the flexible encoding
 export const DescribeConfigs = api('DescribeConfigs', {
   key: 32,
   versions: [1, 4],

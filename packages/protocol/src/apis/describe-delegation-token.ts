@@ -2,8 +2,8 @@ import { api } from '../schema/api.ts';
 import { array, bytes, int16, int32, int64, string } from '../schema/field.ts';
 
 /** Lists delegation tokens by owner. */
-// v2  flexible encoding
-// v3  who asked for the token (KIP-373)
+// v2  uses the flexible encoding
+// v3  reports the principal that requested the token (KIP-373)
 export const DescribeDelegationToken = api('DescribeDelegationToken', {
   key: 41,
   versions: [1, 3],

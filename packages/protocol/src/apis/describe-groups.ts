@@ -2,11 +2,11 @@ import { api } from '../schema/api.ts';
 import { array, boolean, bytes, int16, int32, string } from '../schema/field.ts';
 
 /** Describes classic groups and their members. */
-// v1  throttle time
-// v3  authorized operations
-// v4  group instance id (KIP-345)
-// v5  flexible encoding
-// v6  GROUP_ID_NOT_FOUND with a message instead of a dead group (KIP-1043)
+// v1  the response reports the throttle time
+// v3  can report authorized operations
+// v4  adds the group instance ID for static membership (KIP-345)
+// v5  uses the flexible encoding
+// v6  an unknown group returns GROUP_ID_NOT_FOUND instead of state Dead (KIP-1043)
 export const DescribeGroups = api('DescribeGroups', {
   key: 15,
   versions: [0, 6],

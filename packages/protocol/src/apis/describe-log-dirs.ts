@@ -2,10 +2,10 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, string } from '../schema/field.ts';
 
 /** Describes the log directories of a broker and the replicas in them. */
-// v2  flexible encoding
-// v3  an error for the whole response
-// v4  total and usable bytes (KIP-827)
-// v5  whether a directory is cordoned (KIP-1066)
+// v2  uses the flexible encoding
+// v3  adds a top-level error code
+// v4  reports the total and usable bytes of each directory (KIP-827)
+// v5  reports whether a directory is cordoned (KIP-1066)
 export const DescribeLogDirs = api('DescribeLogDirs', {
   key: 35,
   versions: [1, 5],

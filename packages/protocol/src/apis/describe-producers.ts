@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string } from '../schema/field.ts';
 
-/** Lists the producers that partitions remember (KIP-664). */
+/** Returns the state of the idempotent and transactional producers of partitions (KIP-664). */
 export const DescribeProducers = api('DescribeProducers', {
   key: 61,
   versions: [0, 0],

@@ -9,9 +9,9 @@ const replicaState = {
   lastCaughtUpTimestamp: int64({ since: 1, default: -1 }),
 };
 
-/** Describes leader, voters and observers of the metadata quorum (KIP-595). */
-// v1  when each replica last fetched and was last caught up (KIP-836)
-// v2  directory ids, addresses of voters, error messages (KIP-853)
+/** Describes the leader, voters and observers of the metadata quorum (KIP-595). */
+// v1  reports when each replica last fetched and was last caught up (KIP-836)
+// v2  adds directory IDs, voter endpoints and error messages (KIP-853)
 export const DescribeQuorum = api('DescribeQuorum', {
   key: 55,
   versions: [0, 2],

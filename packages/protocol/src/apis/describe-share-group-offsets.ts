@@ -2,7 +2,7 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Reads the start offsets of share groups (KIP-932). */
-// v1  lag (KIP-1226)
+// v1  reports the lag of each share partition (KIP-1226)
 export const DescribeShareGroupOffsets = api('DescribeShareGroupOffsets', {
   key: 90,
   versions: [0, 1],

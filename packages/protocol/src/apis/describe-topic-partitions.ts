@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, string, struct, uuid } from '../schema/field.ts';
 
-/** Describes the partitions of topics page by page, with eligible leader replicas (KIP-966). */
+/** Describes topic partitions with pagination, including their eligible leader replicas (KIP-966). */
 export const DescribeTopicPartitions = api('DescribeTopicPartitions', {
   key: 75,
   versions: [0, 0],

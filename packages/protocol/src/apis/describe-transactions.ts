@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string } from '../schema/field.ts';
 
-/** Describes transactions by transactional id (KIP-664). */
+/** Returns the transaction state of the given transactional IDs (KIP-664). */
 export const DescribeTransactions = api('DescribeTransactions', {
   key: 65,
   versions: [0, 0],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Lists which SCRAM credentials users have (KIP-554). */
+/** Lists the SCRAM mechanisms and iteration counts configured for users (KIP-554). */
 export const DescribeUserScramCredentials = api('DescribeUserScramCredentials', {
   key: 50,
   versions: [0, 0],

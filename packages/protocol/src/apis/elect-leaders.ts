@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Elects the preferred leader of partitions, or an unclean one. */
-// v1  unclean elections; an error for the whole response (KIP-460)
-// v2  flexible encoding
+/** Triggers a preferred or unclean leader election for partitions. */
+// v1  adds unclean elections and a top-level error code (KIP-460)
+// v2  uses the flexible encoding
 export const ElectLeaders = api('ElectLeaders', {
   key: 43,
   versions: [0, 2],

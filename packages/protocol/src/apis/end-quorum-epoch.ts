@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string, uint16, uuid } from '../schema/field.ts';
 
-/** A leader of the metadata quorum resigns and names successors (KIP-595). */
-// v1  flexible encoding; successors with directory ids, addresses of the leader (KIP-853)
+/** Sent by a resigning leader of the metadata quorum to name its preferred successors (KIP-595). */
+// v1  flexible encoding; adds the successors' directory IDs and the leader's endpoints (KIP-853)
 export const EndQuorumEpoch = api('EndQuorumEpoch', {
   key: 54,
   versions: [0, 1],

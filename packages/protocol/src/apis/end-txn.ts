@@ -2,10 +2,10 @@ import { api } from '../schema/api.ts';
 import { boolean, int16, int32, int64, string } from '../schema/field.ts';
 
 /** Commits or aborts a transaction. */
-// v2  PRODUCER_FENCED may come back (KIP-588)
-// v3  flexible encoding
-// v4  TRANSACTION_ABORTABLE may come back (KIP-890)
-// v5  the response carries the next producer id and epoch (KIP-890)
+// v2  can return PRODUCER_FENCED (KIP-588)
+// v3  uses the flexible encoding
+// v4  can return TRANSACTION_ABORTABLE (KIP-890)
+// v5  the response carries the next producer ID and epoch (KIP-890)
 export const EndTxn = api('EndTxn', {
   key: 26,
   versions: [0, 5],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { bytes, int16 } from '../schema/field.ts';
 
-/** A broker forwards a client's request to the active controller, with who sent it (KIP-590). */
+/** Wraps a client request and its principal so that a broker can forward it to the active controller (KIP-590). */
 export const Envelope = api('Envelope', {
   key: 58,
   versions: [0, 0],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { bytes, int16, int32, int64 } from '../schema/field.ts';
 
-/** Ends the life of a delegation token. */
-// v2  flexible encoding
+/** Expires a delegation token. */
+// v2  uses the flexible encoding
 export const ExpireDelegationToken = api('ExpireDelegationToken', {
   key: 40,
   versions: [1, 2],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, records, string, struct, uint16, uuid } from '../schema/field.ts';
 
-/** Reads a part of a snapshot of the metadata log (KIP-630). */
-// v1  directory id of the replica, addresses of the leader (KIP-853)
+/** Fetches a chunk of a metadata log snapshot (KIP-630). */
+// v1  adds the replica's directory ID and the leader's endpoints (KIP-853)
 export const FetchSnapshot = api('FetchSnapshot', {
   key: 59,
   versions: [0, 1],

@@ -1,20 +1,20 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
-/** Reads record batches: for consumers, for followers and for the replicas of the metadata log. */
-// v4   isolation level, last stable offset and aborted transactions
-// v5   log start offset
-// v7   fetch sessions: only what changed is named (KIP-227)
-// v9   the leader epoch fences (KIP-320)
-// v10  zstd may come back
-// v11  rack of the client and the replica it should rather read from (KIP-392)
-// v12  flexible encoding; diverging epoch and current leader (KIP-595)
-// v13  topic ids replace topic names (KIP-516)
-// v14  OFFSET_MOVED_TO_TIERED_STORAGE may come back (KIP-405)
-// v15  the replica names its broker epoch too (KIP-903)
-// v16  addresses of new leaders (KIP-951)
-// v17  directory id of a replica of the metadata log (KIP-853)
-// v18  a follower tells its high watermark (KIP-1166)
+/** Fetches record batches. Used by consumers, follower replicas and replicas of the metadata log. */
+// v4   adds the isolation level, last stable offset and aborted transactions
+// v5   adds the log start offset
+// v7   adds fetch sessions, in which only changed partitions are listed (KIP-227)
+// v9   adds the current leader epoch, for fencing (KIP-320)
+// v10  the response can contain zstd-compressed batches
+// v11  adds the client's rack and the preferred read replica (KIP-392)
+// v12  flexible encoding; adds the diverging epoch and the current leader (KIP-595)
+// v13  topics are identified by ID instead of name (KIP-516)
+// v14  can return OFFSET_MOVED_TO_TIERED_STORAGE (KIP-405)
+// v15  a follower includes its broker epoch (KIP-903)
+// v16  the response includes the endpoints of new leaders (KIP-951)
+// v17  a metadata log replica includes its directory ID (KIP-853)
+// v18  a follower includes its high watermark (KIP-1166)
 export const Fetch = api('Fetch', {
   key: 1,
   versions: [4, 18],

@@ -1,12 +1,12 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Finds the broker that coordinates a group, a transactional id or a share partition. */
-// v1  transactional ids too; throttle time
-// v3  flexible encoding
-// v4  several keys at once (KIP-699)
-// v5  TRANSACTION_ABORTABLE may come back (KIP-890)
-// v6  share coordinators (KIP-932)
+/** Finds the coordinator broker for a group, a transactional ID or a share partition. */
+// v1  supports transaction coordinators; adds the throttle time
+// v3  uses the flexible encoding
+// v4  looks up multiple keys in one request (KIP-699)
+// v5  can return TRANSACTION_ABORTABLE (KIP-890)
+// v6  supports share coordinators (KIP-932)
 export const FindCoordinator = api('FindCoordinator', {
   key: 10,
   versions: [0, 6],

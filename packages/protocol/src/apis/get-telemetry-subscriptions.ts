@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string, uuid } from '../schema/field.ts';
 
-/** A client asks which metrics the cluster wants from it (KIP-714). */
+/** Returns the metrics that the cluster wants a client to push (KIP-714). */
 export const GetTelemetrySubscriptions = api('GetTelemetrySubscriptions', {
   key: 71,
   versions: [0, 0],

@@ -1,10 +1,10 @@
 import { api } from '../schema/api.ts';
 import { int16, int32, string } from '../schema/field.ts';
 
-/** Keeps a member of a classic group alive. */
-// v1  throttle time
-// v3  group instance id (KIP-345)
-// v4  flexible encoding
+/** Keeps the session of a classic group member alive. */
+// v1  the response reports the throttle time
+// v3  adds the group instance ID for static membership (KIP-345)
+// v4  uses the flexible encoding
 export const Heartbeat = api('Heartbeat', {
   key: 12,
   versions: [0, 4],

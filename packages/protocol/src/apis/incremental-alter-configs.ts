@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Sets, deletes, appends to or subtracts from single configuration values (KIP-339). */
-// v1  flexible encoding
+/** Sets, deletes, appends to or subtracts from individual configuration values (KIP-339). */
+// v1  uses the flexible encoding
 export const IncrementalAlterConfigs = api('IncrementalAlterConfigs', {
   key: 44,
   versions: [0, 1],

@@ -1,12 +1,12 @@
 import { api } from '../schema/api.ts';
 import { boolean, int16, int32, int64, string } from '../schema/field.ts';
 
-/** Gives a producer its id and epoch, and fences its predecessor. */
-// v2  flexible encoding
-// v3  a producer names its id and epoch to recover (KIP-360)
-// v4  PRODUCER_FENCED may come back (KIP-588)
-// v5  TRANSACTION_ABORTABLE may come back (KIP-890)
-// v6  not stable yet: two-phase commit (KIP-939)
+/** Assigns a producer ID and epoch, and fences any earlier producer with the same transactional ID. */
+// v2  uses the flexible encoding
+// v3  a producer can send its current ID and epoch to recover from an error (KIP-360)
+// v4  can return PRODUCER_FENCED (KIP-588)
+// v5  can return TRANSACTION_ABORTABLE (KIP-890)
+// v6  adds two-phase commit; not yet stable (KIP-939)
 export const InitProducerId = api('InitProducerId', {
   key: 22,
   versions: [0, 6],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
-/** Begins the persistent state of share partitions (KIP-932). */
+/** Initializes the persistent state of share partitions (KIP-932). */
 export const InitializeShareGroupState = api('InitializeShareGroupState', {
   key: 83,
   versions: [0, 0],

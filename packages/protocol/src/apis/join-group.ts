@@ -1,15 +1,15 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, bytes, int16, int32, string } from '../schema/field.ts';
 
-/** Joins a classic group and waits for the rebalance. */
-// v1  a timeout for the rebalance of its own
-// v2  throttle time
-// v4  a new member first gets an id with MEMBER_ID_REQUIRED (KIP-394)
-// v5  group instance id (KIP-345)
-// v6  flexible encoding
-// v7  protocol type in the response (KIP-559)
-// v8  why the member joins (KIP-800)
-// v9  a static leader may be told to skip the assignment (KIP-814)
+/** Joins a classic group. The response is delayed until the join phase of the rebalance completes. */
+// v1  adds a rebalance timeout that is separate from the session timeout
+// v2  the response reports the throttle time
+// v4  a new member receives its ID with MEMBER_ID_REQUIRED and must rejoin (KIP-394)
+// v5  adds the group instance ID for static membership (KIP-345)
+// v6  uses the flexible encoding
+// v7  the response includes the protocol type (KIP-559)
+// v8  adds the reason for joining (KIP-800)
+// v9  the response can instruct a static group leader to skip the assignment (KIP-814)
 export const JoinGroup = api('JoinGroup', {
   key: 11,
   versions: [0, 9],

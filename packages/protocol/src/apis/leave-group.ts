@@ -1,11 +1,11 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string } from '../schema/field.ts';
 
-/** Takes members out of a classic group. */
-// v1  throttle time
-// v3  several members at once, by instance id too (KIP-345)
-// v4  flexible encoding
-// v5  why they leave (KIP-800)
+/** Removes members from a classic group. */
+// v1  the response reports the throttle time
+// v3  removes multiple members, also by group instance ID (KIP-345)
+// v4  uses the flexible encoding
+// v5  adds the reason for leaving (KIP-800)
 export const LeaveGroup = api('LeaveGroup', {
   key: 13,
   versions: [0, 5],

@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Lists resources that can be configured (KIP-714). */
-// v1  filter by type; not only client metrics (KIP-1142)
+/** Lists configuration resources, such as client metrics subscriptions (KIP-714). */
+// v1  lists other resource types besides client metrics, with a type filter (KIP-1142)
 export const ListConfigResources = api('ListConfigResources', {
   key: 74,
   versions: [0, 1],

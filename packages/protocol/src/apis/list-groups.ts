@@ -2,10 +2,10 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, string } from '../schema/field.ts';
 
 /** Lists the groups this broker coordinates. */
-// v1  throttle time
-// v3  flexible encoding
-// v4  filter by state (KIP-518)
-// v5  filter by type (KIP-848)
+// v1  the response reports the throttle time
+// v3  uses the flexible encoding
+// v4  can filter by group state (KIP-518)
+// v5  can filter by group type (KIP-848)
 export const ListGroups = api('ListGroups', {
   key: 16,
   versions: [0, 5],

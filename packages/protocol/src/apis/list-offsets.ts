@@ -1,17 +1,17 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, int8, string } from '../schema/field.ts';
 
-/** Finds offsets by timestamp, the first and last ones among them. */
-// v1   one offset and its timestamp per partition
-// v2   isolation level
-// v4   leader epochs (KIP-320)
-// v5   OFFSET_NOT_AVAILABLE right after an election (KIP-207)
-// v6   flexible encoding
-// v7   timestamp -3: the record with the largest timestamp (KIP-734)
-// v8   timestamp -4: the first offset on local disk (KIP-405)
-// v9   timestamp -5: the last offset in tiered storage (KIP-1005)
-// v10  how long a look-up in tiered storage may take (KIP-1075)
-// v11  timestamp -6: the first offset not yet tiered (KIP-1023)
+/** Looks up a partition's offset for a timestamp, or a special offset such as the earliest or latest. */
+// v1   returns one offset and its timestamp per partition
+// v2   adds the isolation level
+// v4   adds leader epochs (KIP-320)
+// v5   can return OFFSET_NOT_AVAILABLE shortly after a leader election (KIP-207)
+// v6   uses the flexible encoding
+// v7   timestamp -3 selects the record with the largest timestamp (KIP-734)
+// v8   timestamp -4 selects the first offset on local disk (KIP-405)
+// v9   timestamp -5 selects the last offset in tiered storage (KIP-1005)
+// v10  adds a timeout for lookups in tiered storage (KIP-1075)
+// v11  timestamp -6 selects the first offset not yet in tiered storage (KIP-1023)
 export const ListOffsets = api('ListOffsets', {
   key: 2,
   versions: [1, 11],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string } from '../schema/field.ts';
 
-/** Lists the moves of partitions that are going on (KIP-455). */
+/** Lists the partition reassignments in progress (KIP-455). */
 export const ListPartitionReassignments = api('ListPartitionReassignments', {
   key: 46,
   versions: [0, 0],

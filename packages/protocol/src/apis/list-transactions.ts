@@ -2,8 +2,8 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string } from '../schema/field.ts';
 
 /** Lists the transactions this broker coordinates (KIP-664). */
-// v1  filter by duration (KIP-994)
-// v2  filter by a pattern for the transactional id (KIP-1152)
+// v1  can filter by transaction duration (KIP-994)
+// v2  can filter by a transactional ID pattern (KIP-1152)
 export const ListTransactions = api('ListTransactions', {
   key: 66,
   versions: [0, 2],

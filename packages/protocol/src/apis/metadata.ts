@@ -1,20 +1,20 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, string, uuid } from '../schema/field.ts';
 
-/** Describes brokers, topics and partition leaders, and creates topics on demand. */
-// v0   an empty list of topics means all of them
-// v1   null means all, empty means none; controller and racks
-// v2   cluster id
-// v3   throttle time
-// v4   a client may forbid automatic creation
-// v5   offline replicas
-// v7   leader epoch
-// v8   authorized operations
-// v9   flexible encoding
-// v10  topic ids in the response (KIP-516)
-// v11  authorized operations of the cluster move to DescribeCluster (KIP-700)
-// v12  topics can be asked for by id
-// v13  an error for the whole response: REBOOTSTRAP_REQUIRED (KIP-1102)
+/** Describes brokers, topics and partition leaders. Can trigger automatic topic creation. */
+// v0   an empty topic list selects all topics
+// v1   null selects all topics and an empty list none; adds the controller ID and racks
+// v2   adds the cluster ID
+// v3   the response reports the throttle time
+// v4   the client can disable automatic topic creation
+// v5   reports offline replicas
+// v7   adds the leader epoch
+// v8   can report authorized operations
+// v9   uses the flexible encoding
+// v10  the response includes topic IDs (KIP-516)
+// v11  the cluster's authorized operations move to DescribeCluster (KIP-700)
+// v12  topics can be requested by ID
+// v13  adds a top-level error code, used for REBOOTSTRAP_REQUIRED (KIP-1102)
 export const Metadata = api('Metadata', {
   key: 3,
   versions: [0, 13],

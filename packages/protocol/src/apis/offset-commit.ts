@@ -1,14 +1,14 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
-/** Stores how far a group has read. */
-// v3   throttle time
-// v5   the time to keep an offset is no longer the client's to say (KIP-211)
-// v6   leader epoch (KIP-320)
-// v7   group instance id (KIP-345)
-// v8   flexible encoding
-// v9   members of the consumer protocol may commit (KIP-848)
-// v10  topic ids replace topic names (KIP-848)
+/** Commits the consumed offsets of a group. */
+// v3   the response reports the throttle time
+// v5   the client can no longer set the offset retention time (KIP-211)
+// v6   adds the leader epoch (KIP-320)
+// v7   adds the group instance ID for static membership (KIP-345)
+// v8   uses the flexible encoding
+// v9   supports members that use the consumer group protocol (KIP-848)
+// v10  topics are identified by ID instead of name (KIP-848)
 export const OffsetCommit = api('OffsetCommit', {
   key: 8,
   versions: [2, 10],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string } from '../schema/field.ts';
 
-/** Deletes committed offsets of single partitions (KIP-496). Never flexible. */
+/** Deletes a group's committed offsets for individual partitions (KIP-496). This API has no flexible version. */
 export const OffsetDelete = api('OffsetDelete', {
   key: 47,
   versions: [0, 0],

@@ -2,14 +2,14 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Reads the committed offsets of groups. */
-// v2   null asks for every topic; an error for the whole group
-// v3   throttle time
-// v5   leader epoch (KIP-320)
-// v6   flexible encoding
-// v7   waits for open transactions if asked to (KIP-447)
-// v8   several groups at once (KIP-709)
-// v9   member id and epoch (KIP-848)
-// v10  topic ids replace topic names (KIP-848)
+// v2   a null topic list selects all topics; adds a group-level error code
+// v3   the response reports the throttle time
+// v5   adds the leader epoch (KIP-320)
+// v6   uses the flexible encoding
+// v7   can require stable offsets, with no pending transactional commits (KIP-447)
+// v8   fetches the offsets of multiple groups (KIP-709)
+// v9   adds the member ID and member epoch (KIP-848)
+// v10  topics are identified by ID instead of name (KIP-848)
 export const OffsetFetch = api('OffsetFetch', {
   key: 9,
   versions: [1, 10],

@@ -1,10 +1,10 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string } from '../schema/field.ts';
 
-/** Finds where the log of a leader epoch ends. */
-// v2  the leader epoch fences (KIP-320)
-// v3  who asks: a replica, or -2 for a consumer that debugs
-// v4  flexible encoding
+/** Returns the end offset of a leader epoch, which followers and consumers use to detect log truncation. */
+// v2  adds the current leader epoch, for fencing (KIP-320)
+// v3  adds the sender's replica ID (-2 for a debugging consumer)
+// v4  uses the flexible encoding
 export const OffsetForLeaderEpoch = api('OffsetForLeaderEpoch', {
   key: 23,
   versions: [2, 4],

@@ -2,16 +2,16 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, records, string, struct, uuid } from '../schema/field.ts';
 
 /** Appends record batches to the partitions that this broker leads. */
-// v3   transactional id; batches of magic 2 only
-// v4   KAFKA_STORAGE_ERROR may come back
-// v5   log start offset in the response
-// v7   zstd is accepted
-// v8   which records of a batch were rejected, and why (KIP-467)
-// v9   flexible encoding
-// v10  the current leader and its address with NOT_LEADER_OR_FOLLOWER (KIP-951)
-// v11  TRANSACTION_ABORTABLE may come back (KIP-890)
-// v12  adds the partition to the transaction by itself (KIP-890)
-// v13  topic ids replace topic names (KIP-516)
+// v3   adds the transactional ID; requires record format (magic) 2
+// v4   can return KAFKA_STORAGE_ERROR
+// v5   the response includes the log start offset
+// v7   accepts zstd-compressed batches
+// v8   the response reports which records were rejected and why (KIP-467)
+// v9   uses the flexible encoding
+// v10  NOT_LEADER_OR_FOLLOWER includes the current leader and its endpoint (KIP-951)
+// v11  can return TRANSACTION_ABORTABLE (KIP-890)
+// v12  implicitly adds the partition to the transaction (KIP-890)
+// v13  topics are identified by ID instead of name (KIP-516)
 export const Produce = api('Produce', {
   key: 0,
   versions: [3, 13],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { boolean, bytes, int16, int32, int8, uuid } from '../schema/field.ts';
 
-/** A client sends its metrics (KIP-714). */
+/** Sends a client's metrics to the broker (KIP-714). */
 export const PushTelemetry = api('PushTelemetry', {
   key: 72,
   versions: [0, 0],

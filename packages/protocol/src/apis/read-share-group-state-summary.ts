@@ -2,7 +2,7 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
 /** Reads the start offsets of share partitions (KIP-932). */
-// v1  how many records are done (KIP-1226)
+// v1  adds the number of records whose delivery is complete (KIP-1226)
 export const ReadShareGroupStateSummary = api('ReadShareGroupStateSummary', {
   key: 87,
   versions: [0, 1],

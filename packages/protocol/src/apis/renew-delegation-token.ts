@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { bytes, int16, int32, int64 } from '../schema/field.ts';
 
-/** Extends the life of a delegation token. */
-// v2  flexible encoding
+/** Extends the expiry time of a delegation token. */
+// v2  uses the flexible encoding
 export const RenewDelegationToken = api('RenewDelegationToken', {
   key: 39,
   versions: [1, 2],

@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { bytes, int16, int64, string } from '../schema/field.ts';
 
-/** Carries one message of a SASL exchange each way. */
-// v1  how long the session lasts (KIP-368)
-// v2  flexible encoding
+/** Carries one round trip of a SASL authentication exchange. */
+// v1  the response includes the session lifetime, for re-authentication (KIP-368)
+// v2  uses the flexible encoding
 export const SaslAuthenticate = api('SaslAuthenticate', {
   key: 36,
   versions: [0, 2],

@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { array, int16, string } from '../schema/field.ts';
 
-/** Chooses the SASL mechanism of a connection. */
-// v0  bare tokens follow, without Kafka framing
-// v1  tokens follow in SaslAuthenticate (KIP-152)
+/** Selects the SASL mechanism for a connection. */
+// v0  raw SASL tokens follow, without Kafka request headers
+// v1  SASL tokens are sent in SaslAuthenticate requests (KIP-152)
 export const SaslHandshake = api('SaslHandshake', {
   key: 17,
   versions: [0, 1],

@@ -2,7 +2,7 @@ import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, int8, string, struct, uuid } from '../schema/field.ts';
 
 /** Acknowledges acquired records of a share group (KIP-932). */
-// v2  renewal of acquisition locks (KIP-1222)
+// v2  can renew acquisition locks (KIP-1222)
 export const ShareAcknowledge = api('ShareAcknowledge', {
   key: 79,
   versions: [1, 2],

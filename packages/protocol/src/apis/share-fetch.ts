@@ -1,8 +1,8 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
-/** Acquires records for a share group and acknowledges earlier ones (KIP-932). */
-// v2  how many to acquire, exactly or by batch (KIP-1206); renewal of acquisition locks (KIP-1222)
+/** Acquires records for a share group member and acknowledges previously acquired ones (KIP-932). */
+// v2  adds a strict record limit mode (KIP-1206); can renew acquisition locks (KIP-1222)
 export const ShareFetch = api('ShareFetch', {
   key: 78,
   versions: [1, 2],

@@ -6,7 +6,7 @@ const topicPartitions = {
   partitions: array(int32()),
 };
 
-/** All that a member of a share group says and hears (KIP-932). */
+/** Used by a share group member to join, stay alive, receive its assignment and leave (KIP-932). */
 export const ShareGroupHeartbeat = api('ShareGroupHeartbeat', {
   key: 76,
   versions: [1, 1],

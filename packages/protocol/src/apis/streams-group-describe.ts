@@ -37,7 +37,7 @@ const assignment = {
 };
 
 /** Describes streams groups (KIP-1071). */
-// v1  the description of the topology and the assignor (KIP-1331, KIP-1357)
+// v1  adds the topology description and the assignor (KIP-1331, KIP-1357)
 export const StreamsGroupDescribe = api('StreamsGroupDescribe', {
   key: 89,
   versions: [0, 1],

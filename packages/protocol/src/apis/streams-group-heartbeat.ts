@@ -39,8 +39,8 @@ const topicPartition = {
   partitions: array(int32()),
 };
 
-/** All that a member of a streams group says and hears (KIP-1071). */
-// v1  asks for a description of the topology (KIP-1331); the acceptable lag has 64 bits
+/** Used by a streams group member to join, stay alive, receive its tasks and leave (KIP-1071). */
+// v1  the response can request a topology description (KIP-1331); the acceptable lag is an int64
 export const StreamsGroupHeartbeat = api('StreamsGroupHeartbeat', {
   key: 88,
   versions: [0, 1],

@@ -21,7 +21,7 @@ export const topologyDescription = {
   }),
 };
 
-/** A member of a streams group describes its topology after a heartbeat that asked for it (KIP-1331). */
+/** Sent by a streams group member to describe its topology when a heartbeat response requests it (KIP-1331). */
 export const StreamsGroupTopologyDescriptionUpdate = api('StreamsGroupTopologyDescriptionUpdate', {
   key: 93,
   versions: [0, 0],

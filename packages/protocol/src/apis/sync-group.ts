@@ -1,11 +1,11 @@
 import { api } from '../schema/api.ts';
 import { array, bytes, int16, int32, string } from '../schema/field.ts';
 
-/** Hands in the leader's assignment and gives each member its own. */
-// v1  throttle time
-// v3  group instance id (KIP-345)
-// v4  flexible encoding
-// v5  protocol type and name are compared (KIP-559)
+/** Submits the group leader's assignment and returns each member's share of it, in a classic group. */
+// v1  the response reports the throttle time
+// v3  adds the group instance ID for static membership (KIP-345)
+// v4  uses the flexible encoding
+// v5  adds the protocol type and name, which the coordinator validates (KIP-559)
 export const SyncGroup = api('SyncGroup', {
   key: 14,
   versions: [0, 5],

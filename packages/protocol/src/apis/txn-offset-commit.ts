@@ -1,12 +1,12 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, string, uuid } from '../schema/field.ts';
 
-/** Commits offsets of a group as part of a transaction. */
-// v2  leader epoch (KIP-320)
-// v3  flexible encoding; member, instance and generation (KIP-447)
-// v4  TRANSACTION_ABORTABLE may come back (KIP-890)
-// v5  adds the group to the transaction by itself (KIP-890)
-// v6  topic ids replace topic names (KIP-1319)
+/** Commits a group's offsets as part of a transaction. */
+// v2  adds the leader epoch (KIP-320)
+// v3  flexible encoding; adds the member ID, group instance ID and generation (KIP-447)
+// v4  can return TRANSACTION_ABORTABLE (KIP-890)
+// v5  implicitly adds the group to the transaction (KIP-890)
+// v6  topics are identified by ID instead of name (KIP-1319)
 export const TxnOffsetCommit = api('TxnOffsetCommit', {
   key: 28,
   versions: [0, 6],

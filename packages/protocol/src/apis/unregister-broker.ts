@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { int16, int32, string } from '../schema/field.ts';
 
-/** Removes the registration of a broker that is gone (KIP-631). */
+/** Removes the registration of a decommissioned broker (KIP-631). */
 export const UnregisterBroker = api('UnregisterBroker', {
   key: 64,
   versions: [0, 0],

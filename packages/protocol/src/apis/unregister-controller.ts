@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { int16, int32, string } from '../schema/field.ts';
 
-/** Removes the registration of a controller that is gone (KIP-1312). */
+/** Removes the registration of a decommissioned controller (KIP-1312). */
 export const UnregisterController = api('UnregisterController', {
   key: 94,
   versions: [0, 0],

@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string } from '../schema/field.ts';
 
-/** Raises and lowers the finalized levels of features (KIP-584). */
-// v1  kind of the change, and trying it without effect
-// v2  one result for all features
+/** Upgrades or downgrades finalized feature levels (KIP-584). */
+// v1  adds the upgrade type and a validate-only mode
+// v2  returns one result for all features instead of one per feature
 export const UpdateFeatures = api('UpdateFeatures', {
   key: 57,
   versions: [0, 2],

@@ -1,7 +1,7 @@
 import { api } from '../schema/api.ts';
 import { array, int16, int32, string, struct, uint16, uuid } from '../schema/field.ts';
 
-/** A voter renews its endpoints and its supported kraft.version (KIP-853). */
+/** Sent by a voter to update its endpoints and supported kraft.version range (KIP-853). */
 export const UpdateRaftVoter = api('UpdateRaftVoter', {
   key: 82,
   versions: [0, 0],

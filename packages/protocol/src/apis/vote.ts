@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, string, uint16, uuid } from '../schema/field.ts';
 
-/** A candidate asks a voter of the metadata quorum for its vote (KIP-595). */
-// v1  directory ids tell two lives of one voter apart (KIP-853)
-// v2  pre-vote: asks without raising the epoch (KIP-996)
+/** Requests a vote or pre-vote from a voter of the metadata quorum (KIP-595). */
+// v1  adds directory IDs, which distinguish a voter with a replaced disk (KIP-853)
+// v2  adds pre-votes, which do not bump the epoch (KIP-996)
 export const Vote = api('Vote', {
   key: 52,
   versions: [0, 2],

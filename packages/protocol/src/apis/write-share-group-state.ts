@@ -2,7 +2,7 @@ import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, int8, string, uuid } from '../schema/field.ts';
 
 /** Writes the persistent state of share partitions (KIP-932). */
-// v1  how many records are done (KIP-1226)
+// v1  adds the number of records whose delivery is complete (KIP-1226)
 export const WriteShareGroupState = api('WriteShareGroupState', {
   key: 85,
   versions: [0, 1],

@@ -1,9 +1,9 @@
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, int8, string } from '../schema/field.ts';
 
-/** Writes the markers that end transactions into the partitions of their records. */
-// v1  flexible encoding
-// v2  transaction version per marker (KIP-1228)
+/** Sent by the transaction coordinator to write commit or abort markers to the partitions of a transaction. */
+// v1  uses the flexible encoding
+// v2  each marker carries the transaction version (KIP-1228)
 export const WriteTxnMarkers = api('WriteTxnMarkers', {
   key: 27,
   versions: [1, 2],

@@ -1,4 +1,4 @@
-/** An entry of the `.txnindex` beside a segment, behind its int16 version: a transaction that was aborted. */
+/** An entry in a segment's `.txnindex` file, describing one aborted transaction. An int16 version precedes it. */
 import { int64 } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
@@ -7,7 +7,7 @@ export const AbortedTxn = data('AbortedTxn', {
   fields: {
     producerId: int64(),
     firstOffset: int64(),
-    /** Of the marker. */
+    /** The offset of the abort marker. */
     lastOffset: int64(),
     lastStableOffset: int64(),
   },

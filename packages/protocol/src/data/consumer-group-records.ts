@@ -1,10 +1,10 @@
 /**
- * Records of __consumer_offsets for groups of the consumer protocol (KIP-848): the group and its epoch, what each
- * member subscribes to, what it should own (target) and what it owns (current). A key is its record type and the
- * fields, a value an int16 version and the fields; a null value deletes.
+ * The `__consumer_offsets` records of consumer groups (KIP-848): the group epoch and each member's subscription, target
+ * assignment and current assignment. A key starts with its record type and a value with an int16 version. A null value
+ * is a tombstone.
  *
- * `metadataHash` fills 64 bits in Kafka. Tidelog keeps its own within 53; a foreign one saturates when it is read and
- * then matches nothing, which costs one recomputation of the assignment.
+ * Kafka uses all 64 bits of `metadataHash`, and Tidelog uses 53. A hash written by Kafka saturates when decoded and
+ * never matches, which causes one extra recomputation of the assignment.
  */
 import { array, bytes, int32, int64, int8, string, struct, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
@@ -27,7 +27,7 @@ export const ConsumerGroupMetadataValue = data('ConsumerGroupMetadataValue', {
   },
 });
 
-/** No longer written since the group keeps a hash of the metadata instead; still read. */
+/** Still read but no longer written. The group now stores a hash of the topic metadata instead. */
 export const ConsumerGroupPartitionMetadataKey = data('ConsumerGroupPartitionMetadataKey', {
   recordType: 4,
   versions: [0, 0],

@@ -1,12 +1,11 @@
 /**
- * What control batches carry: the type in the key, one of these as the value. They end transactions and keep the
- * metadata log: who leads, where a snapshot begins and ends, which voters there are (KIP-98, KIP-595, KIP-630,
- * KIP-853).
+ * The key and values of control records. The key gives the record type. Control records mark the end of a transaction
+ * and, in the metadata log, leader changes, snapshot boundaries and voter sets (KIP-98, KIP-595, KIP-630, KIP-853).
  */
 import { array, int16, int32, int64, string, struct, uint16, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
-/** The key of a control record, behind its int16 version. */
+/** The key of a control record. An int16 version precedes it. */
 export const ControlRecordTypeSchema = data('ControlRecordTypeSchema', {
   versions: [0, 0],
   fields: {
@@ -14,7 +13,7 @@ export const ControlRecordTypeSchema = data('ControlRecordTypeSchema', {
   },
 });
 
-/** Ends a transaction in one partition; the type of the record says how. */
+/** Ends a transaction in one partition. The control record type distinguishes commit from abort. */
 export const EndTxnMarker = data('EndTxnMarker', {
   versions: [0, 0],
   fields: {
@@ -27,7 +26,7 @@ const voter = {
   voterDirectoryId: uuid({ since: 1 }),
 };
 
-/** The first record of a leader's epoch in the metadata log. */
+/** The first record that a new leader appends to the metadata log. */
 export const LeaderChangeMessage = data('LeaderChangeMessage', {
   versions: [0, 1],
   flexibleSince: 0,
@@ -49,7 +48,7 @@ export const SnapshotHeaderRecord = data('SnapshotHeaderRecord', {
   },
 });
 
-/** The last record of a snapshot: without it the snapshot is not complete. */
+/** The last record of a snapshot. A snapshot without it is incomplete. */
 export const SnapshotFooterRecord = data('SnapshotFooterRecord', {
   versions: [0, 0],
   flexibleSince: 0,
@@ -58,7 +57,7 @@ export const SnapshotFooterRecord = data('SnapshotFooterRecord', {
   },
 });
 
-/** Which kraft.version the quorum uses from here on. */
+/** Sets the quorum's kraft.version from this offset onward. */
 export const KRaftVersionRecord = data('KRaftVersionRecord', {
   versions: [0, 0],
   flexibleSince: 0,
@@ -68,7 +67,7 @@ export const KRaftVersionRecord = data('KRaftVersionRecord', {
   },
 });
 
-/** The voters of the quorum from here on. */
+/** Sets the quorum's voter set from this offset onward. */
 export const VotersRecord = data('VotersRecord', {
   versions: [0, 0],
   flexibleSince: 0,

@@ -1,6 +1,6 @@
 /**
- * Who sent a request that a broker forwards to the controller in an Envelope (KIP-590).
- * An int16 version goes before it.
+ * The client principal in an Envelope request that a broker forwards to the controller (KIP-590). An int16 version
+ * precedes it.
  */
 import { boolean, string } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

@@ -1,6 +1,6 @@
 /**
- * Records of __consumer_offsets that hold a classic group: its generation, protocol and members.
- * A key is its record type and the fields, a value an int16 version and the fields.
+ * The `__consumer_offsets` records of a classic group: its generation, protocol and members. A key starts with its
+ * record type and a value with an int16 version.
  */
 import { array, bytes, int32, int64, string } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

@@ -1,12 +1,13 @@
 /**
- * The headers in front of every request and response. The client id of a request stays in the old encoding in
- * flexible versions, so that a broker can read it whatever the version (KIP-482). Which version goes with which body is
- * the API's to say. A header is read from at most 8 KiB: it is the one thing decoded before a client is known.
+ * Request and response headers. Each API determines which header version goes with each of its versions.
+ *
+ * The client ID keeps its non-compact encoding in flexible versions, so that a broker can read it in any version
+ * (KIP-482). A header is limited to 8 KiB because it is decoded before the client is authenticated.
  */
 import { int16, int32, string } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
 
-/** In front of every request. */
+/** The header that precedes every request body. */
 export const RequestHeader = data('RequestHeader', {
   versions: [1, 2],
   flexibleSince: 2,
@@ -19,7 +20,7 @@ export const RequestHeader = data('RequestHeader', {
   },
 });
 
-/** In front of every response. */
+/** The header that precedes every response body. */
 export const ResponseHeader = data('ResponseHeader', {
   versions: [0, 1],
   flexibleSince: 1,

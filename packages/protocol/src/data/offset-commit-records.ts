@@ -1,7 +1,6 @@
 /**
- * Records of __consumer_offsets that hold committed offsets. A key is its record type and the fields, a value an int16
- * version and the fields. The legacy pair differs in its type alone: old versions of Kafka wrote 0 where 1 is written
- * now.
+ * The `__consumer_offsets` records that hold committed offsets. A key starts with its record type and a value with an
+ * int16 version. The legacy key and value differ only in the record type: old Kafka versions wrote 0 instead of 1.
  */
 import { int32, int64, string, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';
@@ -30,7 +29,7 @@ export const OffsetCommitValue = data('OffsetCommitValue', {
   },
 });
 
-/** What record type 0 holds; read, never written. */
+/** The legacy offset commit key (record type 0), which is read but never written. */
 export const LegacyOffsetCommitKey = data('LegacyOffsetCommitKey', {
   recordType: 0,
   versions: [0, 0],

@@ -1,6 +1,6 @@
 /**
- * The file <offset>.snapshot beside a segment: what the log remembers of each producer at that offset, so that
- * duplicates are found again after a restart. An int16 version goes before it; the CRC-32C covers the producers.
+ * The contents of a `<offset>.snapshot` file: the state of each producer at that offset, which lets the broker detect
+ * duplicates after a restart. An int16 version precedes it. The CRC-32C covers the producer entries.
  */
 import { array, int16, int32, int64, uint32 } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

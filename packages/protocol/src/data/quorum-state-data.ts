@@ -1,6 +1,6 @@
 /**
- * The file quorum-state of the metadata log: epoch, leader and vote (KIP-595). It is JSON on disk with these very
- * names, not these bytes; the schema says which names belong to which version.
+ * The contents of the `quorum-state` file: epoch, leader and vote (KIP-595). The file is JSON, not binary; this schema
+ * defines which field names belong to each version.
  */
 import { array, int32, int64, string, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

@@ -1,6 +1,6 @@
 /**
- * Records of __share_group_state: the acknowledgements of one share partition as a snapshot, and updates since then
- * (KIP-932). A key is its record type and the fields, a value an int16 version and the fields.
+ * The `__share_group_state` records (KIP-932): a snapshot of a share partition's acknowledgment state, and incremental
+ * updates to it. A key starts with its record type and a value with an int16 version.
  */
 import { array, int16, int32, int64, int8, string, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

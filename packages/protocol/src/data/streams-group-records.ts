@@ -1,7 +1,6 @@
 /**
- * Records of __consumer_offsets for streams groups (KIP-1071): the group and its epoch, its members, their tasks and
- * the topology they run. A key is its record type and the fields, a value an int16 version and the fields; a null value
- * deletes.
+ * The `__consumer_offsets` records of streams groups (KIP-1071): the group epoch, members, task assignments and
+ * topology. A key starts with its record type and a value with an int16 version. A null value is a tombstone.
  */
 import { array, int16, int32, int64, int8, string, struct, uint16 } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

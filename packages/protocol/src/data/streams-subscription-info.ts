@@ -1,6 +1,6 @@
 /**
- * What members of a classic Kafka Streams application say to each other inside the user data of their subscriptions.
- * The broker never reads it; tools do.
+ * The user data that Kafka Streams instances put in their classic group subscriptions. Only tools decode it; the broker
+ * treats it as opaque.
  */
 import { array, bytes, int32, int64, int8, string, uuid } from '../schema/field.ts';
 import { data } from '../schema/message.ts';

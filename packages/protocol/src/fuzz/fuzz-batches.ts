@@ -1,7 +1,10 @@
 /**
- * One forged record batch: its records spoilt before they are compressed, the compressed bytes after, the header at
- * last, and mostly a crc that is right all the same. What is owed: the same judgement in any pieces, ProtocolError and
- * nothing else from whoever reads it, and what was judged valid reads as as many records as the header says.
+ * Fuzzes record batch decoding. It mutates the records, the compressed bytes and the header, and usually fixes up the
+ * CRC afterward. It checks that:
+ *
+ * - validation gives the same result however the bytes are chunked;
+ * - reading throws nothing but ProtocolError;
+ * - a valid batch yields as many records as its header declares.
  */
 import { Chunks, crc32c, must, type SeededRandom } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
@@ -20,7 +23,7 @@ import type { Outcome } from './fuzz-messages.ts';
 const codecs = ['none', 'none', 'none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 const maxBytes = 1 << 20;
 
-/** Forges a batch and has it judged and read. Throws what a reader must not. */
+/** Generates one mutated batch, then validates and reads it. Throws if any of the properties above is violated. */
 export function fuzzBatch(random: SeededRandom): Outcome {
   const bytes = forge(random);
   const chunks = scattered(bytes, random);
@@ -30,13 +33,13 @@ export function fuzzBatch(random: SeededRandom): Outcome {
   validateClientFrame(header, { available: bytes.length, maxMessageBytes: maxBytes });
   validateClientHeader(header);
   const options = { requireKeys: random.below(2) === 0, timestampWindow: { earliest: 0, latest: 2e12 }, maxBytes };
-  const judged = validateRecords(chunks, header, options);
+  const result = validateRecords(chunks, header, options);
   const again = validateRecords(Chunks.of(bytes), new BatchHeader(bytes, 0), options);
-  if (JSON.stringify(judged) !== JSON.stringify(again))
-    throw failure(`judged by its pieces ${JSON.stringify([judged, again])}`, bytes);
+  if (JSON.stringify(result) !== JSON.stringify(again))
+    throw failure(`validation depends on chunking ${JSON.stringify([result, again])}`, bytes);
   const records = read(chunks, bytes);
-  if (judged.error !== ErrorCode.NONE) return 'rejected';
-  if (records !== header.recordCount) throw failure(`valid, and gives ${String(records)} records`, bytes);
+  if (result.error !== ErrorCode.NONE) return 'rejected';
+  if (records !== header.recordCount) throw failure(`passed validation but yielded ${String(records)} records`, bytes);
   return 'accepted';
 }
 
@@ -58,13 +61,13 @@ function forge(random: SeededRandom): Buffer {
   const codec = must(codecs[random.below(codecs.length)]);
   let payload = plain.subarray(batchHeaderLength);
   if (random.below(2) === 0) payload = mutate(payload, random);
-  let packed = codec === 'none' ? payload : compress(codec, payload);
-  if (codec !== 'none' && random.below(3) === 0) packed = mutate(packed, random);
+  let compressed = codec === 'none' ? payload : compress(codec, payload);
+  if (codec !== 'none' && random.below(3) === 0) compressed = mutate(compressed, random);
   const header = Buffer.from(plain.subarray(0, batchHeaderLength));
   header.writeInt16BE(codecs.indexOf(codec) === 0 ? 0 : codecs.indexOf(codec) - 2, 21);
-  let bytes = Buffer.concat([header, packed]);
+  let bytes = Buffer.concat([header, compressed]);
   bytes.writeInt32BE(bytes.length - 12, 8);
-  if (random.below(3) === 0) bytes = Buffer.concat([mutate(bytes.subarray(0, batchHeaderLength), random), packed]);
+  if (random.below(3) === 0) bytes = Buffer.concat([mutate(bytes.subarray(0, batchHeaderLength), random), compressed]);
   if (bytes.length > crcStart && random.below(5) > 0) bytes.writeUInt32BE(crc32c(bytes.subarray(crcStart)), 17);
   return bytes;
 }

@@ -3,7 +3,7 @@ import { fuzzDecoders } from './fuzz-decoders.ts';
 import { fuzzRounds } from './fuzz-rounds.ts';
 import { messageTargets } from './fuzz-messages.ts';
 
-test('every message and version, and record batches, survive spoilt bytes', async () => {
+test('the decoders of all messages and record batches handle mutated bytes', async () => {
   const rounds = messageTargets * 4;
   const report = await fuzzDecoders({ seed: 2026, rounds });
   const { messages, batches } = report;
@@ -14,7 +14,7 @@ test('every message and version, and record batches, survive spoilt bytes', asyn
   }
 });
 
-test('a seed says what happens, in one slice or in many', async () => {
+test('a seed gives the same results whether it runs in one slice or in many', async () => {
   const counts = async (seed: number): Promise<unknown> => {
     const { messages, batches } = await fuzzDecoders({ seed, rounds: 1200 });
     return [messages, batches];
@@ -25,7 +25,7 @@ test('a seed says what happens, in one slice or in many', async () => {
   expect(await counts(6)).not.toEqual(first);
 });
 
-test('messages and batches take turns', () => {
+test('every fourth round fuzzes a record batch and the others fuzz messages', () => {
   const { messages, batches } = fuzzRounds({ seed: 1, rounds: 400, first: 1000 });
   expect([messages.accepted + messages.rejected, batches.accepted + batches.rejected]).toEqual([300, 100]);
 });

@@ -1,13 +1,12 @@
 /**
- * Fuzzes the decoders for as long as one likes, in slices with a turn of the loop between them: what node:zlib gives up
- * is freed when a turn ends. The code and its samples are loaded when they are first asked for, so that a broker that
- * imports the protocol does not pay for them.
+ * Runs the decoder fuzzer in slices and yields to the event loop between them, because node:zlib frees its memory only
+ * between iterations. The fuzzer is loaded on demand, so that it adds nothing to a broker's startup.
  */
 import type { FuzzOptions, FuzzReport } from './fuzz-rounds.ts';
 
 const sliceRounds = 1000;
 
-/** Throws at the first round that fails, with the call that replays it. */
+/** Runs the fuzzer. Rejects at the first failing round, with a message that shows the call to reproduce it. */
 export async function fuzzDecoders(options: FuzzOptions): Promise<FuzzReport> {
   const { fuzzRounds } = await import('./fuzz-rounds.ts');
   const { rounds, first = 0 } = options;

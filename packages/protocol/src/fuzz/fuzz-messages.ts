@@ -1,6 +1,6 @@
 /**
- * One spoilt message. What a decoder owes: it throws ProtocolError and nothing else, or gives a value that it can write
- * again and read again as the same.
+ * Fuzzes message decoding. A decoder must either throw a ProtocolError or return a value that is unchanged by encoding
+ * and decoding it again.
  */
 import { Chunks, must, type SeededRandom } from '@tidelog/core';
 import { ProtocolError } from '../errors.ts';
@@ -19,10 +19,10 @@ const everyTarget: readonly Target[] = allMessages().flatMap((message) =>
   versionsOf(message).map((version) => ({ message, version })),
 );
 
-/** How many pairs of message and version there are. */
+/** The number of combinations of message and version. */
 export const messageTargets: number = everyTarget.length;
 
-/** Spoils and decodes the message of that number (modulo the number of targets). Throws what a decoder must not. */
+/** Mutates and decodes the message version at `index` (modulo `messageTargets`). Throws if the decoder misbehaves. */
 export function fuzzMessage(index: number, random: SeededRandom): Outcome {
   const { message, version } = must(everyTarget[index % everyTarget.length]);
   const good = message.encode(sampleValue(message, version, random.below(1 << 30)), version).toBuffer();
@@ -30,12 +30,12 @@ export function fuzzMessage(index: number, random: SeededRandom): Outcome {
   const name = `${message.name} v${version}`;
   const value = attempt(name, () => message.decode(scattered(bytes, random), version));
   if (value === undefined) return 'rejected';
-  // A string that was not UTF-8 is longer when it is written again, and may then be too long.
+  // Invalid UTF-8 decodes to replacement characters, so the re-encoded string can exceed the length limit.
   const again = attempt(name, () => message.encode(value, version));
   if (again === undefined) return 'rejected';
   const once = JSON.stringify(plain(value));
   const twice = JSON.stringify(plain(message.decode(Chunks.of(again.toBuffer()), version)));
-  if (once !== twice) throw new Error(`${name}: what was decoded does not come back: ${bytes.toString('hex')}`);
+  if (once !== twice) throw new Error(`${name}: the decoded value changed in a round trip: ${bytes.toString('hex')}`);
   return 'accepted';
 }
 

@@ -1,7 +1,6 @@
 /**
- * Fuzzes every decoder of the protocol from a seed: all messages in all versions by turns, a record batch every fourth
- * time. A round that fails throws an error which names its seed and number; `fuzzDecoders({ seed, rounds: 1, first })`
- * is that round alone. Rounds do not depend on each other. This is a slice of fuzz-decoders.ts, and holds the loop.
+ * Runs a range of fuzz rounds synchronously. Rounds cycle through all message versions, and every fourth round fuzzes a
+ * record batch. Rounds are independent, so `fuzzDecoders({ seed, rounds: 1, first })` reproduces a failing one.
  */
 import { SeededRandom } from '@tidelog/core';
 import { fuzzBatch } from './fuzz-batches.ts';
@@ -10,7 +9,7 @@ import { fuzzMessage } from './fuzz-messages.ts';
 export interface FuzzOptions {
   readonly seed: number;
   readonly rounds: number;
-  /** The number of the first round; 0 unless one is replayed. */
+  /** The index of the first round. Defaults to 0; set it to reproduce a failure. */
   readonly first?: number;
 }
 

@@ -1,14 +1,14 @@
 /**
- * What a fuzzer of live sockets needs of the protocol's own: sample values and mutations. Loaded when asked for, so
- * that a broker that imports the protocol does not pay for it.
+ * Exposes sample values and byte mutations to the fuzzer that tests a running broker. They are loaded on demand, so
+ * that they add nothing to a broker's startup.
  */
 import type { SeededRandom } from '@tidelog/core';
 import type { Message } from '../schema/message.ts';
 
 export interface FuzzTools {
-  /** A value for one version of a message, the same one for the same seed. */
+  /** Returns a sample value for one version of a message. The same seed gives the same value. */
   readonly sampleValue: (message: Message, version: number, seed: number) => { [field: string]: unknown };
-  /** A spoilt copy of the bytes. */
+  /** Returns a copy of the bytes with one to three random mutations. */
   readonly mutate: (bytes: Buffer, random: SeededRandom) => Buffer;
 }
 

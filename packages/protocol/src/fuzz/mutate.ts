@@ -1,6 +1,6 @@
 /**
- * How fuzzing spoils bytes: flips, edges of every integer width, lengths off by one, runs cut out, doubled or put in.
- * The same random source spoils the same bytes the same way.
+ * Byte mutations for fuzzing: bit flips, integer boundary values, off-by-one changes, and removed, duplicated or
+ * inserted ranges. The mutations are deterministic for a given random source.
  */
 import { Chunks, must, type SeededRandom } from '@tidelog/core';
 
@@ -27,7 +27,7 @@ const edges: readonly bigint[] = [
 
 type Mutation = (bytes: Buffer, random: SeededRandom) => Buffer;
 
-/** Writes the edge of an integer over 1, 2, 4 or 8 bytes. */
+/** Overwrites 1, 2, 4 or 8 bytes with an integer boundary value. */
 function writeEdge(bytes: Buffer, random: SeededRandom): Buffer {
   const scratch = Buffer.alloc(8);
   scratch.writeBigInt64BE(BigInt.asIntN(64, must(edges[random.below(edges.length)])));
@@ -37,7 +37,7 @@ function writeEdge(bytes: Buffer, random: SeededRandom): Buffer {
   return bytes;
 }
 
-/** An unsigned varint that is long, or too long. */
+/** Overwrites bytes with a long or overlong unsigned varint. */
 function writeVarint(bytes: Buffer, random: SeededRandom): Buffer {
   const at = random.below(bytes.length);
   const end = Math.min(bytes.length, at + random.below(11));
@@ -58,7 +58,7 @@ function flip(bytes: Buffer, random: SeededRandom): Buffer {
   return bytes;
 }
 
-function cut(bytes: Buffer, random: SeededRandom): Buffer {
+function truncate(bytes: Buffer, random: SeededRandom): Buffer {
   return bytes.subarray(0, random.below(bytes.length));
 }
 
@@ -85,13 +85,13 @@ const mutations: readonly Mutation[] = [
   nudge,
   flip,
   flip,
-  cut,
+  truncate,
   remove,
   insert,
   double,
 ];
 
-/** A spoilt copy. */
+/** Returns a copy of the bytes with one to three random mutations. */
 export function mutate(bytes: Buffer, random: SeededRandom): Buffer {
   let out: Buffer = Buffer.from(bytes);
   for (let n = 1 + random.below(3); n > 0 && out.length > 0; n--) {
@@ -100,13 +100,13 @@ export function mutate(bytes: Buffer, random: SeededRandom): Buffer {
   return out;
 }
 
-/** The bytes in pieces as a socket might give them, and often in just one. */
+/** Splits the bytes into random chunks, as socket reads would. Half of the time it returns a single chunk. */
 export function scattered(bytes: Buffer, random: SeededRandom): Chunks {
   if (random.below(2) === 0 || bytes.length === 0) return Chunks.of(bytes);
-  const most = random.below(3) === 0 ? 3 : 1 + random.below(bytes.length);
+  const maxLength = random.below(3) === 0 ? 3 : 1 + random.below(bytes.length);
   const pieces: Buffer[] = [];
   for (let at = 0; at < bytes.length;) {
-    const length = 1 + random.below(most);
+    const length = 1 + random.below(maxLength);
     pieces.push(bytes.subarray(at, at + length));
     at += length;
   }

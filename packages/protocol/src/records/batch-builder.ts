@@ -1,7 +1,9 @@
 /**
- * Builds record batches (magic 2): what producers, coordinators, the quorum and compaction append. Sizes are added up
- * first and everything is written once. Offsets are consecutive from `baseOffset` unless a record names its own, as
- * compaction needs it, which also keeps `lastOffset` where records are gone and may leave a batch without any.
+ * Builds record batches (magic 2) for producers, coordinators, the metadata log and compaction. The builder computes
+ * the size first and then writes each byte once.
+ *
+ * Offsets are consecutive from `baseOffset` by default. Compaction sets explicit record offsets and `lastOffset`, and
+ * can build a batch with no records.
  */
 import { assert } from '@tidelog/core';
 import { attributeBits, batchHeaderLength, type TimestampType } from './batch-header.ts';
@@ -18,10 +20,10 @@ export interface HeaderInput {
 export interface RecordInput {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   readonly timestamp: number;
   readonly headers?: readonly HeaderInput[] | undefined;
-  /** For records that keep the offset they had. */
+  /** An explicit offset, for a record that keeps its original offset after compaction. */
   readonly offset?: number | undefined;
 }
 
@@ -30,19 +32,19 @@ export interface BatchInput {
   readonly partitionLeaderEpoch?: number | undefined;
   readonly records: readonly RecordInput[];
   readonly codec?: Codec | undefined;
-  /** The codec's own; see compress(). */
+  /** The codec-specific compression level. See `compress`. */
   readonly level?: number | undefined;
   readonly timestampType?: TimestampType | undefined;
-  /** The largest timestamp of the records unless given; with LogAppendTime the time of all of them. */
+  /** Defaults to the largest record timestamp. With LogAppendTime it is the timestamp of every record. */
   readonly maxTimestamp?: number | undefined;
   readonly producerId?: number | undefined;
   readonly producerEpoch?: number | undefined;
   readonly baseSequence?: number | undefined;
   readonly isTransactional?: boolean | undefined;
   readonly isControl?: boolean | undefined;
-  /** When tombstones and markers of the batch may go (milliseconds since the epoch). */
+  /** The time after which compaction may remove the batch's tombstones and markers, in Unix milliseconds. */
   readonly deleteHorizon?: number | undefined;
-  /** The offset of the last record unless given; a compacted batch keeps the one it had. */
+  /** Defaults to the offset of the last record. A compacted batch keeps its original last offset. */
   readonly lastOffset?: number | undefined;
 }
 
@@ -58,20 +60,20 @@ export function buildBatch(input: BatchInput): Buffer {
   } else {
     const plain = Buffer.allocUnsafe(body.length);
     body.write(plain, 0);
-    const packed = compress(codec, plain, input.level);
-    batch = Buffer.allocUnsafe(batchHeaderLength + packed.length);
-    batch.set(packed, batchHeaderLength);
+    const compressed = compress(codec, plain, input.level);
+    batch = Buffer.allocUnsafe(batchHeaderLength + compressed.length);
+    batch.set(compressed, batchHeaderLength);
   }
   writeHeader(batch, input, { baseTimestamp, lastOffset, maxTimestamp: input.maxTimestamp ?? maxTimestampOf(records) });
   return batch;
 }
 
-/** The most that a record can add to a batch: for deciding whether one more fits. */
+/** Returns an upper bound on a record's encoded size, for deciding whether it fits in a batch. */
 export function maxSizeOfRecord({ key, value, headers }: Pick<RecordInput, 'key' | 'value' | 'headers'>): number {
   return maxRecordOverhead + (key?.length ?? 0) + (value?.length ?? 0) + sizeOfHeaders(headers);
 }
 
-/** Length, attributes, both deltas, the lengths of key and value. */
+/** The maximum sizes of the length, attributes, timestamp delta, offset delta, key length and value length. */
 const maxRecordOverhead = 5 + 1 + 10 + 5 + 5 + 5;
 const noHeaders: readonly HeaderInput[] = [];
 
@@ -85,7 +87,7 @@ function writeHeader(batch: Buffer, input: BatchInput, { baseTimestamp, maxTimes
   const { baseOffset = 0 } = input;
   assert(
     lastOffset >= baseOffset && lastOffset - baseOffset <= 0x7fff_ffff,
-    () => `offsets ${baseOffset}..${lastOffset}`,
+    () => `invalid batch offset range ${baseOffset}..${lastOffset}`,
   );
   writeBatchHeader(batch, {
     baseOffset,
@@ -116,7 +118,7 @@ function maxTimestampOf(records: readonly RecordInput[]): number {
   return max;
 }
 
-/** The records of a batch on their way to bytes: sized when made, then written. */
+/** Encodes the records of a batch. The constructor computes their sizes, and `write` writes them. */
 class BodyWriter {
   readonly length: number;
   readonly #records: readonly RecordInput[];
@@ -150,7 +152,7 @@ class BodyWriter {
       at = writeNullable(out, at, record.value);
       at = writeHeaders(out, at, record.headers ?? noHeaders);
     }
-    assert(at === start + this.length, 'the records are not as long as they were measured');
+    assert(at === start + this.length, 'the encoded records differ from their computed size');
   }
 
   #sizeOf(record: RecordInput, index: number): number {

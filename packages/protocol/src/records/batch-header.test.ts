@@ -5,7 +5,7 @@ import { readBatchHeader } from './batch-header.ts';
 import { batchesOf } from './batches-of.ts';
 import { patchBatch, patchTimestamps, verifyCrc } from './patch-batch.ts';
 import { recordsOf } from './records-of.ts';
-import { cutAt, inPieces, randomBatch } from './testing/random-batches.ts';
+import { splitAt, inPieces, randomBatch } from './testing/random-batches.ts';
 
 const batch = buildBatch({
   baseOffset: 2 ** 40 + 3,
@@ -21,10 +21,10 @@ const batch = buildBatch({
 });
 const whole = must(readBatchHeader(Chunks.of(batch)));
 
-test('a header reads the same wherever the piece ends, also behind other bytes', () => {
+test('a header at a nonzero position is read correctly across any chunk boundary', () => {
   const behind = Buffer.concat([Buffer.alloc(7), batch]);
   for (let at = 1; at < behind.length; at++) {
-    const header = readBatchHeader(cutAt(behind, at), 7);
+    const header = readBatchHeader(splitAt(behind, at), 7);
     expect(header).toEqual(whole);
   }
   expect(whole.lastSequence).toBe(0);
@@ -32,13 +32,13 @@ test('a header reads the same wherever the piece ends, also behind other bytes',
   expect(whole.producerId).toBe(2 ** 50);
 });
 
-test('fewer than 61 bytes are no header', () => {
+test('readBatchHeader returns undefined for fewer than 61 bytes', () => {
   expect(readBatchHeader(Chunks.of(batch.subarray(0, 60)))).toBeUndefined();
   expect(readBatchHeader(Chunks.of(batch), batch.length - 60)).toBeUndefined();
   expect(readBatchHeader(Chunks.empty)).toBeUndefined();
 });
 
-test('batches are cut out of any pieces, and the torn tail is left', () => {
+test('batchesOf yields the complete batches across chunks and ignores a partial last one', () => {
   const random = new SeededRandom(11);
   for (let round = 0; round < 60; round++) {
     const built = Array.from({ length: 1 + random.below(6) }, () => buildBatch(randomBatch(random, 6)));
@@ -56,7 +56,7 @@ test('batches are cut out of any pieces, and the torn tail is left', () => {
   }
 });
 
-test('a length that no batch has ends the walk instead of going round', () => {
+test('batchesOf stops at an invalid batch length instead of looping', () => {
   for (const length of [-12, -13, 0, 48, 2 ** 31 - 1, -(2 ** 31)]) {
     const copy = Buffer.from(batch);
     copy.writeInt32BE(length, 8);
@@ -65,9 +65,9 @@ test('a length that no batch has ends the walk instead of going round', () => {
   }
 });
 
-test('offset and epoch are patched through any border and leave the crc right', () => {
+test('patchBatch sets offset and epoch across any chunk boundary and keeps the CRC valid', () => {
   for (let at = 1; at < batch.length; at++) {
-    const chunks = cutAt(batch, at);
+    const chunks = splitAt(batch, at);
     patchBatch(chunks, 0, { baseOffset: 2 ** 52 + 77, partitionLeaderEpoch: 5 });
     const header = must(readBatchHeader(chunks));
     expect([header.baseOffset, header.partitionLeaderEpoch]).toEqual([2 ** 52 + 77, 5]);
@@ -77,9 +77,9 @@ test('offset and epoch are patched through any border and leave the crc right', 
   }
 });
 
-test('timestamps are patched through any border, and the crc follows', () => {
+test('patchTimestamps works across any chunk boundary and updates the CRC', () => {
   for (let at = 1; at < batch.length; at++) {
-    const chunks = cutAt(batch, at);
+    const chunks = splitAt(batch, at);
     const crc = patchTimestamps(chunks, 0, whole, { timestampType: 'LogAppendTime', maxTimestamp: 1_800_000_000_000 });
     const header = must(readBatchHeader(chunks));
     expect(header.crc).toBe(crc);
@@ -91,7 +91,7 @@ test('timestamps are patched through any border, and the crc follows', () => {
   }
 });
 
-test('every byte from the attributes on is under the crc, and none before', () => {
+test('the CRC covers exactly the bytes from the attributes to the end of the batch', () => {
   for (let at = 0; at < batch.length; at++) {
     const copy = Buffer.from(batch);
     copy[at] = (copy[at] as number) ^ 1;

@@ -1,5 +1,5 @@
 /**
- * The 61-byte header of a record batch (magic 2), read without touching the records behind it.
+ * Parses the 61-byte header of a record batch (magic 2) without reading its records.
  *
  *    0 baseOffset i64          | 21 attributes i16      | 43 producerId i64
  *    8 batchLength i32         | 23 lastOffsetDelta i32 | 51 producerEpoch i16
@@ -7,16 +7,16 @@
  *   16 magic i8                | 35 maxTimestamp i64    | 57 recordCount i32
  *   17 crc u32 (bytes 21..end) |                        | 61 records
  *
- * Reading checks nothing: a header is what its bytes say, and validate-header.ts judges it. An int64 beyond 2^53 reads
- * as the nearest double, which that check rejects.
+ * Parsing does no validation; see validate-header.ts. An int64 above 2^53 is read as the nearest double, which
+ * validation rejects.
  */
 import type { Chunks } from '@tidelog/core';
 import { codecOf, type Codec } from './codec.ts';
 
 export const batchHeaderLength = 61;
-/** baseOffset and batchLength, which batchLength itself does not count. */
+/** The size of the `baseOffset` and `batchLength` fields, which `batchLength` does not include. */
 export const batchLengthOverhead = 12;
-/** Where the bytes begin that the crc covers. */
+/** The position of the first byte that the CRC covers. */
 export const crcStart = 21;
 
 export const attributeBits = {
@@ -37,7 +37,7 @@ export class BatchHeader {
   readonly crc: number;
   readonly attributes: number;
   readonly lastOffsetDelta: number;
-  /** The time that the records' deltas add to; the delete horizon where `hasDeleteHorizon`. */
+  /** The base of the records' timestamp deltas. If `hasDeleteHorizon` is true, it is also the delete horizon. */
   readonly baseTimestamp: number;
   readonly maxTimestamp: number;
   readonly producerId: number;
@@ -45,7 +45,7 @@ export class BatchHeader {
   readonly baseSequence: number;
   readonly recordCount: number;
 
-  /** Reads the 61 bytes at `at`, which must be there. */
+  /** Parses the header at position `at`. The caller must ensure that 61 bytes are available. */
   constructor(bytes: Buffer, at: number) {
     this.baseOffset = int64(bytes, at);
     this.batchLength = int32(bytes, at + 8);
@@ -62,7 +62,7 @@ export class BatchHeader {
     this.recordCount = int32(bytes, at + 57);
   }
 
-  /** The whole batch, header included. */
+  /** The size of the whole batch, including the header. */
   get sizeInBytes(): number {
     return this.batchLength + batchLengthOverhead;
   }
@@ -75,7 +75,7 @@ export class BatchHeader {
     return this.baseOffset + this.lastOffsetDelta + 1;
   }
 
-  /** The sequence of the last record, which wraps from 2^31-1 to 0; -1 without a producer. */
+  /** The sequence number of the last record, wrapping from 2^31-1 to 0. It is -1 without a producer ID. */
   get lastSequence(): number {
     if (this.producerId < 0 || this.baseSequence < 0) return -1;
     return (this.baseSequence + this.lastOffsetDelta) % 0x8000_0000;
@@ -106,7 +106,7 @@ export class BatchHeader {
   }
 }
 
-/** The header at a position, or undefined when fewer than 61 bytes are left. */
+/** Parses the batch header at a position. Returns undefined if fewer than 61 bytes remain. */
 export function readBatchHeader(bytes: Chunks, at = 0): BatchHeader | undefined {
   if (at < 0 || at + batchHeaderLength > bytes.byteLength) return undefined;
   let start = at;

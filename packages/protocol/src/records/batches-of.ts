@@ -1,6 +1,6 @@
 /**
- * The batches in a run of bytes, one after the other, without copying them. Stops at a tail that is cut off (end of a
- * fetch response, a torn write) and at a length that no batch can have; `position` tells the caller how far it came.
+ * Iterates over the record batches in a byte range without copying them. It stops at a partial batch (the end of a
+ * Fetch response, or a torn write) or an invalid length. The caller can use `position` to find where it stopped.
  */
 import type { Chunks } from '@tidelog/core';
 import { BatchHeader, batchHeaderLength } from './batch-header.ts';
@@ -8,7 +8,7 @@ import { PieceCursor } from './piece-cursor.ts';
 
 export interface BatchSlice {
   readonly header: BatchHeader;
-  /** Where the batch begins in the bytes that were given. */
+  /** The position of the batch within the input bytes. */
   readonly position: number;
   readonly bytes: Chunks;
 }

@@ -1,6 +1,6 @@
 /**
- * The codecs of a record batch, by the number in bits 0-2 of its attributes. The numbers 5 to 7 are nobody's: a header
- * that carries one is answered with UNSUPPORTED_COMPRESSION_TYPE, and its codec reads as `unknown`.
+ * The compression codecs, identified by bits 0-2 of a batch's attributes. IDs 5 to 7 are unassigned: they are read as
+ * `unknown`, and such a batch is rejected with UNSUPPORTED_COMPRESSION_TYPE.
  */
 export type Codec = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
@@ -17,7 +17,7 @@ const codecs: readonly (Codec | 'unknown')[] = [
 
 const codecIds: Readonly<Record<Codec, number>> = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 };
 
-/** The codec whose number stands in the low three bits. */
+/** Returns the compression codec in the low three bits of the batch attributes. */
 export function codecOf(attributes: number): Codec | 'unknown' {
   return codecs[attributes & 7] ?? 'unknown';
 }

@@ -1,4 +1,4 @@
-/** How every codec says that its input is no good. */
+/** The errors that compression codecs throw for corrupt or oversized input. */
 import { ErrorCode, ProtocolError } from '../errors.ts';
 
 export function corrupt(codec: string, detail: string, cause?: unknown): ProtocolError {
@@ -6,10 +6,13 @@ export function corrupt(codec: string, detail: string, cause?: unknown): Protoco
 }
 
 export function tooLarge(codec: string, maxOutputLength: number): ProtocolError {
-  return new ProtocolError(ErrorCode.INVALID_RECORD, `${codec}: grows beyond ${maxOutputLength} bytes`);
+  return new ProtocolError(
+    ErrorCode.INVALID_RECORD,
+    `${codec}: the decompressed size exceeds the limit of ${maxOutputLength} bytes`,
+  );
 }
 
-/** The error of a library as one of ours. */
+/** Converts an error from a compression library to a ProtocolError. */
 export function codecError(codec: string, error: unknown, maxOutputLength: number): ProtocolError {
   if (error instanceof ProtocolError) return error;
   const code = error instanceof Error && 'code' in error ? error.code : undefined;

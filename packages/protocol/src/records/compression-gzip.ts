@@ -1,29 +1,29 @@
-/** gzip (RFC 1952) through node:zlib. Several members in a row are one stream, as every reader has it. */
+/** gzip (RFC 1952) using node:zlib. Concatenated members are read as one stream, as other gzip readers do. */
 import { promisify } from 'node:util';
-import zlib from 'node:zlib';
 import { codecError } from './compression-errors.ts';
-import { KeptEngine } from './kept-engine.ts';
-import { chunkForClaimed, chunkForPacked } from './output-chunks.ts';
+import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
+import { ReusableDecompressor } from './reusable-decompressor.ts';
+import zlib from 'node:zlib';
 
 const codec = 'gzip';
-/** Ten bytes of header, eight of checksum and size. */
-const leastMember = 18;
-const engine = new KeptEngine({ codec, open: () => zlib.createGunzip(), finish: zlib.constants.Z_FINISH });
+/** The minimum size of a gzip member: a 10-byte header and an 8-byte trailer. */
+const minMemberSize = 18;
+const engine = new ReusableDecompressor({ codec, open: () => zlib.createGunzip(), finish: zlib.constants.Z_FINISH });
 
 export function gzip(bytes: Buffer, level?: number): Buffer {
-  return zlib.gzipSync(bytes, packOptions(bytes, level));
+  return zlib.gzipSync(bytes, compressOptions(bytes, level));
 }
 
 export async function gzipAsync(bytes: Buffer, level?: number): Promise<Buffer> {
-  return promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.gzip)(bytes, packOptions(bytes, level));
+  return promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.gzip)(bytes, compressOptions(bytes, level));
 }
 
-/** Into memory that the next call writes to. */
+/** Decompresses into a shared buffer. The result is valid only until the next decompression. */
 export function gunzip(bytes: Buffer, maxOutputLength: number): Buffer {
   try {
     return (
-      engine.decompress(bytes, claimedBy(bytes), maxOutputLength) ??
-      zlib.gunzipSync(bytes, unpackOptions(bytes, maxOutputLength))
+      engine.decompress(bytes, declaredSize(bytes), maxOutputLength) ??
+      zlib.gunzipSync(bytes, decompressOptions(bytes, maxOutputLength))
     );
   } catch (error) {
     throw codecError(codec, error, maxOutputLength);
@@ -32,23 +32,23 @@ export function gunzip(bytes: Buffer, maxOutputLength: number): Buffer {
 
 export async function gunzipAsync(bytes: Buffer, maxOutputLength: number): Promise<Buffer> {
   try {
-    const options = unpackOptions(bytes, maxOutputLength);
+    const options = decompressOptions(bytes, maxOutputLength);
     return await promisify<Buffer, zlib.ZlibOptions, Buffer>(zlib.gunzip)(bytes, options);
   } catch (error) {
     throw codecError(codec, error, maxOutputLength);
   }
 }
 
-function packOptions(bytes: Buffer, level: number | undefined): zlib.ZlibOptions {
-  const chunkSize = chunkForPacked(bytes);
+function compressOptions(bytes: Buffer, level: number | undefined): zlib.ZlibOptions {
+  const chunkSize = compressionChunkSize(bytes);
   return level === undefined ? { chunkSize } : { chunkSize, level };
 }
 
-function unpackOptions(bytes: Buffer, maxOutputLength: number): zlib.ZlibOptions {
-  return { chunkSize: chunkForClaimed(claimedBy(bytes)), maxOutputLength: Math.max(1, maxOutputLength) };
+function decompressOptions(bytes: Buffer, maxOutputLength: number): zlib.ZlibOptions {
+  return { chunkSize: decompressionChunkSize(declaredSize(bytes)), maxOutputLength: Math.max(1, maxOutputLength) };
 }
 
-/** What the last member became, modulo 4 GiB. */
-function claimedBy(bytes: Buffer): number {
-  return bytes.length < leastMember ? 0 : bytes.readUInt32LE(bytes.length - 4);
+/** Returns the uncompressed size of the last member, modulo 4 GiB, as declared in its trailer. */
+function declaredSize(bytes: Buffer): number {
+  return bytes.length < minMemberSize ? 0 : bytes.readUInt32LE(bytes.length - 4);
 }

@@ -1,6 +1,7 @@
 /**
- * LZ4: frames written by lz4-napi, or without it by lz4-frame-writer.ts, and read by lz4-frame.ts, on this thread in
- * either variant, because the library that could read off it does not bound its output. The codec has no level here.
+ * LZ4 compression. Frames are written by lz4-napi if it is installed, otherwise by lz4-frame-writer.ts. They are always
+ * read by lz4-frame.ts on the calling thread, even in the async variant, because lz4-napi cannot limit its output size.
+ * Compression levels are not supported.
  */
 import { nativeLibrary } from '@tidelog/core';
 import type * as lz4 from 'lz4-napi';

@@ -1,12 +1,12 @@
 /**
- * Snappy: written in the block framing of snappy-java (Xerial), read in it and bare, since some clients send one bare
- * block.
+ * Snappy compression. Output uses the Xerial framing of snappy-java. Input may be framed or, as some clients send it, a
+ * single raw block.
  *
  *   82 'SNAPPY' 00 | version i32 = 1 | compatible i32 = 1 | { length i32 | block }*
  *
- * A block says first how long it becomes. No element gives more than 64 bytes for 3, so a claim beyond 22 times the
- * block is a lie, and is rejected before anything is allocated. No client makes blocks of less than a kibibyte but the
- * last of a flush, and each costs a call, so a stream of many tiny ones is rejected too.
+ * Each block starts with its uncompressed length. Snappy expands 3 bytes to at most 64, so a declared length above 22
+ * times the block size is rejected before any allocation. A stream of many tiny blocks is rejected too: each block
+ * costs a call, and clients write a block under 1 KiB only at the end of a flush.
  */
 import { nativeLibrary } from '@tidelog/core';
 import type * as snappy from 'snappy';
@@ -21,7 +21,7 @@ const maxGrowth = 22;
 const bytesPerBlockMin = 1024;
 const tinyBlocksMax = 16;
 
-/** Without the library snappy-block.ts does the same, on this thread. */
+/** The optional native library. Without it, snappy-block.ts runs on the calling thread. */
 const native = nativeLibrary('snappy', import.meta.url) as () => typeof snappy | undefined;
 const copied = { copyOutputData: true } as const;
 const copiedBuffer = { asBuffer: true, copyOutputData: true } as const;
@@ -50,7 +50,7 @@ export function snappyDecompress(bytes: Buffer, maxOutputLength: number): Buffer
   const blocks = blocksOf(bytes, maxOutputLength);
   try {
     const out = blocks.map((block) => {
-      return native()?.uncompressSync(block, copiedBuffer) ?? readSnappyBlock(block, claimedLength(block));
+      return native()?.uncompressSync(block, copiedBuffer) ?? readSnappyBlock(block, declaredLength(block));
     });
     return joinBlocks(out);
   } catch (error) {
@@ -62,7 +62,7 @@ export async function snappyDecompressAsync(bytes: Buffer, maxOutputLength: numb
   const blocks = blocksOf(bytes, maxOutputLength);
   try {
     const out = blocks.map(async (block) => {
-      return (await native()?.uncompress(block, copiedBuffer)) ?? readSnappyBlock(block, claimedLength(block));
+      return (await native()?.uncompress(block, copiedBuffer)) ?? readSnappyBlock(block, declaredLength(block));
     });
     return joinBlocks(await Promise.all(out));
   } catch (error) {
@@ -70,38 +70,39 @@ export async function snappyDecompressAsync(bytes: Buffer, maxOutputLength: numb
   }
 }
 
-/** The bare blocks of a stream in either form, once their claims are known to be possible and below the cap. */
+/** Splits a framed or raw stream into blocks, and checks that their declared lengths are plausible and in the limit. */
 function blocksOf(bytes: Buffer, maxOutputLength: number): Buffer[] {
   const blocks = bytes.subarray(0, magic.length).equals(magic) ? framedBlocks(bytes) : [bytes];
   let total = 0;
   for (const block of blocks) {
-    const claimed = claimedLength(block);
-    total += claimed;
+    const declared = declaredLength(block);
+    total += declared;
     if (total > maxOutputLength) throw tooLarge(codec, maxOutputLength);
-    if (claimed > block.length * maxGrowth) throw corrupt(codec, `${block.length} bytes that claim to be ${claimed}`);
+    if (declared > block.length * maxGrowth)
+      throw corrupt(codec, `a block of ${block.length} bytes cannot expand to ${declared} bytes`);
   }
   if (blocks.length > total / bytesPerBlockMin + tinyBlocksMax) {
-    throw corrupt(codec, `${blocks.length} blocks for ${total} bytes`);
+    throw corrupt(codec, `too many small blocks: ${blocks.length} blocks for ${total} bytes`);
   }
   return blocks;
 }
 
 function framedBlocks(bytes: Buffer): Buffer[] {
-  if (bytes.length < fileHeader.length) throw corrupt(codec, 'cut off in the header');
+  if (bytes.length < fileHeader.length) throw corrupt(codec, 'truncated stream header');
   const blocks: Buffer[] = [];
   for (let at = fileHeader.length; at < bytes.length;) {
-    if (at + 4 > bytes.length) throw corrupt(codec, 'cut off in a length');
+    if (at + 4 > bytes.length) throw corrupt(codec, 'truncated block length');
     const length = bytes.readInt32BE(at);
     at += 4;
-    if (length <= 0 || at + length > bytes.length) throw corrupt(codec, `a block of ${length} bytes`);
+    if (length <= 0 || at + length > bytes.length) throw corrupt(codec, `invalid block length ${length}`);
     blocks.push(bytes.subarray(at, at + length));
     at += length;
   }
   return blocks;
 }
 
-/** The unsigned varint that a block begins with. */
-function claimedLength(block: Buffer): number {
+/** Reads the uncompressed length of a block, which is the unsigned varint at its start. */
+function declaredLength(block: Buffer): number {
   let length = 0;
   for (let i = 0; i < 5; i++) {
     const group = block[i];
@@ -109,7 +110,7 @@ function claimedLength(block: Buffer): number {
     length += (group & 0x7f) * 0x80 ** i;
     if (group < 0x80) return length;
   }
-  throw corrupt(codec, 'a block without a length');
+  throw corrupt(codec, 'invalid uncompressed length in a block');
 }
 
 function joinBlocks(blocks: readonly (string | Buffer)[]): Buffer {

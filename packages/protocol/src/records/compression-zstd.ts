@@ -1,28 +1,28 @@
 /**
- * zstd (RFC 8878), by node:zlib. A window is at most 128 MiB, which is what a client at level 22 declares; the memory
- * of a window is touched only as far as it is filled, so the cap on the output bounds that too.
+ * zstd (RFC 8878) using node:zlib. The window is limited to 128 MiB, the size that compression level 22 declares.
+ * Window memory is touched only as it fills, so the output limit also bounds it.
  */
 import { promisify } from 'node:util';
-import zlib from 'node:zlib';
 import { codecError, tooLarge } from './compression-errors.ts';
-import { KeptEngine } from './kept-engine.ts';
-import { chunkForClaimed, chunkForPacked } from './output-chunks.ts';
+import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
+import { ReusableDecompressor } from './reusable-decompressor.ts';
+import zlib from 'node:zlib';
 
 const codec = 'zstd';
 const maxWindowLog = 27;
-/** Where a frame does not say what it becomes. */
-const usualGrowth = 4;
+/** The assumed compression ratio of a frame that does not declare its content size. */
+const assumedRatio = 4;
 const magic = 0xfd2fb528;
-/** Magic, descriptor, window, dictionary, content size. */
+/** The maximum sizes of the magic number, frame descriptor, window descriptor, dictionary ID and content size. */
 const longestHeader = 4 + 1 + 1 + 4 + 8;
-/** What Kafka's compression.zstd.level is when nobody sets it. */
+/** The default of Kafka's `compression.zstd.level`. */
 const defaultLevel = 3;
 const params = { [zlib.constants.ZSTD_d_windowLogMax]: maxWindowLog };
-const engine = new KeptEngine({
+const engine = new ReusableDecompressor({
   codec,
   open: () => zlib.createZstdDecompress({ params }),
   finish: zlib.constants.ZSTD_e_end,
-  rejectsRest: true,
+  rejectsTrailingBytes: true,
 });
 
 export function zstdCompress(bytes: Buffer, level: number = defaultLevel): Buffer {
@@ -33,13 +33,13 @@ export async function zstdCompressAsync(bytes: Buffer, level: number = defaultLe
   return await promisify<Buffer, zlib.ZstdOptions, Buffer>(zlib.zstdCompress)(bytes, compressOptions(bytes, level));
 }
 
-/** Into memory that the next call writes to. */
+/** Decompresses into a shared buffer. The result is valid only until the next decompression. */
 export function zstdDecompress(bytes: Buffer, maxOutputLength: number): Buffer {
-  const claimed = claimedBy(bytes, maxOutputLength);
+  const declared = declaredSize(bytes, maxOutputLength);
   try {
     return (
-      engine.decompress(bytes, claimed, maxOutputLength) ??
-      zlib.zstdDecompressSync(bytes, decompressOptions(claimed, maxOutputLength))
+      engine.decompress(bytes, declared, maxOutputLength) ??
+      zlib.zstdDecompressSync(bytes, decompressOptions(declared, maxOutputLength))
     );
   } catch (error) {
     throw codecError(codec, error, maxOutputLength);
@@ -49,28 +49,28 @@ export function zstdDecompress(bytes: Buffer, maxOutputLength: number): Buffer {
 export async function zstdDecompressAsync(bytes: Buffer, maxOutputLength: number): Promise<Buffer> {
   try {
     const decompress = promisify<Buffer, zlib.ZstdOptions, Buffer>(zlib.zstdDecompress);
-    return await decompress(bytes, decompressOptions(claimedBy(bytes, maxOutputLength), maxOutputLength));
+    return await decompress(bytes, decompressOptions(declaredSize(bytes, maxOutputLength), maxOutputLength));
   } catch (error) {
     throw codecError(codec, error, maxOutputLength);
   }
 }
 
 function compressOptions(bytes: Buffer, level: number): zlib.ZstdOptions {
-  return { chunkSize: chunkForPacked(bytes), params: { [zlib.constants.ZSTD_c_compressionLevel]: level } };
+  return { chunkSize: compressionChunkSize(bytes), params: { [zlib.constants.ZSTD_c_compressionLevel]: level } };
 }
 
-function decompressOptions(claimed: number, maxOutputLength: number): zlib.ZstdOptions {
-  return { chunkSize: chunkForClaimed(claimed), maxOutputLength: Math.max(1, maxOutputLength), params };
+function decompressOptions(declared: number, maxOutputLength: number): zlib.ZstdOptions {
+  return { chunkSize: decompressionChunkSize(declared), maxOutputLength: Math.max(1, maxOutputLength), params };
 }
 
-/** How much there is to be expected. Rejects a claim of too much. */
-function claimedBy(bytes: Buffer, maxOutputLength: number): number {
+/** Returns the declared or estimated decompressed size. Throws if the declared size exceeds the limit. */
+function declaredSize(bytes: Buffer, maxOutputLength: number): number {
   const contentSize = contentSizeOf(bytes);
   if (contentSize !== undefined && contentSize > maxOutputLength) throw tooLarge(codec, maxOutputLength);
-  return contentSize ?? bytes.length * usualGrowth;
+  return contentSize ?? bytes.length * assumedRatio;
 }
 
-/** What the header of the first frame says that it becomes (3.1.1.1); undefined when it does not say. */
+/** Returns the content size in the first frame's header (RFC 8878, 3.1.1.1), or undefined if it has none. */
 function contentSizeOf(bytes: Buffer): number | undefined {
   if (bytes.length < longestHeader || bytes.readUInt32LE(0) !== magic) return undefined;
   const descriptor = bytes.readUInt8(4);

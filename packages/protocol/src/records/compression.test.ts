@@ -6,7 +6,7 @@ import { ErrorCode, ProtocolError } from '../errors.ts';
 import { compress, compressAsync, decompress, decompressAsync } from './compression.ts';
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
-const packing = ['gzip', 'snappy', 'lz4', 'zstd'] as const;
+const compressingCodecs = ['gzip', 'snappy', 'lz4', 'zstd'] as const;
 const mebibyte = 1 << 20;
 
 function codeOf(run: () => unknown): number | undefined {
@@ -19,7 +19,7 @@ function codeOf(run: () => unknown): number | undefined {
   }
 }
 
-/** Half noise, half repetition, longer than any block. */
+/** Returns up to 5,000 random bytes followed by repetitive text. */
 function payload(length: number): Buffer {
   const random = new SeededRandom(length);
   const noise = random.bytes(Math.min(length, 5000));
@@ -27,55 +27,61 @@ function payload(length: number): Buffer {
 }
 
 describe.each(codecs)('%s', (codec) => {
-  test.each([0, 1, 100, 32_768, 65_536, 70_001, 400_000])('%i bytes come back, sync and async', async (length) => {
-    const bytes = payload(length);
-    const packed = compress(codec, bytes);
-    expect(decompress(codec, packed, length).equals(bytes)).toBe(true);
-    expect((await decompressAsync(codec, packed, length)).equals(bytes)).toBe(true);
-    const packedAsync = await compressAsync(codec, Chunks.of(bytes.subarray(0, 1), bytes.subarray(1)));
-    expect(decompress(codec, packedAsync, length).equals(bytes)).toBe(true);
-  });
+  test.each([0, 1, 100, 32_768, 65_536, 70_001, 400_000])(
+    'round-trips %i bytes, synchronously and asynchronously',
+    async (length) => {
+      const bytes = payload(length);
+      const compressed = compress(codec, bytes);
+      expect(decompress(codec, compressed, length).equals(bytes)).toBe(true);
+      expect((await decompressAsync(codec, compressed, length)).equals(bytes)).toBe(true);
+      const compressedAsync = await compressAsync(codec, Chunks.of(bytes.subarray(0, 1), bytes.subarray(1)));
+      expect(decompress(codec, compressedAsync, length).equals(bytes)).toBe(true);
+    },
+  );
 });
 
-describe.each(packing)('hostile %s', (codec) => {
-  test('a byte beyond the cap is rejected', async () => {
-    const packed = compress(codec, payload(400_000));
-    expect(codeOf(() => decompress(codec, packed, 399_999))).toBe(ErrorCode.INVALID_RECORD);
-    await expect(decompressAsync(codec, packed, 399_999)).rejects.toMatchObject({ code: ErrorCode.INVALID_RECORD });
+describe.each(compressingCodecs)('%s with malformed input', (codec) => {
+  test('output that is one byte over the limit is rejected', async () => {
+    const compressed = compress(codec, payload(400_000));
+    expect(codeOf(() => decompress(codec, compressed, 399_999))).toBe(ErrorCode.INVALID_RECORD);
+    await expect(decompressAsync(codec, compressed, 399_999)).rejects.toMatchObject({ code: ErrorCode.INVALID_RECORD });
   });
 
-  test('cut off anywhere, or empty, it is corrupt', () => {
-    const packed = compress(codec, payload(3000));
-    for (let length = 0; length < packed.length; length += length < 40 ? 1 : 37) {
-      const code = codeOf(() => decompress(codec, packed.subarray(0, length), mebibyte));
-      // A framed snappy stream without blocks is the empty stream.
+  test('truncated or empty input is rejected as corrupt', () => {
+    const compressed = compress(codec, payload(3000));
+    for (let length = 0; length < compressed.length; length += length < 40 ? 1 : 37) {
+      const code = codeOf(() => decompress(codec, compressed.subarray(0, length), mebibyte));
+      // A snappy header with no blocks is a valid empty stream.
       if (codec === 'snappy' && length === 16) continue;
       expect(code).toBe(ErrorCode.CORRUPT_MESSAGE);
     }
   });
 
-  test('mutations throw a protocol error or give at most the cap', () => {
+  test('mutated input throws a ProtocolError or stays within the output limit', () => {
     const random = new SeededRandom(4);
-    const packed = compress(codec, payload(3000));
+    const compressed = compress(codec, payload(3000));
     for (let round = 0; round < 3000; round++) {
-      const copy = Buffer.from(packed);
+      const copy = Buffer.from(compressed);
       for (let n = random.below(3); n >= 0; n--) copy[random.below(copy.length)] = random.below(256);
       const code = codeOf(() => expect(decompress(codec, copy, 5000).length).toBeLessThanOrEqual(5000));
       expect([undefined, ErrorCode.CORRUPT_MESSAGE, ErrorCode.INVALID_RECORD]).toContain(code);
     }
   });
 
-  test('a bomb of 512 MiB takes no more memory than the cap and a little', () => {
+  test('a 512 MiB decompression bomb is rejected with bounded memory use', () => {
     const bomb = bombs[codec]();
     expect(bomb.length).toBeLessThan(32 * mebibyte);
-    const { code, growthMebibytes } = unpackAlone(codec, bomb);
+    const { code, growthMebibytes } = decompressInChildProcess(codec, bomb);
     expect(code).toBe(ErrorCode.INVALID_RECORD);
     expect(growthMebibytes).toBeLessThan(64);
   });
 });
 
-/** The error, and what memory grew by, in a process of its own: other tests run beside this one in the same process. */
-function unpackAlone(codec: string, bomb: Buffer): { readonly code?: number; readonly growthMebibytes: number } {
+/** Decompresses in a child process, so that other tests do not affect RSS. Returns the error code and RSS growth. */
+function decompressInChildProcess(
+  codec: string,
+  bomb: Buffer,
+): { readonly code?: number; readonly growthMebibytes: number } {
   const script = `
     import { readFileSync } from 'node:fs';
     import { compress, decompress } from ${JSON.stringify(new URL('./compression.ts', import.meta.url).href)};
@@ -93,13 +99,13 @@ function unpackAlone(codec: string, bomb: Buffer): { readonly code?: number; rea
   const args = ['--conditions=source', '--input-type=module', '-e', script];
   const { stdout, stderr } = spawnSync(process.execPath, args, { input: bomb, encoding: 'utf8' });
   if (stdout === '') throw new Error(stderr);
-  return JSON.parse(stdout) as ReturnType<typeof unpackAlone>;
+  return JSON.parse(stdout) as ReturnType<typeof decompressInChildProcess>;
 }
 
 const bombSize = 512 * mebibyte;
 
-/** Small inputs that claim, or really are, 512 MiB. */
-const bombs: Record<(typeof packing)[number], () => Buffer> = {
+/** Small inputs that decompress to 512 MiB. */
+const bombs: Record<(typeof compressingCodecs)[number], () => Buffer> = {
   gzip: () => {
     const member = zlib.gzipSync(Buffer.alloc(16 * mebibyte));
     return Buffer.concat(Array<Buffer>(bombSize / (16 * mebibyte)).fill(member));
@@ -125,18 +131,18 @@ const bombs: Record<(typeof packing)[number], () => Buffer> = {
 };
 
 describe('snappy', () => {
-  test('a bare block, as some clients send it, is read', () => {
+  test('reads a raw block without Xerial framing, as some clients send it', () => {
     const bare = compress('snappy', Buffer.from('hello hello hello hello')).subarray(20);
     expect(decompress('snappy', bare, 100).toString()).toBe('hello hello hello hello');
   });
 
-  test('a claim that no block can keep is rejected before it is allocated', () => {
-    const liar = Buffer.from([0x80, 0x80, 0x80, 0x80, 0x04, 0x00, 0x61]);
-    expect(codeOf(() => decompress('snappy', liar, 2 ** 32))).toBe(ErrorCode.CORRUPT_MESSAGE);
-    expect(codeOf(() => decompress('snappy', liar, mebibyte))).toBe(ErrorCode.INVALID_RECORD);
+  test('an impossible uncompressed length is rejected before allocation', () => {
+    const block = Buffer.from([0x80, 0x80, 0x80, 0x80, 0x04, 0x00, 0x61]);
+    expect(codeOf(() => decompress('snappy', block, 2 ** 32))).toBe(ErrorCode.CORRUPT_MESSAGE);
+    expect(codeOf(() => decompress('snappy', block, mebibyte))).toBe(ErrorCode.INVALID_RECORD);
   });
 
-  test('a stream of very many tiny blocks is rejected before they are read', async () => {
+  test('a stream of many tiny blocks is rejected before decompression', async () => {
     const head = compress('snappy', Buffer.from('a')).subarray(0, 16);
     const tiny = Buffer.from([0, 0, 0, 3, 1, 0, 0x41]);
     const stream = (blocks: number): Buffer => Buffer.concat([head, ...Array<Buffer>(blocks).fill(tiny)]);
@@ -146,10 +152,10 @@ describe('snappy', () => {
     await expect(rejected).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
   });
 
-  test('block lengths of a framing that lies are corrupt', () => {
-    const packed = compress('snappy', Buffer.from('hello'));
+  test('an invalid block length in the framing is rejected as corrupt', () => {
+    const compressed = compress('snappy', Buffer.from('hello'));
     for (const length of [-1, 0, 1000, 2 ** 31 - 1]) {
-      const copy = Buffer.from(packed);
+      const copy = Buffer.from(compressed);
       copy.writeInt32BE(length, 16);
       expect(codeOf(() => decompress('snappy', copy, mebibyte))).toBe(ErrorCode.CORRUPT_MESSAGE);
     }
@@ -157,17 +163,17 @@ describe('snappy', () => {
 });
 
 describe('zstd', () => {
-  test('a window beyond 128 MiB is rejected', () => {
+  test('a window larger than 128 MiB is rejected', () => {
     const frame = Buffer.from('28b52ffd00a8010000', 'hex');
     expect(codeOf(() => decompress('zstd', frame, mebibyte))).toBe(ErrorCode.CORRUPT_MESSAGE);
   });
 
-  test('a content size that lies allocates nothing', () => {
+  test('a frame with a huge declared content size is rejected', () => {
     const frame = Buffer.from('28b52ffde000000000040000000100000061', 'hex');
     expect(codeOf(() => decompress('zstd', frame, mebibyte))).toBeDefined();
   });
 
-  test('reads frames of every size of header', () => {
+  test('reads frames with content size fields of different widths', () => {
     for (const size of [0, 1, 255, 256, 65_791, 65_792, 3_000_000]) {
       const bytes = payload(size);
       expect(decompress('zstd', zlib.zstdCompressSync(bytes), size).equals(bytes)).toBe(true);
@@ -176,9 +182,9 @@ describe('zstd', () => {
     }
   });
 
-  test('a streamed frame without a content size is read', () => {
+  test('reads a streamed frame that has no content size', () => {
     const bytes = payload(200_000);
-    const packed = zlib.zstdCompressSync(bytes, { params: { [zlib.constants.ZSTD_c_contentSizeFlag]: 0 } });
-    expect(decompress('zstd', packed, bytes.length).equals(bytes)).toBe(true);
+    const compressed = zlib.zstdCompressSync(bytes, { params: { [zlib.constants.ZSTD_c_contentSizeFlag]: 0 } });
+    expect(decompress('zstd', compressed, bytes.length).equals(bytes)).toBe(true);
   });
 });

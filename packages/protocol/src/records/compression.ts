@@ -1,7 +1,7 @@
 /**
- * Compression of record batches by codec, sync and async, with a cap on every output: no length that a peer claims is
- * allocated before it is known to be below the cap. Bytes that are not of their format throw CORRUPT_MESSAGE, bytes
- * that grow beyond the cap INVALID_RECORD. Native libraries are loaded when they are first used.
+ * Synchronous and asynchronous compression of record batches. Decompression always has an output limit, and a size that
+ * a peer declares is checked against it before allocation. Malformed input throws CORRUPT_MESSAGE, and output over the
+ * limit throws INVALID_RECORD. Native libraries are loaded on first use.
  */
 import type { Chunks } from '@tidelog/core';
 import { unreachable } from '@tidelog/core';
@@ -11,7 +11,7 @@ import { lz4Compress, lz4CompressAsync, lz4Decompress, lz4DecompressAsync } from
 import { snappyCompress, snappyCompressAsync, snappyDecompress, snappyDecompressAsync } from './compression-snappy.ts';
 import { zstdCompress, zstdCompressAsync, zstdDecompress, zstdDecompressAsync } from './compression-zstd.ts';
 
-/** Compresses on this thread. `level` is the codec's own (compression.gzip.level, compression.zstd.level). */
+/** Compresses synchronously. `level` is codec-specific (`compression.gzip.level`, `compression.zstd.level`). */
 export function compress(codec: Codec, input: Buffer | Chunks, level?: number): Buffer {
   const bytes = joined(input);
   switch (codec) {
@@ -30,7 +30,7 @@ export function compress(codec: Codec, input: Buffer | Chunks, level?: number): 
   }
 }
 
-/** Compresses on the thread pool. */
+/** Compresses asynchronously, on the thread pool where the codec supports it. */
 export async function compressAsync(codec: Codec, input: Buffer | Chunks, level?: number): Promise<Buffer> {
   const bytes = joined(input);
   switch (codec) {
@@ -49,14 +49,14 @@ export async function compressAsync(codec: Codec, input: Buffer | Chunks, level?
   }
 }
 
-/** Decompresses on this thread, at most to `maxOutputLength` bytes. Throws ProtocolError. */
+/** Decompresses synchronously. Throws a ProtocolError if the input is corrupt or exceeds `maxOutputLength` bytes. */
 export function decompress(codec: Codec, input: Buffer | Chunks, maxOutputLength: number): Buffer {
-  const bytes = decompressBriefly(codec, input, maxOutputLength);
+  const bytes = decompressShared(codec, input, maxOutputLength);
   return codec === 'gzip' || codec === 'zstd' ? Buffer.from(bytes) : bytes;
 }
 
-/** The same for a quick look: into memory that the next batch to be decompressed may take. */
-export function decompressBriefly(codec: Codec, input: Buffer | Chunks, maxOutputLength: number): Buffer {
+/** Like `decompress`, but may return a shared buffer that is valid only until the next decompression. */
+export function decompressShared(codec: Codec, input: Buffer | Chunks, maxOutputLength: number): Buffer {
   const bytes = joined(input);
   switch (codec) {
     case 'none':
@@ -74,7 +74,7 @@ export function decompressBriefly(codec: Codec, input: Buffer | Chunks, maxOutpu
   }
 }
 
-/** Decompresses on the thread pool, at most to `maxOutputLength` bytes. Rejects with ProtocolError. */
+/** Decompresses asynchronously. Rejects with a ProtocolError if the input is corrupt or exceeds `maxOutputLength`. */
 export async function decompressAsync(codec: Codec, input: Buffer | Chunks, maxOutputLength: number): Promise<Buffer> {
   const bytes = joined(input);
   switch (codec) {

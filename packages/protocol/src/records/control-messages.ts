@@ -1,7 +1,6 @@
 /**
- * The values of the quorum's control records as messages: who leads, where a snapshot begins and ends, which version of
- * KRaft and which voters (KIP-595, KIP-630, KIP-853). A message carries its own version in its first field, and is
- * encoded in it.
+ * Decodes the values of KRaft control records: leader changes, snapshot headers and footers, kraft.version and voter
+ * sets (KIP-595, KIP-630, KIP-853). The first field of each message is the version in which it is encoded.
  */
 import { Chunks } from '@tidelog/core';
 import {
@@ -25,13 +24,13 @@ export const quorumMessages = {
 export type QuorumRecordName = keyof typeof quorumMessages;
 export type QuorumMessage<Name extends QuorumRecordName> = ValueOf<(typeof quorumMessages)[Name]>;
 
-/** The message in the value of a control record. A version newer than ours is read as far as we know it. */
+/** Decodes the value of a control record. A newer version is decoded with the latest known schema. */
 export function readControlMessage<Name extends QuorumRecordName>(
   type: Name,
   value: Buffer | null,
 ): QuorumMessage<Name> {
   if (value === null || value.length < 2) {
-    throw new ProtocolError(ErrorCode.INVALID_RECORD, `${type}: a control record without a message`);
+    throw new ProtocolError(ErrorCode.INVALID_RECORD, `the value of a ${type} control record is missing or too short`);
   }
   const codec = quorumMessages[type] as Message<QuorumMessage<Name>>;
   return codec.decode(Chunks.of(value), Math.min(value.readInt16BE(0), codec.versions.max));

@@ -1,8 +1,9 @@
 /**
- * Control batches: one record each, which brokers write and consumers skip. The key says what it is; a kind that this
- * version does not know is passed over. The kinds of the quorum carry a message as value, see control-messages.ts.
+ * Builds and parses control records, which brokers write and consumers skip. The key gives the record type, and unknown
+ * types are ignored. For the values of KRaft control records, see control-messages.ts.
  *
- *   key  version i16 = 0 | type i16        value of a transaction marker  version i16 = 0 | coordinatorEpoch i32
+ *   key                        version i16 = 0 | type i16
+ *   transaction marker value   version i16 = 0 | coordinatorEpoch i32
  */
 import { buildBatch } from './batch-builder.ts';
 
@@ -28,7 +29,7 @@ export interface ControlRecordKey {
   readonly name: ControlRecordName | 'UNKNOWN';
 }
 
-/** What a control record is, by its key; undefined when the key is not one. */
+/** Parses the key of a control record. Returns undefined if the key is malformed. */
 export function readControlRecord(key: Buffer | null): ControlRecordKey | undefined {
   if (key === null || key.length < 4) return undefined;
   const version = key.readInt16BE(0);
@@ -37,7 +38,7 @@ export function readControlRecord(key: Buffer | null): ControlRecordKey | undefi
   return { version, type, name: (names.get(type) as ControlRecordName | undefined) ?? 'UNKNOWN' };
 }
 
-/** The coordinator epoch in the value of a transaction marker; undefined when the value is not one. */
+/** Parses the value of a transaction marker. Returns undefined if the value is malformed. */
 export function readEndTxnMarker(value: Buffer | null): { version: number; coordinatorEpoch: number } | undefined {
   if (value === null || value.length < 6 || value.readInt16BE(0) < 0) return undefined;
   return { version: value.readInt16BE(0), coordinatorEpoch: value.readInt32BE(2) };
@@ -53,7 +54,7 @@ export interface EndTxnMarkerInput {
   readonly timestamp: number;
 }
 
-/** The batch that ends a transaction in one partition. */
+/** Builds the control batch with the commit or abort marker that ends a transaction in one partition. */
 export function buildEndTxnMarker(input: EndTxnMarkerInput): Buffer {
   const { producerId, producerEpoch, coordinatorEpoch, committed, timestamp } = input;
   const value = Buffer.alloc(6);
@@ -79,11 +80,11 @@ export interface ControlBatchInput {
   readonly baseOffset?: number | undefined;
   readonly partitionLeaderEpoch?: number | undefined;
   readonly timestamp: number;
-  /** In the order they are appended; usually one. */
+  /** The control records in append order. Most batches have one. */
   readonly records: readonly ControlRecordInput[];
 }
 
-/** A control batch of the quorum: leader change, snapshot header or footer, kraft version, voters. */
+/** Builds a KRaft control batch: leader change, snapshot header or footer, kraft.version or voter set. */
 export function buildControlBatch(input: ControlBatchInput): Buffer {
   const { timestamp } = input;
   return buildBatch({
@@ -94,7 +95,7 @@ export function buildControlBatch(input: ControlBatchInput): Buffer {
   });
 }
 
-/** The key of a control record. */
+/** Encodes the key for a control record type. */
 export function controlRecordKey(name: ControlRecordName): Buffer {
   const key = Buffer.alloc(4);
   key.writeInt16BE(ControlRecordType[name], 2);

@@ -18,7 +18,7 @@ function golden(name: string, client = 'java'): Buffer {
   return readFileSync(new URL(`testdata/${client}-${name}.bin`, import.meta.url));
 }
 
-/** The hundred records in each of the codecs' files. */
+/** Returns the 100 records that each `java-<codec>.bin` file contains. */
 function hundred(): RecordInput[] {
   const key = (text: string): Buffer => Buffer.from(text);
   const records: RecordInput[] = [
@@ -53,12 +53,12 @@ function values(bytes: Buffer): unknown[] {
   }));
 }
 
-describe.each(codecs)('%s batch of the Java client', (codec) => {
+describe.each(codecs)('a %s batch written by the Java client', (codec) => {
   const bytes = golden(codec);
   const chunks = Chunks.of(bytes);
   const header = must(readBatchHeader(chunks));
 
-  test('has the header that was asked for', () => {
+  test('has the expected header fields', () => {
     expect(header).toMatchObject({
       baseOffset: 4294967300,
       partitionLeaderEpoch: 9,
@@ -77,7 +77,7 @@ describe.each(codecs)('%s batch of the Java client', (codec) => {
     expect(verifyCrc(chunks, 0, header)).toBe(true);
   });
 
-  test('holds the records that were put in', () => {
+  test('contains the expected records', () => {
     const expected = hundred().map(({ timestamp, key, value, headers = [] }, i) => ({
       offset: 4294967300 + i,
       timestamp,
@@ -88,13 +88,13 @@ describe.each(codecs)('%s batch of the Java client', (codec) => {
     expect(values(bytes)).toEqual(expected);
   });
 
-  test('is valid, and says its largest timestamp', () => {
+  test('passes validation, which reports its largest timestamp', () => {
     const result = validateRecords(chunks, header, { requireKeys: false, maxBytes: 1 << 20 });
     expect(result).toEqual({ error: ErrorCode.NONE, detail: '', recordErrors: [], maxTimestamp: 1700000100000 });
   });
 });
 
-test('an uncompressed batch is built byte by byte as the Java client builds it', () => {
+test('buildBatch produces the same uncompressed bytes as the Java client', () => {
   const built = buildBatch({
     baseOffset: 4294967300,
     partitionLeaderEpoch: 9,
@@ -107,13 +107,13 @@ test('an uncompressed batch is built byte by byte as the Java client builds it',
   expect(built.equals(golden('none'))).toBe(true);
 });
 
-test.each(codecs.slice(1))('a %s batch of several blocks is read whole', (codec) => {
+test.each(codecs.slice(1))('reads a %s batch that spans several compression blocks', (codec) => {
   const records = values(golden(`large-${codec}`)) as { offset: number; value: Buffer }[];
   expect(records.length).toBe(300);
   for (const { offset, value } of records) expect(value.equals(Buffer.alloc(1000, 97 + (offset % 26)))).toBe(true);
 });
 
-test.each(codecs.slice(1))('a %s batch of librdkafka is valid and read', (codec) => {
+test.each(codecs.slice(1))('validates and reads a %s batch written by librdkafka', (codec) => {
   const bytes = Chunks.of(golden(codec, 'librdkafka'));
   const header = must(readBatchHeader(bytes));
   expect([header.codec, verifyCrc(bytes, 0, header)]).toEqual([codec, true]);
@@ -126,7 +126,7 @@ test.each(codecs.slice(1))('a %s batch of librdkafka is valid and read', (codec)
   expect(must(records[7]).headers).toEqual([{ key: Buffer.from('a'), value: Buffer.from('1') }]);
 });
 
-test.each(['none', 'gzip'])('a %s batch of kafkajs is valid and read', (codec) => {
+test.each(['none', 'gzip'])('validates and reads a %s batch written by kafkajs', (codec) => {
   const bytes = Chunks.of(golden(codec, 'kafkajs'));
   const header = must(readBatchHeader(bytes));
   expect([header.producerId, header.producerEpoch, header.baseSequence, header.lastSequence]).toEqual([-1, 0, 0, -1]);
@@ -137,7 +137,7 @@ test.each(['none', 'gzip'])('a %s batch of kafkajs is valid and read', (codec) =
 });
 
 test.each(['kafkajs-none', 'kafkajs-gzip', 'librdkafka-snappy', 'java-large-lz4', 'java-large-zstd'])(
-  'the header that a client sends is accepted: %s',
+  'accepts the batch header of a real client: %s',
   (name) => {
     const [client, ...rest] = name.split('-');
     const bytes = golden(rest.join('-'), must(client));
@@ -147,7 +147,7 @@ test.each(['kafkajs-none', 'kafkajs-gzip', 'librdkafka-snappy', 'java-large-lz4'
   },
 );
 
-test('with LogAppendTime the header has the time of every record', () => {
+test('with LogAppendTime every record has the timestamp from the batch header', () => {
   const bytes = golden('log-append-time');
   expect(must(readBatchHeader(Chunks.of(bytes))).timestampType).toBe('LogAppendTime');
   expect(values(bytes)).toMatchObject([
@@ -156,7 +156,7 @@ test('with LogAppendTime the header has the time of every record', () => {
   ]);
 });
 
-test('transaction markers are the Java client’s, byte by byte', () => {
+test('transaction markers match those of the Java client byte for byte', () => {
   const common = { partitionLeaderEpoch: 3, producerId: 4000, producerEpoch: 5 };
   const commit = { ...common, baseOffset: 17, timestamp: 1700000000000, coordinatorEpoch: 11, committed: true };
   const abort = { ...common, baseOffset: 18, timestamp: 1700000000001, coordinatorEpoch: 12, committed: false };
@@ -173,7 +173,7 @@ test.each([
   ['voters', 'KRAFT_VOTERS', 102, 4],
   ['snapshot-header', 'SNAPSHOT_HEADER', 0, 5],
   ['snapshot-footer', 'SNAPSHOT_FOOTER', 9, 5],
-] as const)('%s is the Java client’s, byte by byte', (file, type, baseOffset, milli) => {
+] as const)('the %s control batch matches the Java one byte for byte', (file, type, baseOffset, milli) => {
   const bytes = golden(file);
   const [record] = [...recordsOf(Chunks.of(bytes))];
   const { key, value } = must(record);
@@ -187,7 +187,7 @@ test.each([
   expect(built.toString('hex')).toBe(bytes.toString('hex'));
 });
 
-test('the messages of the quorum say what the Java client wrote', () => {
+test('decodes the KRaft control records written by the Java client', () => {
   const messageOf = (file: string): Buffer | null => must([...recordsOf(Chunks.of(golden(file)))][0]).value;
   expect(readControlMessage('LEADER_CHANGE', messageOf('leader-change'))).toMatchObject({
     leaderId: 2,

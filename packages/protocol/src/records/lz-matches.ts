@@ -1,10 +1,10 @@
 /**
- * Finds repetitions in a block of at most 64 KiB, greedily, by a table of where four bytes were seen last: what the
- * writers of LZ4 and snappy share. No match begins in the last twelve bytes or reaches into the last five, as LZ4 asks.
+ * A greedy match finder for blocks of up to 64 KiB, shared by the LZ4 and snappy encoders. It uses a hash table of the
+ * last position of each 4-byte sequence. As LZ4 requires, no match starts in the last 12 bytes or covers the last 5.
  */
 
 export interface Match {
-  /** Where the bytes begin that no match has covered. */
+  /** The start of the literal bytes that precede the match. */
   readonly literals: number;
   readonly at: number;
   readonly length: number;
@@ -16,7 +16,7 @@ const lastMatchStart = 12;
 const lastLiterals = 5;
 const tableBits = 13;
 
-/** Calls back with each match; returns where the literals behind the last one begin. */
+/** Calls `onMatch` for each match. Returns the start of the literals after the last match. */
 export function findMatches(block: Buffer, onMatch: (match: Match) => void): number {
   const seen = new Uint16Array(1 << tableBits);
   const end = block.length - lastLiterals;
@@ -28,7 +28,7 @@ export function findMatches(block: Buffer, onMatch: (match: Match) => void): num
     const before = seen[slot] as number;
     seen[slot] = at;
     if (block.readUInt32LE(before) !== word) {
-      // Bytes that do not compress are passed over faster and faster.
+      // Increase the step size while no matches are found, to skip incompressible data quickly.
       at += 1 + (misses++ >> 6);
       continue;
     }

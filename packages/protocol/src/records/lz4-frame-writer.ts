@@ -1,6 +1,6 @@
 /**
- * Writes LZ4 frames where lz4-napi is not installed: blocks of 64 KiB that stand alone, without checksums, as Kafka's
- * clients write them. The format is drawn in lz4-frame.ts.
+ * A fallback LZ4 frame encoder for when lz4-napi is not installed. Like Kafka's clients, it writes independent 64 KiB
+ * blocks without checksums. See lz4-frame.ts for the format.
  */
 import { findMatches } from './lz-matches.ts';
 import { xxhash32 } from './xxhash32.ts';
@@ -15,9 +15,9 @@ export function writeLz4Frame(bytes: Buffer): Buffer {
   const pieces: Buffer[] = [header];
   for (let at = 0; at < bytes.length; at += blockSize) {
     const block = bytes.subarray(at, at + blockSize);
-    const packed = writeBlock(block);
-    const isSmaller = packed.length < block.length;
-    pieces.push(uint32(isSmaller ? packed.length : block.length + uncompressedBit), isSmaller ? packed : block);
+    const compressed = writeBlock(block);
+    const isSmaller = compressed.length < block.length;
+    pieces.push(uint32(isSmaller ? compressed.length : block.length + uncompressedBit), isSmaller ? compressed : block);
   }
   return Buffer.concat([...pieces, uint32(0)]);
 }
@@ -30,7 +30,7 @@ function writeBlock(block: Buffer): Buffer {
     for (; left >= 255; left -= 255) out[to++] = 255;
     out[to++] = left;
   };
-  /** A token with its literals; `match` is what its second half says. */
+  /** Writes a token and its literals. `match` is the match length for the token's low four bits. */
   const writeLiterals = (from: number, end: number, match: number): void => {
     const length = end - from;
     out[to++] = (Math.min(length, 15) << 4) | Math.min(match, 15);

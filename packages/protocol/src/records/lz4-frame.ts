@@ -1,8 +1,9 @@
 /**
- * Reads LZ4 frames (format 1.6): blocks that stand alone or lean on each other, with and without checksums and content
- * size. Written by hand because the library can neither bound its output nor, measured here, keep up: on JSON it reads
- * 0.2 GB/s, this 1 GB/s. The tokens are added up first, so that what is allocated is what is needed, and below the cap.
- * Rejects dictionaries, reserved bits, a checksum that is wrong, and bytes behind the frame.
+ * Decodes LZ4 frames (format 1.6) with independent or linked blocks and optional checksums and content size. It rejects
+ * dictionaries, reserved bits, invalid checksums and trailing bytes.
+ *
+ * lz4-napi is not used because it cannot limit its output and is slower: 0.2 GB/s on JSON, against 1 GB/s here. A first
+ * pass over the tokens computes the exact output size, which is checked against the limit before allocation.
  *
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
@@ -22,7 +23,7 @@ const flags = {
   rejected: 0x03,
 } as const;
 const minMatch = 4;
-/** From here on a native copy beats a loop. */
+/** Above this length, a native copy is faster than a byte loop. */
 const nativeCopy = 40;
 
 interface Block {
@@ -39,43 +40,47 @@ interface Frame {
   readonly contentChecksum: number | undefined;
 }
 
-/** The content of a frame of at most `maxOutputLength` bytes. Throws ProtocolError. */
+/** Decompresses a frame. Throws a ProtocolError if it is corrupt or its content exceeds `maxOutputLength` bytes. */
 export function readLz4Frame(bytes: Buffer, maxOutputLength: number): Buffer {
   const { isIndependent, maxBlock, blocks, contentSize, contentChecksum } = readFrame(bytes);
   let length = 0;
   for (const block of blocks) {
     const content = block.isCompressed ? contentLengthOf(bytes, block) : block.end - block.start;
-    if (content > maxBlock) throw corrupt(codec, `a block of ${content} bytes where ${maxBlock} are the most`);
+    if (content > maxBlock) throw corrupt(codec, `block size ${content} exceeds the frame's maximum of ${maxBlock}`);
     length += content;
     if (length > maxOutputLength) throw tooLarge(codec, maxOutputLength);
   }
-  if (contentSize !== undefined && contentSize !== length) throw corrupt(codec, `${length} bytes, not ${contentSize}`);
+  if (contentSize !== undefined && contentSize !== length)
+    throw corrupt(codec, `content size is ${length} bytes, expected ${contentSize}`);
   const out = Buffer.allocUnsafe(length);
   let at = 0;
   for (const block of blocks) {
     if (block.isCompressed) at = expand(bytes, block, out, { at, oldest: isIndependent ? at : 0 });
     else at += bytes.copy(out, at, block.start, block.end);
   }
-  if (contentChecksum !== undefined && xxhash32(out) !== contentChecksum) throw corrupt(codec, 'content checksum');
+  if (contentChecksum !== undefined && xxhash32(out) !== contentChecksum)
+    throw corrupt(codec, 'content checksum mismatch');
   return out;
 }
 
-/** Whether the blocks of the frame at `at`, which has been read before, lean on each other. */
+/** Returns true if the frame at position `at` has linked blocks. The frame must already be validated. */
 export function hasLinkedBlocks(bytes: Chunks, at: number): boolean {
   return (bytes.contiguous(at + 4, 1).readUInt8(0) & flags.independent) === 0;
 }
 
 function readFrame(bytes: Buffer): Frame {
-  if (bytes.length < 7 || bytes.readUInt32LE(0) !== frameMagic) throw corrupt(codec, 'not a frame');
+  if (bytes.length < 7 || bytes.readUInt32LE(0) !== frameMagic) throw corrupt(codec, 'missing frame magic number');
   const flag = bytes[4] as number;
   const descriptor = bytes[5] as number;
   const sizeCode = descriptor >> 4;
-  if (flag >> 6 !== 1 || (flag & flags.rejected) !== 0) throw corrupt(codec, `frame flags ${flag}`);
-  if (sizeCode < 4 || sizeCode > 7 || (descriptor & 0x0f) !== 0) throw corrupt(codec, `block descriptor ${descriptor}`);
+  if (flag >> 6 !== 1 || (flag & flags.rejected) !== 0) throw corrupt(codec, `unsupported frame flags ${flag}`);
+  if (sizeCode < 4 || sizeCode > 7 || (descriptor & 0x0f) !== 0)
+    throw corrupt(codec, `invalid block descriptor ${descriptor}`);
   const hasContentSize = (flag & flags.contentSize) !== 0;
   const start = hasContentSize ? 15 : 7;
-  if (bytes.length < start) throw corrupt(codec, 'cut off in the header');
-  if (((xxhash32(bytes, 4, start - 1) >>> 8) & 0xff) !== bytes[start - 1]) throw corrupt(codec, 'header checksum');
+  if (bytes.length < start) throw corrupt(codec, 'truncated frame header');
+  if (((xxhash32(bytes, 4, start - 1) >>> 8) & 0xff) !== bytes[start - 1])
+    throw corrupt(codec, 'header checksum mismatch');
   const contentSize = hasContentSize ? Number(bytes.readBigUInt64LE(6)) : undefined;
   const blocks: Block[] = [];
   const trailer = (flag & flags.blockChecksum) === 0 ? 0 : 4;
@@ -86,23 +91,23 @@ function readFrame(bytes: Buffer): Frame {
     at += 4;
     if (word === 0) break;
     const end = at + (word % uncompressedBit);
-    if (end - at > maxBlock || end + trailer > bytes.length) throw corrupt(codec, `a block of ${end - at} bytes`);
-    if (trailer > 0 && xxhash32(bytes, at, end) !== uint32(bytes, end)) throw corrupt(codec, 'block checksum');
+    if (end - at > maxBlock || end + trailer > bytes.length) throw corrupt(codec, `invalid block size ${end - at}`);
+    if (trailer > 0 && xxhash32(bytes, at, end) !== uint32(bytes, end)) throw corrupt(codec, 'block checksum mismatch');
     blocks.push({ start: at, end, isCompressed: word < uncompressedBit });
     at = end + trailer;
   }
   const hasChecksum = (flag & flags.contentChecksum) !== 0;
   const contentChecksum = hasChecksum ? uint32(bytes, at) : undefined;
-  if (at + (hasChecksum ? 4 : 0) !== bytes.length) throw corrupt(codec, 'bytes follow the frame');
+  if (at + (hasChecksum ? 4 : 0) !== bytes.length) throw corrupt(codec, 'unexpected bytes after the frame');
   return { isIndependent: (flag & flags.independent) !== 0, maxBlock, blocks, contentSize, contentChecksum };
 }
 
 function uint32(bytes: Buffer, at: number): number {
-  if (at + 4 > bytes.length) throw corrupt(codec, 'cut off');
+  if (at + 4 > bytes.length) throw corrupt(codec, 'truncated frame');
   return bytes.readUInt32LE(at);
 }
 
-/** How long a compressed block becomes, by its tokens, all of which lie inside it. */
+/** Computes the decompressed size of a block from its tokens. Throws if they overrun the block. */
 function contentLengthOf(bytes: Buffer, { start, end }: Block): number {
   let length = 0;
   for (let at = start; at < end;) {
@@ -122,17 +127,17 @@ function contentLengthOf(bytes: Buffer, { start, end }: Block): number {
     length += match;
     if (at >= end) break;
   }
-  throw corrupt(codec, 'a block that does not end with literals');
+  throw corrupt(codec, 'a block does not end with literals');
 }
 
-/** Where a block begins in the output, and how far back its matches may reach. */
-interface Place {
+/** The output position of a block, and the earliest position that its matches may reference. */
+interface OutputWindow {
   readonly at: number;
   readonly oldest: number;
 }
 
-/** Decompresses a block that was measured to `at` in `out`, and returns where it ends there. */
-function expand(bytes: Buffer, { start, end }: Block, out: Buffer, { at, oldest }: Place): number {
+/** Decompresses a block, already checked by `contentLengthOf`, into `out`. Returns the end position in `out`. */
+function expand(bytes: Buffer, { start, end }: Block, out: Buffer, { at, oldest }: OutputWindow): number {
   let to = at;
   for (let from = start; from < end;) {
     const token = bytes[from++] as number;
@@ -154,13 +159,14 @@ function expand(bytes: Buffer, { start, end }: Block, out: Buffer, { at, oldest 
     if (match === 15 + minMatch) {
       for (let more = 255; more === 255; match += more) more = bytes[from++] as number;
     }
-    if (distance === 0 || distance > to - oldest) throw corrupt(codec, `a match ${distance} bytes back at ${to}`);
+    if (distance === 0 || distance > to - oldest)
+      throw corrupt(codec, `invalid match distance ${distance} at output position ${to}`);
     to = repeat(out, to, distance, match);
   }
   return to;
 }
 
-/** Copies `length` bytes from `distance` back, which may overlap what is being written. */
+/** Copies `length` bytes from `distance` bytes earlier. The source and destination may overlap. */
 function repeat(out: Buffer, to: number, distance: number, length: number): number {
   const stop = to + length;
   let at = to;
@@ -171,7 +177,7 @@ function repeat(out: Buffer, to: number, distance: number, length: number): numb
       return stop;
     }
     if (distance >= nativeCopy) {
-      // What was copied is there to be copied again: the run doubles.
+      // Each copy extends the source, so the length of the next copy can double.
       for (let run = distance; at < stop; run += run) {
         const n = Math.min(run, stop - at);
         out.copyWithin(at, from, from + n);

@@ -1,18 +1,18 @@
 /**
- * How large a piece of memory node:zlib takes at a time for its output. One that is as large as the output saves the
- * joining of many and the most of a large one, which the result would keep.
+ * Chooses the output `chunkSize` for node:zlib. A chunk close to the output size avoids both concatenating many small
+ * chunks and retaining the unused part of a large one.
  */
-const least = 64;
-/** A peer may say less than comes, and each piece costs. */
-const leastClaimed = 16 * 1024;
-const most = 1024 * 1024;
+const minChunk = 64;
+/** The minimum chunk for decompression, because a peer can understate the size and each chunk has overhead. */
+const minDecompressionChunk = 16 * 1024;
+const maxChunk = 1024 * 1024;
 
-/** For the output of a compression: hardly ever more than the input. */
-export function chunkForPacked({ length }: Buffer): number {
-  return Math.min(Math.max(length, least), most);
+/** Returns the chunk size for compression, whose output is rarely larger than its input. */
+export function compressionChunkSize({ length }: Buffer): number {
+  return Math.min(Math.max(length, minChunk), maxChunk);
 }
 
-/** For the output of a decompression that claims to become so many bytes. */
-export function chunkForClaimed(bytes: number): number {
-  return Math.min(Math.max(bytes, leastClaimed), most);
+/** Returns the chunk size for decompression, given the declared output size. */
+export function decompressionChunkSize(bytes: number): number {
+  return Math.min(Math.max(bytes, minDecompressionChunk), maxChunk);
 }

@@ -1,7 +1,7 @@
 /**
- * What a broker writes into a batch that somebody else made: the offset and the leader epoch, which lie outside the
- * crc, and the timestamps, which lie inside. Everything happens in place, through the borders of pieces. The header
- * that was read before keeps the old values.
+ * Updates the header fields that a broker assigns in a produced batch: the base offset and leader epoch, which the CRC
+ * does not cover, and the timestamp fields, which it does. The bytes are modified in place, across chunk boundaries. A
+ * previously parsed BatchHeader keeps its old values.
  */
 import { assert, crc32cOf, type Chunks } from '@tidelog/core';
 import { attributeBits, batchHeaderLength, crcStart, type BatchHeader, type TimestampType } from './batch-header.ts';
@@ -13,20 +13,20 @@ export interface BatchAssignment {
 
 export interface BatchTimestamps {
   readonly timestampType: TimestampType;
-  /** Milliseconds. With LogAppendTime this is the time of every record. */
+  /** In Unix milliseconds. With LogAppendTime this is the timestamp of every record. */
   readonly maxTimestamp: number;
 }
 
-/** True when the stored crc is that of the bytes; false too when the batch is not all there. */
+/** Returns true if the batch is complete and its stored CRC matches its contents. */
 export function verifyCrc(bytes: Chunks, at: number, header: BatchHeader): boolean {
   const end = at + header.sizeInBytes;
   if (header.sizeInBytes < batchHeaderLength || end > bytes.byteLength) return false;
   return crc32cOf(bytes, at + crcStart, end) === header.crc;
 }
 
-/** Gives a batch its place in the log. */
+/** Sets the base offset and partition leader epoch of a batch in place. */
 export function patchBatch(bytes: Chunks, at: number, { baseOffset, partitionLeaderEpoch }: BatchAssignment): void {
-  assert(Number.isSafeInteger(baseOffset) && baseOffset >= 0, () => `base offset ${baseOffset}`);
+  assert(Number.isSafeInteger(baseOffset) && baseOffset >= 0, () => `invalid base offset ${baseOffset}`);
   const high = Math.floor(baseOffset / 0x1_0000_0000);
   let start = at;
   for (const piece of bytes.pieces) {
@@ -47,7 +47,7 @@ export function patchBatch(bytes: Chunks, at: number, { baseOffset, partitionLea
   bytes.patch(at + 12, scratch.subarray(8));
 }
 
-/** Sets timestamp type and largest timestamp, and the crc that follows from them, which it returns. */
+/** Sets the timestamp type and maximum timestamp in place, then updates the CRC and returns it. */
 export function patchTimestamps(bytes: Chunks, at: number, header: BatchHeader, timestamps: BatchTimestamps): number {
   const { timestampType, maxTimestamp } = timestamps;
   const others = header.attributes & ~attributeBits.logAppendTime;

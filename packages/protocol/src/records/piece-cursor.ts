@@ -1,6 +1,6 @@
 /**
- * Walks once through the pieces of a `Chunks`, so that cutting n batches or records out of p pieces costs n + p and not
- * n times p: what a peer sends one byte per packet must not become quadratic work.
+ * A forward-only cursor over the pieces of a `Chunks`. Slicing n batches or records from p pieces costs O(n + p) rather
+ * than O(n * p), so a peer that sends one byte per packet cannot cause quadratic work.
  */
 import { assert, Chunks } from '@tidelog/core';
 
@@ -18,23 +18,23 @@ export class PieceCursor {
     this.skip(start);
   }
 
-  /** Bytes between here and the end. */
+  /** The number of bytes remaining. */
   get left(): number {
     return this.#left;
   }
 
-  /** The piece that the cursor stands in; empty at the end. */
+  /** The current piece, or an empty buffer at the end. */
   get piece(): Buffer {
     return this.#pieces[this.#index] ?? nothing;
   }
 
-  /** The place in that piece. */
+  /** The position within the current piece. */
   get at(): number {
     return this.#at;
   }
 
   skip(length: number): void {
-    assert(length >= 0 && length <= this.#left, () => `${length} bytes of ${this.#left}`);
+    assert(length >= 0 && length <= this.#left, () => `cannot skip ${length} bytes: ${this.#left} remain`);
     this.#left -= length;
     let at = this.#at + length;
     while (this.#index < this.#pieces.length && at >= this.piece.length) {
@@ -44,7 +44,7 @@ export class PieceCursor {
     this.#at = at;
   }
 
-  /** The next `length` bytes, sharing memory. */
+  /** Returns the next `length` bytes without copying them, and advances the cursor. */
   take(length: number): Chunks {
     const out: Buffer[] = [];
     for (let wanted = length; wanted > 0;) {
@@ -57,7 +57,7 @@ export class PieceCursor {
     return Chunks.from(out);
   }
 
-  /** The next `length` bytes, or all that are left, as one buffer; the cursor stays. */
+  /** Returns up to `length` bytes as one buffer without advancing the cursor. */
   peek(length: number): Buffer {
     const { piece } = this;
     if (this.#at + length <= piece.length) return piece.subarray(this.#at, this.#at + length);

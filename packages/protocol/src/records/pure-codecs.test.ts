@@ -1,4 +1,4 @@
-/** What stands in for the native libraries gives what they read, and reads what they give. */
+/** Tests that the pure JavaScript LZ4 and snappy codecs interoperate with the native libraries. */
 import { SeededRandom } from '@tidelog/core';
 import * as lz4 from 'lz4-napi';
 import * as snappy from 'snappy';
@@ -21,7 +21,7 @@ const inputs = [
   Buffer.concat([noise(300), text(5000), noise(90)]),
 ];
 
-test('LZ4 frames read back, here and with the library', async () => {
+test('frames from the JavaScript LZ4 encoder are read by both decoders', async () => {
   for (const input of [...inputs, text(300_000)]) {
     const frame = writeLz4Frame(input);
     expect(readLz4Frame(frame, input.length).equals(input)).toBe(true);
@@ -30,7 +30,7 @@ test('LZ4 frames read back, here and with the library', async () => {
   expect(writeLz4Frame(text(300_000)).length).toBeLessThan(200_000);
 });
 
-test('snappy blocks read back, here and with the library', () => {
+test('the JavaScript and native snappy codecs read the blocks of each other', () => {
   for (const input of inputs) {
     const block = writeSnappyBlock(input);
     expect(readSnappyBlock(block, input.length).equals(input)).toBe(true);
@@ -39,7 +39,7 @@ test('snappy blocks read back, here and with the library', () => {
   }
 });
 
-test('damaged snappy blocks are rejected, or give as much as they claim', () => {
+test('a corrupt snappy block is rejected or decodes to its declared length', () => {
   const input = text(2000);
   const block = writeSnappyBlock(input);
   for (let i = 0; i < 2000; i++) {

@@ -1,7 +1,7 @@
 /**
- * Steps over the records of a batch and shows the current one as numbers: nothing is allocated per record. Unlike the
- * walk of validate-records.ts it reads batches that a log gave back, where compaction has left gaps between offsets. It
- * still believes no length: whatever does not fit throws INVALID_RECORD.
+ * Iterates over the records of a batch without allocating, exposing the current record as positions and lengths. Unlike
+ * the validation in validate-records.ts, it accepts the offset gaps of compacted batches. Every length is still
+ * bounds-checked, and a malformed record throws INVALID_RECORD.
  *
  *   record  length | attributes | timestampDelta | offsetDelta | keyLength key | valueLength value | count headers
  *           varint   int8         varlong          varint        varint, -1 = null for both          varint
@@ -10,15 +10,15 @@ import { ErrorCode, ProtocolError } from '../errors.ts';
 import type { BatchHeader } from './batch-header.ts';
 import { malformedVarint, readVarint, readVarlong, type VarintCursor } from './varint.ts';
 
-/** A common record has at most so many bytes before its key. */
-const maxCommonHead = 9;
-/** In a varint as it stands: it has more than two bytes, or the number is negative. */
+/** The maximum number of bytes before the key in a record that the fast path can read. */
+const maxFastPathHead = 9;
+/** Bit masks for a raw (zigzag) varint: it has more than two bytes, or it may also be negative. */
 const tooLong = 0x4000;
 const tooLongOrNegative = 0x4001;
-/** The length of a field that no common record has: it ends behind any record. */
-const endless = 0x3fff_ffff;
+/** A sentinel length that overruns any record, which forces the slow path. */
+const invalidLength = 0x3fff_ffff;
 
-/** Its private fields stand first (ARCHITECTURE.md, "The process"). */
+/** Private fields come first to keep V8's fast properties (see docs/design/process.md). */
 export class RecordCursor {
   readonly #position: VarintCursor = { at: 0 };
   readonly #header: BatchHeader;
@@ -28,11 +28,11 @@ export class RecordCursor {
   readonly bytes: Buffer;
   offset = -1;
   timestamp = -1;
-  /** Where the record begins, its length included, and where it ends. */
+  /** The start of the current record, including its length prefix. `end` is the position after the record. */
   start = 0;
   end = 0;
   keyAt = 0;
-  /** -1 for null. */
+  /** The key length in bytes, or -1 for a null key. */
   keyLength = -1;
   valueAt = 0;
   valueLength = -1;
@@ -46,26 +46,26 @@ export class RecordCursor {
     this.#left = header.recordCount;
   }
 
-  /** Steps to the next record; false behind the last one, where the bytes must end too. */
+  /** Advances to the next record. Returns false after the last one, or throws if there are trailing bytes. */
   next(): boolean {
     const { bytes } = this;
     if (this.#left <= 0) {
-      if (this.end !== bytes.length) throw invalid(`${bytes.length - this.end} bytes follow the last record`);
+      if (this.end !== bytes.length) throw invalid(`${bytes.length - this.end} unexpected bytes after the last record`);
       return false;
     }
     this.#left--;
     this.start = this.end;
-    if (!this.#isCommon()) this.#readAny();
+    if (!this.#tryReadFast()) this.#readSlow();
     return true;
   }
 
   /**
-   * Reads a record whose numbers all have one or two bytes and that has no headers: nearly every one, in a third of the
-   * time. False for any other, good or bad.
+   * The fast path, for a record with no headers whose varints all have one or two bytes. It covers nearly all records
+   * and is three times as fast. Returns false for any other record, valid or not.
    */
-  #isCommon(): boolean {
+  #tryReadFast(): boolean {
     const { bytes, start } = this;
-    if (start + maxCommonHead > bytes.length) return false;
+    if (start + maxFastPathHead > bytes.length) return false;
     let at = start;
     const length = shortVarint(bytes, at);
     at += sizeOfShort(length);
@@ -93,12 +93,12 @@ export class RecordCursor {
     return true;
   }
 
-  #readAny(): void {
+  #readSlow(): void {
     const { bytes } = this;
     this.#position.at = this.start;
     const length = this.#varint(bytes.length);
     const end = this.#position.at + length;
-    if (length < 0 || end > bytes.length) throw invalid(`a record of ${length} bytes at ${this.start}`);
+    if (length < 0 || end > bytes.length) throw invalid(`invalid record length ${length} at position ${this.start}`);
     this.end = end;
     this.#position.at++;
     this.#times(end);
@@ -108,15 +108,16 @@ export class RecordCursor {
     this.valueAt = this.#skip(this.valueLength, end);
     this.headerCount = this.#varint(end);
     this.headersAt = this.#position.at;
-    if (this.headerCount === 0 ? this.headersAt !== end : this.headerCount < 0) throw invalid('wrong header count');
+    if (this.headerCount === 0 ? this.headersAt !== end : this.headerCount < 0)
+      throw invalid('invalid record header count');
   }
 
-  /** The current key, sharing memory. */
+  /** Returns the key of the current record without copying it. */
   key(): Buffer | null {
     return this.keyLength < 0 ? null : this.bytes.subarray(this.keyAt, this.keyAt + this.keyLength);
   }
 
-  /** The current value, sharing memory. */
+  /** Returns the value of the current record without copying it. */
   value(): Buffer | null {
     return this.valueLength < 0 ? null : this.bytes.subarray(this.valueAt, this.valueAt + this.valueLength);
   }
@@ -131,7 +132,7 @@ export class RecordCursor {
       delta = (group >>> 1) ^ -(group & 1);
     } else {
       delta = readVarlong(bytes, this.#position, end);
-      if (delta === malformedVarint) throw invalid('the timestamp delta is not a varlong');
+      if (delta === malformedVarint) throw invalid('malformed timestamp delta in a record');
     }
     this.#setTimes(delta, this.#varint(end));
   }
@@ -151,25 +152,25 @@ export class RecordCursor {
       }
     }
     const value = readVarint(this.bytes, this.#position, end);
-    if (value === malformedVarint) throw invalid('not a varint');
+    if (value === malformedVarint) throw invalid('malformed varint in a record');
     return value;
   }
 
   #length(end: number): number {
     const length = this.#varint(end);
-    if (length < -1) throw invalid(`a length of ${length}`);
+    if (length < -1) throw invalid(`invalid key or value length ${length}`);
     return length;
   }
 
   #skip(length: number, end: number): number {
     const at = this.#position.at;
     if (length > 0) this.#position.at = at + length;
-    if (this.#position.at > end) throw invalid('a field leaves its record');
+    if (this.#position.at > end) throw invalid('a key or value extends past the end of its record');
     return at;
   }
 }
 
-/** A varint of one byte or two as it stands; for any other, `tooLong` is set in what comes back. */
+/** Reads a one- or two-byte varint without zigzag decoding. For any other varint the result has `tooLong` set. */
 function shortVarint(bytes: Buffer, at: number): number {
   const low = bytes[at] as number;
   if (low < 0x80) return low;
@@ -179,10 +180,10 @@ function shortVarint(bytes: Buffer, at: number): number {
 
 const sizeOfShort = (raw: number): number => (raw < 0x80 ? 1 : 2);
 
-/** -1 for null. */
+/** Decodes a raw short varint as a length. Returns -1 for null, or a sentinel that forces the slow path. */
 function shortLength(raw: number): number {
   if ((raw & tooLongOrNegative) === 0) return raw >>> 1;
-  return raw === 1 ? -1 : endless;
+  return raw === 1 ? -1 : invalidLength;
 }
 
 function invalid(detail: string): ProtocolError {

@@ -1,44 +1,42 @@
 /**
- * Walks the records of a batch without making anything of them: enough to know that the bytes are as many records as
- * the header declares, in order, and to learn the smallest and the largest timestamp. It runs over every uncompressed
- * batch that a client sends, so it has two speeds.
+ * Scans the records of a batch without materializing them. It checks their structure, count and offset order, and finds
+ * the minimum and maximum timestamps. Every produced batch is scanned, so there are two paths:
  *
- *   walkRun       the common record (short lengths, no headers, the expected offset) in a handful of compares;
- *                 anything else, good or bad, is left to
- *   walkRecord    which alone knows the rules and alone complains.
+ *   walkRun      the fast path for typical records: short lengths, no headers and the expected offset delta
+ *   walkRecord   the slow path for all other records, which implements the full rules and reports errors
  *
- * A record that crosses the end of a piece is put together from the pieces it touches, and only that one is copied.
+ * Only a record that spans a chunk boundary is copied.
  */
 import type { Chunks } from '@tidelog/core';
 import { PieceCursor } from './piece-cursor.ts';
 import { malformedVarint, readVarint, readVarlong, type VarintCursor } from './varint.ts';
 
-/** The largest head that the quick walk reads before it checks anything: from the length to the length of the key. */
+/** The most bytes that the fast path reads without a bounds check: from the record length to the key length. */
 const maxQuickHead = 12;
-/** Attributes, two deltas, two lengths and the count of headers, a byte each. */
+/** One byte each for the attributes, the two deltas, the key and value lengths, and the header count. */
 const minRecordLength = 6;
-/** The lengths of a key and a value. */
+/** The minimum size of a record header: one byte each for the key length and the value length. */
 const minHeaderLength = 2;
-/** In two groups of a varint read as one: a third group follows. */
+/** Set in a raw two-byte varint if a third byte follows. */
 const tooLong = 0x4000;
-/** The same, or the number is negative. */
+/** Like `tooLong`, but also matches a negative number. */
 const tooLongOrNegative = 0x4001;
-/** The varint -1. */
+/** The zigzag encoding of -1, the length of a null key or value. */
 const nullLength = 1;
 
 export interface RecordWalk extends VarintCursor {
-  /** Records seen so far, which is also the offset delta that the next one must have. */
+  /** The number of records scanned so far, which is also the expected offset delta of the next record. */
   index: number;
   readonly recordCount: number;
   minTimestampDelta: number;
   maxTimestampDelta: number;
-  /** Some record has no key. */
+  /** True if any record has a null key. */
   sawNullKey: boolean;
-  /** Some timestamp is beyond what an integer holds exactly. */
-  sawWildTimestamp: boolean;
-  /** What is wrong with the structure, at record `index`. */
+  /** True if any timestamp delta is outside the safe integer range. */
+  sawUnsafeTimestamp: boolean;
+  /** The structural error found at record `index`, if any. */
   failure: string | undefined;
-  /** Where the slow walk stands in its piece, and the length that it read last. */
+  /** The slow path's position in the current piece. `skipped` is the last field length that it read. */
   at: number;
   skipped: number;
 }
@@ -50,19 +48,19 @@ export function newRecordWalk(recordCount: number): RecordWalk {
     minTimestampDelta: Infinity,
     maxTimestampDelta: -Infinity,
     sawNullKey: false,
-    sawWildTimestamp: false,
+    sawUnsafeTimestamp: false,
     failure: undefined,
     at: 0,
     skipped: 0,
   };
 }
 
-/** Walks all records from `start` to the end of the bytes; `walk.failure` says what did not fit. */
+/** Scans all records from `start` to the end of the bytes. Sets `walk.failure` if they are malformed. */
 export function walkRecords(bytes: Chunks, start: number, walk: RecordWalk): void {
   const cursor = new PieceCursor(bytes, start);
   while (walk.index < walk.recordCount) {
     if (cursor.left === 0) {
-      walk.failure = `the payload ends after ${walk.index} of ${walk.recordCount} declared records`;
+      walk.failure = `the batch ends after ${walk.index} of ${walk.recordCount} declared records`;
       return;
     }
     let taken = walkRun(cursor.piece, cursor.at, cursor.piece.length, walk) - cursor.at;
@@ -70,10 +68,11 @@ export function walkRecords(bytes: Chunks, start: number, walk: RecordWalk): voi
     if (walk.failure !== undefined) return;
     cursor.skip(taken);
   }
-  if (cursor.left > 0) walk.failure = `${cursor.left} bytes follow the last of ${walk.recordCount} declared records`;
+  if (cursor.left > 0)
+    walk.failure = `${cursor.left} unexpected bytes after the last of ${walk.recordCount} declared records`;
 }
 
-/** Walks the one record at the cursor, which does not end in the cursor's piece. Returns its size. */
+/** Scans one record that spans a piece boundary and returns its size. */
 function walkAcross(cursor: PieceCursor, walk: RecordWalk): number {
   const head = cursor.peek(5);
   const position: VarintCursor = { at: 0 };
@@ -81,13 +80,13 @@ function walkAcross(cursor: PieceCursor, walk: RecordWalk): number {
   const size = position.at + length;
   walk.failure = wrongLength(length);
   if (walk.failure === undefined && size > cursor.left) {
-    walk.failure = 'a record is longer than what is left of the batch';
+    walk.failure = 'a record extends past the end of the batch';
   }
   if (walk.failure !== undefined) return 0;
   return walkRun(cursor.peek(size), 0, size, walk);
 }
 
-/** Walks the records that lie whole in [start, end) and returns where the first one begins that does not. */
+/** Scans the records that lie entirely within [start, end) and returns the position after the last one. */
 function walkRun(bytes: Buffer, start: number, end: number, walk: RecordWalk): number {
   const { recordCount } = walk;
   let at = start;
@@ -149,8 +148,8 @@ function walkRun(bytes: Buffer, start: number, end: number, walk: RecordWalk): n
 }
 
 /**
- * Walks one record by the rules. Returns where the next one begins, or `start` when the record does not end before
- * `end` (more may be in the next piece) or breaks a rule (`walk.failure`).
+ * Scans one record with full validation and returns the position after it. Returns `start` if the record is invalid
+ * (see `walk.failure`) or continues past `end`, possibly into the next piece.
  */
 function walkRecord(bytes: Buffer, start: number, end: number, walk: RecordWalk): number {
   walk.at = start;
@@ -162,24 +161,25 @@ function walkRecord(bytes: Buffer, start: number, end: number, walk: RecordWalk)
   if (recordEnd > end) return start;
   walk.at++;
   const timestampDelta = readVarlong(bytes, walk, recordEnd);
-  if (timestampDelta === malformedVarint) return fail(walk, 'the timestamp delta of a record is not a varlong', start);
+  if (timestampDelta === malformedVarint) return fail(walk, 'malformed timestamp delta in a record', start);
   const offsetDelta = readVarint(bytes, walk, recordEnd);
-  if (offsetDelta !== walk.index) return fail(walk, `offset delta ${offsetDelta} where ${walk.index} must be`, start);
-  if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'the key leaves its record', start);
+  if (offsetDelta !== walk.index)
+    return fail(walk, `record offset delta is ${offsetDelta}, expected ${walk.index}`, start);
+  if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'invalid key length in a record', start);
   const keyIsNull = walk.skipped === -1;
-  if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'the value leaves its record', start);
-  if (!skipHeaders(bytes, walk, recordEnd)) return fail(walk, 'the headers leave their record', start);
-  if (walk.at !== recordEnd) return fail(walk, `${recordEnd - walk.at} bytes too many in a record`, start);
+  if (!skipField(bytes, walk, recordEnd, true)) return fail(walk, 'invalid value length in a record', start);
+  if (!skipHeaders(bytes, walk, recordEnd)) return fail(walk, 'malformed headers in a record', start);
+  if (walk.at !== recordEnd) return fail(walk, `${recordEnd - walk.at} unexpected bytes at the end of a record`, start);
   if (keyIsNull) walk.sawNullKey = true;
-  if (Number.isNaN(timestampDelta)) walk.sawWildTimestamp = true;
+  if (Number.isNaN(timestampDelta)) walk.sawUnsafeTimestamp = true;
   if (timestampDelta < walk.minTimestampDelta) walk.minTimestampDelta = timestampDelta;
   if (timestampDelta > walk.maxTimestampDelta) walk.maxTimestampDelta = timestampDelta;
   return recordEnd;
 }
 
 function wrongLength(length: number): string | undefined {
-  if (length === malformedVarint) return 'the length of a record is not a varint';
-  return length < minRecordLength ? `a record of ${length} bytes` : undefined;
+  if (length === malformedVarint) return 'malformed record length';
+  return length < minRecordLength ? `invalid record length ${length}` : undefined;
 }
 
 function fail(walk: RecordWalk, failure: string, start: number): number {
@@ -196,7 +196,7 @@ function skipHeaders(bytes: Buffer, walk: RecordWalk, end: number): boolean {
   return true;
 }
 
-/** Steps over a length and as many bytes; the length is left in `walk.skipped`. */
+/** Skips a length-prefixed field and stores its length in `walk.skipped`. Returns false if the length is invalid. */
 function skipField(bytes: Buffer, walk: RecordWalk, end: number, nullable: boolean): boolean {
   const length = readVarint(bytes, walk, end);
   walk.skipped = length;

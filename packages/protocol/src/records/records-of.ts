@@ -1,7 +1,7 @@
 /**
- * The records of a batch as values, for whoever reads them: coordinators that replay, dump-log, timestamp lookups, the
- * metadata log, consumers. Keys, values and headers share the memory of the batch and are cut out when they are asked
- * for. A loop that is hot enough to mind one object per record uses `recordCursor`.
+ * Decodes the records of a batch into objects, for consumers, coordinator replay, dump-log, timestamp lookups and the
+ * metadata log. Keys, values and headers are sliced lazily and share the batch's memory. Use `recordCursor` in hot
+ * loops to avoid one object per record.
  */
 import type { Chunks } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
@@ -10,7 +10,7 @@ import { decompress } from './compression.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { readVarint } from './varint.ts';
 
-/** How far the records of one batch may grow when they are decompressed, where nobody says otherwise. */
+/** The default limit on the decompressed size of one batch. */
 export const defaultMaxRecordsBytes: number = 128 * 1024 * 1024;
 
 export interface RecordHeader {
@@ -20,7 +20,7 @@ export interface RecordHeader {
 
 export interface Record {
   readonly offset: number;
-  /** Milliseconds since the epoch; -1 for none. */
+  /** Milliseconds since the Unix epoch, or -1 if the record has no timestamp. */
   readonly timestamp: number;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
@@ -31,7 +31,7 @@ export interface ReadOptions {
   readonly maxBytes?: number;
 }
 
-/** The records of one batch, which begins where `batch` does. Throws ProtocolError where they are not well formed. */
+/** Iterates over the records of the batch at the start of `batch`. Throws a ProtocolError if they are malformed. */
 export function* recordsOf(
   batch: Chunks,
   header?: BatchHeader,
@@ -41,32 +41,40 @@ export function* recordsOf(
   while (cursor.next()) yield new BatchRecord(cursor);
 }
 
-/** A cursor before the first record of a batch. */
+/** Returns a cursor positioned before the first record of a batch. */
 export function recordCursor(batch: Chunks, header?: BatchHeader, options: ReadOptions = {}): RecordCursor {
   const head = header ?? readBatchHeader(batch);
   if (head === undefined || head.sizeInBytes > batch.byteLength || head.sizeInBytes < batchHeaderLength) {
-    throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `a batch that is cut off after ${batch.byteLength} bytes`);
+    throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `the record batch is truncated at ${batch.byteLength} bytes`);
   }
   return new RecordCursor(recordsPayload(batch, head, options.maxBytes ?? defaultMaxRecordsBytes), head);
 }
 
-/** The records of a batch as bytes, decompressed: shared memory where they are neither compressed nor in pieces. */
-export function recordsPayload(batch: Chunks, header: BatchHeader, maxBytes: number, unpack = decompress): Buffer {
+/** Returns the decompressed records of a batch. Uncompressed, contiguous records are not copied. */
+export function recordsPayload(
+  batch: Chunks,
+  header: BatchHeader,
+  maxBytes: number,
+  decompressor = decompress,
+): Buffer {
   const { codec, sizeInBytes } = header;
   if (codec === 'unknown') {
-    throw new ProtocolError(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, `codec ${header.attributes & 7}`);
+    throw new ProtocolError(
+      ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+      `unknown compression codec ${header.attributes & 7}`,
+    );
   }
   const payload = batch.contiguous(batchHeaderLength, sizeInBytes - batchHeaderLength);
-  return codec === 'none' || header.recordCount === 0 ? payload : unpack(codec, payload, maxBytes);
+  return codec === 'none' || header.recordCount === 0 ? payload : decompressor(codec, payload, maxBytes);
 }
 
-/** The record at which a cursor stands. Who can do without a Buffer for its key or value finds them in `memory`. */
+/** A record captured from a cursor. Callers can read the key and value from `memory` to avoid creating Buffers. */
 export class BatchRecord implements Record {
   readonly offset: number;
   readonly timestamp: number;
   readonly memory: Buffer;
   readonly keyAt: number;
-  /** -1 for null. */
+  /** The key length in bytes, or -1 for a null key. */
   readonly keyLength: number;
   readonly valueAt: number;
   readonly valueLength: number;
@@ -111,16 +119,17 @@ function readHeaders(bytes: Buffer, at: number, count: number, end: number): Rec
     const length = readVarint(bytes, cursor, end);
     const from = cursor.at;
     if (length < -1 || from + length > end) {
-      throw new ProtocolError(ErrorCode.INVALID_RECORD, 'a header leaves its record');
+      throw new ProtocolError(ErrorCode.INVALID_RECORD, 'invalid length in a record header');
     }
     cursor.at = from + Math.max(length, 0);
     return length < 0 ? null : bytes.subarray(from, cursor.at);
   };
   for (let i = 0; i < count; i++) {
     const key = field();
-    if (key === null) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'a header without a key');
+    if (key === null) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'a record header has a null key');
     headers.push({ key, value: field() });
   }
-  if (cursor.at !== end) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'bytes follow the last header');
+  if (cursor.at !== end)
+    throw new ProtocolError(ErrorCode.INVALID_RECORD, 'unexpected bytes after the last record header');
   return headers;
 }

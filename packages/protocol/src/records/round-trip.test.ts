@@ -4,13 +4,13 @@ import { ErrorCode, ProtocolError } from '../errors.ts';
 import { buildBatch, maxSizeOfRecord } from './batch-builder.ts';
 import { readBatchHeader } from './batch-header.ts';
 import { recordsOf } from './records-of.ts';
-import { cutAt, inPieces, randomBatch } from './testing/random-batches.ts';
+import { splitAt, inPieces, randomBatch } from './testing/random-batches.ts';
 import { validateRecords } from './validate-records.ts';
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 const options = { requireKeys: false, maxBytes: 1 << 24 };
 
-test.each(codecs)('what is built with %s is valid and comes back, in any pieces', (codec) => {
+test.each(codecs)('batches built with codec %s validate and round-trip in any chunking', (codec) => {
   const random = new SeededRandom(5);
   for (let round = 0; round < 60; round++) {
     const input = randomBatch(random);
@@ -30,15 +30,15 @@ test.each(codecs)('what is built with %s is valid and comes back, in any pieces'
   }
 });
 
-test('a batch is valid wherever a piece ends', () => {
+test('a batch passes validation when split at any position', () => {
   const built = buildBatch(randomBatch(new SeededRandom(8), 12));
   const header = must(readBatchHeader(Chunks.of(built)));
   for (let at = 1; at < built.length; at++) {
-    expect(validateRecords(cutAt(built, at), header, options).error).toBe(ErrorCode.NONE);
+    expect(validateRecords(splitAt(built, at), header, options).error).toBe(ErrorCode.NONE);
   }
 });
 
-test('offset deltas of one, two, three and four bytes are walked', () => {
+test('validation accepts offset deltas of different varint widths', () => {
   const records = Array.from({ length: 2_100 }, () => ({ key: null, value: null, timestamp: 5 }));
   for (let size = 1; size <= 2_100_000; size *= 10) {
     const many = size <= 2_100 ? records.slice(0, size) : Array.from({ length: size }, () => must(records[0]));
@@ -50,16 +50,16 @@ test('offset deltas of one, two, three and four bytes are walked', () => {
   }
 });
 
-test('no record adds more to a batch than was foretold', () => {
+test('maxSizeOfRecord is an upper bound on the encoded size', () => {
   const random = new SeededRandom(21);
   for (let round = 0; round < 100; round++) {
     const { records } = randomBatch(random, 5);
-    const foretold = records.reduce((sum, record) => sum + maxSizeOfRecord(record), 61);
-    expect(buildBatch({ records }).length).toBeLessThanOrEqual(foretold);
+    const maxSize = records.reduce((sum, record) => sum + maxSizeOfRecord(record), 61);
+    expect(buildBatch({ records }).length).toBeLessThanOrEqual(maxSize);
   }
 });
 
-test('a compacted batch keeps its offsets, and its horizon stands where the base timestamp was', () => {
+test('a compacted batch keeps its offsets and stores the delete horizon as its base timestamp', () => {
   const record = (offset: number) => ({ offset, key: Buffer.from('k'), value: null, timestamp: 1000 + offset });
   const batch = Chunks.of(
     buildBatch({ baseOffset: 50, lastOffset: 60, deleteHorizon: 99_000, records: [record(53), record(57)] }),
@@ -86,7 +86,7 @@ test('an empty batch keeps the last sequence of a producer', () => {
   expect([...recordsOf(Chunks.of(empty))]).toEqual([]);
 });
 
-test.each(codecs)('a %s batch that is cut off anywhere throws a protocol error', (codec) => {
+test.each(codecs)('a %s batch truncated at any position throws a ProtocolError', (codec) => {
   const built = buildBatch({ ...randomBatch(new SeededRandom(13), 10), codec });
   for (let length = 0; length < built.length; length++) {
     const cut = Chunks.of(built.subarray(0, length));

@@ -1,17 +1,17 @@
 /**
- * Snappy's bare blocks, written and read where the library is not installed.
+ * A fallback encoder and decoder for raw snappy blocks, used when the native library is not installed.
  *
  *   length varint | { tag: kind in 2 bits, length - 1 in 6 | ... }*
- *   kind 0  literals; above 60, the length stands in the 1 to 4 bytes that follow
- *   kind 1  a copy of 4 to 11 bytes, 3 bits and a byte of distance
- *   kind 2  a copy, 2 bytes of distance
- *   kind 3  a copy, 4 bytes of distance
+ *   kind 0  literals; a length above 60 is stored in the next 1 to 4 bytes
+ *   kind 1  a copy of 4 to 11 bytes with an 11-bit distance
+ *   kind 2  a copy with a 2-byte distance
+ *   kind 3  a copy with a 4-byte distance
  */
 import { findMatches } from './lz-matches.ts';
 
 const longestCopy = 64;
 
-/** At most 64 KiB. */
+/** Compresses a block of at most 64 KiB. */
 export function writeSnappyBlock(block: Buffer): Buffer {
   const out = Buffer.allocUnsafe(32 + block.length + Math.ceil(block.length / 6));
   let to = 0;
@@ -38,7 +38,7 @@ export function writeSnappyBlock(block: Buffer): Buffer {
   return out.subarray(0, to);
 }
 
-/** `length` is what the block claims to become, which the caller has found possible. Throws RangeError. */
+/** Decompresses a block. The caller must have checked its declared `length`. Throws a RangeError if it is corrupt. */
 export function readSnappyBlock(block: Buffer, length: number): Buffer {
   const out = Buffer.allocUnsafe(length);
   let at = 0;
@@ -52,7 +52,7 @@ export function readSnappyBlock(block: Buffer, length: number): Buffer {
       const extra = Math.max(0, inTag - 59);
       const size = (extra === 0 ? inTag : block.readUIntLE(at, extra)) + 1;
       at += extra;
-      if (at + size > block.length || to + size > length) throw new RangeError('literals that are not there');
+      if (at + size > block.length || to + size > length) throw new RangeError('a literal overruns the block');
       to += block.copy(out, to, at, at + size);
       at += size;
       continue;
@@ -61,9 +61,9 @@ export function readSnappyBlock(block: Buffer, length: number): Buffer {
     const width = kind === 3 ? 4 : kind;
     const distance = block.readUIntLE(at, width) + (kind === 1 ? (tag >> 5) << 8 : 0);
     at += width;
-    if (distance === 0 || distance > to || to + size > length) throw new RangeError('a copy of what is not there');
+    if (distance === 0 || distance > to || to + size > length) throw new RangeError('invalid copy distance or length');
     for (const end = to + size; to < end; to++) out[to] = out[to - distance] as number;
   }
-  if (to !== length) throw new RangeError(`${to} bytes, not ${length}`);
+  if (to !== length) throw new RangeError(`decompressed ${to} bytes, expected ${length}`);
   return out;
 }

@@ -1,7 +1,9 @@
 /**
- * Judges the header of a batch that a client sent, before anything behind it is read. It knows only the batch: whether
- * the sequence follows the last one, whether the codec is allowed and whether the crc is right are asked elsewhere. The
- * crc is to be asked for between the two: bits that flipped on the way give CORRUPT_MESSAGE, which clients send again.
+ * Validates the header of a produced batch before its records are read. Sequence numbers and the allowed codecs are
+ * checked elsewhere.
+ *
+ * The caller must verify the CRC between `validateClientFrame` and `validateClientHeader`. Corruption in transit then
+ * yields CORRUPT_MESSAGE, which clients retry.
  */
 import { ErrorCode } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
@@ -12,39 +14,40 @@ export interface BatchError {
 }
 
 export interface HeaderLimits {
-  /** The bytes that the client sent for this batch, header included. */
+  /** The number of bytes that the client sent for the partition, including the batch header. */
   readonly available: number;
   /** max.message.bytes. */
   readonly maxMessageBytes: number;
 }
 
-/** What a broker rejects before it looks at what the crc covers; undefined when there is one whole batch. */
+/** Checks the header fields that the CRC does not cover. Returns undefined for exactly one complete, valid batch. */
 export function validateClientFrame(header: BatchHeader, limits: HeaderLimits): BatchError | undefined {
-  if (header.magic !== 2) return invalid(`record format ${header.magic}; only 2 is accepted`);
+  if (header.magic !== 2) return invalid(`unsupported record format (magic ${header.magic}): only magic 2 is accepted`);
   if (header.sizeInBytes < batchHeaderLength || header.sizeInBytes > limits.available) {
-    const detail = `batch of ${header.sizeInBytes} bytes in ${limits.available}`;
+    const detail = `invalid batch size ${header.sizeInBytes}: ${limits.available} bytes were received`;
     return { error: ErrorCode.CORRUPT_MESSAGE, detail };
   }
-  if (header.sizeInBytes < limits.available) return invalid('more than one batch for a partition');
+  if (header.sizeInBytes < limits.available)
+    return invalid('a Produce request must have exactly one record batch per partition');
   if (header.sizeInBytes > limits.maxMessageBytes) {
-    const detail = `batch of ${header.sizeInBytes} bytes; max.message.bytes is ${limits.maxMessageBytes}`;
+    const detail = `batch size ${header.sizeInBytes} exceeds max.message.bytes (${limits.maxMessageBytes})`;
     return { error: ErrorCode.MESSAGE_TOO_LARGE, detail };
   }
-  if (header.baseOffset !== 0) return invalid(`base offset ${header.baseOffset} from a client; must be 0`);
+  if (header.baseOffset !== 0) return invalid(`a produced batch must have base offset 0, not ${header.baseOffset}`);
   return undefined;
 }
 
-/** What a broker rejects in a client's batch; undefined when the header is fit to be appended. */
+/** Checks the header fields that the CRC covers. Returns undefined if they are valid for a produced batch. */
 export function validateClientHeader(header: BatchHeader): BatchError | undefined {
   return validateCounts(header) ?? validateProducer(header) ?? validateAttributes(header);
 }
 
-/** Record count and last offset delta agree, as in every batch that was never compacted. */
+/** Checks that the record count matches the last offset delta, as it must in a batch that was not compacted. */
 export function validateCounts(header: BatchHeader): BatchError | undefined {
   const { recordCount, lastOffsetDelta } = header;
-  if (recordCount <= 0) return invalid(`${recordCount} records`);
+  if (recordCount <= 0) return invalid(`invalid record count ${recordCount}: a batch must have at least one record`);
   if (lastOffsetDelta !== recordCount - 1) {
-    return invalid(`last offset delta ${lastOffsetDelta} for ${recordCount} records`);
+    return invalid(`last offset delta ${lastOffsetDelta} does not match the record count ${recordCount}`);
   }
   return undefined;
 }
@@ -55,31 +58,42 @@ function validateProducer({
   baseSequence,
   isTransactional,
 }: BatchHeader): BatchError | undefined {
-  if (producerId < -1 || !Number.isSafeInteger(producerId)) return invalid(`producer id ${producerId}`);
-  if (producerId >= 0 && producerEpoch < 0) return invalid(`producer epoch ${producerEpoch} of producer ${producerId}`);
-  if (producerId >= 0 && baseSequence < 0) return invalid(`base sequence ${baseSequence} of producer ${producerId}`);
-  if (producerId < 0 && isTransactional) return invalid('a transactional batch without a producer id');
+  if (producerId < -1 || !Number.isSafeInteger(producerId)) return invalid(`invalid producer ID ${producerId}`);
+  if (producerId >= 0 && producerEpoch < 0)
+    return invalid(`invalid epoch ${producerEpoch} for producer ID ${producerId}`);
+  if (producerId >= 0 && baseSequence < 0)
+    return invalid(`invalid base sequence ${baseSequence} for producer ID ${producerId}`);
+  if (producerId < 0 && isTransactional) return invalid('a transactional batch must have a producer ID');
   return undefined;
 }
 
 function validateAttributes(header: BatchHeader): BatchError | undefined {
   if (header.codec === 'unknown') {
-    return { error: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, detail: `codec ${header.attributes & 7}` };
+    return {
+      error: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+      detail: `unknown compression codec ${header.attributes & 7}`,
+    };
   }
-  if (header.isControl) return invalid('a control batch from a client');
-  if (header.hasDeleteHorizon) return invalid('a delete horizon from a client');
+  if (header.isControl) return invalid('clients cannot produce control batches');
+  if (header.hasDeleteHorizon) return invalid('a produced batch must not have a delete horizon');
   if (header.timestampType === 'LogAppendTime') {
-    return { error: ErrorCode.INVALID_TIMESTAMP, detail: 'LogAppendTime set by a client' };
+    return {
+      error: ErrorCode.INVALID_TIMESTAMP,
+      detail: 'a produced batch must use timestamp type CreateTime, not LogAppendTime',
+    };
   }
   return validateTimestamps(header);
 }
 
-/** Both times are milliseconds since the epoch, or -1 for none. */
+/** Checks that both header timestamps are non-negative safe integers, or -1 for no timestamp. */
 export function validateTimestamps({ baseTimestamp, maxTimestamp }: BatchHeader): BatchError | undefined {
   if (Number.isSafeInteger(baseTimestamp) && baseTimestamp >= -1) {
     if (Number.isSafeInteger(maxTimestamp) && maxTimestamp >= -1) return undefined;
   }
-  return { error: ErrorCode.INVALID_TIMESTAMP, detail: `base timestamp ${baseTimestamp}, maximum ${maxTimestamp}` };
+  return {
+    error: ErrorCode.INVALID_TIMESTAMP,
+    detail: `invalid batch timestamps: base ${baseTimestamp}, maximum ${maxTimestamp}`,
+  };
 }
 
 function invalid(detail: string): BatchError {

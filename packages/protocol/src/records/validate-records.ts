@@ -1,13 +1,14 @@
 /**
- * Judges the records of a batch that a client sent, without making anything of them: they are as many as declared, in
- * order, well formed, with keys where the topic is compacted and timestamps inside the window. Compressed records are
- * decompressed under a cap first. Any bad record rejects the whole batch; the records at fault are named by their index
- * (KIP-467), at most a thousand of them. A bad timestamp decides the code when both kinds occur.
+ * Validates the records of a produced batch without materializing them: their count, order and structure, their keys if
+ * the topic is compacted, and their timestamps. Compressed records are first decompressed, subject to a size limit.
+ *
+ * One invalid record rejects the whole batch. Up to 1,000 invalid records are reported by index (KIP-467).
+ * INVALID_TIMESTAMP takes precedence over INVALID_RECORD.
  */
 import { Chunks } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
-import { decompressBriefly } from './compression.ts';
+import { decompressShared } from './compression.ts';
 import { hasLinkedBlocks } from './lz4-frame.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { newRecordWalk, walkRecords, type RecordWalk } from './record-walk.ts';
@@ -20,28 +21,28 @@ export interface RecordError {
 }
 
 export interface RecordErrors {
-  /** NONE when the records are fit to be appended. */
+  /** NONE if the records are valid. */
   readonly error: ErrorCode;
   readonly detail: string;
   readonly recordErrors: readonly RecordError[];
-  /** The largest timestamp among the records, which the header may have wrong; -1 when none has one. */
+  /** The largest record timestamp, or -1 if there is none. It can differ from the value in the batch header. */
   readonly maxTimestamp: number;
 }
 
-/** What the compressed batches of one request have become so far, and may become together. */
+/** The decompression budget that all batches of one request share: the bytes used so far, and the limit. */
 export interface Decompressed {
   bytes: number;
   readonly maxBytes: number;
 }
 
 export interface ValidationOptions {
-  /** The topic is compacted. */
+  /** True if every record must have a key, as in a compacted topic. */
   readonly requireKeys: boolean;
-  /** Milliseconds since the epoch that a record's time must lie between, both included. */
+  /** The allowed range of record timestamps, inclusive, in Unix milliseconds. */
   readonly timestampWindow?: TimestampWindow | undefined;
-  /** How many bytes compressed records may become. */
+  /** The maximum decompressed size of this batch. */
   readonly maxBytes: number;
-  /** Counts them, and allows no more than is left after the first batch. */
+  /** The request's decompression budget, which this call updates. It does not limit the request's first batch. */
   readonly decompressed?: Decompressed | undefined;
 }
 
@@ -53,10 +54,10 @@ export interface TimestampWindow {
 const maxRecordErrors = 1000;
 const noErrors: readonly RecordError[] = [];
 
-/** Validates the records of one batch; `batch` is all of its bytes and no more. */
+/** Validates the records of one batch. `batch` must contain exactly that batch. */
 export function validateRecords(batch: Chunks, header: BatchHeader, options: ValidationOptions): RecordErrors {
   if (header.sizeInBytes !== batch.byteLength || batch.byteLength < batchHeaderLength) {
-    const detail = `a batch of ${header.sizeInBytes} bytes in ${batch.byteLength}`;
+    const detail = `invalid batch size ${header.sizeInBytes}: ${batch.byteLength} bytes were received`;
     return rejected(ErrorCode.CORRUPT_MESSAGE, detail);
   }
   const wrong = validateCounts(header) ?? validateTimestamps(header);
@@ -65,26 +66,31 @@ export function validateRecords(batch: Chunks, header: BatchHeader, options: Val
   const { maxBytes, decompressed = { bytes: 0, maxBytes } } = options;
   const left = decompressed.bytes === 0 ? maxBytes : decompressed.maxBytes - decompressed.bytes;
   const allowed = Math.min(maxBytes, left);
-  if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, tooMuchAtOnce);
+  if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   let payload: Buffer;
   try {
-    payload = recordsPayload(batch, header, allowed, decompressBriefly);
+    payload = recordsPayload(batch, header, allowed, decompressShared);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    // It may have come as far as the limit.
+    // Charge the full allowance, because decompression may have reached it before failing.
     decompressed.bytes += allowed;
-    const isOthersFault = error.code === ErrorCode.INVALID_RECORD && allowed < maxBytes;
-    return isOthersFault ? rejected(ErrorCode.KAFKA_STORAGE_ERROR, tooMuchAtOnce) : rejected(error.code, error.detail);
+    const isBudgetExhausted = error.code === ErrorCode.INVALID_RECORD && allowed < maxBytes;
+    return isBudgetExhausted
+      ? rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted)
+      : rejected(error.code, error.detail);
   }
   decompressed.bytes += payload.length;
   if (header.codec === 'lz4' && hasLinkedBlocks(batch, batchHeaderLength)) {
-    return rejected(ErrorCode.INVALID_RECORD, "lz4: blocks that lean on each other, which Java's consumer cannot read");
+    return rejected(
+      ErrorCode.INVALID_RECORD,
+      'lz4: linked blocks are not supported because the Java consumer cannot read them',
+    );
   }
   return validatePayload(Chunks.of(payload), 0, header, options);
 }
 
-/** With an error upon which producers send the batch again, in a request of fewer. */
-const tooMuchAtOnce = 'the other batches of this request have used up what one request may have decompressed';
+/** Returned with a retriable error code, so that the producer resends the batch in a request with fewer batches. */
+const budgetExhausted = 'earlier batches in this request exhausted the per-request decompression limit';
 
 function validatePayload(bytes: Chunks, start: number, header: BatchHeader, options: ValidationOptions): RecordErrors {
   const walk = newRecordWalk(header.recordCount);
@@ -98,22 +104,26 @@ function validatePayload(bytes: Chunks, start: number, header: BatchHeader, opti
   const maxTimestamp = appendTime ? header.maxTimestamp : header.baseTimestamp + walk.maxTimestampDelta;
   const window = appendTime ? undefined : options.timestampWindow;
   const keysMissing = options.requireKeys && walk.sawNullKey;
-  if (!keysMissing && (appendTime || timesAreGood(header.baseTimestamp, walk, window))) {
+  if (!keysMissing && (appendTime || areTimestampsValid(header.baseTimestamp, walk, window))) {
     return { error: ErrorCode.NONE, detail: '', recordErrors: noErrors, maxTimestamp };
   }
   const payload = start === 0 ? bytes.toBuffer() : bytes.slice(start).toBuffer();
-  return nameRecords(new RecordCursor(payload, header), options.requireKeys, window);
+  return findRecordErrors(new RecordCursor(payload, header), options.requireKeys, window);
 }
 
-function timesAreGood(baseTimestamp: number, walk: RecordWalk, window: TimestampWindow | undefined): boolean {
+function areTimestampsValid(baseTimestamp: number, walk: RecordWalk, window: TimestampWindow | undefined): boolean {
   const min = baseTimestamp + walk.minTimestampDelta;
   const max = baseTimestamp + walk.maxTimestampDelta;
-  if (walk.sawWildTimestamp || min < -1 || max > Number.MAX_SAFE_INTEGER) return false;
+  if (walk.sawUnsafeTimestamp || min < -1 || max > Number.MAX_SAFE_INTEGER) return false;
   return window === undefined || (min >= window.earliest && max <= window.latest);
 }
 
-/** Goes over records of which some are at fault, and says which and why. */
-function nameRecords(cursor: RecordCursor, requireKeys: boolean, window: TimestampWindow | undefined): RecordErrors {
+/** Scans a batch that may have invalid keys or timestamps, and reports the index and reason of each invalid record. */
+function findRecordErrors(
+  cursor: RecordCursor,
+  requireKeys: boolean,
+  window: TimestampWindow | undefined,
+): RecordErrors {
   const recordErrors: RecordError[] = [];
   let badTimes = false;
   let maxTimestamp = -1;
@@ -125,8 +135,9 @@ function nameRecords(cursor: RecordCursor, requireKeys: boolean, window: Timesta
     if (!badTime && !keyMissing) continue;
     badTimes ||= badTime;
     const message = badTime
-      ? `timestamp ${timestamp} is outside ${window?.earliest ?? 0} to ${window?.latest ?? Number.MAX_SAFE_INTEGER}`
-      : 'a record without a key in a compacted topic';
+      ? `timestamp ${timestamp} is outside the allowed range ${window?.earliest ?? 0} to ` +
+        `${window?.latest ?? Number.MAX_SAFE_INTEGER}`
+      : 'a record in a compacted topic must have a key';
     if (recordErrors.length < maxRecordErrors) recordErrors.push({ batchIndex, message });
   }
   if (recordErrors.length === 0) return { error: ErrorCode.NONE, detail: '', recordErrors, maxTimestamp };
@@ -134,7 +145,7 @@ function nameRecords(cursor: RecordCursor, requireKeys: boolean, window: Timesta
   return { error, detail: recordErrors[0]?.message ?? '', recordErrors, maxTimestamp };
 }
 
-/** A record without a timestamp (-1) is never too old. */
+/** Returns true if a timestamp is invalid or outside the window. A missing timestamp (-1) is always accepted. */
 function isBadTime(timestamp: number, window: TimestampWindow | undefined): boolean {
   if (timestamp === -1) return false;
   if (!(timestamp >= 0 && timestamp <= Number.MAX_SAFE_INTEGER)) return true;

@@ -10,12 +10,12 @@ import {
   writeVarlong,
 } from './varint.ts';
 
-/** Below this a timestamp delta is exact. */
+/** The largest timestamp delta that zigzag encoding represents exactly. */
 const limit = 2 ** 52 - 1;
 
-test('every int32 comes back, in as many bytes as were foretold', () => {
+test('every int32 round-trips in the number of bytes that sizeOfVarint returns', () => {
   const edges = [0, -1, 1, 63, 64, -64, -65, 8191, 8192, 2 ** 31 - 1, -(2 ** 31)];
-  const comesBack = property(oneof(constantFrom(...edges), integer()), (value) => {
+  const roundTrips = property(oneof(constantFrom(...edges), integer()), (value) => {
     const bytes = Buffer.alloc(6);
     const end = writeVarint(bytes, 0, value);
     const cursor = { at: 0 };
@@ -24,13 +24,13 @@ test('every int32 comes back, in as many bytes as were foretold', () => {
     expect(cursor.at).toBe(end);
     for (let cut = 0; cut < end; cut++) expect(readVarint(bytes, { at: 0 }, cut)).toBe(malformedVarint);
   });
-  holds(comesBack, { seed: 1 });
+  holds(roundTrips, { seed: 1 });
 });
 
-test('every difference of two timestamps comes back', () => {
+test('every timestamp delta round-trips as a varlong', () => {
   const edges = [0, -1, 2 ** 31, -(2 ** 31) - 1, 2 ** 30, 2 ** 49, limit, -limit];
   const anything = oneof(constantFrom(...edges), integer({ min: -limit, max: limit }));
-  const comesBack = property(anything, (value) => {
+  const roundTrips = property(anything, (value) => {
     const bytes = Buffer.alloc(10);
     const end = writeVarlong(bytes, 0, value);
     const cursor = { at: 0 };
@@ -39,10 +39,10 @@ test('every difference of two timestamps comes back', () => {
     expect(cursor.at).toBe(end);
     for (let cut = 0; cut < end; cut++) expect(readVarlong(bytes, { at: 0 }, cut)).toBe(malformedVarint);
   });
-  holds(comesBack, { seed: 2 });
+  holds(roundTrips, { seed: 2 });
 });
 
-test('six groups are no varint, eleven no varlong, and neither goes beyond its width', () => {
+test('a varint or varlong with too many bytes or bits is malformed', () => {
   const endless = Buffer.alloc(12, 0xff);
   expect(readVarint(endless, { at: 0 }, 12)).toBe(malformedVarint);
   expect(readVarlong(endless, { at: 0 }, 12)).toBe(malformedVarint);
@@ -52,7 +52,7 @@ test('six groups are no varint, eleven no varlong, and neither goes beyond its w
   expect(readVarlong(wideLong, { at: 0 }, 10)).toBe(malformedVarint);
 });
 
-test('a varlong that no number holds exactly reads as NaN', () => {
+test('a varlong outside the safe integer range is read as NaN', () => {
   const most = Buffer.from([0xfe, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01]);
   const cursor = { at: 0 };
   expect(readVarlong(most, cursor, 10)).toBeNaN();

@@ -1,18 +1,18 @@
 /**
- * The integers inside records: base 128, least significant group first, zig-zag for the sign. A varint has at most
- * five bytes and a varlong ten; anything longer, or beyond the width, is malformed.
+ * The zigzag varints and varlongs used inside records: base 128, least significant group first. A varint has at most 5
+ * bytes and a varlong at most 10. A longer encoding, or one that overflows its type, is malformed.
  *
- * Readers return the value and leave the position behind it in a small cursor, because a pair per call would be an
- * allocation per field. A varlong beyond 2^53 reads as NaN: no timestamp is that far away.
+ * Readers return the value and advance a cursor object, which avoids allocating a result per field. A varlong above
+ * 2^53 is read as NaN, since no valid timestamp is that large.
  */
 export interface VarintCursor {
   at: number;
 }
 
-/** What a reader returns for an integer that is too long or cut off. No varint has this value. */
+/** The sentinel that readers return for an overlong or truncated encoding. No valid varint has this value. */
 export const malformedVarint: number = Number.MIN_SAFE_INTEGER;
 
-/** Reads an int32; `malformedVarint` when it does not end within five bytes or before `end`. */
+/** Reads a varint. Returns `malformedVarint` if it is longer than 5 bytes or does not end before `end`. */
 export function readVarint(bytes: Uint8Array, cursor: VarintCursor, end: number): number {
   let at = cursor.at;
   let raw = at < end ? (bytes[at] as number) : 0x80;
@@ -34,7 +34,7 @@ export function readVarint(bytes: Uint8Array, cursor: VarintCursor, end: number)
   return malformedVarint;
 }
 
-/** Reads an int64; `malformedVarint` when it does not end within ten bytes or before `end`, NaN beyond 2^53. */
+/** Reads a varlong. Returns `malformedVarint` if it exceeds 10 bytes or passes `end`, and NaN if it is above 2^53. */
 export function readVarlong(bytes: Uint8Array, cursor: VarintCursor, end: number): number {
   let at = cursor.at;
   let raw = 0;
@@ -56,7 +56,7 @@ export function readVarlong(bytes: Uint8Array, cursor: VarintCursor, end: number
   return malformedVarint;
 }
 
-/** Bytes that an int32 takes. */
+/** Returns the encoded size of an int32 in bytes. */
 export function sizeOfVarint(value: number): number {
   const raw = ((value << 1) ^ (value >> 31)) >>> 0;
   if (raw < 0x80) return 1;
@@ -65,7 +65,7 @@ export function sizeOfVarint(value: number): number {
   return raw < 0x1000_0000 ? 4 : 5;
 }
 
-/** Bytes that a safe integer takes. */
+/** Returns the encoded size of a safe integer in bytes. */
 export function sizeOfVarlong(value: number): number {
   let raw = zigZag(value);
   let size = 1;
@@ -73,7 +73,7 @@ export function sizeOfVarlong(value: number): number {
   return size;
 }
 
-/** Writes an int32 and returns the position behind it. */
+/** Writes an int32 as a varint and returns the position after it. */
 export function writeVarint(bytes: Uint8Array, start: number, value: number): number {
   let raw = ((value << 1) ^ (value >> 31)) >>> 0;
   let at = start;
@@ -82,7 +82,7 @@ export function writeVarint(bytes: Uint8Array, start: number, value: number): nu
   return at;
 }
 
-/** Writes a safe integer and returns the position behind it. */
+/** Writes a safe integer as a varlong and returns the position after it. */
 export function writeVarlong(bytes: Uint8Array, start: number, value: number): number {
   if (value >= -0x4000_0000 && value < 0x4000_0000) return writeVarint(bytes, start, value);
   let raw = zigZag(value);
@@ -92,7 +92,7 @@ export function writeVarlong(bytes: Uint8Array, start: number, value: number): n
   return at;
 }
 
-/** Exact up to 2^52, which every difference of two timestamps is below. */
+/** Zigzag-encodes a value. The result is exact up to 2^52, which exceeds any realistic timestamp delta. */
 function zigZag(value: number): number {
   return value >= 0 ? value * 2 : -value * 2 - 1;
 }

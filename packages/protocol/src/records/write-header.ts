@@ -1,4 +1,4 @@
-/** Writes the 61 bytes in front of records that are in their place already, the crc over all of them last. */
+/** Writes the 61-byte header of a batch whose records are already in place, and computes the CRC. */
 import { crc32c } from '@tidelog/core';
 import { batchLengthOverhead, crcStart, type BatchHeader } from './batch-header.ts';
 
@@ -16,7 +16,7 @@ export type BatchHeaderInput = Pick<
   | 'recordCount'
 >;
 
-/** `batch` is the whole batch and no more. */
+/** Writes the header into `batch`, which must span exactly the whole batch. */
 export function writeBatchHeader(batch: Buffer, header: BatchHeaderInput): void {
   writeInt64(batch, 0, header.baseOffset);
   batch.writeInt32BE(batch.length - batchLengthOverhead, 8);

@@ -1,11 +1,11 @@
-/** xxHash32 with seed 0: the checksums inside LZ4 frames. */
+/** xxHash32 with seed 0, the checksum used in LZ4 frames. */
 const prime1 = 0x9e3779b1;
 const prime2 = 0x85ebca77;
 const prime3 = 0xc2b2ae3d;
 const prime4 = 0x27d4eb2f;
 const prime5 = 0x165667b1;
 
-/** The hash of the bytes in [start, end), unsigned. */
+/** Returns the unsigned 32-bit hash of the bytes in [start, end). */
 export function xxhash32(bytes: Buffer, start = 0, end: number = bytes.length): number {
   let at = start;
   let hash = prime5;

@@ -1,7 +1,8 @@
 /**
- * An API: its key, the versions it speaks, and its request and response. Header versions follow from whether the body
- * is flexible, with Kafka's one exception: an ApiVersions response always has header v0, because a client reads it
- * before it knows what the broker speaks (KIP-511).
+ * Describes a Kafka API: its key, supported versions, request and response.
+ *
+ * The header version depends on whether the body is flexible. The exception is the ApiVersions response, which always
+ * uses header v0 because the client reads it before it knows the broker's versions (KIP-511).
  */
 import type { Fields, InputOfFields, ValueOfFields } from './field.ts';
 import { Message, requestMemoryPerByte } from './message.ts';
@@ -11,9 +12,9 @@ export interface Api<Request = unknown, Response = unknown, RequestInput = unkno
   readonly name: string;
   readonly key: number;
   readonly versions: VersionRange;
-  /** The first flexible version, Infinity if there is none. */
+  /** The first flexible version, or Infinity if there is none. */
   readonly flexibleSince: number;
-  /** The newest version that is not experimental: what is advertised and spoken by default. */
+  /** The latest stable version, which is the highest one advertised and used by default. */
   readonly latestStable: number;
   readonly request: Message<Request, RequestInput>;
   readonly response: Message<Response, ResponseInput>;
@@ -24,21 +25,21 @@ export interface Api<Request = unknown, Response = unknown, RequestInput = unkno
 export interface ApiDeclaration<Req extends Fields, Res extends Fields> {
   readonly key: number;
   readonly versions: readonly [min: number, max: number];
-  /** Left out: no version is flexible. */
+  /** The first flexible version. Omit it if no version is flexible. */
   readonly flexibleSince?: number;
-  /** Left out: the last version is stable. */
+  /** The latest stable version. Defaults to the highest version. */
   readonly latestStable?: number;
   readonly request: Req;
   readonly response: Res;
 }
 
-/** What decoding a request of this API gives. */
+/** The type of a decoded request of this API. */
 export type RequestOf<A extends Api> = A extends Api<infer Request> ? Request : never;
-/** What decoding a response of this API gives. */
+/** The type of a decoded response of this API. */
 export type ResponseOf<A extends Api> = A extends Api<infer _, infer Response> ? Response : never;
-/** What encoding a request of this API takes. */
+/** The input type for encoding a request of this API. */
 export type RequestInputOf<A extends Api> = A extends Api<infer _, infer __, infer Input> ? Input : never;
-/** What encoding a response of this API takes. */
+/** The input type for encoding a response of this API. */
 export type ResponseInputOf<A extends Api> = A extends Api<infer _, infer __, infer ___, infer Input> ? Input : never;
 
 const apiVersionsKey = 18;

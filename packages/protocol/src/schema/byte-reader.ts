@@ -1,13 +1,12 @@
 /**
- * Reads numbers and byte sequences from a list of buffers. A value inside one piece is read in place; one that crosses
- * a border is gathered first, which is rare and slow.
+ * Reads primitive values from a list of buffers. A value within one piece is read in place. A value that spans pieces
+ * is copied first, which is slower but rare.
  *
- *   pieces   [ header, topics ... | ... more records ]      `bytes` is the piece being read, `at` the place in it
+ *   pieces   [ header, topics ... | ... more records ]      `bytes` is the current piece, `at` the position in it
  *
- * An int64 is a number. Beyond 2^53 - 1 it saturates there instead of failing, because clients do send such values and
- * mean "no limit" or "the end of time": Long.MAX_VALUE as a timestamp, a lifetime or a high watermark, nanoseconds
- * where milliseconds were expected. No offset, epoch or producer id gets that far. The writer turns the two saturated
- * values back into Long.MAX_VALUE and Long.MIN_VALUE.
+ * An int64 is read as a number and saturates at ±(2^53 - 1) instead of failing. Clients do send larger values, such as
+ * Long.MAX_VALUE for "no limit", or nanoseconds in place of milliseconds. Offsets, epochs and producer IDs never get
+ * that large. The writer converts the saturated values back to Long.MAX_VALUE and Long.MIN_VALUE.
  */
 import { Chunks, uuidFromBytes, zeroUuid, type Uuid } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
@@ -17,18 +16,19 @@ const twoTo32 = 0x1_0000_0000;
 export class ByteReader {
   #bytes: Buffer;
   #at: number;
-  /** Where reading stops in the current piece. */
+  /** The end of the readable range in the current piece. */
   #end: number;
-  /** Where the current piece begins among all bytes. */
+  /** The absolute position of the start of the current piece. */
   #base = 0;
   #piece = 0;
   readonly #pieces: readonly Buffer[];
-  /** Where reading stops among all bytes. */
+  /** The absolute position at which reading must stop. */
   readonly #limit: number;
 
   constructor(chunks: Chunks, offset: number, maxBytes: number) {
     const { byteLength, pieces } = chunks;
-    if (offset < 0 || offset > byteLength) throw malformed(`no byte ${offset} in ${byteLength}`);
+    if (offset < 0 || offset > byteLength)
+      throw malformed(`offset ${offset} is outside the ${byteLength} available bytes`);
     this.#pieces = pieces;
     this.#limit = Math.min(byteLength, offset + maxBytes);
     this.#bytes = pieces[0] ?? Buffer.alloc(0);
@@ -37,7 +37,7 @@ export class ByteReader {
     while (this.#at >= this.#end && this.#nextPiece());
   }
 
-  /** Where the next byte is, from the beginning of all bytes. */
+  /** The absolute position of the next byte. */
   get position(): number {
     return this.#base + this.#at;
   }
@@ -104,7 +104,7 @@ export class ByteReader {
     return zeroUuid;
   }
 
-  /** At most five bytes, at most 32 bits. */
+  /** Reads an unsigned varint of at most 5 bytes and 32 bits. */
   uvarint(): number {
     let byte = this.uint8();
     if (byte < 0x80) return byte;
@@ -115,7 +115,7 @@ export class ByteReader {
       value |= (byte & 0x7f) << shift;
       if (byte < 0x80) return value >>> 0;
     }
-    throw malformed(`a varint of more than 32 bits before byte ${this.position}`);
+    throw malformed(`the varint before byte ${this.position} exceeds 32 bits`);
   }
 
   int32s(count: number): number[] {
@@ -131,7 +131,7 @@ export class ByteReader {
     return out;
   }
 
-  /** The next bytes as one buffer, sharing memory unless they cross a border. */
+  /** Returns the next `length` bytes as one buffer. They are copied only if they span pieces. */
   take(length: number): Buffer {
     const at = this.#at;
     if (at + length > this.#end) return this.#gather(length);
@@ -139,7 +139,7 @@ export class ByteReader {
     return this.#bytes.subarray(at, at + length);
   }
 
-  /** UTF-8; a malformed sequence reads as U+FFFD, as it does in Kafka. */
+  /** Reads a UTF-8 string. As in Kafka, a malformed sequence is decoded as U+FFFD. */
   protected text(length: number): string {
     const at = this.#at;
     if (at + length > this.#end) return this.#gather(length).toString();
@@ -147,7 +147,7 @@ export class ByteReader {
     return length <= 16 ? shortText(this.#bytes, at, at + length) : this.#bytes.toString('utf8', at, at + length);
   }
 
-  /** The next bytes in the pieces they are in, sharing memory. */
+  /** Returns the next `length` bytes as chunks, without copying. */
   protected chunks(length: number): Chunks {
     if (length > this.remaining) throw this.tooShort(length);
     if (length === 0) return Chunks.empty;
@@ -162,7 +162,7 @@ export class ByteReader {
     return Chunks.from(pieces);
   }
 
-  /** Bytes that lie in more than one piece, copied together. */
+  /** Copies bytes that span several pieces into one buffer. */
   #gather(length: number): Buffer {
     if (length > this.remaining) throw this.tooShort(length);
     const out = Buffer.allocUnsafe(length);
@@ -182,7 +182,7 @@ export class ByteReader {
     while (this.#at >= this.#end && this.#nextPiece());
   }
 
-  /** Moves on to the next piece; false at the last one. Keeps the absolute position. */
+  /** Advances to the next piece without changing the absolute position. Returns false if there is none. */
   #nextPiece(): boolean {
     const next = this.#pieces[this.#piece + 1];
     if (next === undefined || this.position >= this.#limit) return false;
@@ -195,7 +195,9 @@ export class ByteReader {
   }
 
   protected tooShort(wanted: number): ProtocolError {
-    return malformed(`${wanted} bytes wanted at ${this.position} and ${this.remaining} left`);
+    return malformed(
+      `truncated message: need ${wanted} bytes at position ${this.position}, but ${this.remaining} remain`,
+    );
   }
 }
 
@@ -215,7 +217,7 @@ function int64At(bytes: Buffer, at: number): number {
   return value < Number.MIN_SAFE_INTEGER ? Number.MIN_SAFE_INTEGER : value;
 }
 
-/** A call into the runtime costs more than sixteen characters do. */
+/** Decodes a short ASCII string in JavaScript, which is faster than a native call for up to 16 characters. */
 function shortText(bytes: Buffer, from: number, to: number): string {
   let text = '';
   for (let i = from; i < to; i++) {
@@ -226,7 +228,7 @@ function shortText(bytes: Buffer, from: number, to: number): string {
   return text;
 }
 
-/** Bytes that are no message. */
+/** Creates the INVALID_REQUEST error for a malformed message. */
 export function malformed(detail: string): ProtocolError {
   return new ProtocolError(ErrorCode.INVALID_REQUEST, detail);
 }

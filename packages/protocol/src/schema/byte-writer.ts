@@ -1,49 +1,49 @@
 /**
- * Writes numbers, strings and byte sequences. The structure goes into a slab in one run of bytes; records and long byte
- * sequences are not copied but spliced in between runs:
+ * Writes primitive values into a reusable slab. Records and large byte arrays are not copied; they become separate
+ * pieces of the result, between contiguous runs of the slab:
  *
  *   slab  [ used ][ run 1 ][ run 2 ]             result  run 1, records, run 2
  *                          ↑ records go here
  *
- * Every method rejects a value that its type cannot carry with a ProtocolError, so a bad value never becomes bytes that
- * the peer misreads. An int64 of ±(2^53 - 1) is what the reader saturates to and is written as Long.MAX or MIN_VALUE.
+ * Each method throws a ProtocolError for a value that its type cannot represent, so the peer never receives a wrong
+ * value. An int64 of ±(2^53 - 1), where the reader saturates, is written as Long.MAX_VALUE or Long.MIN_VALUE.
  */
 import { Chunks, writeUuid, type Uuid } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { maxStringBytes } from './reader.ts';
 
 const slabBytes = 32 * 1024;
-/** A slab with less than this left is given up. */
-const worthwhileBytes = 512;
-/** Below this, copying costs less than another piece in a gathering write. */
+/** A slab with less free space than this is replaced. */
+const minFreeBytes = 512;
+/** Byte arrays smaller than this are copied, which is cheaper than an extra piece in a vectored write. */
 const spliceBytes = 1024;
-/** A run that is as long as this ends where its slab does: copying it into a longer one would take too long. */
+/** A run of this size ends when its slab is full, because copying it into a larger slab would be too slow. */
 const runBytes = 256 * 1024;
 const twoTo32 = 0x1_0000_0000;
 
 export class ByteWriter {
   #bytes: Buffer = Buffer.allocUnsafeSlow(slabBytes);
-  /** Where the current run begins. */
+  /** The position in the slab at which the current run starts. */
   #start = 0;
   #at = 0;
   #pieces: Buffer[] = [];
   #pieceBytes = 0;
-  /** The size of a tagged field stands before it, so a run must not end inside one. */
+  /** The number of open tagged fields. Their size prefix is filled in later, so a run must not end inside one. */
   #openTags = 0;
 
-  /** Makes the writer ready for the next value, whether or not this one was finished. */
+  /** Prepares the writer for the next message, discarding any unfinished output. */
   reset(): void {
     this.#pieces = [];
     this.#pieceBytes = 0;
     this.#openTags = 0;
-    if (this.#bytes.length !== slabBytes || slabBytes - this.#start < worthwhileBytes) {
+    if (this.#bytes.length !== slabBytes || slabBytes - this.#start < minFreeBytes) {
       this.#bytes = Buffer.allocUnsafeSlow(slabBytes);
       this.#start = 0;
     }
     this.#at = this.#start;
   }
 
-  /** What was written so far. */
+  /** The number of bytes written so far. */
   get byteLength(): number {
     return this.#pieceBytes + this.#at - this.#start;
   }
@@ -54,32 +54,32 @@ export class ByteWriter {
   }
 
   int8(value: number): void {
-    if ((value << 24) >> 24 !== value) throw unfit('an int8', value);
+    if ((value << 24) >> 24 !== value) throw cannotEncode('an int8', value);
     this.byte(value & 0xff);
   }
 
   bool(value: boolean): void {
-    if (typeof value !== 'boolean') throw unfit('a boolean', value);
+    if (typeof value !== 'boolean') throw cannotEncode('a boolean', value);
     this.byte(value ? 1 : 0);
   }
 
   int16(value: number): void {
-    if ((value << 16) >> 16 !== value) throw unfit('an int16', value);
+    if ((value << 16) >> 16 !== value) throw cannotEncode('an int16', value);
     this.two(value);
   }
 
   uint16(value: number): void {
-    if ((value & 0xffff) !== value) throw unfit('a uint16', value);
+    if ((value & 0xffff) !== value) throw cannotEncode('a uint16', value);
     this.two(value);
   }
 
   int32(value: number): void {
-    if ((value | 0) !== value) throw unfit('an int32', value);
+    if ((value | 0) !== value) throw cannotEncode('an int32', value);
     this.four(value);
   }
 
   uint32(value: number): void {
-    if (value >>> 0 !== value) throw unfit('a uint32', value);
+    if (value >>> 0 !== value) throw cannotEncode('a uint32', value);
     this.four(value);
   }
 
@@ -89,7 +89,7 @@ export class ByteWriter {
       this.four(value);
       return;
     }
-    if (!Number.isSafeInteger(value)) throw unfit('an int64', value);
+    if (!Number.isSafeInteger(value)) throw cannotEncode('an int64', value);
     if (value === Number.MAX_SAFE_INTEGER) {
       this.four(0x7fff_ffff);
       this.four(-1);
@@ -103,14 +103,14 @@ export class ByteWriter {
   }
 
   float64(value: number): void {
-    if (typeof value !== 'number') throw unfit('a float64', value);
+    if (typeof value !== 'number') throw cannotEncode('a float64', value);
     const at = this.#reserve(8);
     this.#bytes.writeDoubleBE(value, at);
   }
 
   uuid(value: Uuid): void {
     const at = this.#reserve(16);
-    if (typeof value !== 'string' || !writeUuid(value, this.#bytes, at)) throw unfit('a uuid', value);
+    if (typeof value !== 'string' || !writeUuid(value, this.#bytes, at)) throw cannotEncode('a uuid', value);
   }
 
   uvarint(value: number): void {
@@ -124,35 +124,35 @@ export class ByteWriter {
   }
 
   string(value: string): void {
-    if (typeof value !== 'string') throw unfit('a string', value);
-    const room = value.length * 3;
-    if (room > 3 * maxStringBytes) throw unfit('a string', `${value.length} characters`);
-    const at = this.#reserve(2 + room);
+    if (typeof value !== 'string') throw cannotEncode('a string', value);
+    const maxLength = value.length * 3;
+    if (maxLength > 3 * maxStringBytes) throw cannotEncode('a string', `${value.length} characters (too long)`);
+    const at = this.#reserve(2 + maxLength);
     const length = this.#text(value, at + 2);
-    if (length > maxStringBytes) throw unfit('a string', `${length} bytes`);
+    if (length > maxStringBytes) throw cannotEncode('a string', `${length} bytes (too long)`);
     this.#bytes[at] = length >> 8;
     this.#bytes[at + 1] = length;
     this.#at = at + 2 + length;
   }
 
   compactString(value: string): void {
-    if (typeof value !== 'string') throw unfit('a string', value);
-    const room = value.length * 3;
-    if (room < 0x7f) {
-      const at = this.#reserve(1 + room);
+    if (typeof value !== 'string') throw cannotEncode('a string', value);
+    const maxLength = value.length * 3;
+    if (maxLength < 0x7f) {
+      const at = this.#reserve(1 + maxLength);
       const length = this.#text(value, at + 1);
       this.#bytes[at] = length + 1;
       this.#at = at + 1 + length;
       return;
     }
     const length = Buffer.byteLength(value);
-    if (length > maxStringBytes) throw unfit('a string', `${length} bytes`);
+    if (length > maxStringBytes) throw cannotEncode('a string', `${length} bytes (too long)`);
     this.uvarint(length + 1);
     const at = this.#reserve(length);
     this.#bytes.write(value, at, length);
   }
 
-  /** Begins a tagged field; `endTag` takes what this returns and fills in the size. */
+  /** Starts a tagged field. Pass the result to `endTag`, which fills in the field's size. */
   beginTag(tag: number): number {
     this.uvarint(tag);
     this.#openTags++;
@@ -197,7 +197,7 @@ export class ByteWriter {
     bytes[at + 3] = value;
   }
 
-  /** UTF-8 at a place that has room for it; the number of bytes. */
+  /** Writes UTF-8 into space that is already reserved, and returns the number of bytes written. */
   #text(value: string, at: number): number {
     const { length } = value;
     const bytes = this.#bytes;
@@ -210,9 +210,7 @@ export class ByteWriter {
     return length;
   }
 
-  /**
-   * Where the next `length` bytes go; they are taken. `#bytes` may be another buffer afterwards: read it behind this.
-   */
+  /** Reserves `length` bytes and returns their position. This can replace `#bytes`, so read that field afterward. */
   #reserve(length: number): number {
     if (this.#at + length > this.#bytes.length) this.#grow(length);
     const at = this.#at;
@@ -250,8 +248,8 @@ export class ByteWriter {
   }
 }
 
-/** A value that its type cannot carry. */
-export function unfit(what: string, value: unknown): ProtocolError {
+/** Creates the error for a value that the expected wire type cannot represent. */
+export function cannotEncode(type: string, value: unknown): ProtocolError {
   const shown = typeof value === 'object' ? Object.prototype.toString.call(value) : JSON.stringify(value);
-  return new ProtocolError(ErrorCode.INVALID_REQUEST, `${shown} is not ${what}`);
+  return new ProtocolError(ErrorCode.INVALID_REQUEST, `cannot encode ${shown} as ${type}`);
 }

@@ -1,6 +1,6 @@
 /**
- * The codec for processes that may not generate code from strings: a tree of closures, built from the same plan as the
- * compiled one and two to three times slower. It also serves as that one's independent check.
+ * The fallback codec for processes that disallow code generation from strings. It builds a tree of closures from the
+ * same plan as the compiled codec and is two to three times slower. Tests also use it to cross-check that codec.
  */
 import { defaultOf, isDefault, methodOf, reject, rejectStruct, type Codec, type Struct } from './codec.ts';
 import type { FieldPlan, MessagePlan, StructPlan, ValuePlan } from './plan.ts';

@@ -1,6 +1,6 @@
 /**
- * What both kinds of codec share: the shape of a codec, which method of the reader and the writer serves a field, what
- * an absent field reads as and when a value is its default.
+ * Helpers shared by the compiled codec and the closure codec: the Codec interface, the reader and writer method for
+ * each field type, and default values.
  */
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
@@ -12,15 +12,15 @@ export interface Codec {
   encode(writer: Writer, value: unknown): void;
 }
 
-/** Encodes an element of a list with each step; what was written lies in the writer. */
+/** An encoder that yields after each array element. The output accumulates in the writer. */
 export type SteppedEncode = (writer: Writer, value: unknown) => Generator<void, void>;
 
-/** A structure in memory, before anything is known about its fields. */
+/** An untyped struct value. */
 export type Struct = Record<string, unknown>;
 
 const lengthPrefixed: ReadonlySet<string> = new Set(['string', 'bytes', 'records']);
 
-/** The method, of the reader and of the writer, for a scalar; for a list that of its count. */
+/** Returns the name of the Reader and Writer method for a scalar, or for the length of an array. */
 export function methodOf(value: ValuePlan): string {
   if (value.kind === 'array') return prefixed(value, 'Count');
   if (!lengthPrefixed.has(value.kind)) return value.kind;
@@ -32,7 +32,7 @@ function prefixed({ compact, nullable }: ValuePlan, word: string): string {
   return name.charAt(0).toLowerCase() + name.slice(1);
 }
 
-/** What a field that is not on the wire reads as. */
+/** Returns the decoded value of a field that is absent from the wire. */
 export function defaultOf(field: FieldPlan): unknown {
   if (field.default !== undefined) return field.default;
   return field.struct === undefined ? [] : defaultStruct(field.struct);
@@ -44,7 +44,7 @@ export function defaultStruct(struct: StructPlan): Struct {
   return value;
 }
 
-/** Whether leaving a value out says the same. */
+/** Returns true if the value equals the field's default, so that it can be omitted. */
 export function isDefault(field: FieldPlan, value: unknown): boolean {
   if (value === undefined || value === field.default) return true;
   if (value === null || field.default === null) return false;
@@ -57,12 +57,12 @@ function isDefaultStruct(struct: StructPlan, value: Struct): boolean {
   return struct.fields.every((field) => isDefault(field, value[field.name]));
 }
 
-/** Rejects a value of a field that this version does not carry. */
+/** Throws the error for a non-default value in a field that this version does not support. */
 export function reject(name: string): never {
-  throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `${name} is set, but this version cannot carry it`);
+  throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `field ${name} is set, but this version does not support it`);
 }
 
-/** Rejects what should be a structure. */
+/** Throws the error for a value that should be a struct but is not an object. */
 export function rejectStruct(value: unknown): never {
-  throw new ProtocolError(ErrorCode.INVALID_REQUEST, `${String(value)} is not a structure`);
+  throw new ProtocolError(ErrorCode.INVALID_REQUEST, `cannot encode ${String(value)} as a struct`);
 }

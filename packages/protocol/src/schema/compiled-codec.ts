@@ -1,13 +1,13 @@
 /**
- * The codec that runs: straight-line JavaScript written from a plan and compiled once per message, version and
- * direction. Per structure `r0` reads, `w0` writes, `d0` makes defaults and `e0` compares with them; per list `ra0` and
- * `wa0`.
+ * The default codec. It generates straight-line JavaScript from a plan and compiles it once per message, version and
+ * direction. For struct 0, `r0` reads, `w0` writes, `d0` creates the defaults and `e0` compares with them. For array 0,
+ * `ra0` reads and `wa0` writes.
  *
  *   function r1(r) { const o = { errorCode: r.int16(), name: r.compactString() }; r.skipTags(); return o; }
  *
- * An object literal names every field of every version in the order of declaration, so a message has one shape whatever
- * its version. The plan is the only input: its names have been checked to be identifiers, its numbers are numbers, and
- * anything else reaches the code as a constant in `k`, never as text.
+ * Each object literal lists the fields of all versions in declaration order, so a message has one hidden class in V8.
+ * The plan is the only input to code generation. Its names are validated as identifiers, and its defaults are either
+ * JSON literals or passed as constants in `k`.
  */
 import { Chunks } from '@tidelog/core';
 import { methodOf, reject, rejectStruct, type Codec } from './codec.ts';
@@ -15,7 +15,7 @@ import type { FieldPlan, MessagePlan, StructPlan, ValuePlan } from './plan.ts';
 
 let allowed: boolean | undefined;
 
-/** Whether this process may compile strings (`--disallow-code-generation-from-strings` forbids it). */
+/** Returns false if the process runs with `--disallow-code-generation-from-strings`. */
 export function codeGenerationAllowed(): boolean {
   if (allowed === undefined) {
     try {
@@ -123,7 +123,7 @@ class Source {
     return [...values, ...set, count, ...writes].join('\n');
   }
 
-  /** A statement that writes the value of an expression without side effects. */
+  /** Generates a statement that writes `expression`, which must be free of side effects. */
   #write(value: ValuePlan, expression: string): string {
     if (value.element !== undefined) return `${this.#listWriter(value, value.element)}(w, ${expression});`;
     if (value.struct === undefined) return `w.${methodOf(value)}(${expression});`;

@@ -1,12 +1,13 @@
 /**
- * The words a message is declared with: one constructor per wire type, each returning a plain description.
+ * The functions for declaring message fields. There is one per wire type, and each returns a plain description.
  *
  *   string({ since: 8, nullable: true, default: null })   array({ index: int32(), ... })   struct({ ... }, { tag: 1 })
  *
- * Nothing is checked or compiled here, because about two thousand fields are declared while a broker starts. The
- * TypeScript types ride along: what a decoder returns (`Value`), what an encoder takes (`Input`) and whether an encoder
- * lets the field be left out (`Omittable`: it has a default, a tag or a version range), so every mapped type reads
- * three properties per field and infers nothing.
+ * Nothing is validated or compiled here, because a broker declares about 2,000 fields at startup.
+ *
+ * Each field carries three TypeScript types: the decoded type (`Value`), the encoder's input type (`Input`), and
+ * whether the input is optional (`Omittable`, true if the field has a default, a tag or a version range). The mapped
+ * types only read these properties, so they need no inference.
  */
 import type { Chunks, Uuid } from '@tidelog/core';
 
@@ -27,21 +28,21 @@ export type Kind =
   | 'struct';
 
 export interface FieldOptions {
-  /** The first version that carries the field; the message's first one if left out. */
+  /** The first version that has the field. Defaults to the message's first version. */
   readonly since?: number;
-  /** The last version that carries it. */
+  /** The last version that has the field. */
   readonly until?: number;
-  /** Null is allowed in every version that carries the field. */
+  /** The field is nullable in every version. */
   readonly nullable?: true;
-  /** Null is allowed from this version on. */
+  /** The first version in which the field is nullable. */
   readonly nullableSince?: number;
-  /** What a decoder puts in, and an encoder takes, where the field is left out. Zero, '' or empty if not given. */
+  /** The value used when the field is absent or omitted. Defaults to zero, false or empty, depending on the type. */
   readonly default?: number | boolean | string | null;
-  /** Carried in the tagged section under this number, and only when it differs from its default. */
+  /** Makes this a tagged field with the given tag. It is written only if it differs from its default. */
   readonly tag?: number;
-  /** A version that cannot carry the field drops its value; without it the encoder of a request rejects. */
+  /** Drops the value silently in versions that lack the field. Otherwise encoding such a request fails. */
   readonly ignorable?: true;
-  /** Keeps the pre-flexible encoding in flexible versions (the client id of the request header). */
+  /** Keeps the non-compact encoding in flexible versions. Used for the client ID in the request header. */
   readonly neverFlexible?: true;
 }
 
@@ -50,7 +51,7 @@ export interface Field<Value = unknown, Input = unknown, Omittable extends boole
   readonly options: FieldOptions;
   readonly element: Field | undefined;
   readonly fields: Fields | undefined;
-  /** Types only; never set. */
+  /** Exists only for type inference and is never set at runtime. */
   readonly types: { readonly value: Value; readonly input: Input; readonly omittable: Omittable };
 }
 
@@ -66,10 +67,10 @@ type Scalar<T, O> = Field<T | NullOf<O>, T | NullOf<O>, OmittableOf<O>>;
 
 type OmittableKeys<F extends Fields> = { [K in keyof F]: F[K]['types']['omittable'] extends true ? K : never }[keyof F];
 
-/** What decoding these fields gives: every one of them, in every version. */
+/** The decoded type of these fields. Every field is present, regardless of the version. */
 export type ValueOfFields<F extends Fields> = { -readonly [K in keyof F]: F[K]['types']['value'] };
 
-/** What encoding these fields takes. */
+/** The encoder's input type for these fields. */
 export type InputOfFields<F extends Fields> = {
   readonly [K in Exclude<keyof F, OmittableKeys<F>>]: F[K]['types']['input'];
 } & {
@@ -99,7 +100,7 @@ export function int32<const O extends FieldOptions>(options?: O): Scalar<number,
   return field('int32', options);
 }
 
-/** A number: exact up to 2^53 - 1, saturated beyond (see reader.ts). */
+/** An int64, represented as a number. It is exact up to 2^53 - 1 and saturates above that (see byte-reader.ts). */
 export function int64<const O extends FieldOptions>(options?: O): Scalar<number, O> {
   return field('int64', options);
 }
@@ -124,22 +125,22 @@ export function string<const O extends FieldOptions>(options?: O): Scalar<string
   return field('string', options);
 }
 
-/** 16 bytes on the wire, 22 characters of base64url in memory. */
+/** A UUID: 16 bytes on the wire, and a 22-character base64url string in memory. */
 export function uuid<const O extends FieldOptions>(options?: O): Scalar<Uuid, O> {
   return field('uuid', options);
 }
 
-/** Bytes that share the memory of the frame they came in. */
+/** A byte array. The decoded Buffer shares memory with the received frame. */
 export function bytes<const O extends FieldOptions>(options?: O): Scalar<Buffer, O> {
   return field('bytes', options);
 }
 
-/** Record batches: opaque, never copied in either direction. */
+/** Record batches, which are treated as opaque bytes and passed through by reference. */
 export function records<const O extends FieldOptions>(options?: O): Scalar<Chunks, O> {
   return field('records', options);
 }
 
-/** One nested structure. */
+/** A nested struct. */
 export function struct<F extends Fields, const O extends FieldOptions>(
   fields: F,
   options?: O,
@@ -147,7 +148,7 @@ export function struct<F extends Fields, const O extends FieldOptions>(
   return field('struct', options, undefined, fields);
 }
 
-/** A list of scalars (`array(int32())`) or of structures (`array({ ... })`). */
+/** An array of scalars (`array(int32())`) or of structs (`array({ ... })`). */
 export function array<E extends Field, const O extends FieldOptions>(
   element: E,
   options?: O,

@@ -1,6 +1,6 @@
 /**
- * A list whose elements are made when they are read: for answers that would be large if all of their parts were there
- * at once. The encoder reads each element once, and nothing keeps it.
+ * Returns a read-only array whose elements are computed on access. Use it for large responses: the encoder reads each
+ * element once, so the elements are never all in memory together.
  */
 export function lazyList<Source, Element>(
   sources: readonly Source[],

@@ -1,4 +1,4 @@
-/** What a message promises beyond its bytes: rejections, sharing of memory, saturation, and its types. */
+/** Tests Message behavior other than the wire format: errors, memory sharing, int64 saturation and types. */
 import { spawnSync } from 'node:child_process';
 import { Chunks } from '@tidelog/core';
 import { expect, expectTypeOf, test } from 'vitest';
@@ -46,7 +46,7 @@ function codeOf(run: () => unknown): number {
   }
 }
 
-test('types: a decoded value has every field, an encoded one only those without a default', () => {
+test('the decoded type has every field, and the input type requires only those without defaults', () => {
   type Request = RequestOf<typeof Sample>;
   expectTypeOf<Request['name']>().toEqualTypeOf<string | null>();
   expectTypeOf<Request['retries']>().toEqualTypeOf<number>();
@@ -69,7 +69,7 @@ test('types: a decoded value has every field, an encoded one only those without 
   expectTypeOf<ValueOf<typeof Kinds>>().toExtend<EncodeOf<typeof Kinds>>();
 });
 
-test('one shape over all versions, with defaults for what a version does not carry', () => {
+test('every version decodes to the same shape, with defaults for absent fields', () => {
   const full = { name: 'n', retries: 3, cursor: null, extra: { id: -1, label: 'none' }, old: 0, payload: null };
   for (const version of [0, 1, 2, 3]) {
     const value = Sample.request.decode(Sample.request.encode({ name: 'n', payload: null }, version), version);
@@ -78,7 +78,7 @@ test('one shape over all versions, with defaults for what a version does not car
   }
 });
 
-test('a request rejects what its version cannot carry, unless it may be ignored', () => {
+test('encoding a request fails for a field that the version lacks, unless it is ignorable', () => {
   const encode = (value: Partial<RequestOf<typeof Sample>>, version: number) =>
     codeOf(() => Sample.request.encode({ name: 'n', payload: null, ...value }, version));
   expect(encode({ retries: 5 }, 0)).toBe(ErrorCode.UNSUPPORTED_VERSION);
@@ -89,7 +89,7 @@ test('a request rejects what its version cannot carry, unless it may be ignored'
   expect(encode({ old: 7 }, 3)).toBe(ErrorCode.NONE);
 });
 
-test('a response drops what its version cannot carry', () => {
+test('encoding a response drops the fields that the version lacks', () => {
   expect(Sample.response.decode(Sample.response.encode({ ids: [], late: [1] }, 2), 2).late).toEqual([]);
   expect(Sample.response.decode(Sample.response.encode({ ids: [], late: [1] }, 3), 3).late).toEqual([1]);
 });
@@ -110,32 +110,32 @@ const Scalars = data('Scalars', {
 
 test.each<[string, unknown]>([
   ['an int8 out of range', { small: 128 }],
-  ['a fraction', { small: 0.5 }],
-  ['a text for a number', { small: '1' }],
+  ['a fraction for an integer', { small: 0.5 }],
+  ['a string for a number', { small: '1' }],
   ['NaN', { large: Number.NaN }],
-  ['an integer beyond 2^53', { large: 2 ** 60 }],
+  ['an integer above 2^53', { large: 2 ** 60 }],
   ['a bigint', { large: 1n }],
   ['a number for a string', { text: 5 }],
   ['a string of more than 32,767 bytes', { text: 'é'.repeat(16_384) }],
-  ['a uuid of the wrong length', { id: 'short' }],
-  ['a uuid with a character that is none', { id: 'AAAAAAAAAAAAAAAAAAAA!!' }],
+  ['a UUID of the wrong length', { id: 'short' }],
+  ['a UUID with an invalid character', { id: 'AAAAAAAAAAAAAAAAAAAA!!' }],
   ['a string for bytes', { blob: 'bytes' }],
   ['a number for a boolean', { flag: 1 }],
-  ['an object for a list', { list: {} }],
+  ['an object for an array', { list: {} }],
   ['null for a string', { text: null }],
-  ['nothing at all', null],
-])('an encoder rejects %s', (_, value) => {
+  ['null for the whole message', null],
+])('encode rejects %s', (_, value) => {
   for (const version of [0, 1])
     expect(codeOf(() => Scalars.encode(value as object, version))).toBe(ErrorCode.INVALID_REQUEST);
 });
 
-test('a failed encode leaves nothing behind', () => {
+test('a failed encode does not affect the next one', () => {
   const good = Scalars.encode({ text: 'good' }, 1).toBuffer().toString('hex');
   expect(codeOf(() => Scalars.encode({ text: 'started', list: [1, 0.5] }, 1))).toBe(ErrorCode.INVALID_REQUEST);
   expect(Scalars.encode({ text: 'good' }, 1).toBuffer().toString('hex')).toBe(good);
 });
 
-test('an int64 saturates at 2^53 - 1 and the saturated value is Long.MAX_VALUE again', () => {
+test('an int64 saturates at 2^53 - 1 and is encoded back as Long.MAX_VALUE', () => {
   const read = (hex: string): number => {
     const rest = `${'00'.repeat(18)}ffffffff00ffffffff`;
     return Scalars.decode(Chunks.of(Buffer.from(`00${hex}${rest}`, 'hex')), 0).large;
@@ -150,7 +150,7 @@ test('an int64 saturates at 2^53 - 1 and the saturated value is Long.MAX_VALUE a
   expect(hexOf(Number.MIN_SAFE_INTEGER)).toBe('8000000000000000');
 });
 
-test('records are passed on in the pieces they came in, both ways', () => {
+test('records are encoded and decoded without being copied', () => {
   const pieces = [Buffer.alloc(3000, 1), Buffer.alloc(5000, 2)];
   const encoded = Sample.request.encode({ name: 'n', payload: Chunks.from(pieces) }, 3);
   expect(pieces.every((piece) => encoded.pieces.includes(piece))).toBe(true);
@@ -160,7 +160,7 @@ test('records are passed on in the pieces they came in, both ways', () => {
   );
 });
 
-test('a value encoded while another one is being encoded does not disturb it', () => {
+test('a nested encode call does not corrupt the outer one', () => {
   const inner: string[] = [];
   const value = {
     get text() {
@@ -173,12 +173,12 @@ test('a value encoded while another one is being encoded does not disturb it', (
   expect(inner[0]).toBe(Scalars.encode({ text: 'inner' }, 1).toBuffer().toString('hex'));
 });
 
-test('earlier results stay as they were when later ones are written', () => {
+test('later encode calls do not overwrite earlier results', () => {
   const results = Array.from({ length: 3000 }, (_, i) => Scalars.encode({ text: `text ${i}`, large: i }, 1));
   results.forEach((bytes, i) => expect(Scalars.decode(bytes, 1)).toMatchObject({ text: `text ${i}`, large: i }));
 });
 
-test('a structure larger than the slab, and a tagged one larger than a byte can say', () => {
+test('round-trips a struct larger than the slab and a tagged field with a multi-byte size', () => {
   const text = 'x'.repeat(30_000);
   for (const size of [0, 100, 127, 128, 20_000]) {
     const value = { name: text, payload: null, extra: { id: 1, label: 'y'.repeat(size) } };
@@ -186,7 +186,7 @@ test('a structure larger than the slab, and a tagged one larger than a byte can 
   }
 });
 
-test('without code generation from strings the closures take over', () => {
+test('the closure codec is used when code generation from strings is disallowed', () => {
   const script = `
     import { Metadata } from '${new URL('../index.ts', import.meta.url).href}';
     const bytes = Metadata.request.encode({ topics: [{ name: 'orders' }], allowAutoTopicCreation: false }, 12);

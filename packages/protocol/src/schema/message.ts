@@ -1,10 +1,9 @@
 /**
- * A message: a name, its versions, its fields, and a codec per version that is compiled when it is first needed. Where
- * code generation from strings is switched off the closure codec takes over; both come from the same plan and agree
- * byte for byte (a test holds them to it).
+ * A message type, with one codec per version that is compiled on first use. If code generation from strings is
+ * disallowed, the closure codec is used instead. Tests verify that both codecs produce identical bytes.
  *
- * Decoding is lenient exactly where Kafka is: unknown tagged fields are skipped and bytes behind the last field are
- * left alone (`decodePrefix` says where they begin).
+ * Decoding is lenient in the same cases as Kafka: unknown tagged fields are skipped, and bytes after the last field are
+ * ignored. `decodePrefix` returns where those bytes start.
  */
 import type { Chunks } from '@tidelog/core';
 import { ErrorCode, ProtocolError } from '../errors.ts';
@@ -15,11 +14,12 @@ import type { Fields, InputOfFields, ValueOfFields } from './field.ts';
 import { planMessage, type MessageDeclaration, type MessagePlan, type VersionRange } from './plan.ts';
 import { Reader } from './reader.ts';
 import { steppedEncoder } from './stepped-encoder.ts';
-import { giveBack, lendWriter } from './writer.ts';
+import { releaseWriter, acquireWriter } from './writer.ts';
 
 /**
- * By the estimates of plan.ts the densest honest messages take 5 (requests) to 9 (responses) bytes of heap per byte;
- * one made of empty structures takes 40. Requests come from anybody, the others from a peer or from the disk.
+ * The memory budget for decoding a request, in heap bytes per input byte. By the estimates in plan.ts, the densest
+ * valid requests need 5 and responses 9, while a malicious message of empty structs needs 40. Requests are untrusted,
+ * so they get a lower budget than messages from a peer or from disk.
  */
 export const requestMemoryPerByte = 8;
 const trustedMemoryPerByte = 16;
@@ -27,15 +27,15 @@ const fixedMemory = 1024 * 1024;
 
 export interface DecodeLimits {
   /**
-   * How many bytes of heap the decoded value may take, by estimate. Default: 8 times a request, 16 times else, and 1
-   * MiB.
+   * The maximum estimated heap size of the decoded value, in bytes. Defaults to 1 MiB plus 8 times the input size for a
+   * request, or 16 times for any other message.
    */
   readonly memoryBudget?: number;
 }
 
 export interface Decoded<Value> {
   readonly value: Value;
-  /** Where the bytes behind the message begin. */
+  /** The position of the first byte after the message. */
   readonly end: number;
 }
 
@@ -54,48 +54,48 @@ export class Message<Value = unknown, Input = unknown> {
     return this.declaration.versions;
   }
 
-  /** The int16 in front of a coordinator's record key, undefined for every other message. */
+  /** The int16 record type that prefixes the key of a coordinator record. Undefined for other messages. */
   get recordType(): number | undefined {
     return this.declaration.recordType;
   }
 
-  /** The bytes of a value. Throws ProtocolError when the version cannot express it. */
+  /** Encodes a value. Throws a ProtocolError if the value is invalid or the version cannot represent it. */
   encode(value: Input, version: number): Chunks {
     const codec = this.codec(version);
-    const writer = lendWriter();
+    const writer = acquireWriter();
     try {
       codec.encode(writer, value);
       return writer.finish();
     } catch (cause) {
-      throw this.#explain(cause instanceof TypeError ? unfit(cause) : cause, version);
+      throw this.#withContext(cause instanceof TypeError ? fromTypeError(cause) : cause, version);
     } finally {
-      giveBack(writer);
+      releaseWriter(writer);
     }
   }
 
   /**
-   * Like `encode` for a value with long lists, an element of them with each step, so that others may go first in
-   * between. What it yields is how many bytes there are so far.
+   * Encodes a value incrementally, one array element per step, so that the caller can yield to the event loop. Each
+   * step yields the number of bytes written so far.
    */
   *encodeInSteps(value: Input, version: number): Generator<number, Chunks> {
     const encode = (this.#stepped[version] ??= steppedEncoder(this.#plan(version).root));
-    const writer = lendWriter();
+    const writer = acquireWriter();
     try {
       for (const _ of encode(writer, value)) yield writer.byteLength;
       return writer.finish();
     } catch (cause) {
-      throw this.#explain(cause instanceof TypeError ? unfit(cause) : cause, version);
+      throw this.#withContext(cause instanceof TypeError ? fromTypeError(cause) : cause, version);
     } finally {
-      giveBack(writer);
+      releaseWriter(writer);
     }
   }
 
-  /** The value in bytes from an offset on. Throws ProtocolError, and nothing else, when they are malformed. */
+  /** Decodes the message at `offset`. Throws a ProtocolError, and no other error, if the bytes are malformed. */
   decode(bytes: Chunks, version: number, offset = 0, limits?: DecodeLimits): Value {
     return this.decodePrefix(bytes, version, offset, limits).value;
   }
 
-  /** Like `decode`, and says where the message ended. */
+  /** Like `decode`, but also returns the position at which the message ends. */
   decodePrefix(bytes: Chunks, version: number, offset = 0, limits?: DecodeLimits): Decoded<Value> {
     const codec = this.codec(version);
     try {
@@ -105,11 +105,11 @@ export class Message<Value = unknown, Input = unknown> {
       const value = codec.decode(reader) as Value;
       return { value, end: reader.position };
     } catch (cause) {
-      throw this.#explain(cause, version);
+      throw this.#withContext(cause, version);
     }
   }
 
-  /** The codec of a version; `encode` and `decode` are what one calls. */
+  /** Returns the low-level codec for a version. Most callers should use `encode` and `decode`. */
   codec(version: number): Codec {
     return (this.#codecs[version] ??= this.#compile(version));
   }
@@ -124,26 +124,26 @@ export class Message<Value = unknown, Input = unknown> {
     if (!Number.isInteger(version) || version < min || version > max) {
       throw new ProtocolError(
         ErrorCode.UNSUPPORTED_VERSION,
-        `${this.name} has versions ${min} to ${max}, not ${version}`,
+        `${this.name} version ${version} is not supported: expected ${min} to ${max}`,
       );
     }
     return planMessage(this.name, this.declaration, version);
   }
 
-  #explain(cause: unknown, version: number): unknown {
+  #withContext(cause: unknown, version: number): unknown {
     if (!(cause instanceof ProtocolError)) return cause;
     return new ProtocolError(cause.code, `${this.name} v${version}: ${cause.detail}`, { cause });
   }
 }
 
-/** The writer met something that is not even close to its type, a bigint or a symbol for instance. */
-function unfit(cause: TypeError): ProtocolError {
+/** Converts the TypeError caused by a value of a completely wrong type, such as a bigint or a symbol. */
+function fromTypeError(cause: TypeError): ProtocolError {
   return new ProtocolError(ErrorCode.INVALID_REQUEST, cause.message, { cause });
 }
 
-/** What decoding this message gives. */
+/** The decoded type of a message. */
 export type ValueOf<M extends Message> = M extends Message<infer Value> ? Value : never;
-/** What encoding this message takes. */
+/** The input type for encoding a message. */
 export type EncodeOf<M extends Message> = M extends Message<infer _, infer Input> ? Input : never;
 
 export interface DataDeclaration<F extends Fields> {

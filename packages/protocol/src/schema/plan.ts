@@ -1,8 +1,9 @@
 /**
- * What one version of a message looks like, worked out from its declaration: which fields are there, which may be null,
- * how each is encoded, what an absent one reads as. Both codecs are made from a plan and from nothing else, and this is
- * where a wrong declaration is rejected: a name that is not an identifier, a tag used twice or outside a flexible
- * version.
+ * Resolves a message declaration for one version: which fields are present and nullable, how each is encoded, and its
+ * default. Both codecs are built only from this plan.
+ *
+ * Planning also rejects invalid declarations: a name that is not an identifier, a duplicate tag, or a tagged field in a
+ * non-flexible version.
  */
 import { assert, zeroUuid, Chunks } from '@tidelog/core';
 import type { Field, Fields, Kind } from './field.ts';
@@ -10,36 +11,36 @@ import type { Field, Fields, Kind } from './field.ts';
 export interface ValuePlan {
   readonly kind: Kind;
   readonly nullable: boolean;
-  /** Lengths as unsigned varints (n + 1), 0 for null. */
+  /** True if the length is encoded as an unsigned varint of n + 1, with 0 for null. */
   readonly compact: boolean;
   readonly element: ValuePlan | undefined;
   readonly struct: StructPlan | undefined;
-  /** The least bytes one value takes on the wire. */
+  /** The minimum encoded size of one value, in bytes. */
   readonly minSize: number;
-  /** About how many bytes of heap a decoded value takes, elements of arrays not counted. */
+  /** The estimated heap size of a decoded value in bytes, excluding array elements. */
   readonly weight: number;
 }
 
 export interface FieldPlan extends ValuePlan {
   readonly name: string;
-  /** This version carries it. */
+  /** True if the field exists in this version. */
   readonly present: boolean;
-  /** -1 where it is not in the tagged section. */
+  /** The field's tag, or -1 if it is not a tagged field. */
   readonly tag: number;
-  /** An encoder may be given no value and takes the default. */
+  /** True if the encoder's input may omit the field, in which case the default is used. */
   readonly omittable: boolean;
-  /** The encoder rejects a value other than the default although this version does not carry it. */
+  /** True if the field is absent from this version and the encoder rejects a non-default value for it. */
   readonly rejects: boolean;
-  /** A fresh one per use where it is `undefined`: an empty array or a structure of defaults. */
+  /** The default value. Undefined for an array or struct, whose default is created on each use. */
   readonly default: number | boolean | string | null | Buffer | Chunks | undefined;
 }
 
 export interface StructPlan {
-  /** Unique within the plan: generated functions are named after it. */
+  /** A number that is unique within the plan and is used to name the generated functions. */
   readonly id: number;
-  /** Every field of every version, in the order of declaration. */
+  /** The fields of all versions, in declaration order. */
   readonly fields: readonly FieldPlan[];
-  /** Those that this version carries in the tagged section, by rising tag. */
+  /** The tagged fields of this version, in ascending tag order. */
   readonly tagged: readonly FieldPlan[];
   readonly flexible: boolean;
 }
@@ -65,7 +66,9 @@ const fixedSize: Partial<Record<Kind, number>> = {
   uuid: 16,
 };
 
-/** Measured on 64-bit V8 without pointer compression, rounded: the field's own slot and what it points to. */
+/**
+ * The approximate heap size of each type in bytes, with its slot. Measured on 64-bit V8 without pointer compression.
+ */
 const heapWeight: Record<Kind, number> = {
   int8: 8,
   int16: 8,
@@ -113,9 +116,12 @@ class Planner {
 
   #field(name: string, field: Field): FieldPlan {
     const { since = 0, until = Infinity, tag = -1, ignorable, default: fallback } = field.options;
-    assert(identifier.test(name) && name !== '__proto__', `${this.#name}: ${JSON.stringify(name)} is no field name`);
+    assert(identifier.test(name) && name !== '__proto__', `${this.#name}: invalid field name ${JSON.stringify(name)}`);
     const present = this.#version >= since && this.#version <= until;
-    assert(!present || tag < 0 || this.#flexible, `${this.#name}: tagged ${name} in version ${this.#version}`);
+    assert(
+      !present || tag < 0 || this.#flexible,
+      `${this.#name}: tagged field ${name} in non-flexible version ${this.#version}`,
+    );
     const value = this.#value(field);
     return {
       ...value,
@@ -167,7 +173,7 @@ function implicitDefault(kind: Kind, nullable: boolean): FieldPlan['default'] {
   }
 }
 
-/** The bytes of an empty string, list or byte sequence. */
+/** Returns the size of the length prefix of a string, array or byte array. */
 function lengthSize(kind: Kind, compact: boolean): number {
   if (compact) return 1;
   return kind === 'string' ? 2 : 4;
@@ -185,7 +191,7 @@ function structWeight(struct: StructPlan): number {
   return weight;
 }
 
-/** Whether decoding makes something for the field even where the sender left it out. */
+/** Returns true if decoding always allocates a value for the field, even when the sender omits it. */
 function allocates(field: FieldPlan): boolean {
   if (!field.present || field.tag >= 0) return field.default === undefined;
   return true;
@@ -200,12 +206,12 @@ export interface MessageDeclaration {
   readonly versions: VersionRange;
   readonly flexibleSince: number;
   readonly fields: Fields;
-  /** The encoder rejects a value that the version cannot carry, unless its field is ignorable (requests and data). */
+  /** If true, encoding fails for a non-ignorable field that the version lacks. Set for requests and data messages. */
   readonly strict?: boolean;
-  /** The decoder reads at most this many bytes (headers). */
+  /** The maximum number of bytes that the decoder reads. Set for headers. */
   readonly maxBytes?: number;
-  /** The default memory budget of a decode, per byte of input. */
+  /** The default memory budget for decoding, in heap bytes per input byte. */
   readonly memoryPerByte?: number;
-  /** What a coordinator's record of this kind is called on disk: the int16 in front of its key. */
+  /** The int16 record type that prefixes the key of a coordinator record on disk. */
   readonly recordType?: number;
 }

@@ -1,23 +1,24 @@
 /**
- * Reads what a message is made of: strings, lists, structures that may be null, the tagged section.
+ * Reads the composite protocol types: strings, byte arrays, arrays, nullable structs and tagged fields.
  *
- * Nothing is allocated from a claimed length: a length has to fit in what is left, a count times the least size of an
- * element too, and the estimated heap of all elements draws on one budget per message (CVE-2026-111108). Lengths below
- * -1, null where the schema has none, and tagged fields of another size than they claim are rejected.
+ * A declared length is never trusted for allocation. It must fit in the remaining bytes, as must an array's length
+ * times its minimum element size. The estimated heap size of all array elements is charged to a per-message budget
+ * (CVE-2026-111108). The reader also rejects lengths below -1, nulls in non-nullable fields, and tagged fields whose
+ * content differs from their declared size.
  */
 import type { Chunks } from '@tidelog/core';
 import { ByteReader, malformed } from './byte-reader.ts';
 
 export interface ReaderLimits {
-  /** How many bytes of heap the elements of all lists may take together, by estimate. */
+  /** The maximum estimated heap size of all array elements in the message, in bytes. */
   readonly memoryBudget: number;
-  /** How many bytes may be read. */
+  /** The maximum number of bytes to read. */
   readonly maxBytes: number;
 }
 
-/** Kafka's limit on every string, compact or not. */
+/** Kafka's maximum string length in bytes, for both compact and non-compact strings. */
 export const maxStringBytes = 0x7fff;
-/** Kafka has none; 64 in one structure is far more than any version declares (CVE-2026-111115). */
+/** The limit on tagged fields per struct. Kafka has none, but no schema comes close to it (CVE-2026-111115). */
 export const maxTaggedFields = 64;
 
 export class Reader extends ByteReader {
@@ -45,7 +46,7 @@ export class Reader extends ByteReader {
   }
 
   bytes(): Buffer {
-    return this.#takeOrNull(this.int32()) ?? notNull('byte sequence');
+    return this.#takeOrNull(this.int32()) ?? notNull('byte array');
   }
 
   nullableBytes(): Buffer | null {
@@ -53,7 +54,7 @@ export class Reader extends ByteReader {
   }
 
   compactBytes(): Buffer {
-    return this.#takeOrNull(this.uvarint() - 1) ?? notNull('byte sequence');
+    return this.#takeOrNull(this.uvarint() - 1) ?? notNull('byte array');
   }
 
   compactNullableBytes(): Buffer | null {
@@ -76,12 +77,12 @@ export class Reader extends ByteReader {
     return this.#chunksOrNull(this.uvarint() - 1);
   }
 
-  /** How many elements follow. Each takes at least `minSize` bytes here and about `weight` bytes on the heap. */
+  /** Reads an array length. Each element needs at least `minSize` input bytes and about `weight` heap bytes. */
   count(minSize: number, weight: number): number {
     return this.#counted(this.int32(), minSize, weight, false);
   }
 
-  /** Like `count`; -1 for null. */
+  /** Like `count`, but returns -1 for a null array. */
   nullableCount(minSize: number, weight: number): number {
     return this.#counted(this.int32(), minSize, weight, true);
   }
@@ -94,29 +95,30 @@ export class Reader extends ByteReader {
     return this.#counted(this.uvarint() - 1, minSize, weight, true);
   }
 
-  /** Whether a structure that may be null is there. */
+  /** Reads the marker of a nullable struct and returns true if the struct is present. */
   hasStruct(): boolean {
     return this.int8() >= 0;
   }
 
-  /** How many tagged fields follow. */
+  /** Reads the number of tagged fields. */
   tagCount(): number {
     const count = this.uvarint();
-    if (count > maxTaggedFields) throw malformed(`${count} tagged fields in one structure`);
+    if (count > maxTaggedFields)
+      throw malformed(`a struct has ${count} tagged fields; the limit is ${maxTaggedFields}`);
     return count;
   }
 
-  /** The size of the tagged field whose number was just read, once it is known to be there. */
+  /** Reads the size of a tagged field and checks that it fits in the remaining bytes. */
   tagSize(): number {
     const size = this.uvarint();
     if (size > this.remaining) throw this.tooShort(size);
     return size;
   }
 
-  /** Skips a tagged field, or checks that one which was read took the size it claimed. */
+  /** Skips an unknown tagged field, or checks that a known one consumed exactly its declared size. */
   endTag(end: number, known: boolean): void {
     if (!known) this.skip(end - this.position);
-    else if (this.position !== end) throw malformed(`a tagged field ends at byte ${this.position}, not ${end}`);
+    else if (this.position !== end) throw malformed(`a tagged field ends at byte ${this.position}, expected ${end}`);
   }
 
   skipTags(): void {
@@ -129,36 +131,38 @@ export class Reader extends ByteReader {
   #takeOrNull(length: number): Buffer | null {
     if (length >= 0) return this.take(length);
     if (length === -1) return null;
-    throw malformed(`a length of ${length}`);
+    throw malformed(`invalid byte array length ${length}`);
   }
 
   #textOrNull(length: number): string | null {
     if (length < 0) {
       if (length === -1) return null;
-      throw malformed(`a string length of ${length}`);
+      throw malformed(`invalid string length ${length}`);
     }
-    if (length > maxStringBytes) throw malformed(`a string of ${length} bytes`);
+    if (length > maxStringBytes)
+      throw malformed(`string length ${length} exceeds the limit of ${maxStringBytes} bytes`);
     return this.text(length);
   }
 
   #chunksOrNull(length: number): Chunks | null {
     if (length === -1) return null;
-    if (length < 0) throw malformed(`a length of ${length}`);
+    if (length < 0) throw malformed(`invalid records length ${length}`);
     return this.chunks(length);
   }
 
   #counted(count: number, minSize: number, weight: number, nullable: boolean): number {
     if (count < 0) {
       if (count === -1 && nullable) return -1;
-      throw malformed(`a list of ${count} elements`);
+      throw malformed(`invalid array length ${count}`);
     }
     if (count * minSize > this.remaining) throw this.tooShort(count * minSize);
     this.#budget -= count * weight;
-    if (this.#budget < 0) throw malformed(`${count} more elements exceed the memory budget of the message`);
+    if (this.#budget < 0)
+      throw malformed(`an array of ${count} elements exceeds the memory budget for decoding the message`);
     return count;
   }
 }
 
 function notNull(what: string): never {
-  throw malformed(`null where a ${what} must be`);
+  throw malformed(`a non-nullable ${what} is null`);
 }

@@ -1,6 +1,6 @@
 /**
- * The encoder for messages whose lists may be so long that writing them at once would hold the loop: it stops behind
- * every element of a list. Structures without a list inside are written whole, by the codec that is used everywhere.
+ * An incremental encoder for messages with arrays long enough to block the event loop. It yields after each element of
+ * an array of structs. Structs without such arrays are written in one step by the regular codec.
  */
 import { closureCodec, fieldWriter, tagsWriter, type Write } from './closure-codec.ts';
 import { defaultOf, methodOf, rejectStruct, type Struct, type SteppedEncode } from './codec.ts';
@@ -8,7 +8,7 @@ import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Writer } from './writer.ts';
 
-/** Gives steps for a list. */
+/** Encodes one field. For an array of structs it returns a generator with one step per element. */
 type EncodeField = (writer: Writer, struct: Struct) => Generator<void, void> | void;
 
 export function steppedEncoder(struct: StructPlan): SteppedEncode {
@@ -46,7 +46,7 @@ function listEncoder(field: FieldPlan): EncodeField {
   };
 }
 
-/** What the elements of a list are, where this version has the list in front of the tagged fields. */
+/** Returns the element plan if the field is an untagged array of non-nullable structs in this version. */
 function listedStruct(field: FieldPlan): StructPlan | undefined {
   const element: ValuePlan | undefined = field.present && field.tag < 0 ? field.element : undefined;
   return element?.nullable === false ? element.struct : undefined;

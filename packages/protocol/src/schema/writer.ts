@@ -1,9 +1,9 @@
 /**
- * Writes what a message is made of: null and present strings, bytes and records, lists, structures that may be null.
- * One writer and its slab are lent to the encoder at work; an encoder that runs inside another gets one of its own.
+ * Writes the composite protocol types: nullable strings, byte arrays, records, arrays and nullable structs. One writer
+ * and its slab are pooled for reuse; a nested encode gets a new writer.
  */
 import { Chunks } from '@tidelog/core';
-import { ByteWriter, unfit } from './byte-writer.ts';
+import { ByteWriter, cannotEncode } from './byte-writer.ts';
 
 export class Writer extends ByteWriter {
   nullableString(value: string | null): void {
@@ -62,7 +62,7 @@ export class Writer extends ByteWriter {
     return length;
   }
 
-  /** -1 for null. */
+  /** Writes the length of a nullable array and returns it, or -1 for null. */
   nullableCount(value: readonly unknown[] | null): number {
     if (value !== null) return this.count(value);
     this.four(-1);
@@ -81,7 +81,7 @@ export class Writer extends ByteWriter {
     return -1;
   }
 
-  /** Whether a structure that may be null follows. */
+  /** Writes the marker of a nullable struct and returns true if the struct must follow. */
   hasStruct(value: object | null): boolean {
     this.byte(value === null ? 0xff : 1);
     return value !== null;
@@ -90,24 +90,24 @@ export class Writer extends ByteWriter {
 
 let idle: Writer | undefined;
 
-/** A writer for one value; `giveBack` it whether or not the value was written. */
-export function lendWriter(): Writer {
+/** Acquires a writer for one message. The caller must call `releaseWriter`, even if encoding fails. */
+export function acquireWriter(): Writer {
   const writer = idle ?? new Writer();
   idle = undefined;
   return writer;
 }
 
-export function giveBack(writer: Writer): void {
+export function releaseWriter(writer: Writer): void {
   writer.reset();
   idle = writer;
 }
 
 function listOf(value: readonly unknown[]): readonly unknown[] {
-  if (!Array.isArray(value)) throw unfit('a list', value);
+  if (!Array.isArray(value)) throw cannotEncode('an array', value);
   return value;
 }
 
 function byteLengthOf(value: Uint8Array | Chunks): number {
   if (value instanceof Chunks || value instanceof Uint8Array) return value.byteLength;
-  throw unfit('bytes', value);
+  throw cannotEncode('bytes', value);
 }

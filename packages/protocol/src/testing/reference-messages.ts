@@ -1,7 +1,6 @@
 /**
- * Kafka's own message definitions, read from a directory of JSON files that is not part of the repository, and
- * flattened to one line per message, version and field. The declarations are flattened the same way; what differs is
- * wrong.
+ * Flattens Apache Kafka's JSON message definitions (not part of this repository) and Tidelog's declarations to one line
+ * per message, version and field, so that tests can compare them.
  */
 import { isDefault } from '../schema/codec.ts';
 import type { Message } from '../schema/message.ts';
@@ -29,7 +28,7 @@ export interface ReferenceMessage {
   readonly commonStructs?: readonly { readonly name: string; readonly fields: readonly ReferenceField[] }[];
 }
 
-/** `<field path> <type> [nullable] [tag n] [flexible] [default]`, one line per field of a version. */
+/** Returns one line per field of a Kafka definition: `<path> <type> [nullable] [tag n] [flexible] = <default>`. */
 export function referenceLines(message: ReferenceMessage, version: number): string[] {
   const flexible = within(message.flexibleVersions, version);
   const structs = new Map(message.commonStructs?.map(({ name, fields }) => [name, fields]));
@@ -59,7 +58,7 @@ function collectStructs(fields: readonly ReferenceField[], into: Map<string, rea
   }
 }
 
-/** The same lines from a declaration. */
+/** Returns the lines of a Tidelog declaration, in the format of `referenceLines`. */
 export function declaredLines(message: Message, version: number): string[] {
   const lines: string[] = [];
   const walk = (struct: StructPlan, path: string): void => {
@@ -78,12 +77,13 @@ export function declaredLines(message: Message, version: number): string[] {
   return lines;
 }
 
-/** How many versions and fields were compared, and every line that only one side has. */
+/** Returns the lines that differ between the declaration and Kafka's definition, for all versions. */
 export function compareWithReference(message: Message, reference: ReferenceMessage | undefined): string[] {
-  if (reference === undefined) return [`${message.name}: not in the reference`];
+  if (reference === undefined) return [`${message.name}: not found in the Kafka definitions`];
   const { min, max } = message.versions;
   const range = min === max ? `${min}` : `${min}-${max}`;
-  if (reference.validVersions !== range) return [`${message.name}: versions ${range}, not ${reference.validVersions}`];
+  if (reference.validVersions !== range)
+    return [`${message.name}: versions ${range}, expected ${reference.validVersions}`];
   return versionsOf(message).flatMap((version) => {
     const expected = referenceLines(reference, version);
     const declared = declaredLines(message, version);

@@ -1,7 +1,6 @@
 /**
- * Values for every message and version, made from its plan and a seed: for golden bytes, round trips and fuzzing. A
- * value sets what the version carries and leaves the rest out; `plain` makes two values comparable whatever pieces they
- * are in.
+ * Generates seeded sample values for any message and version, for golden, round-trip and fuzz tests. A sample sets only
+ * the fields that exist in its version.
  */
 import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/core';
 import { apis } from '../apis/all.ts';
@@ -10,7 +9,7 @@ import { defaultOf } from '../schema/codec.ts';
 import { Message } from '../schema/message.ts';
 import { planMessage, type FieldPlan, type StructPlan, type ValuePlan } from '../schema/plan.ts';
 
-/** Every message there is: requests and responses by key, then the data messages. */
+/** Returns all messages: requests and responses in API key order, then the data messages. */
 export function allMessages(): Message[] {
   const others = Object.values<unknown>(messages).filter((message) => message instanceof Message);
   return [...apis.flatMap((api) => [api.request, api.response]), ...others];
@@ -24,7 +23,7 @@ export function planOf(message: Message, version: number): StructPlan {
   return planMessage(message.name, message.declaration, version).root;
 }
 
-/** A value for one version of a message, the same one for the same seed. */
+/** Returns a sample value for one version of a message. The same seed gives the same value. */
 export function sampleValue(message: Message, version: number, seed: number): Record<string, unknown> {
   let hash = seed;
   for (const character of `${message.name} ${version}`)
@@ -102,7 +101,7 @@ function sampleInt64(random: SeededRandom): number {
   return must(some[random.below(some.length)]);
 }
 
-/** What decoding a value gives: every field, the absent ones with their defaults. */
+/** Returns the value that decoding is expected to produce: omitted fields are filled in with their defaults. */
 export function completed(struct: StructPlan, value: Record<string, unknown>): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of struct.fields) {
@@ -119,7 +118,7 @@ function completedField(field: FieldPlan, given: unknown): unknown {
   return given.map((element) => completed(struct, element as Record<string, unknown>));
 }
 
-/** The value with bytes as text. */
+/** Replaces bytes with hex strings, so that values compare equal regardless of how their bytes are chunked. */
 export function plain(value: unknown): unknown {
   if (value instanceof Chunks) return `bytes ${value.toBuffer().toString('hex')}`;
   if (Buffer.isBuffer(value)) return `bytes ${value.toString('hex')}`;

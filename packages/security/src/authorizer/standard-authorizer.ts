@@ -6,7 +6,7 @@
 import { ConfigError } from '@tidelog/config';
 import type { Logger, World } from '@tidelog/core';
 import type { AclImage, MetadataDelta, MetadataImage, MetadataPublisher } from '@tidelog/metadata';
-import { AclOperationCode, AclPatternType, AclPermissionType, aclWord } from '@tidelog/protocol';
+import { AclOperationCode, AclPatternType, AclPermissionType, aclCodeName } from '@tidelog/protocol';
 import { AuditLog } from './audit-log.ts';
 import type { AuthorizationContext, Authorizer, Operation, Purpose, Resource, ResourceType } from './authorizer.ts';
 import { AclRules } from './core/acl-rules.ts';
@@ -82,9 +82,9 @@ function ruleOf({ isAllowed, acl }: { readonly isAllowed: boolean; readonly acl:
 
 /** Formats an ACL for the audit log, for example `ALLOW User:alice READ from * on PREFIXED orders`. */
 function describeAcl({ permissionType, principal, operation, host, patternType, resourceName }: AclImage): string {
-  const permission = aclWord(AclPermissionType, permissionType) ?? permissionType;
-  const what = aclWord(AclOperationCode, operation) ?? operation;
-  const pattern = aclWord(AclPatternType, patternType) ?? patternType;
+  const permission = aclCodeName(AclPermissionType, permissionType) ?? permissionType;
+  const what = aclCodeName(AclOperationCode, operation) ?? operation;
+  const pattern = aclCodeName(AclPatternType, patternType) ?? patternType;
   return `${permission} ${principal} ${what} from ${host} on ${pattern} ${resourceName}`;
 }
 

@@ -8,7 +8,7 @@ import {
   AclPatternType,
   AclPermissionType,
   AclResourceType,
-  aclWord,
+  aclCodeName,
   ErrorCode,
   type CreateAcls,
   type RequestOf,
@@ -86,6 +86,6 @@ function check(creation: Omit<Creation, 'resourcePatternType'>, patternType: num
 
 /** Returns true if `code` is a known value other than ANY, which is valid only in filters. */
 function isSpecific(words: Readonly<Record<string, number>>, code: number): boolean {
-  const word = aclWord(words, code);
+  const word = aclCodeName(words, code);
   return word !== undefined && word !== 'ANY';
 }

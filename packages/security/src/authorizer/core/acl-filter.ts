@@ -10,7 +10,7 @@ import {
   AclPatternType,
   AclPermissionType,
   AclResourceType,
-  aclWord,
+  aclCodeName,
   type DescribeAcls,
   type RequestOf,
 } from '@tidelog/protocol';
@@ -22,10 +22,10 @@ export type AclFilter = RequestOf<typeof DescribeAcls>;
 export function aclMatcher(filter: AclFilter): ((acl: AclImage) => boolean) | undefined {
   const { resourceTypeFilter: type, principalFilter: principal, hostFilter: host, operation, permissionType } = filter;
   const isKnown =
-    aclWord(AclResourceType, type) !== undefined &&
-    aclWord(AclPatternType, filter.patternTypeFilter) !== undefined &&
-    aclWord(AclOperationCode, operation) !== undefined &&
-    aclWord(AclPermissionType, permissionType) !== undefined;
+    aclCodeName(AclResourceType, type) !== undefined &&
+    aclCodeName(AclPatternType, filter.patternTypeFilter) !== undefined &&
+    aclCodeName(AclOperationCode, operation) !== undefined &&
+    aclCodeName(AclPermissionType, permissionType) !== undefined;
   if (!isKnown) return undefined;
   return (acl) =>
     (type === AclResourceType.ANY || type === acl.resourceType) &&

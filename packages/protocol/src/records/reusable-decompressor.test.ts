@@ -1,0 +1,64 @@
+import zlib from 'node:zlib';
+import { SeededRandom } from '@tidelog/core';
+import { describe, expect, test } from 'vitest';
+import { decompress } from './compression.ts';
+import { ReusableDecompressor } from './reusable-decompressor.ts';
+
+const cap = 100_000;
+const engines = {
+  gzip: {
+    engine: new ReusableDecompressor({
+      codec: 'gzip',
+      open: () => zlib.createGunzip(),
+      finish: zlib.constants.Z_FINISH,
+    }),
+    compress: (bytes: Buffer) => zlib.gzipSync(bytes),
+    reference: (bytes: Buffer) => zlib.gunzipSync(bytes, { maxOutputLength: cap }),
+  },
+  zstd: {
+    engine: new ReusableDecompressor({
+      codec: 'zstd',
+      open: () => zlib.createZstdDecompress(),
+      finish: zlib.constants.ZSTD_e_end,
+    }),
+    compress: (bytes: Buffer) => zlib.zstdCompressSync(bytes),
+    reference: (bytes: Buffer) => zlib.zstdDecompressSync(bytes, { maxOutputLength: cap }),
+  },
+} as const;
+
+describe.each(['gzip', 'zstd'] as const)('%s', (codec) => {
+  const { engine, compress, reference } = engines[codec];
+
+  test('output matches node:zlib regardless of earlier input and the declared size', () => {
+    const random = new SeededRandom(5);
+    for (let round = 0; round < 400; round++) {
+      const plain = Buffer.alloc(random.below(2) === 0 ? random.below(300) : random.below(2 * cap), 'the tide ');
+      const compressed = random.below(4) === 0 ? Buffer.concat([compress(plain), compress(plain)]) : compress(plain);
+      if (random.below(3) === 0) compressed[random.below(compressed.length)] = random.below(256);
+      const bytes = random.below(5) === 0 ? compressed.subarray(0, random.below(compressed.length)) : compressed;
+      const declared = random.below(cap);
+      expect(resultOf(() => engine.decompress(bytes, declared, cap))).toEqual(resultOf(() => reference(bytes)));
+    }
+  });
+
+  test('a buffer returned by decompress is not overwritten by the next call', () => {
+    const first = decompress(codec, compress(Buffer.from('first')), cap);
+    decompress(codec, compress(Buffer.from('other')), cap);
+    expect(first.toString()).toBe('first');
+  });
+});
+
+test('decompress returns undefined if the runtime does not expose a zlib handle', () => {
+  const open = (): zlib.Zlib => ({}) as zlib.Zlib;
+  expect(
+    new ReusableDecompressor({ codec: 'gzip', open, finish: 0 }).decompress(Buffer.alloc(1), 1, 1),
+  ).toBeUndefined();
+});
+
+function resultOf(run: () => Buffer | undefined): string {
+  try {
+    return run()?.toString('latin1') ?? 'no engine';
+  } catch {
+    return 'rejected';
+  }
+}

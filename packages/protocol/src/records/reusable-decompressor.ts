@@ -1,0 +1,114 @@
+/**
+ * Decompresses with a reusable node:zlib handle and a reusable output buffer. The one-shot functions of node:zlib
+ * allocate both on every call. That costs more than decompressing a batch of a few kilobytes, and makes rejecting a
+ * decompression bomb ten times as expensive.
+ *
+ * The handle is an undocumented internal of node:zlib streams, so callers need a fallback for runtimes without it.
+ */
+import type { Zlib } from 'node:zlib';
+import { corrupt, tooLarge } from './compression-errors.ts';
+
+/** The largest output buffer that is kept for reuse: just above the decompression limit at default batch sizes. */
+const maxRetainedBytes = 33 * 1024 * 1024;
+let memory: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
+
+interface Engine {
+  onerror: (message: string) => void;
+  /** Stores the remaining output space and the remaining input length in the stream's `_writeState`. */
+  writeSync(flush: number, from: Buffer, at: number, length: number, to: Buffer, toAt: number, space: number): void;
+  reset(): void;
+  close(): void;
+}
+
+interface Stream {
+  readonly _handle: Engine;
+  readonly _writeState: Uint32Array;
+}
+
+export interface ReusableDecompressorOptions {
+  /** The codec name used in error messages. */
+  readonly codec: string;
+  /** Creates the zlib stream whose handle is reused. */
+  readonly open: () => Zlib;
+  /** The flush flag that marks the end of the input. */
+  readonly finish: number;
+  /** Rejects trailing bytes after the frame. The handle ignores them, but other decoders of the format fail on them. */
+  readonly rejectsTrailingBytes?: boolean;
+}
+
+export class ReusableDecompressor {
+  readonly #options: ReusableDecompressorOptions;
+  #stream: Stream | undefined;
+  #failure: string | undefined;
+
+  constructor(options: ReusableDecompressorOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Decompresses into a buffer that is shared by all instances and overwritten by the next call. `declared` is the
+   * expected output size. Returns undefined if the runtime has no zlib handle. Throws a ProtocolError if the input is
+   * corrupt or the output is too large.
+   */
+  decompress(bytes: Buffer, declared: number, maxOutputLength: number): Buffer | undefined {
+    this.#stream ??= this.#open();
+    if (this.#stream === undefined) return undefined;
+    const { _handle: engine, _writeState: left } = this.#stream;
+    const { codec, finish, rejectsTrailingBytes = false } = this.#options;
+    // Allow one extra byte to detect output that exceeds the limit.
+    const limit = maxOutputLength + 1;
+    let out = memoryOf(Math.min(declared + 1, limit));
+    let length = 0;
+    let consumed = 0;
+    for (;;) {
+      const space = Math.min(out.length, limit) - length;
+      engine.writeSync(finish, bytes, consumed, bytes.length - consumed, out, length, space);
+      if (this.#failure !== undefined) throw this.#fail(engine, this.#failure);
+      const [spaceLeft = 0, inputLeft = 0] = left;
+      length += space - spaceLeft;
+      consumed = bytes.length - inputLeft;
+      if (spaceLeft > 0 || length === limit) break;
+      out = grown(out, Math.min(2 * out.length, limit));
+    }
+    // Reset now, because the handle can hold as much memory as the frame's window size.
+    engine.reset();
+    if (length === limit) throw tooLarge(codec, maxOutputLength);
+    if (rejectsTrailingBytes && consumed < bytes.length) throw corrupt(codec, 'unexpected bytes after the frame');
+    return out.subarray(0, length);
+  }
+
+  #open(): Stream | undefined {
+    const stream: unknown = this.#options.open();
+    if (!hasEngine(stream)) return undefined;
+    stream._handle.onerror = (message) => (this.#failure = message);
+    return stream;
+  }
+
+  /** Discards the handle, whose state is undefined after an error. zlib's message varies with the buffer size. */
+  #fail(engine: Engine, failure: string): Error {
+    engine.close();
+    this.#stream = undefined;
+    this.#failure = undefined;
+    return corrupt(this.#options.codec, 'the compressed data is corrupt', new Error(failure));
+  }
+}
+
+function hasEngine(stream: unknown): stream is Stream {
+  const { _handle: engine, _writeState: left } = stream as Partial<Stream>;
+  return typeof engine?.writeSync === 'function' && typeof engine.reset === 'function' && left instanceof Uint32Array;
+}
+
+function memoryOf(bytes: number): Buffer {
+  return bytes <= memory.length ? memory : keep(Buffer.allocUnsafeSlow(bytes));
+}
+
+function grown(full: Buffer, bytes: number): Buffer {
+  const larger = memoryOf(bytes);
+  full.copy(larger);
+  return larger;
+}
+
+function keep(larger: Buffer): Buffer {
+  if (larger.length <= maxRetainedBytes) memory = larger;
+  return larger;
+}
