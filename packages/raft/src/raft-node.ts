@@ -143,20 +143,9 @@ export class RaftNode {
       respond: (token, response) => this.#respond(token, response),
       finish: () => this.#finish(),
     });
-    const onResourceExhausted = ({ path, code }: DiskError): void => {
-      const remedy = code === 'EMFILE' ? 'raise the open file limit (ulimit -n)' : `free disk space in ${metadataDir}`;
-      logger.error(
-        { path, code },
-        `cannot write Raft state; this node is suspended from the quorum until you ${remedy}`,
-      );
-    };
-    const loop = new EffectLoop({
-      world,
-      core,
-      perform: (effect) => performer.perform(effect),
-      onResourceExhausted,
-      onError,
-    });
+    const onResourceExhausted = (error: DiskError): void => logResourceExhausted(this.#options, error);
+    const perform: EffectPerformer['perform'] = (effect) => performer.perform(effect);
+    const loop = new EffectLoop({ world, core, perform, onResourceExhausted, onError });
     this.#running = { core, loop, log: metadataLog, snapshotManager };
     const { metrics = noMetrics } = this.#options;
     this.#metrics = new RaftMetrics(metrics, world.clock, () => this.state());
@@ -340,6 +329,11 @@ export class RaftNode {
     this.#waiting.clear();
     this.#stopped.resolve();
   }
+}
+
+function logResourceExhausted({ logger, metadataDir }: RaftNodeOptions, { path, code }: DiskError): void {
+  const remedy = code === 'EMFILE' ? 'raise the open file limit (ulimit -n)' : `free disk space in ${metadataDir}`;
+  logger.error({ path, code }, `cannot write Raft state; this node is suspended from the quorum until you ${remedy}`);
 }
 
 function votersOf({ voters, listenerName }: RaftNodeOptions): VoterSet {

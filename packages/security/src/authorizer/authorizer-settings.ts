@@ -48,7 +48,7 @@ export function authorizerWarnings(
   const listeners = nodeListeners.join(' and ');
   return [
     `other nodes connect as ${anonymous} on the PLAINTEXT listener ${listeners} and are denied unless an ACL ` +
-      `grants that principal CLUSTER_ACTION. Enable authentication on the listener, or add ${anonymous} to ` +
-      `${superUsersKey}`,
+      `grants that principal CLUSTER_ACTION. Enable authentication on the listener, or add ${anonymous} ` +
+      `to ${superUsersKey}`,
   ];
 }

@@ -83,9 +83,9 @@ function ruleOf({ isAllowed, acl }: { readonly isAllowed: boolean; readonly acl:
 /** Formats an ACL for the audit log, for example `ALLOW User:alice READ from * on PREFIXED orders`. */
 function describeAcl({ permissionType, principal, operation, host, patternType, resourceName }: AclImage): string {
   const permission = aclCodeName(AclPermissionType, permissionType) ?? permissionType;
-  const what = aclCodeName(AclOperationCode, operation) ?? operation;
+  const operationName = aclCodeName(AclOperationCode, operation) ?? operation;
   const pattern = aclCodeName(AclPatternType, patternType) ?? patternType;
-  return `${permission} ${principal} ${what} from ${host} on ${pattern} ${resourceName}`;
+  return `${permission} ${principal} ${operationName} from ${host} on ${pattern} ${resourceName}`;
 }
 
 /** Parses `super.users`. Entries are separated by semicolons because distinguished names contain commas. */

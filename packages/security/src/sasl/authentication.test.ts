@@ -166,12 +166,12 @@ test('each mechanism authenticates a client and sets the principal of its reques
 test('failed authentication returns an actionable error and serves no requests', async () => {
   const running = await start();
   const wrong = { username: 'alice', password: 'Secret' };
-  const stranger = { username: 'mallory', password: 'secret' };
+  const unknownUser = { username: 'mallory', password: 'secret' };
   for (const mechanism of [
     plainClient(wrong),
-    plainClient(stranger),
+    plainClient(unknownUser),
     scramClient('SCRAM-SHA-512', wrong, world.random),
-    scramClient('SCRAM-SHA-512', stranger, world.random),
+    scramClient('SCRAM-SHA-512', unknownUser, world.random),
     bearerClient(async () => ({ value: 'forged' })),
   ]) {
     const error = await errorOf(connection(running, mechanism).send(Heartbeat, beat));
@@ -344,9 +344,9 @@ test('partial requests of unauthenticated clients have a separate memory limit (
   const half = Buffer.concat([Buffer.from('0000fff000240002', 'hex'), Buffer.alloc(50_000)]);
   validClient.send(half);
   await until(() => budgets.partialFrames.bytes > 50_000);
-  const strangers = Array.from({ length: 20 }, () => running.connect());
-  for (const stranger of strangers) stranger.send(half);
-  await until(() => strangers.filter(({ closed }) => closed).length === 17, 'the oldest connections to close');
+  const unauthenticated = Array.from({ length: 20 }, () => running.connect());
+  for (const client of unauthenticated) client.send(half);
+  await until(() => unauthenticated.filter(({ closed }) => closed).length === 17, 'the oldest connections to close');
   expect(budgets.unauthenticatedFrames.bytes).toBeLessThanOrEqual(200_000);
   expect(validClient.closed).toBe(false);
   expect(running.log.warnings[0]).toContain('incomplete requests exceed 200000 bytes');
