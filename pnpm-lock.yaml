@@ -238,9 +238,6 @@ importers:
       '@tidelog/operations':
         specifier: workspace:*
         version: link:../operations
-      '@tidelog/protocol':
-        specifier: workspace:*
-        version: link:../protocol
       '@tidelog/raft':
         specifier: workspace:*
         version: link:../raft
@@ -263,6 +260,9 @@ importers:
       '@tanstack/react-virtual':
         specifier: 3.15.4
         version: 3.15.4(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
+      '@tidelog/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@tidelog/testing':
         specifier: workspace:*
         version: link:../testing

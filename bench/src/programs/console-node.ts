@@ -27,6 +27,8 @@ const producer = kafka.producer();
 await Promise.all(names.slice(0, groups).map((name) => producer.send(name, { value: 'first' })));
 for (let at = 0; at < groups; at += atOnce) {
   const these = names.slice(at, at + atOnce);
-  await Promise.all(these.map((name) => kafka.admin.resetOffsets(`reads-${name}`, { [name]: 'earliest' })));
+  await Promise.all(
+    these.map((name) => kafka.admin.alterConsumerGroupOffsets(`reads-${name}`, { [name]: 'earliest' })),
+  );
 }
 process.send?.({ address } satisfies ConsoleNode);

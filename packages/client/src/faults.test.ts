@@ -34,7 +34,7 @@ test('a member whose epoch is out of date when it asks where to begin asks again
   const { kafka, servers } = shared;
   await kafka.admin.createTopics({ stale: {} });
   await kafka.producer().send('stale', ten);
-  await kafka.admin.resetOffsets('stale', { stale: { 0: 8 } });
+  await kafka.admin.alterConsumerGroupOffsets('stale', { stale: { 0: 8 } });
   const common = { world: createNodeWorld(), logger: silentLogger, clientId: 'stale' };
   await using cluster = new ForgetfulCluster({ ...common, bootstrap: parseBrokers(servers.bootstrap) });
   const options = { group: 'stale', topics: ['stale'], stopAtEnd: true };

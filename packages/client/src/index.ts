@@ -36,31 +36,71 @@ export type { Transaction } from './producer/transaction.ts';
 export type { ConsumerGroupMetadata, OffsetToCommit } from './producer/transactional-id.ts';
 export type { Partitioner, PartitionerInput, ProducerOptions } from './producer/options.ts';
 export type { RecordMetadata, HeadersInput, PlainRecord, TypedRecord } from './producer/record.ts';
-export type { Admin, ClusterDescription } from './admin/admin.ts';
+export type { Admin } from './admin/admin.ts';
 export type { Acl, AclFilter, NewAcl } from './admin/acls.ts';
-export { ItemsFailedError, type AdminOptions } from './admin/items.ts';
-export type { ConfigValue, CreatedTopic, CreateTopicsOptions, ListTopicsOptions, NewTopic } from './admin/topics.ts';
-export type { BrokersOptions } from './admin/brokers.ts';
-export type { ConfigEntry, ConfigResource } from './admin/configs.ts';
-export type { ElectionOptions, ElectionType } from './admin/elections.ts';
+export type { ClusterDescription, DescribeClusterOptions } from './admin/cluster-description.ts';
+export {
+  configSources,
+  type AlterConfigOp,
+  type AlterConfigsOptions,
+  type ConfigEntry,
+  type ConfigResource,
+  type ConfigSource,
+  type ConfigUpdate,
+  type DescribeConfigsOptions,
+  type ResourceConfig,
+} from './admin/configs.ts';
+export type { ElectionType, ElectLeadersOptions } from './admin/elections.ts';
 export type { Feature, UpdateFeaturesOptions } from './admin/features.ts';
-export type { Group, GroupMember, ListedGroup, ListGroupsOptions, RemoveMembersOptions } from './admin/groups.ts';
-export type { LogDirectory, ReplicaLog } from './admin/log-dirs.ts';
-export type { PartitionsByTopic } from './admin/partitions.ts';
-export type { MetadataQuorum, NewRaftVoter, QuorumMember, RaftVoter } from './admin/quorum.ts';
+export type { NewOffsets, OffsetAndMetadata } from './admin/group-offsets.ts';
+export type {
+  ClassicGroupDescription,
+  ConsumerGroupDescription,
+  GroupListing,
+  ListGroupsOptions,
+  MemberDescription,
+  RemoveMembersOptions,
+} from './admin/groups.ts';
+export { ItemsFailedError, settle, type AdminOptions, type Settled } from './admin/items.ts';
+export type { DescribeLogDirsOptions, LogDirDescription, ReplicaInfo } from './admin/log-dirs.ts';
+export type { ListOffsetsOptions, OffsetSpec, OffsetSpecs } from './admin/offsets.ts';
+export {
+  flattenPartitions,
+  nestPartitions,
+  partitionName,
+  partitionsByTopic,
+  topicPartitions,
+  type ByPartition,
+  type PartitionsByTopic,
+  type PartitionValue,
+} from './admin/partitions.ts';
+export type { NewRaftVoter, QuorumInfo, QuorumMember, RaftVoter } from './admin/quorum.ts';
 export type { EntityQuotas, QuotaChange, QuotaEntity, QuotaFilter, QuotaKey } from './admin/quotas.ts';
-export type { NewReplicas, Reassignment, ReassignmentOptions } from './admin/reassignments.ts';
+export type {
+  AlterPartitionReassignmentsOptions,
+  ListPartitionReassignmentsOptions,
+  NewPartitionReassignments,
+  PartitionReassignment,
+} from './admin/reassignments.ts';
 export type { DelegationToken, DescribeTokensOptions, NewDelegationToken, TokenPeriodOptions } from './admin/tokens.ts';
 export type {
-  ActiveProducer,
+  ConfigValue,
+  CreatedTopic,
+  CreateTopicsOptions,
+  ListTopicsOptions,
+  NewPartitions,
+  NewTopic,
+  TopicDescription,
+} from './admin/topics.ts';
+export type {
+  AbortTransactionSpec,
   DescribeProducersOptions,
-  HangingTransaction,
-  ListedTransaction,
   ListTransactionsOptions,
+  ProducerState,
   TransactionDescription,
+  TransactionListing,
 } from './admin/transactions.ts';
-export type { NewPassword, ScramUser } from './admin/users.ts';
-export type { OffsetAt, PartitionOffsets } from './admin/offsets.ts';
+export type { NewScramCredential, ScramUser } from './admin/users.ts';
 export type { Broker, Partition, Topic } from './cluster/core/cluster-image.ts';
 export {
   Cluster,

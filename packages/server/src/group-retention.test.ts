@@ -32,11 +32,11 @@ test('retention keeps unconsumed records for listed groups, across a failover an
   expect(await startOf('held')).toBe(0);
 
   // The audit group has not committed any offsets yet.
-  await admin.resetOffsets('billing', { held: { 0: 9 } });
+  await admin.alterConsumerGroupOffsets('billing', { held: { 0: 9 } });
   await write();
   await expect.poll(() => startOf('free'), inTime).toBeGreaterThan(17);
   expect(await startOf('held')).toBe(0);
-  await admin.resetOffsets('audit', { held: { 0: 5 } });
+  await admin.alterConsumerGroupOffsets('audit', { held: { 0: 5 } });
   await expect.poll(() => startOf('held'), inTime).toBe(5);
 
   await cluster.stop(1);

@@ -7,8 +7,8 @@ test("automatic topic creation counts against the client's mutation quota, unlik
   const settings = { 'controller.quota.window.num': 1, 'quota.window.num': 2 };
   await using cluster = await createCluster({ brokers: 1, settings });
   await using kafka = new Kafka({ brokers: cluster.bootstrap, clientId: 'maker' });
-  await kafka.admin.alterQuotas({ clientId: 'maker' }, { controller_mutation_rate: 0.1 });
-  await expect.poll(() => kafka.admin.describeQuotas()).toHaveLength(1);
+  await kafka.admin.alterClientQuotas({ clientId: 'maker' }, { controller_mutation_rate: 0.1 });
+  await expect.poll(() => kafka.admin.describeClientQuotas()).toHaveLength(1);
   const ask = async (name: string): Promise<number> => {
     const request = { topics: [{ name }], allowAutoTopicCreation: true };
     return (await kafka.cluster.requestOnce(routeTo.anyBroker, Metadata, request)).throttleTimeMs;

@@ -138,7 +138,7 @@ describe.skipIf(typeof program !== 'string')('web console', () => {
     await using kafka = new Kafka(cluster.bootstrap);
     await kafka.admin.createTopics({ menu: { partitions: 2 } });
     await kafka.producer().send('menu', { key: 'k', value: '{"a": [1]}', headers: { trace: '1' } });
-    await kafka.admin.resetOffsets('billing', { menu: 'earliest' });
+    await kafka.admin.alterConsumerGroupOffsets('billing', { menu: 'earliest' });
     const paths = ['', 'topics', 'topics/menu', 'topics/menu/partitions', 'topics/menu/groups'];
     const others = ['topics/menu/settings', 'groups', 'groups/billing', 'brokers', 'brokers/1', 'events'];
     for (const colorScheme of scaled(['light'] as const, ['light', 'dark'] as const)) {

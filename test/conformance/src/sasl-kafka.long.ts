@@ -33,10 +33,11 @@ describe.skipIf(!hasKafka)('Apache Kafka', () => {
     await using admin = open({ mechanism: 'PLAIN', username: 'admin', password: 'secret' });
     await admin.admin.createTopics({ auth: { partitions: 1 } });
     for (const mechanism of ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const) {
-      await admin.admin.setScramPassword('alice', { password: 'hush', mechanism });
+      await admin.admin.alterUserScramCredentials({ alice: { password: 'hush', mechanism } });
     }
     // The broker receives new credentials shortly after the controller commits them.
-    const credentials = async (): Promise<unknown> => (await admin.admin.listScramUsers())[0]?.credentials ?? [];
+    const credentials = async (): Promise<unknown> =>
+      (await admin.admin.describeUserScramCredentials())[0]?.credentials ?? [];
     await expect.poll(credentials, { timeout: waitTimeoutMs }).toHaveLength(2);
     await using clients = new AsyncDisposableStack();
     const producers = [

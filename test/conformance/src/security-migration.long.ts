@@ -104,7 +104,8 @@ test.each(['static', 'dynamic'])(
     }));
 
     // Step 2: move the applications to the secure listener, with SCRAM credentials.
-    for (const user of ['shop', 'stranger']) await open.admin.setScramPassword(user, { password: `${user}-secret` });
+    for (const user of ['shop', 'stranger'])
+      await open.admin.alterUserScramCredentials({ [user]: { password: `${user}-secret` } });
     await using shop = as('shop');
     load.moveTo(shop);
     const readingSecurely = consume(shop, seen);

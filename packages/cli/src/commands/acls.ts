@@ -1,5 +1,5 @@
 /** `tidelog acls`: what Kafka's kafka-acls does: shows, adds and removes access control lists. */
-import type { Acl, AclFilter } from '@tidelog/client';
+import type { Acl, AclFilter, Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import {
   aclsOf,
@@ -9,7 +9,7 @@ import {
   type GrantFlags,
   type ResourceFlags,
 } from '../support/acl-options.ts';
-import { collect, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 
 interface ListFlags extends CommonFlags, ResourceFlags {
@@ -72,7 +72,7 @@ async function list(flags: ListFlags): Promise<void> {
   const filters = filtersOf(flags).flatMap((filter) =>
     principals.map((principal) => (principal === undefined ? filter : { ...filter, principal })),
   );
-  const found = await withAdmin(flags, ({ kafka: { admin } }) =>
+  const found = await withClient(flags, ({ admin }) =>
     Promise.all(filters.map((filter) => admin.describeAcls(filter))),
   );
   print(flags, found.flat(), 'There are none.');
@@ -80,7 +80,7 @@ async function list(flags: ListFlags): Promise<void> {
 
 async function create(flags: CommonFlags & GrantFlags): Promise<void> {
   const wanted = aclsOf(flags);
-  await withAdmin(flags, ({ kafka: { admin } }) => admin.createAcls(wanted));
+  await withClient(flags, ({ admin }) => admin.createAcls(wanted));
   print(flags, wanted, '');
 }
 
@@ -95,7 +95,7 @@ async function remove(flags: CommonFlags & GrantFlags): Promise<void> {
   if (filters.some((filter) => Object.keys(filter).length === 0)) {
     throw new Error('say which: --topic, --group, --cluster or --transactional-id');
   }
-  const gone = await withAdmin(flags, async ({ kafka: { admin } }) => {
+  const gone = await withClient(flags, async ({ admin }) => {
     const deleted: Acl[] = [];
     for (const filter of filters) deleted.push(...(await admin.deleteAcls(filter)));
     return deleted;

@@ -2,11 +2,11 @@
  * `tidelog api-versions`: what Kafka's kafka-broker-api-versions does: which requests each broker serves. Health checks
  * ask by it whether a broker answers, from places that cannot reach what it tells clients: that is no failure.
  */
-import { KafkaError } from '@tidelog/client';
-import { apiByKey, ApiVersions, DescribeCluster, type ResponseOf } from '@tidelog/protocol';
+import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
+import { apiByKey, ApiVersions, errorName, type ResponseOf } from '@tidelog/protocol';
 import type { Command } from 'commander';
-import { check, type Admin } from '../support/admin.ts';
-import { withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { noRetry } from '../support/admin.ts';
+import { withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 
 type Served = ResponseOf<typeof ApiVersions>['apiKeys'];
@@ -18,19 +18,19 @@ interface BrokerVersions {
 
 export function addApiVersions(program: Command): void {
   withCommonOptions(program.command('api-versions').description('show which requests the brokers serve')).action(
-    (flags: CommonFlags) => withAdmin(flags, (admin) => show(admin, flags)),
+    (flags: CommonFlags) => withClient(flags, (kafka) => show(kafka, flags)),
   );
 }
 
-async function show(admin: Admin, flags: CommonFlags): Promise<void> {
-  const { brokers } = await admin.send(DescribeCluster, { includeClusterAuthorizedOperations: false });
+async function show(kafka: Kafka, flags: CommonFlags): Promise<void> {
+  const { brokers } = await kafka.admin.describeCluster(noRetry);
   const answers = await Promise.all(
-    brokers.map(async ({ brokerId, host, port }) => {
+    brokers.map(async ({ nodeId: brokerId, host, port }) => {
       const request = { clientSoftwareName: 'tidelog-cli', clientSoftwareVersion: '0.1.0' };
       const broker = `${brokerId} (${host}:${port})`;
       try {
-        const { errorCode, apiKeys } = await admin.send(ApiVersions, request, brokerId);
-        check(errorCode, null, `cannot ask broker ${brokerId}`);
+        const { errorCode, apiKeys } = await kafka.cluster.requestOnce(routeTo.broker(brokerId), ApiVersions, request);
+        if (errorCode !== 0) throw new Error(`ApiVersions failed on broker ${brokerId}: ${errorName(errorCode)}`);
         return { broker, apis: apiKeys };
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error;

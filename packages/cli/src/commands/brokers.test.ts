@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { offsetsAt } from '@tidelog/operations';
+import { readOffsets } from '@tidelog/operations';
 import { afterEach, beforeEach, expect, test, vi, type Mock } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addBrokers } from './brokers.ts';
@@ -60,7 +60,7 @@ test('a drained broker leads nothing, holds nothing and gets nothing, and every 
   await expect.poll(placements).toEqual(Array.from({ length: 12 }, () => [false, 3]));
   expect(await run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
 
-  const ends = await offsetsAt(cluster, partitionsOf('orders'), -1);
+  const ends = await readOffsets(kafka.admin, partitionsOf('orders'), 'latest');
   expect([...ends.values()].reduce((all, end) => all + end, 0)).toBe(records.length);
   await run(addCluster, 'cluster', 'unregister', '--id', '2', ...at);
   expect(

@@ -1,13 +1,12 @@
 /** `tidelog brokers`: shows the brokers, and empties those that are to go. */
+import { partitionName, type Kafka } from '@tidelog/client';
 import { counted } from '@tidelog/core';
-import { homelessReason, lookAt, nameOf, planDrain, type DrainPlan, type Look } from '@tidelog/operations';
-import { ApiVersions, DescribeQuorum } from '@tidelog/protocol';
+import { homelessReason, lookAt, planDrain, type DrainPlan, type Look } from '@tidelog/operations';
 import type { Command } from 'commander';
+import { cordonBrokers, cordonedKey } from '../drain/cordon.ts';
 import { BrokerDrain, type DrainOutcome } from '../drain/drain-brokers.ts';
-import type { Admin } from '../support/admin.ts';
-import { cordonBrokers, cordonedKey } from '../support/alter-configs.ts';
 import { bytesText } from '../support/bytes-text.ts';
-import { wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { describeCluster, showBrokers } from './cluster.ts';
@@ -27,7 +26,7 @@ Broken off, the moves that have begun go on; the same command goes on with the r
 export function addBrokers(program: Command): void {
   const brokers = program.command('brokers').description('show the brokers of the cluster, take one out of it');
   withCommonOptions(brokers.command('list').description('show every broker, fenced ones too')).action(
-    (flags: CommonFlags) => withAdmin(flags, (admin) => showBrokers(admin, flags)),
+    (flags: CommonFlags) => withClient(flags, (kafka) => showBrokers(kafka, flags)),
   );
   withCommonOptions(
     brokers.command('drain <id...>').description('move leaderships and then replicas to the other brokers'),
@@ -36,53 +35,52 @@ export function addBrokers(program: Command): void {
     .option('--throttle <bytes>', 'how much a broker may copy in a second', wholeNumber)
     .option('--patience <s>', 'give up when nothing has moved for so long', wholeNumber, '300')
     .addHelpText('after', examples)
-    .action((ids: string[], flags: DrainFlags) => withAdmin(flags, (admin) => drain(admin, ids, flags)));
+    .action((ids: string[], flags: DrainFlags) => withClient(flags, (kafka) => drain(kafka, ids, flags)));
 }
 
-async function drain(admin: Admin, texts: readonly string[], flags: DrainFlags): Promise<void> {
-  const drained = await knownBrokers(admin, texts);
-  const look = await lookAt(admin.kafka);
+async function drain(kafka: Kafka, texts: readonly string[], flags: DrainFlags): Promise<void> {
+  const drained = await knownBrokers(kafka, texts);
+  const look = await lookAt(kafka);
   const plan = planDrain({ ...look, drained, redirect: true });
   const [homeless] = plan.homeless;
   if (homeless !== undefined) throw new Error(`nothing was moved: ${homelessReason(homeless)}`);
   if (flags.dryRun === true) return showPlan(plan, look, flags);
   // So that nothing comes in while the rest goes out. Not every cluster knows how.
-  const isCordoned = await cordonBrokers(admin, drained, true).then(
+  const isCordoned = await cordonBrokers(kafka.admin, drained, true).then(
     () => true,
     (error: unknown) => {
       console.error(`New partitions may still come to what is drained: ${String(error)}`);
       return false;
     },
   );
-  const outcome = await run(admin, drained, flags);
-  const next = outcome.left === 0 ? await nextSteps(admin, drained, { isCordoned }) : [];
+  const outcome = await run(kafka, drained, flags);
+  const next = outcome.left === 0 ? await nextSteps(kafka, drained, { isCordoned }) : [];
   if (flags.json === true) printJson({ brokers: [...drained], ...outcome, next });
   else for (const line of outcome.left === 0 ? next : remains(outcome)) console.log(line);
   if (outcome.left > 0) process.exitCode = 1;
 }
 
-async function knownBrokers(admin: Admin, texts: readonly string[]): Promise<Set<number>> {
-  const { brokers } = await describeCluster(admin);
+async function knownBrokers(kafka: Kafka, texts: readonly string[]): Promise<Set<number>> {
+  const { brokers } = await describeCluster(kafka);
   const ids = texts
     .flatMap((text) => text.split(','))
     .map((text) => {
-      const broker = brokers.find(({ brokerId }) => String(brokerId) === text.trim());
-      if (broker !== undefined) return broker.brokerId;
-      throw new Error(`there is no broker "${text}"; there are ${brokers.map(({ brokerId }) => brokerId).join(', ')}`);
+      const broker = brokers.find(({ nodeId }) => String(nodeId) === text.trim());
+      if (broker !== undefined) return broker.nodeId;
+      throw new Error(`there is no broker "${text}"; there are ${brokers.map(({ nodeId }) => nodeId).join(', ')}`);
     });
   return new Set(ids);
 }
 
-async function run(admin: Admin, drained: ReadonlySet<number>, flags: DrainFlags): Promise<DrainOutcome> {
+async function run(kafka: Kafka, drained: ReadonlySet<number>, flags: DrainFlags): Promise<DrainOutcome> {
   const status = new StatusLine();
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
   let told = '';
-  const outcome = await new BrokerDrain(admin, {
+  const outcome = await new BrokerDrain(kafka, {
     drained,
     throttle: flags.throttle === undefined ? undefined : Number(flags.throttle),
     patienceMs: Number(flags.patience) * 1000,
-    timeoutMs: Number(flags.timeout),
     signal: stopping.signal,
     onProgress: (line) => status.show(line),
     onStuck: (reasons) => {
@@ -103,15 +101,15 @@ function remains({ moved, left, reasons }: DrainOutcome): string[] {
 }
 
 function showPlan({ handOvers, moves, underWay }: DrainPlan, look: Look, flags: CommonFlags): void {
-  const before = new Map(look.partitions.map((partition) => [nameOf(partition), partition.replicas]));
+  const before = new Map(look.partitions.map((partition) => [partitionName(partition), partition.replicas]));
   const rows = moves.map((move) => {
     const { topic, partition, replicas: to } = move;
-    return { topic, partition, from: before.get(nameOf(move)) ?? [], to, bytes: look.sizeOf(move) };
+    return { topic, partition, from: before.get(partitionName(move)) ?? [], to, bytes: look.sizeOf(move) };
   });
   if (flags.json === true) return printJson({ leaderships: handOvers.length, underWay: underWay.length, moves: rows });
   if (rows.length === 0) return console.log(`Nothing to move; ${counted(underWay.length, 'move')} under way.`);
   printTable(rows, [
-    { title: 'PARTITION', value: nameOf },
+    { title: 'PARTITION', value: partitionName },
     { title: 'REPLICAS', value: ({ from }) => from.join(',') },
     { title: 'THEN', value: ({ to }) => to.join(',') },
     { title: 'SIZE', value: ({ bytes }) => bytesText(bytes), right: true },
@@ -124,11 +122,11 @@ function showPlan({ handOvers, moves, underWay }: DrainPlan, look: Look, flags: 
 
 /** What is left to a person. */
 async function nextSteps(
-  admin: Admin,
+  kafka: Kafka,
   drained: ReadonlySet<number>,
   { isCordoned }: { readonly isCordoned: boolean },
 ): Promise<string[]> {
-  const { voters, areFixed } = await quorumOf(admin);
+  const { voters, areFixed } = await quorumOf(kafka);
   return Array.from(drained).flatMap((id) => {
     const directoryId = voters.get(id);
     const remove = `tidelog quorum remove-controller --controller-id ${id} --controller-directory-id ${directoryId}`;
@@ -153,15 +151,11 @@ interface Quorum {
   readonly areFixed: boolean;
 }
 
-async function quorumOf({ patient }: Admin): Promise<Quorum> {
-  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
-  const quorum = await patient.send(DescribeQuorum, { topics });
-  const voters = quorum.topics.flatMap(({ partitions }) => partitions.flatMap((one) => one.currentVoters));
-  const client = { clientSoftwareName: 'tidelog-cli', clientSoftwareVersion: '0.1.0' };
-  const { finalizedFeatures } = await patient.send(ApiVersions, client);
-  const level = finalizedFeatures.find(({ name }) => name === 'kraft.version')?.maxVersionLevel ?? 0;
+async function quorumOf({ admin }: Kafka): Promise<Quorum> {
+  const { voters } = await admin.describeMetadataQuorum();
+  const features = await admin.describeFeatures();
   return {
-    voters: new Map(voters.map(({ replicaId, replicaDirectoryId }) => [replicaId, replicaDirectoryId])),
-    areFixed: level === 0,
+    voters: new Map(voters.map(({ nodeId, directoryId }) => [nodeId, directoryId])),
+    areFixed: (features['kraft.version']?.level ?? 0) === 0,
   };
 }

@@ -1,59 +1,51 @@
 /** `tidelog cluster`: what the cluster is made of. */
-import { KafkaError } from '@tidelog/client';
-import { DescribeCluster, type ResponseOf } from '@tidelog/protocol';
+import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
-import { check, type Admin } from '../support/admin.ts';
-import { cordonBrokers } from '../support/alter-configs.ts';
-import { wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { cordonBrokers } from '../drain/cordon.ts';
+import { noRetry } from '../support/admin.ts';
+import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 
 export function addCluster(program: Command): void {
   const cluster = program.command('cluster').description('tell about the cluster, remove a broker from it');
   withCommonOptions(cluster.command('id').description('print the id of the cluster')).action((flags: CommonFlags) =>
-    withAdmin(flags, async (admin) => {
-      const { clusterId } = await describeCluster(admin);
+    withClient(flags, async (kafka) => {
+      const { clusterId } = await describeCluster(kafka);
       if (flags.json === true) printJson({ clusterId });
       else console.log(clusterId);
     }),
   );
   withCommonOptions(cluster.command('describe').description('show the brokers')).action((flags: CommonFlags) =>
-    withAdmin(flags, (admin) => showBrokers(admin, flags)),
+    withClient(flags, (kafka) => showBrokers(kafka, flags)),
   );
   withCommonOptions(cluster.command('unregister').description('forget a broker that is gone for good'))
     .requiredOption('--id <broker>', 'its node.id', wholeNumber)
-    .action((flags: CommonFlags & { id: string }) => withAdmin(flags, (admin) => unregister(admin, flags)));
+    .action((flags: CommonFlags & { id: string }) => withClient(flags, (kafka) => unregister(kafka, flags)));
 }
 
-export async function describeCluster(admin: Admin): Promise<ResponseOf<typeof DescribeCluster>> {
-  const response = await admin.send(DescribeCluster, {
-    includeClusterAuthorizedOperations: false,
-    includeFencedBrokers: true,
-  });
-  check(response.errorCode, response.errorMessage, 'cannot describe the cluster');
-  return response;
+export function describeCluster({ admin }: Kafka): Promise<ClusterDescription> {
+  return admin.describeCluster({ includeFencedBrokers: true, ...noRetry });
 }
 
-export async function showBrokers(admin: Admin, flags: CommonFlags): Promise<void> {
-  const { clusterId, brokers } = await describeCluster(admin);
+export async function showBrokers(kafka: Kafka, flags: CommonFlags): Promise<void> {
+  const { clusterId, brokers: all } = await describeCluster(kafka);
+  const brokers = all.map(({ nodeId: brokerId, ...broker }) => ({ brokerId, ...broker }));
   if (flags.json === true) return printJson({ clusterId, brokers });
   console.log(`Cluster ${clusterId}`);
-  printTable(
-    brokers.toSorted((a, b) => a.brokerId - b.brokerId),
-    [
-      { title: 'BROKER', value: ({ brokerId }) => brokerId, right: true },
-      { title: 'ADDRESS', value: ({ host, port }) => `${host}:${port}` },
-      { title: 'RACK', value: ({ rack }) => rack ?? '' },
-      { title: 'STATE', value: ({ isFenced }) => (isFenced ? 'fenced' : 'serving') },
-    ],
-  );
+  printTable(brokers, [
+    { title: 'BROKER', value: ({ brokerId }) => brokerId, right: true },
+    { title: 'ADDRESS', value: ({ host, port }) => `${host}:${port}` },
+    { title: 'RACK', value: ({ rack }) => rack ?? '' },
+    { title: 'STATE', value: ({ isFenced }) => (isFenced ? 'fenced' : 'serving') },
+  ]);
 }
 
-async function unregister(admin: Admin, flags: CommonFlags & { id: string }): Promise<void> {
+async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Promise<void> {
   const brokerId = Number(flags.id);
   // Of a broker that was drained. Another one with this id is to get replicas.
   // It comes first because only a registered broker can be configured.
-  await cordonBrokers(admin, [brokerId], false);
-  await admin.kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
+  await cordonBrokers(kafka.admin, [brokerId], false);
+  await kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;
     const lifted = `If broker ${brokerId} was drained, it is no longer cordoned and may get replicas when it runs.`;
     const todo = `Unregister it again, or: tidelog brokers drain ${brokerId}`;

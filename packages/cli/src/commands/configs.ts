@@ -1,12 +1,12 @@
 /** `tidelog configs`: what Kafka's kafka-configs does for topics, brokers, groups and client-metrics subscriptions. */
-import { DescribeConfigs, IncrementalAlterConfigs } from '@tidelog/protocol';
+import type { ConfigResource, ConfigSource, Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
-import { check, type Admin } from '../support/admin.ts';
+import { noRetry } from '../support/admin.ts';
 import {
   collect,
   keyValues,
   oneName,
-  withAdmin,
+  withClient,
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
@@ -27,35 +27,24 @@ interface AlterFlags extends EntityFlags {
   readonly deleteConfig: string[];
 }
 
-interface Resource {
-  /** "topic orders" */
-  readonly title: string;
-  readonly resourceType: number;
-  readonly resourceName: string;
-}
-
-const resourceTypes: Readonly<Record<string, number>> = {
-  topics: 2,
-  brokers: 4,
-  'broker-loggers': 8,
-  'client-metrics': 16,
-  groups: 32,
+const resourcesByType: Readonly<Record<string, (name: string) => ConfigResource>> = {
+  topics: (topic) => ({ topic }),
+  brokers: (id) => ({ broker: id === '' ? null : brokerId(id) }),
+  'broker-loggers': (id) => ({ brokerLogger: brokerId(id) }),
+  'client-metrics': (clientMetrics) => ({ clientMetrics }),
+  groups: (group) => ({ group }),
 };
-/** What only the broker itself knows. */
-const ofOneBroker: readonly number[] = [4, 8];
-const set = 0;
-const remove = 1;
-const sources = [
-  '',
-  'topic',
-  'broker',
-  'all brokers',
-  'server.properties',
-  'default',
-  'logger',
-  'subscription',
-  'group',
-];
+const sources: Readonly<Record<ConfigSource, string>> = {
+  UNKNOWN: '',
+  DYNAMIC_TOPIC_CONFIG: 'topic',
+  DYNAMIC_BROKER_CONFIG: 'broker',
+  DYNAMIC_DEFAULT_BROKER_CONFIG: 'all brokers',
+  STATIC_BROKER_CONFIG: 'server.properties',
+  DEFAULT_CONFIG: 'default',
+  DYNAMIC_BROKER_LOGGER_CONFIG: 'logger',
+  DYNAMIC_CLIENT_METRICS_CONFIG: 'subscription',
+  DYNAMIC_GROUP_CONFIG: 'group',
+};
 
 export function addConfigs(program: Command): void {
   const configs = program
@@ -66,7 +55,7 @@ export function addConfigs(program: Command): void {
     .addHelpText('after', '\nExample:\n  tidelog configs describe orders --all')
     .action((name: string | undefined, flags: EntityFlags & { all?: boolean }) => {
       const named = withTopicOf(name, flags);
-      return withAdmin(flags, (admin) => describe(admin, named));
+      return withClient(flags, (kafka) => describe(kafka, named));
     });
   withEntity(configs.command('alter').description('set or remove configuration'))
     .option('--add-config <key=value,...>', 'set keys (repeatable)', collect, [])
@@ -77,7 +66,7 @@ export function addConfigs(program: Command): void {
     )
     .action((name: string | undefined, flags: AlterFlags) => {
       const named = withTopicOf(name, flags);
-      return withAdmin(flags, (admin) => alter(admin, named));
+      return withClient(flags, (kafka) => alter(kafka, named));
     });
 }
 
@@ -92,12 +81,12 @@ function withEntity(command: Command): Command {
     .option('--broker <id>', 'of this broker')
     .option('--broker-logger <id>', 'how much this broker logs')
     .option('--group <name>', 'of this group')
-    .option('--entity-type <type>', `the long way to say it: ${Object.keys(resourceTypes).join(', ')}`)
+    .option('--entity-type <type>', `the long way to say it: ${Object.keys(resourcesByType).join(', ')}`)
     .option('--entity-name <name>', "the topic's or group's name, the broker's id")
     .option('--entity-default', 'the default of all brokers');
 }
 
-function resourceOf(flags: EntityFlags): Resource {
+function resourceOf(flags: EntityFlags): ConfigResource {
   const { entityType, entityName, entityDefault, topic, broker, brokerLogger, group } = flags;
   const short = Object.entries({
     topics: topic,
@@ -112,56 +101,49 @@ function resourceOf(flags: EntityFlags): Resource {
   const [named, ...others] = [...short, ...long];
   if (named === undefined || others.length > 0) throw new Error('say one: a topic, --broker, --group or --entity-type');
   const [type, resourceName] = named;
-  const resourceType = resourceTypes[type];
-  if (resourceType === undefined) {
-    throw new Error(`--entity-type is one of ${Object.keys(resourceTypes).join(', ')}, not "${type}"`);
+  const toResource = resourcesByType[type];
+  if (toResource === undefined) {
+    throw new Error(`--entity-type is one of ${Object.keys(resourcesByType).join(', ')}, not "${type}"`);
   }
   if (resourceName === undefined) throw new Error('--entity-name says which one (or --entity-default: all brokers)');
-  return { resourceType, resourceName, title: `${type} ${resourceName}` };
+  return toResource(resourceName);
 }
 
-async function describe(admin: Admin, flags: EntityFlags & { all?: boolean }): Promise<void> {
+async function describe(kafka: Kafka, flags: EntityFlags & { all?: boolean }): Promise<void> {
   const resource = resourceOf(flags);
-  const request = { resources: [{ ...resource, configurationKeys: null }], includeDocumentation: true };
-  const broker = brokerToAsk(resource);
-  const { results } = await admin.send(DescribeConfigs, request, broker);
-  const result = results[0];
-  if (result === undefined) throw new Error('the broker answered with no result');
-  check(result.errorCode, result.errorMessage, `cannot describe ${resource.title}`);
-  const isDefault = (source: number): boolean =>
-    source === 5 || (source === 4 && resource.resourceType !== resourceTypes['brokers']);
-  const shown = result.configs.filter(({ configSource }) => flags.all === true || !isDefault(configSource));
+  const entries = await kafka.admin.describeConfig(resource, { includeDocumentation: true, ...noRetry });
+  const isDefault = (source: ConfigSource): boolean =>
+    source === 'DEFAULT_CONFIG' || (source === 'STATIC_BROKER_CONFIG' && !('broker' in resource));
+  const shown = Object.entries(entries)
+    .map(([name, entry]) => ({ name, ...entry }))
+    .filter(({ source }) => flags.all === true || !isDefault(source));
   if (flags.json === true) return printJson(shown);
   if (shown.length === 0) return console.log('Nothing was set; --all shows the defaults.');
   printTable(shown, [
     { title: 'KEY', value: ({ name }) => name },
     { title: 'VALUE', value: ({ value, isSensitive }) => (isSensitive ? '(hidden)' : (value ?? 'null')) },
-    { title: 'FROM', value: ({ configSource }) => sources[configSource] ?? '' },
+    { title: 'FROM', value: ({ source }) => sources[source] },
     { title: 'MEANING', value: ({ documentation }) => documentation ?? '' },
   ]);
 }
 
-/** A broker's own configuration is known to that broker only; undefined: any broker knows. */
-function brokerToAsk({ resourceType, resourceName }: Resource): number | undefined {
-  if (!ofOneBroker.includes(resourceType) || resourceName === '') return undefined;
-  if (!/^\d+$/.test(resourceName)) throw new Error(`a broker is named by its id, a number; not "${resourceName}"`);
-  return Number(resourceName);
+function brokerId(text: string): number {
+  if (!/^\d+$/.test(text)) throw new Error(`invalid broker ID "${text}": expected a number`);
+  return Number(text);
 }
 
-async function alter(admin: Admin, flags: AlterFlags): Promise<void> {
-  const configs = [
-    ...keyValues(flags.addConfig, '--add-config').map((pair) => ({ ...pair, configOperation: set })),
-    ...flags.deleteConfig
-      .flatMap((names) => names.split(','))
-      .map((name) => ({ name, value: null, configOperation: remove })),
+async function alter({ admin }: Kafka, flags: AlterFlags): Promise<void> {
+  const changes = [
+    ...keyValues(flags.addConfig, '--add-config').map(({ name, value }) => [name, value] as const),
+    ...flags.deleteConfig.flatMap((names) => names.split(',')).map((name) => [name, null] as const),
   ];
-  if (configs.length === 0) throw new Error('nothing to change: give --add-config or --delete-config');
-  const resource = resourceOf(flags);
-  const request = { resources: [{ ...resource, configs }], validateOnly: false };
-  const isLogger = resource.resourceType === resourceTypes['broker-loggers'];
-  const broker = isLogger ? brokerToAsk(resource) : undefined;
-  const { responses } = await admin.send(IncrementalAlterConfigs, request, broker);
-  const response = responses[0];
-  check(response?.errorCode ?? 0, response?.errorMessage, `cannot change ${resource.title}`);
+  if (changes.length === 0) throw new Error('nothing to change: give --add-config or --delete-config');
+  await admin.alterConfig(resourceOf(flags), uniqueKeys(changes), { viaAnyBroker: true, ...noRetry });
   printDone('Changed.', flags);
+}
+
+function uniqueKeys<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {
+  const duplicate = entries.find(([key], index) => entries.findIndex(([other]) => other === key) < index);
+  if (duplicate !== undefined) throw new Error(`configuration key ${duplicate[0]} is given more than once`);
+  return Object.fromEntries(entries);
 }

@@ -1,7 +1,7 @@
 /** `tidelog consume`: prints the records of topics, as Kafka's console consumer and kcat do. */
-import { Kafka, type Message, type StartPosition } from '@tidelog/client';
+import { Kafka, partitionName, type Message, type StartPosition } from '@tidelog/client';
+import { readOffsets } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
-import { earliest, nameOf, offsetsAt } from '../groups/partition-offsets.ts';
 import { collect, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
@@ -70,7 +70,7 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
     throw new Error(`--from ${offset} is an offset: say of which partition, --partition <n>`);
   }
   const places = topics.flatMap((topic) => flags.partition.map((one) => ({ topic, partition: Number(one) })));
-  const starts = await offsetsAt(kafka, offset === undefined ? [] : places, earliest);
+  const starts = await readOffsets(kafka.admin, offset === undefined ? [] : places, 'earliest');
   const consumer = kafka.consumer({
     topics,
     group: flags.group,
@@ -79,7 +79,7 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
       if (offset === undefined) return;
       for (const [topic, partitions] of assigned) {
         // From an offset that was deleted it would go to the end, past all that is still there.
-        const first = (partition: number): number => starts.get(nameOf({ topic, partition })) ?? 0;
+        const first = (partition: number): number => starts.get(partitionName({ topic, partition })) ?? 0;
         for (const one of partitions) consumer.seek(topic, one, Math.max(offset, first(one)));
       }
     },

@@ -1,8 +1,8 @@
 /** `tidelog delete-records`: what Kafka's kafka-delete-records does: takes the oldest records of partitions away. */
+import { nestPartitions, partitionName, settle, type Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
-import { nameOf } from '../groups/partition-offsets.ts';
 import { partitionsOf } from '../groups/topic-specs.ts';
-import { withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
 import { readOffsetsFile, type OffsetEntry } from '../support/partitions-file.ts';
 
@@ -34,29 +34,22 @@ async function remove(topics: readonly string[], flags: DeleteFlags): Promise<vo
   if (topics.length > 0 !== (before !== undefined) || (before === undefined) !== (file !== undefined)) {
     throw new Error('say topics and --before <offset>, or --offset-json-file <file>');
   }
-  await withAdmin(flags, async (admin) => {
+  await withClient(flags, async (kafka) => {
     const entries =
       file === undefined
-        ? (await partitionsOf(admin, topics)).map((one): OffsetEntry => {
+        ? (await partitionsOf(kafka, topics)).map((one): OffsetEntry => {
             return { ...one, offset: offsetOf(before ?? '') };
           })
         : readOffsetsFile(file);
-    let failures = 0;
-    const rows = await Promise.all(
-      entries.map(async ({ topic, partition, offset }) => {
-        const wanted = { [topic]: { [partition]: offset < 0 ? Infinity : offset } };
-        try {
-          const begins = await admin.kafka.admin.deleteRecords(wanted);
-          return { topic, partition, begins: begins[topic]?.[partition] ?? null, error: null };
-        } catch (error) {
-          failures++;
-          return { topic, partition, begins: null, error: error instanceof Error ? error.message : String(error) };
-        }
-      }),
-    );
+    const offsets = nestPartitions(entries, ({ offset }) => (offset < 0 ? Infinity : offset));
+    const { results, failures } = await settle(kafka.admin.deleteRecords(offsets));
+    const rows = entries.map(({ topic, partition }) => {
+      const error = failures[partitionName({ topic, partition })]?.message ?? null;
+      return { topic, partition, begins: results[topic]?.[partition] ?? null, error };
+    });
     if (flags.json === true) printJson(rows);
-    else for (const row of rows) console.log(row.error ?? `${nameOf(row)} begins at offset ${row.begins} now.`);
-    if (failures > 0) process.exitCode = 1;
+    else for (const row of rows) console.log(row.error ?? `${partitionName(row)} begins at offset ${row.begins} now.`);
+    if (rows.some(({ error }) => error !== null)) process.exitCode = 1;
   });
 }
 

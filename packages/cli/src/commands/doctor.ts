@@ -1,6 +1,6 @@
 /** `tidelog doctor`: why clients cannot use a cluster, and what to change. Exits with 1 when something is wrong. */
 import { counted } from '@tidelog/core';
-import { addressText, diagnose, type Answer, type Examination, type DoctorFinding } from '@tidelog/operations';
+import { addressText, diagnose, type Answer, type Examination, type Diagnosis } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { examine } from '../doctor/examine.ts';
 import { withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -25,7 +25,7 @@ export function addDoctor(program: Command): void {
     });
 }
 
-function print({ bootstrap, brokers, clusterId, partitions }: Examination, findings: readonly DoctorFinding[]): void {
+function print({ bootstrap, brokers, clusterId, partitions }: Examination, findings: readonly Diagnosis[]): void {
   const rows = [
     ...bootstrap.map(({ address, answer }) => ({ who: 'bootstrap', address, state: stateOf(answer) })),
     ...brokers.map(({ id, address, answer, isFenced }) => {

@@ -2,10 +2,9 @@
  * `tidelog features`: what Kafka's kafka-features does: shows the levels of the cluster's features, raises and lowers
  * them. All features of one command change together, or none does.
  */
-import type { UpdateFeaturesOptions } from '@tidelog/client';
+import type { Kafka, UpdateFeaturesOptions } from '@tidelog/client';
 import type { Command } from 'commander';
-import type { Admin } from '../support/admin.ts';
-import { collect, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { wantedLevels, type FeatureLevel } from '../support/feature-levels.ts';
 import { metadataVersionName } from '../support/metadata-versions.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
@@ -20,7 +19,7 @@ interface ChangeFlags extends CommonFlags {
 export function addFeatures(program: Command): void {
   const features = program.command('features').description('show, raise and lower the levels of features');
   withCommonOptions(features.command('describe').description('show what is supported, and what is in force')).action(
-    (flags: CommonFlags) => withAdmin(flags, (admin) => describe(admin, flags)),
+    (flags: CommonFlags) => withClient(flags, (kafka) => describe(kafka, flags)),
   );
   withChangeOptions(features.command('upgrade').description('raise features'))
     .addHelpText('after', '\nExample:\n  tidelog features upgrade --release-version 4.3')
@@ -53,7 +52,7 @@ function neededLevels(flags: ChangeFlags): FeatureLevel[] {
   return levels;
 }
 
-async function describe({ kafka }: Admin, flags: CommonFlags): Promise<void> {
+async function describe(kafka: Kafka, flags: CommonFlags): Promise<void> {
   const found = Object.entries(await kafka.admin.describeFeatures());
   const epoch = found[0]?.[1].epoch ?? -1;
   const rows = found.map(([feature, { lowest: minVersion, highest: maxVersion, level }]) => {
@@ -79,7 +78,7 @@ async function change(
 ): Promise<void> {
   const validateOnly = flags.dryRun === true;
   const wanted = Object.fromEntries(levels.map(({ feature, level }) => [feature, level]));
-  await withAdmin(flags, ({ kafka }) => kafka.admin.updateFeatures(wanted, { downgrade, validateOnly }));
+  await withClient(flags, (kafka) => kafka.admin.updateFeatures(wanted, { downgrade, validateOnly }));
   const lines = levels.map(({ feature, level }) => {
     return `${feature} ${validateOnly ? 'can be set' : 'is set'} to ${levelName(feature, level)}.`;
   });

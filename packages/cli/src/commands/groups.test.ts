@@ -32,16 +32,16 @@ test.each(['--to-datetime 1970-01-01T00:00:00+01:00', '--by-duration P99999D'])(
 
 test('an offset that is not there is not shifted from the end', async () => {
   const shifted = run('reset-offsets fresh --topic orders --shift-by -1 --execute');
-  await expect(shifted).rejects.toThrow('fresh has no offset of orders-0 to shift');
+  await expect(shifted).rejects.toThrow('orders-0: group fresh has no committed offset');
 });
 
 test('no group is moved without a word when the next one cannot be', async () => {
-  await kafka.admin.resetOffsets('first', { orders: { 0: 2 } });
+  await kafka.admin.alterConsumerGroupOffsets('first', { orders: { 0: 2 } });
   await expect(run('reset-offsets first second --topic orders --shift-by -1 --execute')).rejects.toThrow('second');
   expect(await kafka.admin.committedOffsets('first')).toEqual({ orders: { 0: 2 } });
 });
 
 test('to delete offsets of no topic is no success', async () => {
-  await kafka.admin.resetOffsets('kept', { orders: 'earliest' });
+  await kafka.admin.alterConsumerGroupOffsets('kept', { orders: 'earliest' });
   await expect(run('delete-offsets --group kept')).rejects.toThrow('say of which topic');
 });

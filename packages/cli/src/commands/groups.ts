@@ -1,14 +1,11 @@
 /** `tidelog groups`: what Kafka's kafka-consumer-groups does, for classic groups and those of the consumer protocol. */
-import { ItemsFailedError } from '@tidelog/client';
+import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import { describe, type DescribeFlags } from '../groups/describe-groups.ts';
-import { nameOf } from '../groups/partition-offsets.ts';
 import { reset, type ResetFlags } from '../groups/reset-offsets.ts';
 import { partitionsOf } from '../groups/topic-specs.ts';
-import type { Admin } from '../support/admin.ts';
-import { collect, wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { collect, wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printNames, printNone, printTable } from '../support/output.ts';
-import { byTopic } from '../support/partitions-file.ts';
 
 interface ListFlags extends CommonFlags {
   readonly state?: string | true;
@@ -31,19 +28,19 @@ export function addGroups(program: Command): void {
     .option('--state [states]', 'with state and type; only these states, if given (Stable,Empty)')
     .option('--type <types>', 'only these types: classic, consumer')
     .addHelpText('after', examples('groups list', 'groups list --state Empty,Dead'))
-    .action((flags: ListFlags) => withAdmin(flags, (admin) => list(admin, flags)));
+    .action((flags: ListFlags) => withClient(flags, (kafka) => list(kafka, flags)));
   addDescribe(groups);
   withGroups(groups.command('delete').description('delete groups without members, and their offsets'))
     .addHelpText('after', examples('groups delete billing reports'))
     .action((named: string[], flags: GroupFlags) =>
-      withGroupsOf(named, flags, (admin, names) => remove(admin, flags, names)),
+      withGroupsOf(named, flags, (kafka, names) => remove(kafka, flags, names)),
     );
   addReset(groups);
   withCommonOptions(groups.command('delete-offsets').description('forget offsets of topics that nobody reads'))
     .requiredOption('--group <name>', 'whose')
     .requiredOption('--topic <name[:0,1,...]>', 'of which topic, or partitions of it (repeatable)', collect, [])
     .addHelpText('after', examples('groups delete-offsets --group billing --topic orders:0,1'))
-    .action((flags: DeleteOffsetsFlags) => withAdmin(flags, (admin) => removeOffsets(admin, flags)));
+    .action((flags: DeleteOffsetsFlags) => withClient(flags, (kafka) => removeOffsets(kafka, flags)));
 }
 
 function addDescribe(groups: Command): void {
@@ -54,7 +51,7 @@ function addDescribe(groups: Command): void {
     .option('--state', 'state, coordinator and assignor')
     .addHelpText('after', examples('groups describe billing', 'groups describe --all-groups --state'))
     .action((named: string[], flags: DescribeFlags & GroupFlags) =>
-      withGroupsOf(named, flags, (admin, names) => describe(admin, flags, names)),
+      withGroupsOf(named, flags, (kafka, names) => describe(kafka, flags, names)),
     );
 }
 
@@ -80,7 +77,7 @@ function addReset(groups: Command): void {
       ),
     )
     .action((named: string[], flags: ResetFlags & GroupFlags) =>
-      withGroupsOf(named, flags, (admin, names) => reset(admin, flags, names)),
+      withGroupsOf(named, flags, (kafka, names) => reset(kafka, flags, names)),
     );
 }
 
@@ -98,17 +95,17 @@ function examples(...lines: string[]): string {
 async function withGroupsOf(
   named: readonly string[],
   flags: GroupFlags,
-  run: (admin: Admin, names: readonly string[]) => Promise<void>,
+  run: (kafka: Kafka, names: readonly string[]) => Promise<void>,
 ): Promise<void> {
   const all = flags.allGroups === true;
   const groups = [...new Set([...named, ...flags.group])];
   if (all === groups.length > 0) throw new Error('say which groups: their names, or --all-groups');
-  await withAdmin(flags, async (admin) => {
-    await run(admin, all ? (await admin.kafka.admin.listGroups()).map(({ groupId }) => groupId) : groups);
+  await withClient(flags, async (kafka) => {
+    await run(kafka, all ? (await kafka.admin.listGroups()).map(({ groupId }) => groupId) : groups);
   });
 }
 
-async function list({ kafka }: Admin, flags: ListFlags): Promise<void> {
+async function list(kafka: Kafka, flags: ListFlags): Promise<void> {
   const { state, type } = flags;
   const states = typeof state === 'string' ? state.split(',') : undefined;
   const groups = await kafka.admin.listGroups({ states, types: type?.split(',') });
@@ -127,20 +124,20 @@ async function list({ kafka }: Admin, flags: ListFlags): Promise<void> {
   ]);
 }
 
-async function remove({ kafka }: Admin, flags: GroupFlags, names: readonly string[]): Promise<void> {
-  const deleted = kafka.admin.deleteGroups(names);
+async function remove(kafka: Kafka, flags: GroupFlags, names: readonly string[]): Promise<void> {
+  const deleted = kafka.admin.deleteConsumerGroups(names);
   await report(flags, { names, deleted, done: (name) => `Deleted group ${name}.` });
 }
 
-async function removeOffsets(admin: Admin, flags: DeleteOffsetsFlags): Promise<void> {
+async function removeOffsets(kafka: Kafka, flags: DeleteOffsetsFlags): Promise<void> {
   if (flags.topic.length === 0) throw new Error('say of which topic: --topic <name>');
-  const partitions = await partitionsOf(admin, flags.topic);
-  const wanted = Array.from(
-    byTopic(partitions),
-    ([topic, of]) => [topic, of.map(({ partition }) => partition)] as const,
-  );
-  const deleted = admin.kafka.admin.deleteOffsets(flags.group, Object.fromEntries(wanted));
-  await report(flags, { names: partitions.map(nameOf), deleted, done: (name) => `Deleted the offset of ${name}.` });
+  const partitions = await partitionsOf(kafka, flags.topic);
+  const deleted = kafka.admin.deleteConsumerGroupOffsets(flags.group, partitionsByTopic(partitions));
+  await report(flags, {
+    names: partitions.map(partitionName),
+    deleted,
+    done: (name) => `Deleted the offset of ${name}.`,
+  });
 }
 
 interface Deletion {
@@ -150,13 +147,7 @@ interface Deletion {
 }
 
 async function report(flags: CommonFlags, { names, deleted, done }: Deletion): Promise<void> {
-  let failures: ItemsFailedError['failures'] = {};
-  try {
-    await deleted;
-  } catch (error) {
-    if (!(error instanceof ItemsFailedError)) throw error;
-    ({ failures } = error);
-  }
+  const { failures } = await settle(deleted);
   const shown = names.map((what) => ({ what, error: failures[what]?.message ?? null }));
   if (flags.json === true) printJson(shown);
   else for (const { what, error } of shown) console.log(error ?? done(what));

@@ -3,12 +3,18 @@
  * their first replica; an unclean one gives a partition without a leader to a replica that may lack records, which are
  * then lost.
  */
-import { ItemsFailedError, type PartitionsByTopic } from '@tidelog/client';
+import {
+  partitionName,
+  partitionsByTopic,
+  settle,
+  topicPartitions,
+  type Kafka,
+  type PartitionsByTopic,
+} from '@tidelog/client';
 import type { Command } from 'commander';
-import type { Admin } from '../support/admin.ts';
-import { withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
-import { byTopic, readPartitionsFile } from '../support/partitions-file.ts';
+import { readPartitionsFile } from '../support/partitions-file.ts';
 
 interface Flags extends CommonFlags {
   readonly electionType: 'preferred' | 'unclean';
@@ -37,7 +43,7 @@ export function addLeaderElection(program: Command): void {
     .option('--partition <n>', 'the partition of --topic')
     .option('--all-topic-partitions', 'every partition that needs it')
     .option('--path-to-json-file <path>', 'the partitions of a file: {"partitions":[{"topic":"orders","partition":0}]}')
-    .action((flags: Flags) => withAdmin(flags, (admin) => elect(admin, flags)));
+    .action((flags: Flags) => withClient(flags, (kafka) => elect(kafka, flags)));
 }
 
 function electionType(text: string): string {
@@ -46,20 +52,12 @@ function electionType(text: string): string {
   return type;
 }
 
-async function elect({ kafka }: Admin, flags: Flags): Promise<void> {
+async function elect(kafka: Kafka, flags: Flags): Promise<void> {
   const partitions = wantedPartitions(flags);
-  const named = Object.entries(partitions ?? {}).flatMap(([topic, of]) => of.map((number) => `${topic}-${number}`));
-  let elected: readonly string[];
-  let failures: ItemsFailedError['failures'] = {};
-  try {
-    const places = await kafka.admin.electLeaders(flags.electionType, { partitions });
-    elected = places.map(({ topic, partition }) => `${topic}-${partition}`);
-  } catch (error) {
-    if (!(error instanceof ItemsFailedError)) throw error;
-    elected = Object.keys(error.results);
-    failures = error.failures;
-    process.exitCode = 1;
-  }
+  const named = topicPartitions(partitions ?? {}).map(partitionName);
+  const { results, failures } = await settle(kafka.admin.electLeaders(flags.electionType, { partitions }));
+  const elected = results.map(partitionName);
+  if (Object.keys(failures).length > 0) process.exitCode = 1;
   const outcomes = [...new Set([...named, ...elected, ...Object.keys(failures)])].map((partition): Outcome => {
     return { partition, isElected: elected.includes(partition), error: failures[partition]?.message ?? null };
   });
@@ -84,6 +82,5 @@ function wantedPartitions(flags: Flags): PartitionsByTopic | undefined {
     return { [topic]: [Number(partition)] };
   }
   if (pathToJsonFile === undefined) return undefined;
-  const entries = readPartitionsFile(pathToJsonFile, { replicas: false });
-  return Object.fromEntries(Array.from(byTopic(entries), ([name, of]) => [name, of.map((entry) => entry.partition)]));
+  return partitionsByTopic(readPartitionsFile(pathToJsonFile, { replicas: false }));
 }

@@ -1,9 +1,8 @@
 /** `tidelog log-dirs`: what Kafka's kafka-log-dirs does: how much is where on the disks of the brokers. */
-import type { LogDirectory, ReplicaLog } from '@tidelog/client';
+import { partitionName, type Kafka, type LogDirDescription, type ReplicaInfo } from '@tidelog/client';
 import type { Command } from 'commander';
-import type { Admin } from '../support/admin.ts';
-import { collect, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { bytesText } from '../support/bytes-text.ts';
+import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printTable } from '../support/output.ts';
 
 interface LogDirsFlags extends CommonFlags {
@@ -13,7 +12,7 @@ interface LogDirsFlags extends CommonFlags {
   readonly partitions?: boolean;
 }
 
-interface Directory extends LogDirectory {
+interface Directory extends LogDirDescription {
   readonly broker: number;
 }
 
@@ -36,11 +35,11 @@ export function addLogDirs(program: Command): void {
     .addHelpText('after', examples)
     .action((names: readonly string[], flags: LogDirsFlags) => {
       const topics = [...names, ...flags.topic, ...(flags.topicList?.split(',') ?? [])];
-      return withAdmin(flags, (admin) => show(admin, topics, flags));
+      return withClient(flags, (kafka) => show(kafka, topics, flags));
     });
 }
 
-async function show({ kafka }: Admin, topics: readonly string[], flags: LogDirsFlags): Promise<void> {
+async function show(kafka: Kafka, topics: readonly string[], flags: LogDirsFlags): Promise<void> {
   // An unknown one is a mistake, and not an empty one.
   await kafka.admin.describeTopics(topics);
   const brokers = flags.brokerList?.split(',').map(Number);
@@ -48,7 +47,7 @@ async function show({ kafka }: Admin, topics: readonly string[], flags: LogDirsF
     throw new Error(`--broker-list takes the ids of brokers, such as 1,2; not "${flags.brokerList}"`);
   }
   const found = Object.entries(await kafka.admin.describeLogDirs({ brokers }));
-  const isShown = ({ topic }: ReplicaLog): boolean => topics.length === 0 || topics.includes(topic);
+  const isShown = ({ topic }: ReplicaInfo): boolean => topics.length === 0 || topics.includes(topic);
   const directories = found.flatMap(([id, all]) =>
     all.map((one): Directory => ({ ...one, broker: Number(id), replicas: one.replicas.filter(isShown) })),
   );
@@ -56,8 +55,6 @@ async function show({ kafka }: Admin, topics: readonly string[], flags: LogDirsF
   else if (flags.partitions === true) printReplicas(directories);
   else printDirectories(directories);
 }
-
-const nameOf = ({ topic, partition }: ReplicaLog): string => `${topic}-${partition}`;
 
 function printDirectories(directories: readonly Directory[]): void {
   const sizeOf = ({ replicas }: Directory): number => replicas.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -75,7 +72,7 @@ function printDirectories(directories: readonly Directory[]): void {
 
 function printReplicas(directories: readonly Directory[]): void {
   const rows = directories.flatMap(({ broker, path, replicas }) =>
-    replicas.map((replica) => ({ broker, path, name: nameOf(replica), ...replica })),
+    replicas.map((replica) => ({ broker, path, name: partitionName(replica), ...replica })),
   );
   printTable(
     rows.toSorted((a, b) => (a.name === b.name ? a.broker - b.broker : a.name < b.name ? -1 : 1)),
@@ -98,7 +95,7 @@ function kafkaJson(directories: readonly Directory[]): object {
       logDirs: of.map(({ path: logDir, error, replicas }) => ({
         partitions: replicas.map((replica) => {
           const { bytes: size, offsetLag, isFuture } = replica;
-          return { partition: nameOf(replica), size, offsetLag, isFuture };
+          return { partition: partitionName(replica), size, offsetLag, isFuture };
         }),
         error: error?.code ?? null,
         logDir,

@@ -1,8 +1,10 @@
 /** `tidelog offsets`: what Kafka's kafka-get-offsets does: where partitions begin, end, or are at a time. */
+import { nestPartitions, settle, type OffsetSpec } from '@tidelog/client';
+import { dateOf } from '@tidelog/operations';
 import type { Command } from 'commander';
-import { earliest, latest, maxTimestamp, nameOf, offsetsAt } from '../groups/partition-offsets.ts';
 import { partitionsOf } from '../groups/topic-specs.ts';
-import { collect, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { noRetry } from '../support/admin.ts';
+import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
 
 interface OffsetsFlags extends CommonFlags {
@@ -31,19 +33,20 @@ export function addOffsets(program: Command): void {
 }
 
 async function show(names: readonly string[], flags: OffsetsFlags): Promise<void> {
-  const timestamp = timestampOf(flags.time);
+  const spec = specOf(flags.time);
   const wanted = flags.partitions?.split(',').map((text) => text.trim());
-  await withAdmin(flags, async (admin) => {
+  await withClient(flags, async (kafka) => {
     const named = [...names, ...flags.topic];
     if (named.length === 0) {
-      await admin.cluster.metadata.refreshAll();
-      named.push(...[...admin.cluster.metadata.image.topics.keys()].toSorted());
+      await kafka.cluster.metadata.refreshAll();
+      named.push(...[...kafka.cluster.metadata.image.topics.keys()].toSorted());
     }
-    const all = await partitionsOf(admin, named);
+    const all = await partitionsOf(kafka, named);
     const partitions = all.filter(({ partition }) => wanted === undefined || wanted.includes(String(partition)));
     if (all.length > 0 && partitions.length === 0) throw new Error(`there is no partition ${flags.partitions}`);
-    const found = await offsetsAt(admin, partitions, timestamp);
-    const rows = partitions.map((one) => ({ ...one, offset: found.get(nameOf(one)) }));
+    const specs = nestPartitions(partitions, () => spec);
+    const { results } = await settle(kafka.admin.listOffsets(specs, { fallBackToLatest: false, ...noRetry }));
+    const rows = partitions.map((one) => ({ ...one, offset: results[one.topic]?.[one.partition] }));
     if (flags.json === true) return printJson(rows.map((row) => ({ ...row, offset: row.offset ?? null })));
     for (const { topic, partition, offset } of rows) {
       // Without an offset a partition has no record as late as that.
@@ -54,12 +57,20 @@ async function show(names: readonly string[], flags: OffsetsFlags): Promise<void
   });
 }
 
-const special: Readonly<Record<string, number>> = { latest, earliest, 'max-timestamp': maxTimestamp };
+/** Kafka's tool also accepts the protocol's special timestamps. */
+const namedSpecs = new Map<string, OffsetSpec>([
+  ['latest', 'latest'],
+  ['-1', 'latest'],
+  ['earliest', 'earliest'],
+  ['-2', 'earliest'],
+  ['max-timestamp', 'max-timestamp'],
+  ['-3', 'max-timestamp'],
+]);
 
-function timestampOf(text: string): number {
-  const known = special[text] ?? (/^-?\d+$/.test(text) ? Number(text) : new Date(text).getTime());
-  if (Number.isNaN(known) || known < maxTimestamp) {
-    throw new Error(`--time takes latest, earliest, max-timestamp, a date or milliseconds; not "${text}"`);
-  }
-  return known;
+function specOf(text: string): OffsetSpec {
+  const named = namedSpecs.get(text);
+  if (named !== undefined) return named;
+  const timestamp = /^-?\d+$/.test(text) ? Number(text) : new Date(text).getTime();
+  if (timestamp >= 0) return dateOf(timestamp);
+  throw new Error(`--time takes latest, earliest, max-timestamp, a date or milliseconds; not "${text}"`);
 }

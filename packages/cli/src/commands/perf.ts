@@ -1,18 +1,18 @@
 /** `tidelog perf`: how fast records are written, read, and passed on; what Kafka's performance tools measure. */
 import { readFileSync } from 'node:fs';
+import type { Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import type { Summary } from '../perf/core/tally.ts';
 import { measureConsuming } from '../perf/measure-consuming.ts';
 import { measureLatency } from '../perf/measure-latency.ts';
 import { measureProducing } from '../perf/measure-producing.ts';
 import { producerOptionsOf } from '../perf/producer-properties.ts';
-import type { Admin } from '../support/admin.ts';
 import {
   collect,
   keyValues,
   oneName,
   wholeNumber,
-  withAdmin,
+  withClient,
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
@@ -92,7 +92,7 @@ async function produce(name: string | undefined, flags: ProduceFlags): Promise<v
   const topic = oneName('--topic', name, flags.topic);
   const value = valuesOf(flags);
   const options = producerOptionsOf(keyValues(flags.producerProps ?? [], '--producer-props'));
-  await measured(flags, async ({ kafka }) => {
+  await measured(flags, async (kafka) => {
     await kafka.cluster.metadata.refresh([topic], { create: true });
     return await measureProducing(kafka.producer(options), {
       topic,
@@ -108,7 +108,7 @@ async function produce(name: string | undefined, flags: ProduceFlags): Promise<v
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
   const topics = [...names, ...flags.topic];
   if (topics.length === 0) throw new Error('Which topic? For example: tidelog perf consume test');
-  await measured(flags, async ({ kafka }) => {
+  await measured(flags, async (kafka) => {
     await kafka.cluster.metadata.refresh(topics);
     const missing = topics.find((topic) => kafka.cluster.metadata.topic(topic) === undefined);
     if (missing !== undefined) throw new Error(`topic ${missing} does not exist`);
@@ -128,7 +128,7 @@ async function latency(name: string | undefined, flags: LatencyFlags): Promise<v
   const topic = oneName('--topic', name, flags.topic);
   const { producerAcks: acks } = flags;
   if (acks !== 'all' && acks !== '1') throw new Error(`--producer-acks takes all or 1, not "${acks}"`);
-  await measured(flags, async ({ kafka }) => {
+  await measured(flags, async (kafka) => {
     await kafka.cluster.metadata.refresh([topic], { create: true });
     return await measureLatency(kafka, {
       topic,
@@ -140,8 +140,8 @@ async function latency(name: string | undefined, flags: LatencyFlags): Promise<v
   });
 }
 
-async function measured(flags: CommonFlags, measure: (admin: Admin) => Promise<Summary>): Promise<void> {
-  const summary = await withAdmin(flags, measure);
+async function measured(flags: CommonFlags, measure: (kafka: Kafka) => Promise<Summary>): Promise<void> {
+  const summary = await withClient(flags, measure);
   if (flags.json === true) printJson(summary);
 }
 

@@ -1,8 +1,8 @@
-import { must, randomUuid, NodeRandom } from '@tidelog/core';
+import { Kafka, routeTo } from '@tidelog/client';
+import { must, NodeRandom, randomUuid } from '@tidelog/core';
 import { ApiVersions, UpdateFeatures } from '@tidelog/protocol';
 import type { TidelogNode } from '@tidelog/server';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Admin } from '../support/admin.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addQuorum } from './quorum.ts';
 
@@ -58,17 +58,21 @@ test('UpdateFeatures raises kraft.version, after which the voters have directory
   nodes.configure(1, { 'controller.quorum.voters': `1@${nodes.controllerAddress(1)}` });
   await nodes.format(1);
   const node = await nodes.start(1);
-  await using admin = new Admin(nodes.brokerAddress(1), 5000);
+  await using kafka = new Kafka(nodes.brokerAddress(1));
   const raise = (maxVersionLevel: number) => {
     const update = { feature: 'kraft.version', maxVersionLevel, upgradeType: 1 };
-    return admin.send(UpdateFeatures, { timeoutMs: 5000, featureUpdates: [update], validateOnly: false });
+    return kafka.cluster.requestOnce(routeTo.anyBroker, UpdateFeatures, {
+      timeoutMs: 5000,
+      featureUpdates: [update],
+      validateOnly: false,
+    });
   };
   const beyond = await raise(2);
   expect(beyond).toMatchObject({ errorCode: 95 });
   expect(beyond.errorMessage).toContain('the maximum is 1');
   expect(await raise(1)).toMatchObject({ errorCode: 0 });
   await untilVoters([node], [`1:${nodes.directoryId(1)}`]);
-  const { finalizedFeatures } = await admin.send(ApiVersions, {
+  const { finalizedFeatures } = await kafka.cluster.requestOnce(routeTo.anyBroker, ApiVersions, {
     clientSoftwareName: 'test',
     clientSoftwareVersion: '1',
   });

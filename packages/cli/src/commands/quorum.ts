@@ -1,9 +1,8 @@
 /** `tidelog quorum`: what Kafka's kafka-metadata-quorum does. */
+import type { Kafka, QuorumInfo, RaftVoter } from '@tidelog/client';
 import { zeroUuid } from '@tidelog/core';
-import type { MetadataQuorum, RaftVoter } from '@tidelog/client';
 import type { Command } from 'commander';
-import type { Admin } from '../support/admin.ts';
-import { wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 
 interface VoterFlags extends CommonFlags {
@@ -19,12 +18,12 @@ export function addQuorum(program: Command): void {
   const quorum = program.command('quorum').description('show and change the metadata quorum');
   withCommonOptions(
     quorum.command('describe').description('show leader, voters, observers and how far each is'),
-  ).action((flags: CommonFlags) => withAdmin(flags, (admin) => describe(admin, flags)));
+  ).action((flags: CommonFlags) => withClient(flags, (kafka) => describe(kafka, flags)));
   withVoter(quorum.command('add-controller').description('make a controller a voter'))
     .requiredOption('--endpoint <name://host:port>', 'its controller listener')
-    .action((flags: AddFlags) => withAdmin(flags, (admin) => add(admin, flags)));
+    .action((flags: AddFlags) => withClient(flags, (kafka) => add(kafka, flags)));
   withVoter(quorum.command('remove-controller').description('take a voter out of the quorum')).action(
-    (flags: VoterFlags) => withAdmin(flags, (admin) => remove(admin, flags)),
+    (flags: VoterFlags) => withClient(flags, (kafka) => remove(kafka, flags)),
   );
 }
 
@@ -34,7 +33,7 @@ function withVoter(command: Command): Command {
     .requiredOption('--controller-directory-id <uuid>', 'its directory.id, as "tidelog storage info" shows it');
 }
 
-async function describe({ kafka }: Admin, flags: CommonFlags): Promise<void> {
+async function describe(kafka: Kafka, flags: CommonFlags): Promise<void> {
   const quorum = await kafka.admin.describeMetadataQuorum();
   if (flags.json === true) return printJson(quorum);
   const { leaderId, leaderEpoch, highWatermark } = quorum;
@@ -42,7 +41,7 @@ async function describe({ kafka }: Admin, flags: CommonFlags): Promise<void> {
   printMembers(quorum);
 }
 
-function printMembers({ leaderId, voters, observers, highWatermark }: MetadataQuorum): void {
+function printMembers({ leaderId, voters, observers, highWatermark }: QuorumInfo): void {
   const members = [
     ...voters.map((member) => ({ ...member, role: member.nodeId === leaderId ? 'leader' : 'voter' })),
     ...observers.map((member) => ({ ...member, role: 'observer' })),
@@ -56,7 +55,7 @@ function printMembers({ leaderId, voters, observers, highWatermark }: MetadataQu
   ]);
 }
 
-async function add({ kafka }: Admin, flags: AddFlags): Promise<void> {
+async function add(kafka: Kafka, flags: AddFlags): Promise<void> {
   const match = /^([^:]+):\/\/(\[[^\]]*\]|[^:]+):(\d+)$/.exec(flags.endpoint);
   if (match === null) throw new Error('--endpoint takes NAME://host:port');
   const [, name = '', host = '', port = ''] = match;
@@ -64,7 +63,7 @@ async function add({ kafka }: Admin, flags: AddFlags): Promise<void> {
   printDone(`Controller ${flags.controllerId} is a voter.`, flags);
 }
 
-async function remove({ kafka }: Admin, flags: VoterFlags): Promise<void> {
+async function remove(kafka: Kafka, flags: VoterFlags): Promise<void> {
   await kafka.admin.removeRaftVoter(voterOf(flags));
   printDone(`Controller ${flags.controllerId} is no voter any more.`, flags);
 }

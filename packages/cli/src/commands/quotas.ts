@@ -1,7 +1,7 @@
 /** `tidelog quotas`: what Kafka's kafka-configs does for users, clients and ips. */
 import type { EntityQuotas, QuotaEntity, QuotaFilter, QuotaKey } from '@tidelog/client';
 import type { Command } from 'commander';
-import { collect, keyValues, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { collect, keyValues, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 
 interface EntityFlags extends CommonFlags {
@@ -83,7 +83,7 @@ function entityOf(flags: EntityFlags): QuotaEntity {
 }
 
 async function list(flags: EntityFlags): Promise<void> {
-  const found = await withAdmin(flags, ({ kafka }) => kafka.admin.describeQuotas(filterOf(flags)));
+  const found = await withClient(flags, (kafka) => kafka.admin.describeClientQuotas(filterOf(flags)));
   if (flags.json === true) return printJson(found);
   if (found.length === 0) return console.log('There are none.');
   const shown = (name: string | null | undefined): string => (name === null ? '(default)' : (name ?? ''));
@@ -110,16 +110,17 @@ async function set(flags: SetFlags): Promise<void> {
   for (const key of flags.deleteConfig.flatMap((text) => text.split(','))) changes[key.trim()] = null;
   if (Object.keys(changes).length === 0) throw new Error('say what: --add-config or --delete-config');
   // A key that does not exist is the cluster's to reject: it may be newer than this command.
-  await withAdmin(flags, ({ kafka }) => kafka.admin.alterQuotas(entity, changes));
+  await withClient(flags, (kafka) => kafka.admin.alterClientQuotas(entity, changes));
   printDone(`The quotas of ${describe(entity)} are changed.`, flags);
 }
 
 async function remove(flags: EntityFlags): Promise<void> {
   const entity = entityOf(flags);
-  const gone = await withAdmin(flags, async ({ kafka: { admin } }) => {
-    const [found] = await admin.describeQuotas(entity);
+  const gone = await withClient(flags, async ({ admin }) => {
+    const [found] = await admin.describeClientQuotas(entity);
     const keysOfIt = Object.keys(found?.quotas ?? {}) as QuotaKey[];
-    if (keysOfIt.length > 0) await admin.alterQuotas(entity, Object.fromEntries(keysOfIt.map((key) => [key, null])));
+    if (keysOfIt.length > 0)
+      await admin.alterClientQuotas(entity, Object.fromEntries(keysOfIt.map((key) => [key, null])));
     return keysOfIt;
   });
   const text = gone.length === 0 ? 'has no quotas: nothing was deleted' : `has no quotas any more (${gone.join(', ')})`;

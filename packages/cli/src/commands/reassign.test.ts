@@ -32,7 +32,7 @@ test('the moves of a file begin, each that cannot has its reason, and verify say
   const said = await run('execute', [[2], [99]]);
   expect(said).toContain('"partitions":[{"topic":"orders","partition":0,"replicas":[1]}');
   expect(said).toContain('orders-0 is being moved.');
-  expect(said).toContain('Cannot move partition orders-1: INVALID_REPLICA_ASSIGNMENT');
+  expect(said).toContain('Cannot reassign partition orders-1: INVALID_REPLICA_ASSIGNMENT');
   expect(process.exitCode).toBe(1);
   await expect.poll(() => run('verify', [[2]]), { timeout: 30_000 }).toBe('orders-0: complete');
   expect(await run('verify', [[2], [2]])).toContain('orders-1: replicas are 1');

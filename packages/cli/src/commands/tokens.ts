@@ -6,7 +6,7 @@ import {
   collect,
   oneName,
   wholeNumber,
-  withAdmin,
+  withClient,
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
@@ -58,7 +58,7 @@ export function addTokens(program: Command): void {
     .action(async (alone: string | undefined, flags: ChangeFlags & { readonly renewTimePeriod: string }) => {
       const hmac = oneName('--hmac', alone, flags.hmac);
       const period = periodOf(flags.renewTimePeriod);
-      const end = await withAdmin(flags, ({ kafka }) => kafka.admin.renewDelegationToken(hmac, period));
+      const end = await withClient(flags, (kafka) => kafka.admin.renewDelegationToken(hmac, period));
       printDone(`The token is valid until ${end.toISOString()}.`, flags);
     });
   withHmac(tokens.command('expire').description('end the life of a token'))
@@ -66,7 +66,7 @@ export function addTokens(program: Command): void {
     .action(async (alone: string | undefined, flags: ChangeFlags & { readonly expiryTimePeriod: string }) => {
       const hmac = oneName('--hmac', alone, flags.hmac);
       const period = periodOf(flags.expiryTimePeriod);
-      const end = await withAdmin(flags, ({ kafka }) => kafka.admin.expireDelegationToken(hmac, period));
+      const end = await withClient(flags, (kafka) => kafka.admin.expireDelegationToken(hmac, period));
       printDone(end === null ? 'The token is gone.' : `The token ends at ${end.toISOString()}.`, flags);
     });
 }
@@ -83,12 +83,12 @@ async function create(flags: CreateFlags): Promise<void> {
     renewers: flags.renewerPrincipal.map(principalOf),
     maxLifetimeMs: Number(flags.maxLifeTimePeriod),
   };
-  print(flags, [await withAdmin(flags, ({ kafka }) => kafka.admin.createDelegationToken(wanted))]);
+  print(flags, [await withClient(flags, (kafka) => kafka.admin.createDelegationToken(wanted))]);
 }
 
 async function list(flags: ListFlags): Promise<void> {
   const owners = flags.ownerPrincipal.length === 0 ? undefined : flags.ownerPrincipal.map(principalOf);
-  print(flags, await withAdmin(flags, ({ kafka }) => kafka.admin.describeDelegationTokens({ owners })));
+  print(flags, await withClient(flags, (kafka) => kafka.admin.describeDelegationToken({ owners })));
 }
 
 function print(flags: CommonFlags, tokens: readonly DelegationToken[]): void {

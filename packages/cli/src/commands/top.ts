@@ -3,11 +3,11 @@
  * of plain text, or with --json a line each.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '@tidelog/client';
-import { offsetsAt, ownSight, readGroups, readTopics, UnreadTimes } from '@tidelog/operations';
+import type { Kafka } from '@tidelog/client';
+import { ownSight, readGroups, readOffsets, readTopics, UnreadTimes } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { bytesText } from '../support/bytes-text.ts';
-import { wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { tableText } from '../support/output.ts';
 import { frameOf, type Frame, type GroupRow, type Snapshot, type TopicRow } from '../top/core/frame.ts';
@@ -17,7 +17,6 @@ interface TopFlags extends CommonFlags {
   readonly frames?: string;
 }
 
-const latest = -1;
 const examples = `
 Examples:
   tidelog top                                until Ctrl-C
@@ -29,23 +28,23 @@ export function addTop(program: Command): void {
     .option('--interval <ms>', 'how often to look', wholeNumber, '2000')
     .option('--frames <n>', 'end after so many (default: one where no terminal shows them)', wholeNumber)
     .addHelpText('after', examples)
-    .action((flags: TopFlags) => withAdmin(flags, ({ cluster }) => watch(cluster, flags)));
+    .action((flags: TopFlags) => withClient(flags, (kafka) => watch(kafka, flags)));
 }
 
-async function watch(cluster: Cluster, flags: TopFlags): Promise<void> {
+async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   const isScreen = process.stdout.isTTY && flags.json !== true;
   const frames = Number(flags.frames ?? (process.stdout.isTTY ? Infinity : 1));
   const output = new LineOutput();
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
-  const times = new UnreadTimes(cluster);
-  let before = await look(cluster, times);
+  const times = new UnreadTimes(kafka.cluster);
+  let before = await look(kafka, times);
   if (isScreen) output.text('Looking ...\r');
   await output.flush({ all: true });
   for (let shown = 0; shown < frames; shown++) {
     await sleep(Number(flags.interval), undefined, { signal: stopping.signal }).catch(() => undefined);
     if (stopping.signal.aborted) return;
-    const now = await look(cluster, times);
+    const now = await look(kafka, times);
     const frame = frameOf(before, now);
     before = now;
     if (flags.json === true) output.line(JSON.stringify({ at: new Date(), ...frame }));
@@ -55,15 +54,12 @@ async function watch(cluster: Cluster, flags: TopFlags): Promise<void> {
   }
 }
 
-async function look(cluster: Cluster, times: UnreadTimes): Promise<Snapshot> {
-  const [topics, groups] = await Promise.all([
-    readTopics(cluster, ownSight),
-    readGroups({ kafka: { cluster }, times }, ownSight),
-  ]);
+async function look(kafka: Kafka, times: UnreadTimes): Promise<Snapshot> {
+  const [topics, groups] = await Promise.all([readTopics(kafka, ownSight), readGroups({ kafka, times }, ownSight)]);
   const partitions = topics.flatMap(({ name: topic, partitions: count }) => {
     return Array.from({ length: count }, (_, partition) => ({ topic, partition }));
   });
-  const offsets = await offsetsAt(cluster, partitions, latest);
+  const offsets = await readOffsets(kafka.admin, partitions, 'latest');
   const ends = new Map<string, number>();
   const unanswered = new Map<string, number>();
   for (const { topic, partition } of partitions) {

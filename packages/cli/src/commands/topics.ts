@@ -1,17 +1,16 @@
 /** `tidelog topics`: what Kafka's kafka-topics does. */
-import { CreateTopics, DescribeConfigs, Metadata } from '@tidelog/protocol';
+import { KafkaError, settle, type Kafka, type TopicDescription } from '@tidelog/client';
 import { Option, type Command } from 'commander';
-import { check, type Admin } from '../support/admin.ts';
+import { noRetry } from '../support/admin.ts';
 import {
   collect,
   keyValues,
   oneName,
   wholeNumber,
-  withAdmin,
+  withClient,
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
-import { describedTopics, type DescribedTopic } from '../support/described-topics.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
 
 interface TopicFlags extends CommonFlags {
@@ -30,11 +29,7 @@ interface DescribeFlags extends TopicFlags {
   readonly unavailablePartitions?: boolean;
 }
 
-type Partition = DescribedTopic['partitions'][number];
-
-const topicConfigs = 2;
-const unknownTopic = 3;
-const alreadyExists = 36;
+type Partition = TopicDescription['partitions'][number];
 
 export function addTopics(program: Command): void {
   const topics = program.command('topics').description('create, list, describe, enlarge and delete topics');
@@ -49,10 +44,10 @@ export function addTopics(program: Command): void {
     )
     .action((name: string | undefined, flags: CreateFlags) => {
       const topic = oneName('--topic', name, flags.topic);
-      return withAdmin(flags, (admin) => create(admin, topic, flags));
+      return withClient(flags, (kafka) => create(kafka, topic, flags));
     });
   withCommonOptions(topics.command('list').description('print the names of all topics')).action((flags: CommonFlags) =>
-    withAdmin(flags, (admin) => list(admin, flags)),
+    withClient(flags, (kafka) => list(kafka, flags)),
   );
   withTopic(topics.command('describe').description('show leaders, replicas and configuration of one topic, or of all'))
     .option('--under-replicated-partitions', 'only partitions with fewer in-sync replicas than replicas')
@@ -60,18 +55,18 @@ export function addTopics(program: Command): void {
     .action((name: string | undefined, flags: DescribeFlags) => {
       const isOne = name !== undefined || flags.topic !== undefined;
       const topic = isOne ? oneName('--topic', name, flags.topic) : undefined;
-      return withAdmin(flags, (admin) => describe(admin, topic, flags));
+      return withClient(flags, (kafka) => describe(kafka, topic, flags));
     });
   withTopic(topics.command('alter').description('add partitions to a topic'))
     .requiredOption('--partitions <n>', 'how many it shall have in all', wholeNumber)
     .action((name: string | undefined, flags: TopicFlags & { partitions: string }) => {
       const topic = oneName('--topic', name, flags.topic);
-      return withAdmin(flags, (admin) => enlarge(admin, topic, flags));
+      return withClient(flags, (kafka) => enlarge(kafka, topic, flags));
     });
   withTopic(topics.command('delete').description('delete a topic and all its data')).action(
     (name: string | undefined, flags: TopicFlags) => {
       const topic = oneName('--topic', name, flags.topic);
-      return withAdmin(flags, (admin) => remove(admin, topic, flags));
+      return withClient(flags, (kafka) => remove(kafka, topic, flags));
     },
   );
 }
@@ -85,47 +80,40 @@ function countOption(flags: string, description: string, key: string): Option {
   return new Option(flags, description).argParser(wholeNumber).default('-1', `the cluster's ${key}`);
 }
 
-async function create(admin: Admin, name: string, flags: CreateFlags): Promise<void> {
-  const configs = keyValues(flags.config, '--config');
-  const topic = {
-    name,
-    numPartitions: Number(flags.partitions),
-    replicationFactor: Number(flags.replicationFactor),
-    assignments: [],
-    configs,
-  };
-  const response = await admin.send(CreateTopics, { topics: [topic], timeoutMs: Number(flags.timeout) });
-  const result = response.topics[0];
-  if (result === undefined) throw new Error('the broker answered with no result');
-  if (result.errorCode === alreadyExists && flags.ifNotExists === true) {
+async function create({ admin }: Kafka, name: string, flags: CreateFlags): Promise<void> {
+  const config = Object.fromEntries(keyValues(flags.config, '--config').map((pair) => [pair.name, pair.value]));
+  const topic = { partitions: Number(flags.partitions), replicationFactor: Number(flags.replicationFactor), config };
+  const { results, failures } = await settle(admin.createTopics({ [name]: topic }, noRetry));
+  const [created] = Object.values(results);
+  if (created === undefined) {
+    const [error] = Object.values(failures);
+    if (error?.code !== 'TOPIC_ALREADY_EXISTS' || flags.ifNotExists !== true) throw error;
     if (flags.json === true) printDone(`Topic ${name} exists already.`, flags);
     return;
   }
-  check(result.errorCode, result.errorMessage, `cannot create ${name}`);
-  if (flags.json === true) return printJson(result);
-  const { numPartitions, replicationFactor } = result;
+  const { topicId, partitions: numPartitions, replicationFactor } = created;
+  if (flags.json === true) return printJson({ name, topicId, numPartitions, replicationFactor });
   const partitions = numPartitions === 1 ? '1 partition' : `${numPartitions} partitions`;
   console.log(`Created topic ${name}: ${partitions}, replication factor ${replicationFactor}.`);
 }
 
-async function list(admin: Admin, flags: CommonFlags): Promise<void> {
-  const { topics } = await admin.send(Metadata, { topics: null, allowAutoTopicCreation: false });
-  const names = topics.map(({ name }) => name ?? '').toSorted();
+async function list({ admin }: Kafka, flags: CommonFlags): Promise<void> {
+  const names = await admin.listTopics({ internal: true, ...noRetry });
   if (flags.json === true) printJson(names);
   else printNames(names, 'There are no topics.');
 }
 
-async function describe(admin: Admin, topicName: string | undefined, flags: DescribeFlags): Promise<void> {
-  const topics = await describeAll(admin, topicName);
+async function describe(kafka: Kafka, topicName: string | undefined, flags: DescribeFlags): Promise<void> {
+  const topics = await describeAll(kafka, topicName);
   const wanted = (partition: Partition): boolean => {
-    if (flags.underReplicatedPartitions === true) return partition.isrNodes.length < partition.replicaNodes.length;
+    if (flags.underReplicatedPartitions === true) return partition.inSyncReplicas.length < partition.replicas.length;
     return flags.unavailablePartitions === true ? partition.leaderId < 0 : true;
   };
-  const configs = await configsOf(admin, topics);
+  const configs = await configsOf(kafka, topics);
   const shown = topics.map((topic) => ({
     name: topic.name,
     topicId: topic.topicId,
-    configs: configs.get(topic.name ?? '') ?? {},
+    configs: configs.get(topic.name) ?? {},
     partitions: topic.partitions.filter(wanted),
   }));
   if (flags.json === true) return printJson(shown);
@@ -141,56 +129,48 @@ async function describe(admin: Admin, topicName: string | undefined, flags: Desc
 function printPartitions(partitions: readonly Partition[]): void {
   const list = (ids: readonly number[] | null): string => (ids ?? []).join(',');
   printTable(partitions, [
-    { title: 'PARTITION', value: (p) => p.partitionIndex, right: true },
+    { title: 'PARTITION', value: (p) => p.partition, right: true },
     { title: 'LEADER', value: (p) => (p.leaderId < 0 ? 'none' : p.leaderId), right: true },
     { title: 'EPOCH', value: (p) => p.leaderEpoch, right: true },
-    { title: 'REPLICAS', value: (p) => list(p.replicaNodes) },
-    { title: 'ISR', value: (p) => list(p.isrNodes) },
+    { title: 'REPLICAS', value: (p) => list(p.replicas) },
+    { title: 'ISR', value: (p) => list(p.inSyncReplicas) },
     { title: 'ELR', value: (p) => list(p.eligibleLeaderReplicas) },
     { title: 'OFFLINE', value: (p) => list(p.offlineReplicas) },
   ]);
 }
 
-/** The parts of a topic put together. */
-async function describeAll(admin: Admin, topic: string | undefined): Promise<DescribedTopic[]> {
-  const topics = new Map<string | null, DescribedTopic>();
-  for await (const part of describedTopics(admin, topic === undefined ? [] : [topic])) {
-    if (part.errorCode === unknownTopic) {
-      throw new Error(`there is no topic ${part.name}; "tidelog topics list" names all`);
-    }
-    check(part.errorCode, null, `cannot describe ${part.name}`);
-    const known = topics.get(part.name);
-    if (known === undefined) topics.set(part.name, part);
-    else known.partitions.push(...part.partitions);
+async function describeAll({ admin }: Kafka, name: string | undefined): Promise<TopicDescription[]> {
+  try {
+    return Object.values(await admin.describeTopicPartitions(name === undefined ? [] : [name], noRetry));
+  } catch (error) {
+    if (!(error instanceof KafkaError) || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
+    throw new Error(`there is no topic ${name}; "tidelog topics list" names all`, { cause: error });
   }
-  return [...topics.values()];
 }
 
-/** Configurations set on the topics themselves. */
+/** Returns the configuration overrides by topic name. Topics whose configuration cannot be read are omitted. */
 async function configsOf(
-  admin: Admin,
-  topics: readonly DescribedTopic[],
+  { admin }: Kafka,
+  topics: readonly TopicDescription[],
 ): Promise<Map<string, Record<string, string>>> {
-  const resources = topics.map(({ name }) => {
-    return { resourceType: topicConfigs, resourceName: name ?? '', configurationKeys: null };
-  });
-  const { results } = await admin.send(DescribeConfigs, { resources });
-  const ownSource = 1;
+  const resources = topics.map(({ name: topic }) => ({ topic }));
+  const { results } = await settle(admin.describeConfigs(resources, noRetry));
   return new Map(
-    results.map(({ resourceName, configs }) => {
-      const own = configs.filter(({ configSource }) => configSource === ownSource);
-      return [resourceName, Object.fromEntries(own.map(({ name, value }) => [name, value ?? '']))];
+    results.map(({ resource, entries }) => {
+      const own = Object.entries(entries).filter(([, { source }]) => source === 'DYNAMIC_TOPIC_CONFIG');
+      const overrides = Object.fromEntries(own.map(([key, { value }]) => [key, value ?? '']));
+      return ['topic' in resource ? resource.topic : '', overrides];
     }),
   );
 }
 
-async function enlarge(admin: Admin, name: string, flags: TopicFlags & { partitions: string }): Promise<void> {
+async function enlarge(kafka: Kafka, name: string, flags: TopicFlags & { partitions: string }): Promise<void> {
   const count = Number(flags.partitions);
-  await admin.kafka.admin.createPartitions({ [name]: count });
+  await kafka.admin.createPartitions({ [name]: count });
   printDone(`${name} has ${count} partitions.`, flags);
 }
 
-async function remove(admin: Admin, name: string, flags: TopicFlags): Promise<void> {
-  await admin.kafka.admin.deleteTopics([name]);
+async function remove(kafka: Kafka, name: string, flags: TopicFlags): Promise<void> {
+  await kafka.admin.deleteTopics([name]);
   printDone(`Deleted topic ${name}.`, flags);
 }

@@ -1,7 +1,7 @@
 /** `tidelog transactions`: what Kafka's kafka-transactions does: who has one open, for how long, and how to end it. */
+import type { Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
-import type { Admin } from '../support/admin.ts';
-import { oneName, wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { oneName, wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 import {
   hangingAmong,
@@ -40,12 +40,12 @@ export function addTransactions(program: Command): void {
   withCommonOptions(noun.command('list').description('list transactional ids and what they are doing'))
     .option('--duration-filter <ms>', 'only transactions that are open for longer', wholeNumber)
     .option('--transactional-id-pattern <pattern>', 'only ids that this regular expression matches as a whole')
-    .action((flags: ListFlags) => withAdmin(flags, (admin) => list(admin, flags)));
+    .action((flags: ListFlags) => withClient(flags, (kafka) => list(kafka, flags)));
   withCommonOptions(noun.command('describe').description('show a transaction and its partitions').argument('[id]'))
     .option(...idOption)
     .action((id: string | undefined, flags: NameFlags) => {
-      return withAdmin(flags, (admin) =>
-        describe(admin, oneName('--transactional-id', id, flags.transactionalId), flags),
+      return withClient(flags, (kafka) =>
+        describe(kafka, oneName('--transactional-id', id, flags.transactionalId), flags),
       );
     });
   withCommonOptions(
@@ -54,8 +54,8 @@ export function addTransactions(program: Command): void {
     .option(...idOption)
     .addHelpText('after', '\nExample:\n  tidelog transactions force-terminate billing-3')
     .action((id: string | undefined, flags: NameFlags) => {
-      return withAdmin(flags, (admin) =>
-        terminate(admin, oneName('--transactional-id', id, flags.transactionalId), flags),
+      return withClient(flags, (kafka) =>
+        terminate(kafka, oneName('--transactional-id', id, flags.transactionalId), flags),
       );
     });
   addPartitionVerbs(noun);
@@ -66,19 +66,19 @@ function addPartitionVerbs(noun: Command): void {
   withPartition(noun.command('describe-producers').description('show who has written to a partition, and what is open'))
     .option('--broker-id <id>', 'what this replica knows, instead of the leader', wholeNumber)
     .action((topic: string | undefined, flags: PartitionFlags) => {
-      return withAdmin(flags, (admin) => describeProducers(admin, oneName('--topic', topic, flags.topic), flags));
+      return withClient(flags, (kafka) => describeProducers(kafka, oneName('--topic', topic, flags.topic), flags));
     });
   withPartition(noun.command('find-hanging').description('find open transactions that no coordinator will end'))
     .option('--broker-id <id>', 'only partitions with a replica on this broker', wholeNumber)
     .option('--max-transaction-timeout <minutes>', 'only those that are silent for longer', wholeNumber, '15')
     .action((topic: string | undefined, flags: HangingFlags) => {
-      return withAdmin(flags, (admin) => findHanging(admin, topic ?? flags.topic, flags));
+      return withClient(flags, (kafka) => findHanging(kafka, topic ?? flags.topic, flags));
     });
   withPartition(noun.command('abort').description('end a hanging transaction in a partition, as if it was aborted'))
     .requiredOption('--start-offset <offset>', 'where it begins, as find-hanging says', wholeNumber)
     .addHelpText('after', '\nExample:\n  tidelog transactions abort orders --partition 3 --start-offset 18403')
     .action((topic: string | undefined, flags: AbortFlags) => {
-      return withAdmin(flags, (admin) => abort(admin, oneName('--topic', topic, flags.topic), flags));
+      return withClient(flags, (kafka) => abort(kafka, oneName('--topic', topic, flags.topic), flags));
     });
 }
 
@@ -88,7 +88,7 @@ function withPartition(command: Command): Command {
     .option('--partition <n>', 'one of its partitions', wholeNumber);
 }
 
-async function list({ kafka }: Admin, flags: ListFlags): Promise<void> {
+async function list(kafka: Kafka, flags: ListFlags): Promise<void> {
   const { transactionalIdPattern: pattern, durationFilter } = flags;
   const openForMs = durationFilter === undefined ? undefined : Number(durationFilter);
   const all = await kafka.admin.listTransactions({ pattern, openForMs });
@@ -101,7 +101,7 @@ async function list({ kafka }: Admin, flags: ListFlags): Promise<void> {
   ]);
 }
 
-async function describe({ kafka }: Admin, transactionalId: string, flags: NameFlags): Promise<void> {
+async function describe(kafka: Kafka, transactionalId: string, flags: NameFlags): Promise<void> {
   const { [transactionalId]: found } = await kafka.admin.describeTransactions([transactionalId]);
   if (found === undefined || flags.json === true) return printJson(found ?? null);
   const { state, producerId, producerEpoch, startedAt, partitions } = found;
@@ -115,25 +115,25 @@ async function describe({ kafka }: Admin, transactionalId: string, flags: NameFl
   ]);
 }
 
-async function terminate({ kafka }: Admin, transactionalId: string, flags: CommonFlags): Promise<void> {
+async function terminate(kafka: Kafka, transactionalId: string, flags: CommonFlags): Promise<void> {
   // An id that is misspelt would be made, and fenced with success.
   await kafka.admin.describeTransactions([transactionalId]);
   await kafka.admin.fenceProducers([transactionalId]);
   printDone(`What ${transactionalId} had open is aborted; its producer cannot go on.`, flags);
 }
 
-async function describeProducers(admin: Admin, topic: string, flags: PartitionFlags): Promise<void> {
-  printProducers(await producersOf(admin, wantedOf(topic, flags)), flags);
+async function describeProducers(kafka: Kafka, topic: string, flags: PartitionFlags): Promise<void> {
+  printProducers(await producersOf(kafka, wantedOf(topic, flags)), flags);
 }
 
-async function findHanging(admin: Admin, topic: string | undefined, flags: HangingFlags): Promise<void> {
+async function findHanging(kafka: Kafka, topic: string | undefined, flags: HangingFlags): Promise<void> {
   if (flags.partition !== undefined && topic === undefined) throw new Error('--partition needs a topic');
   const silentForMs = Number(flags.maxTransactionTimeout) * 60_000;
-  const all = await producersOf(admin, wantedOf(topic, flags));
+  const all = await producersOf(kafka, wantedOf(topic, flags));
   const isSilent = (writtenAt: Date | null): boolean => Date.now() - (writtenAt?.getTime() ?? 0) >= silentForMs;
   const open = all.filter((one) => one.openSinceOffset !== null && isSilent(one.lastWrittenAt));
   const known = await transactionsOf(
-    admin,
+    kafka,
     open.map(({ producerId }) => producerId),
   );
   const hanging = hangingAmong(open, known);
@@ -145,21 +145,21 @@ async function findHanging(admin: Admin, topic: string | undefined, flags: Hangi
   console.log(`\nTo end one: tidelog transactions abort ${name} --partition ${partition} --start-offset ${start}`);
 }
 
-async function abort(admin: Admin, topic: string, flags: AbortFlags): Promise<void> {
+async function abort(kafka: Kafka, topic: string, flags: AbortFlags): Promise<void> {
   if (flags.partition === undefined) throw new Error('say which partition: --partition <n>');
   const start = Number(flags.startOffset);
-  const producers = await producersOf(admin, wantedOf(topic, flags));
+  const producers = await producersOf(kafka, wantedOf(topic, flags));
   const found = producers.find((one) => one.openSinceOffset === start);
   if (found === undefined)
     throw new Error(`no open transaction begins at offset ${start} of ${topic}-${flags.partition}`);
   const { producerId, partition } = found;
-  const known = await transactionsOf(admin, [producerId]);
+  const known = await transactionsOf(kafka, [producerId]);
   if (hangingAmong([found], known).length === 0) {
     const [id = ''] = Object.keys(known);
     const todo = `tidelog transactions force-terminate ${id} ends it everywhere`;
     throw new Error(`this transaction does not hang: its coordinator will end it; ${todo}`);
   }
-  await admin.kafka.admin.abortTransaction(found);
+  await kafka.admin.abortTransaction(found);
   printDone(`What producer ${producerId} had open in ${topic}-${partition} is aborted.`, flags);
 }
 

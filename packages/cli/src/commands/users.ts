@@ -1,12 +1,12 @@
 /** `tidelog users`: who can log in by SCRAM, as kafka-configs has it under `--entity-type users`. */
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import type { NewPassword } from '@tidelog/client';
+import type { NewScramCredential } from '@tidelog/client';
 import { InvalidArgumentError, type Command } from 'commander';
-import { wholeNumber, withAdmin, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 
-type Mechanism = NonNullable<NewPassword['mechanism']>;
+type Mechanism = NonNullable<NewScramCredential['mechanism']>;
 
 interface SetFlags extends CommonFlags {
   readonly password?: string;
@@ -34,7 +34,7 @@ export function addUsers(program: Command): void {
   withCommonOptions(
     users.command('delete').description('take all SCRAM passwords of a user').argument('<user>'),
   ).action(async (user: string, flags: CommonFlags) => {
-    await withAdmin(flags, ({ kafka }) => kafka.admin.deleteScramUser(user));
+    await withClient(flags, (kafka) => kafka.admin.alterUserScramCredentials({ [user]: null }));
     printDone(`${user} cannot log in by SCRAM any more. Connections that are open stay open.`, flags);
   });
 }
@@ -45,7 +45,7 @@ function mechanisms(name: string, others: readonly Mechanism[] = []): readonly M
 }
 
 async function list(flags: CommonFlags): Promise<void> {
-  const users = await withAdmin(flags, ({ kafka }) => kafka.admin.listScramUsers());
+  const users = await withClient(flags, (kafka) => kafka.admin.describeUserScramCredentials());
   if (flags.json === true) return printJson(users);
   if (users.length === 0) return console.log("There are none, but for those in the nodes' own settings.");
   printTable(users, [
@@ -58,8 +58,8 @@ async function set(user: string, options: SetFlags): Promise<void> {
   const { password, mechanism = ['SCRAM-SHA-512'], iterations, ...flags } = options;
   const wanted = { password: password ?? (await askPassword(user)), iterations: Number(iterations) };
   if (wanted.password === '') throw new Error('an empty password protects nothing');
-  await withAdmin(flags, async ({ kafka }) => {
-    for (const one of mechanism) await kafka.admin.setScramPassword(user, { ...wanted, mechanism: one });
+  await withClient(flags, async (kafka) => {
+    for (const one of mechanism) await kafka.admin.alterUserScramCredentials({ [user]: { ...wanted, mechanism: one } });
   });
   printDone(`${user} can log in by ${mechanism.join(' and ')}.`, flags);
 }

@@ -1,7 +1,7 @@
 /** Finds out what is at an address: first whether anybody listens, then whether it is a broker that answers. */
 import { connect, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
-import { KafkaError } from '@tidelog/client';
+import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
 import { addressText, type Address, type Answer } from '@tidelog/operations';
 import {
   DescribeCluster,
@@ -11,8 +11,7 @@ import {
   SaslHandshake,
   type ResponseOf,
 } from '@tidelog/protocol';
-import type { Admin } from '../support/admin.ts';
-import { withAdmin, type CommonFlags } from '../support/common-options.ts';
+import { withClient, type CommonFlags } from '../support/common-options.ts';
 
 export type Described = ResponseOf<typeof DescribeCluster>;
 
@@ -33,19 +32,19 @@ export async function askAddress(address: Address, flags: CommonFlags, brokerId?
   const unreachable = await listens(address, timeoutMs);
   if (unreachable !== undefined) return { answer: unreachable };
   const own = { ...flags, bootstrapServer: addressText(address), timeout: String(timeoutMs) };
-  return await withAdmin(own, async (admin) => {
+  return await withClient(own, async (kafka) => {
     try {
-      return await askBroker(admin, brokerId);
+      return await askBroker(kafka, brokerId);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      return { answer: await otherLanguage(admin, address, { error, timeoutMs }) };
+      return { answer: await otherLanguage(kafka, address, { error, timeoutMs }) };
     }
   });
 }
 
-async function askBroker(admin: Admin, brokerId: number | undefined): Promise<AddressReport> {
+async function askBroker(kafka: Kafka, brokerId: number | undefined): Promise<AddressReport> {
   const asked = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
-  const described = await admin.send(DescribeCluster, asked);
+  const described = await kafka.cluster.requestOnce(routeTo.anyBroker, DescribeCluster, asked);
   if (described.errorCode === ErrorCode.MISMATCHED_ENDPOINT_TYPE) return { answer: { kind: 'controller' } };
   if (described.errorCode !== ErrorCode.NONE) {
     const message = described.errorMessage ?? errorName(described.errorCode);
@@ -55,7 +54,7 @@ async function askBroker(admin: Admin, brokerId: number | undefined): Promise<Ad
   if (brokerId === undefined) return { answer, described };
   // Only a broker itself describes its configuration: another one rejects to.
   const resources = [{ resourceType: brokers, resourceName: String(brokerId), configurationKeys: null }];
-  const { results } = await admin.send(DescribeConfigs, { resources });
+  const { results } = await kafka.cluster.requestOnce(routeTo.anyBroker, DescribeConfigs, { resources });
   const { errorCode, configs = [] } = results[0] ?? {};
   const settings = new Map(configs.map(({ name, value }) => [name, value ?? '']));
   const isItself = errorCode === ErrorCode.NONE ? true : errorCode === ErrorCode.INVALID_REQUEST ? false : undefined;
@@ -83,13 +82,15 @@ async function listens(address: Address, timeoutMs: number): Promise<Answer | un
 
 /** What speaks there, if it is no broker that serves whoever comes in plaintext. */
 async function otherLanguage(
-  admin: Admin,
+  kafka: Kafka,
   address: Address,
   { error, timeoutMs }: { readonly error: KafkaError; readonly timeoutMs: number },
 ): Promise<Answer> {
   if (error.code === 'SASL_AUTHENTICATION_FAILED') return { kind: 'rejectsLogin', message: error.message };
   if (error.code === 'TIMED_OUT' || error.code === 'REQUEST_TIMED_OUT') return { kind: 'silent' };
-  const { mechanisms } = await admin.send(SaslHandshake, { mechanism: '' }).catch(() => ({ mechanisms: [] }));
+  const { mechanisms } = await kafka.cluster
+    .requestOnce(routeTo.anyBroker, SaslHandshake, { mechanism: '' })
+    .catch(() => ({ mechanisms: [] }));
   if (mechanisms.length > 0) return { kind: 'sasl', mechanisms };
   if (await speaksHttp(address, timeoutMs)) return { kind: 'http' };
   const options = { ...address, rejectUnauthorized: false };

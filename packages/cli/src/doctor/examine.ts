@@ -1,7 +1,7 @@
 /** Goes the way that a client goes: bootstrap servers, what they say of the cluster, every address that they name. */
 import { parseBrokers, type Topic } from '@tidelog/client';
 import { addressText, type Examination, type PartitionCounts } from '@tidelog/operations';
-import { withAdmin, type CommonFlags } from '../support/common-options.ts';
+import { withClient, type CommonFlags } from '../support/common-options.ts';
 import { askAddress, type AddressReport } from './ask-address.ts';
 
 export async function examine(flags: CommonFlags): Promise<Examination> {
@@ -21,7 +21,7 @@ export async function examine(flags: CommonFlags): Promise<Examination> {
       return { id, address: { host, port }, isFenced, answer: report.answer, isItself: report.isItself };
     }),
   );
-  const topics = await withAdmin({ ...flags, bootstrapServer: addressText(entrance) }, async ({ cluster }) => {
+  const topics = await withClient({ ...flags, bootstrapServer: addressText(entrance) }, async ({ cluster }) => {
     await cluster.metadata.refreshAll();
     return [...cluster.metadata.image.topics.values()];
   });

@@ -3,11 +3,11 @@
  * do is read off the cluster, again and again: whoever breaks it off can go on later.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
 import { counted } from '@tidelog/core';
 import {
   DrainProgress,
   lookAt,
-  nameOf,
   planDrain,
   silenceMs,
   type Assignment,
@@ -15,12 +15,9 @@ import {
   type DrainStand,
   type Look,
 } from '@tidelog/operations';
-import { ElectLeaders } from '@tidelog/protocol';
-import { alterReplicas } from '../reassign/moves.ts';
-import type { Admin } from '../support/admin.ts';
+import { alterReplicas } from '../reassign/reassignments.ts';
 import { bytesText } from '../support/bytes-text.ts';
-import { byTopic } from '../support/partitions-file.ts';
-import { endLimits, limitMoves, limitRate } from './throttle.ts';
+import { removeThrottles, setThrottleRate, throttleReassignments } from './throttle.ts';
 
 export interface DrainOptions {
   readonly drained: ReadonlySet<number>;
@@ -28,7 +25,6 @@ export interface DrainOptions {
   readonly throttle: number | undefined;
   /** Gives up when nothing has moved for so long. */
   readonly patienceMs: number;
-  readonly timeoutMs: number;
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
   /** Nothing has moved for a while; empty when it gets on again. */
@@ -46,18 +42,17 @@ export interface DrainOutcome {
 /** More would only share the same disks and links. */
 const movesAtOnce = 50;
 const pauseMs = 1000;
-const preferred = 0;
 
 export class BrokerDrain {
-  readonly #admin: Admin;
+  readonly #kafka: Kafka;
   readonly #options: DrainOptions;
   readonly #progress = new DrainProgress();
   readonly #handedOver = new Set<string>();
   #rejections: readonly string[] = [];
   #hasBegun = false;
 
-  constructor(admin: Admin, options: DrainOptions) {
-    this.#admin = admin;
+  constructor(kafka: Kafka, options: DrainOptions) {
+    this.#kafka = kafka;
     this.#options = options;
   }
 
@@ -65,7 +60,7 @@ export class BrokerDrain {
     const { signal, patienceMs, onStuck } = this.#options;
     for (;;) {
       const startedAt = performance.now();
-      const look = await lookAt(this.#admin.kafka);
+      const look = await lookAt(this.#kafka);
       const plan = planDrain({ ...look, drained: this.#options.drained, redirect: !this.#hasBegun });
       const stand = this.#progress.observe(plan, look, startedAt);
       const { moved, left } = stand;
@@ -87,10 +82,10 @@ export class BrokerDrain {
 
   /** Each partition once: where its election fails the leadership goes with the replica. */
   async #handOver({ handOvers }: DrainPlan): Promise<boolean> {
-    const due = handOvers.filter((partition) => !this.#handedOver.has(nameOf(partition)));
+    const due = handOvers.filter((partition) => !this.#handedOver.has(partitionName(partition)));
     if (due.length === 0) return false;
     this.#options.onProgress(`moving the leadership of ${counted(due.length, 'partition')}`);
-    for (const partition of due) this.#handedOver.add(nameOf(partition));
+    for (const partition of due) this.#handedOver.add(partitionName(partition));
     await this.#alter(due);
     await this.#elect(due);
     return true;
@@ -100,28 +95,25 @@ export class BrokerDrain {
     const { throttle } = this.#options;
     const next = moves.slice(0, Math.max(0, movesAtOnce - underWay.length));
     // With each batch: another drain that has ended in between may have taken the rate away.
-    if (throttle !== undefined && (!this.#hasBegun || next.length > 0)) await limitRate(this.#admin.patient, throttle);
+    if (throttle !== undefined && (!this.#hasBegun || next.length > 0))
+      await setThrottleRate(this.#kafka.admin, throttle);
     this.#hasBegun = true;
     if (next.length === 0) return;
     if (throttle !== undefined) {
-      const before = new Map(look.partitions.map((partition) => [nameOf(partition), partition]));
-      await limitMoves(this.#admin.patient, next, before);
+      const before = new Map(look.partitions.map((partition) => [partitionName(partition), partition]));
+      await throttleReassignments(this.#kafka.admin, next, before);
     }
     await this.#alter(next);
   }
 
   /** Never to another number of replicas: by metadata that is old a move would seem to be one short. */
   async #alter(assignments: readonly Assignment[]): Promise<void> {
-    const rejected = await alterReplicas(this.#admin, assignments, { mayResize: false });
+    const rejected = await alterReplicas(this.#kafka.admin, assignments, { mayResize: false });
     this.#rejections = Object.values(rejected).map(({ message }) => message);
   }
 
   async #elect(assignments: readonly Assignment[]): Promise<void> {
-    const topicPartitions = Array.from(byTopic(assignments), ([topic, partitions]) => {
-      return { topic, partitions: partitions.map(({ partition }) => partition) };
-    });
-    const { timeoutMs } = this.#options;
-    await this.#admin.patient.send(ElectLeaders, { electionType: preferred, topicPartitions, timeoutMs });
+    await settle(this.#kafka.admin.electLeaders('preferred', { partitions: partitionsByTopic(assignments) }));
   }
 
   /** Tells how far it is; gives the reasons once nothing has moved for a while. */
@@ -137,6 +129,6 @@ export class BrokerDrain {
     const waiting = partitions.filter((one) => this.#progress.hasSeen(one) && one.leaderId !== one.replicas[0]);
     if (waiting.length > 0) await this.#elect(waiting);
     const moving = partitions.filter(({ adding }) => adding.length > 0);
-    await endLimits(this.#admin.patient, [...new Set(partitions.map(({ topic }) => topic))], drained, moving);
+    await removeThrottles(this.#kafka.admin, [...new Set(partitions.map(({ topic }) => topic))], drained, moving);
   }
 }

@@ -1,17 +1,16 @@
+import { Kafka } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { Admin } from '../support/admin.ts';
-import { endLimits, limitMoves, limitRate } from './throttle.ts';
+import { removeThrottles, setThrottleRate, throttleReassignments } from './throttle.ts';
 
 test('a drain that ends leaves the limits of another one, and the last takes the rate away', async () => {
   await using servers = await createCluster();
-  await using admin = new Admin(servers.bootstrap, 30_000);
-  const { patient, kafka } = admin;
+  await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 3 } });
-  await limitRate(patient, 1000);
+  await setThrottleRate(kafka.admin, 1000);
   for (const [partition, replicas] of [[3], [4], [3, 4]].entries()) {
     const state = { topic: 'orders', partition, leaderId: -1, replicas, inSyncReplicas: [], adding: [], leaving: [] };
-    await limitMoves(patient, [{ ...state, replicas: [1] }], new Map([[`orders-${partition}`, state]]));
+    await throttleReassignments(kafka.admin, [{ ...state, replicas: [1] }], new Map([[`orders-${partition}`, state]]));
   }
   const limits = async (): Promise<unknown> => {
     const ofTopic = await kafka.admin.describeConfig({ topic: 'orders' });
@@ -20,8 +19,8 @@ test('a drain that ends leaves the limits of another one, and the last takes the
     return [...lists, ofBrokers['leader.replication.throttled.rate']?.value];
   };
   await expect.poll(limits).toEqual(['0:3,1:4,2:3,2:4', '0:1,1:1,2:1', '1000']);
-  await endLimits(patient, ['orders'], new Set([3]), [{ topic: 'orders', partition: 2 }]);
+  await removeThrottles(kafka.admin, ['orders'], new Set([3]), [{ topic: 'orders', partition: 2 }]);
   await expect.poll(limits).toEqual(['1:4,2:3,2:4', '1:1,2:1', '1000']);
-  await endLimits(patient, ['orders'], new Set([4]), []);
+  await removeThrottles(kafka.admin, ['orders'], new Set([4]), []);
   await expect.poll(limits).toEqual(['', '', undefined]);
 });

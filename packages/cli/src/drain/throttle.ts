@@ -1,81 +1,79 @@
 /**
- * Copies that leave room for clients (KIP-73), with the settings that Kafka's reassignment tool uses: a rate for all
- * brokers, and in each topic the replicas that it is for. Replicas in sync are never held back.
+ * Throttles the replication traffic of a drain (KIP-73) with the same settings as Kafka's reassignment tool: a
+ * cluster-wide rate, and a list of throttled replicas in each topic. In-sync replicas are never throttled.
  *
- * What was set is found again by the drained broker, which is in each list: also by whoever ends what another began.
+ * A throttled partition always has the drained broker in its lists, so any later run can find and remove the entries.
  */
+import { partitionName, settle, type Admin, type ConfigUpdate } from '@tidelog/client';
+import type { TopicPartition } from '@tidelog/core';
 import type { Assignment, PartitionState } from '@tidelog/operations';
-import { DescribeConfigs } from '@tidelog/protocol';
-import type { Asking } from '../support/admin.ts';
-import { alterConfigs, Operation, ResourceType, type ConfigChange } from '../support/alter-configs.ts';
 import { byTopic } from '../support/partitions-file.ts';
 
-const sides = ['leader', 'follower'] as const;
-const replicasKeys = sides.map((side) => `${side}.replication.throttled.replicas`);
-const rateKeys = sides.map((side) => `${side}.replication.throttled.rate`);
+const leaderReplicasKey = 'leader.replication.throttled.replicas';
+const followerReplicasKey = 'follower.replication.throttled.replicas';
 
-export async function limitRate(admin: Asking, bytesPerSecond: number): Promise<void> {
-  const configs = rateKeys.map((name) => ({ name, configOperation: Operation.SET, value: String(bytesPerSecond) }));
-  await alterConfigs(admin, [{ resourceType: ResourceType.BROKER, resourceName: '', configs }]);
+const rateUpdate = (bytesPerSecond: number | null): ConfigUpdate => ({
+  resource: { broker: null },
+  configs: {
+    'leader.replication.throttled.rate': bytesPerSecond,
+    'follower.replication.throttled.rate': bytesPerSecond,
+  },
+});
+
+export async function setThrottleRate(admin: Admin, bytesPerSecond: number): Promise<void> {
+  await admin.incrementalAlterConfigs([rateUpdate(bytesPerSecond)]);
 }
 
-/** Has to be done before the moves begin. `before`: the partitions as they are. */
-export async function limitMoves(
-  admin: Asking,
+/** Call this before starting the reassignments. `current` has the state of each partition by name. */
+export async function throttleReassignments(
+  admin: Admin,
   moves: readonly Assignment[],
-  before: ReadonlyMap<string, PartitionState>,
+  current: ReadonlyMap<string, PartitionState>,
 ): Promise<void> {
-  const resources = [...byTopic(moves)].map(([topic, partitions]) => {
-    const from = partitions.flatMap(({ partition }) => {
-      const now = before.get(`${topic}-${partition}`)?.replicas ?? [];
-      return now.map((id) => `${partition}:${id}`);
-    });
-    const to = partitions.flatMap(({ partition, replicas }) => replicas.map((id) => `${partition}:${id}`));
-    const configs = [from, to.filter((replica) => !from.includes(replica))].map((replicas, side) => {
-      return { name: replicasKeys[side] ?? '', configOperation: Operation.APPEND, value: replicas.join(',') };
-    });
-    return { resourceType: ResourceType.TOPIC, resourceName: topic, configs };
+  const entriesOf = (partition: number, replicas: readonly number[] = []) => replicas.map((id) => `${partition}:${id}`);
+  const updates = Array.from(byTopic(moves), ([topic, partitions]): ConfigUpdate => {
+    const sources = partitions.flatMap((one) => entriesOf(one.partition, current.get(partitionName(one))?.replicas));
+    const targets = partitions.flatMap(({ partition, replicas }) => entriesOf(partition, replicas));
+    const added = targets.filter((replica) => !sources.includes(replica));
+    const configs = { [leaderReplicasKey]: { append: sources }, [followerReplicasKey]: { append: added } };
+    return { resource: { topic }, configs };
   });
-  await alterConfigs(admin, resources);
+  await admin.incrementalAlterConfigs(updates);
 }
 
 /**
- * Takes away what was set for moves off these brokers. Partitions that are still `moving` belong to another drain, and
- * the rate stays for as long as it limits any replica.
+ * Removes the throttles of reassignments away from the drained brokers. Partitions that are still `moving` belong to
+ * another drain and stay throttled. The rate is removed only when no throttled replicas remain.
  */
-export async function endLimits(
-  admin: Asking,
+export async function removeThrottles(
+  admin: Admin,
   topics: readonly string[],
   drained: ReadonlySet<number>,
-  moving: readonly Omit<Assignment, 'replicas'>[],
+  moving: readonly TopicPartition[],
 ): Promise<void> {
-  const resources = topics.map((resourceName) => {
-    return { resourceType: ResourceType.TOPIC, resourceName, configurationKeys: [...replicasKeys] };
-  });
-  const { results } = await admin.send(DescribeConfigs, { resources, includeDocumentation: false });
-  const changes: ConfigChange[] = [];
+  const resources = topics.map((topic) => ({ topic }));
+  const keys = [leaderReplicasKey, followerReplicasKey];
+  // A topic may have been deleted in the meantime.
+  const { results } = await settle(admin.describeConfigs(resources, { keys }));
+  const updates: ConfigUpdate[] = [];
   let isRateInUse = false;
-  for (const { resourceName, configs } of results) {
-    const lists = configs.map(({ name, value }) => ({ name, replicas: value?.split(',').filter(Boolean) ?? [] }));
+  for (const { resource, entries } of results) {
+    const lists = keys.map((key) => ({ key, replicas: entries[key]?.value?.split(',').filter(Boolean) ?? [] }));
     const all = lists.flatMap(({ replicas }) => replicas);
     const done = new Set(all.filter((replica) => drained.has(brokerOf(replica))).map(partitionOf));
-    for (const { topic, partition } of moving) if (topic === resourceName) done.delete(partition);
+    for (const { topic, partition } of moving)
+      if ('topic' in resource && topic === resource.topic) done.delete(partition);
     const isDone = (replica: string): boolean => done.has(partitionOf(replica));
     isRateInUse ||= !all.every(isDone);
     if (done.size === 0) continue;
-    const shortened = lists.map(({ name, replicas }) => {
-      if (replicas.every(isDone)) return removal(name);
-      return { name, configOperation: Operation.SUBTRACT, value: replicas.filter(isDone).join(',') };
+    const configs = lists.map(({ key, replicas }) => {
+      return [key, replicas.every(isDone) ? null : { subtract: replicas.filter(isDone) }] as const;
     });
-    changes.push({ resourceType: ResourceType.TOPIC, resourceName, configs: shortened });
+    updates.push({ resource, configs: Object.fromEntries(configs) });
   }
-  if (changes.length === 0) return;
-  const rates = { resourceType: ResourceType.BROKER, resourceName: '', configs: rateKeys.map(removal) };
-  await alterConfigs(admin, isRateInUse ? changes : [...changes, rates]);
+  if (updates.length > 0) await admin.incrementalAlterConfigs(isRateInUse ? updates : [...updates, rateUpdate(null)]);
 }
 
-const removal = (name: string) => ({ name, configOperation: Operation.DELETE, value: null });
-
-/** Of an entry of the lists, `partition:broker`. */
+/** Each entry of a throttled replicas list has the form `partition:broker`. */
 const partitionOf = (replica: string): number => Number(replica.split(':')[0]);
 const brokerOf = (replica: string): number => Number(replica.split(':')[1]);

@@ -1,10 +1,15 @@
 /** `tidelog groups describe`: offsets with their lag, members, or state, a row each over all groups asked for. */
-import type { Coordinator, Group, GroupMember } from '@tidelog/client';
+import {
+  topicPartitions,
+  type ConsumerGroupDescription,
+  type Coordinator,
+  type Kafka,
+  type MemberDescription,
+} from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
-import type { Admin } from '../support/admin.ts';
+import { readConsumerLag } from '@tidelog/operations';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
-import { committedBy, latest, nameOf, offsetsAt } from './partition-offsets.ts';
 
 export interface DescribeFlags extends CommonFlags {
   readonly offsets?: boolean;
@@ -25,53 +30,41 @@ interface OffsetRow {
   readonly clientId: string | null;
 }
 
-interface MemberRow extends Omit<GroupMember, 'assignment'> {
+interface MemberRow extends Omit<MemberDescription, 'assignment'> {
   readonly group: string;
   readonly assignment: readonly TopicPartition[];
 }
 
-interface StateRow extends Omit<Group, 'members'> {
+interface StateRow extends Omit<ConsumerGroupDescription, 'members'> {
   readonly coordinator: Coordinator;
   readonly members: number;
 }
 
-export async function describe(admin: Admin, flags: DescribeFlags, names: readonly string[]): Promise<void> {
+export async function describe(kafka: Kafka, flags: DescribeFlags, names: readonly string[]): Promise<void> {
   const ways = [flags.offsets, flags.members, flags.state].filter((way) => way === true);
   if (ways.length > 1) throw new Error('choose one of --offsets, --members and --state');
-  const groups: Group[] = [];
-  for (const name of names) groups.push(await admin.kafka.admin.describeGroup(name));
-  if (flags.state === true) return await showState(admin, groups, flags);
+  const described = await kafka.admin.describeConsumerGroups(names);
+  const groups = names.flatMap((name) => described[name] ?? []);
+  if (flags.state === true) return await showState(kafka, groups, flags);
   // A table without rows, or with dashes for members, would leave it open whether nobody is there or nobody answered.
   for (const { groupId, members } of groups) {
     if (members.length === 0) console.error(`Consumer group '${groupId}' has no active members.`);
   }
   if (flags.members === true) return printMembers(groups, flags);
-  const rows: OffsetRow[] = [];
-  for (const group of groups) rows.push(...(await offsetRows(admin, group)));
-  printOffsets(rows, flags);
+  printOffsets(await offsetRows(kafka, groups), flags);
 }
 
-/** A row for every partition that the group has an offset of or reads. */
-async function offsetRows(admin: Admin, group: Group): Promise<OffsetRow[]> {
-  const committed = new Map((await committedBy(admin, group.groupId)).map((one) => [nameOf(one), one]));
-  const readers = new Map<string, GroupMember>();
-  for (const member of group.members) for (const one of partitionsOf(member)) readers.set(nameOf(one), member);
-  const assigned = group.members.flatMap(partitionsOf);
-  const partitions = new Map([...committed.values(), ...assigned].map((one) => [nameOf(one), one]));
-  const ends = await offsetsAt(admin, [...partitions.values()], latest);
-  const rows = [...partitions].map(([name, { topic, partition }]) => {
-    const currentOffset = committed.get(name)?.offset ?? null;
-    const logEndOffset = ends.get(name) ?? null;
-    const lag = currentOffset === null || logEndOffset === null ? null : Math.max(0, logEndOffset - currentOffset);
-    const { memberId: consumerId = null, host = null, clientId = null } = readers.get(name) ?? {};
-    return { group: group.groupId, topic, partition, currentOffset, logEndOffset, lag, consumerId, host, clientId };
-  });
-  return rows.toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
-}
-
-function partitionsOf({ assignment }: GroupMember): TopicPartition[] {
-  return Object.entries(assignment).flatMap(([topic, partitions]) =>
-    partitions.map((partition) => ({ topic, partition })),
+/** Returns a row for each partition that a group has a committed offset for or is assigned. */
+async function offsetRows({ admin }: Kafka, groups: readonly ConsumerGroupDescription[]): Promise<OffsetRow[]> {
+  const committed = await admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId));
+  const positions = groups.map(({ groupId, members }) => ({ members, offsets: committed[groupId] }));
+  const lags = await readConsumerLag(admin, positions);
+  return groups.flatMap(({ groupId: group }, index) =>
+    (lags[index] ?? []).map(({ topic, partition, member, lag = null, ...offsets }) => {
+      const { committed: currentOffset = null, end: logEndOffset = null } = offsets;
+      const { memberId: consumerId = null, host = null, clientId = null } = member ?? {};
+      return { group, topic, partition, currentOffset, logEndOffset, lag, consumerId, host, clientId };
+    }),
   );
 }
 
@@ -92,9 +85,9 @@ function printOffsets(rows: readonly OffsetRow[], flags: CommonFlags): void {
   ]);
 }
 
-function printMembers(groups: readonly Group[], flags: DescribeFlags): void {
+function printMembers(groups: readonly ConsumerGroupDescription[], flags: DescribeFlags): void {
   const rows = groups.flatMap(({ groupId, members }) =>
-    members.map((member) => ({ group: groupId, ...member, assignment: partitionsOf(member) })),
+    members.map((member) => ({ group: groupId, ...member, assignment: topicPartitions(member.assignment) })),
   );
   if (flags.json === true) return printJson(rows);
   printTable(rows, [
@@ -120,7 +113,11 @@ function assignmentText(assignment: readonly TopicPartition[]): string | null {
   return texts.length === 0 ? null : texts.toSorted().join(';');
 }
 
-async function showState({ cluster }: Admin, groups: readonly Group[], flags: CommonFlags): Promise<void> {
+async function showState(
+  { cluster }: Kafka,
+  groups: readonly ConsumerGroupDescription[],
+  flags: CommonFlags,
+): Promise<void> {
   const rows: StateRow[] = [];
   for (const { members, ...group } of groups) {
     rows.push({ ...group, coordinator: await cluster.findCoordinator(group.groupId), members: members.length });

@@ -1,30 +1,7 @@
 import { expect, test } from 'vitest';
-import { newOffset, targetOf, type ResetTarget } from './reset-offsets.ts';
+import { targetOf } from './reset-offsets.ts';
 import { durationMs, timeMs } from './reset-times.ts';
 import { topicSpec } from './topic-specs.ts';
-
-const range = { earliest: 10, latest: 100, committed: 40 };
-
-test.each<[ResetTarget, number | undefined, number]>([
-  [{ kind: 'earliest' }, undefined, 10],
-  [{ kind: 'latest' }, undefined, 100],
-  [{ kind: 'current' }, undefined, 40],
-  [{ kind: 'offset', offset: 77 }, undefined, 77],
-  [{ kind: 'shift', by: -5 }, undefined, 35],
-  [{ kind: 'time', timestamp: 1 }, 55, 55],
-  [{ kind: 'time', timestamp: 1 }, -1, 100],
-])('%o goes to %s or %s', (target, atTime, expected) => {
-  expect(newOffset(target, range, atTime)).toBe(expected);
-});
-
-test('an offset that the partition does not have becomes the nearest one it has', () => {
-  expect(newOffset({ kind: 'offset', offset: 3 }, range, undefined)).toBe(10);
-  expect(newOffset({ kind: 'shift', by: 1000 }, range, undefined)).toBe(100);
-});
-
-test('without a committed offset the current one is the end', () => {
-  expect(newOffset({ kind: 'current' }, { ...range, committed: undefined }, undefined)).toBe(100);
-});
 
 test('a target is given in exactly one way', () => {
   expect(targetOf({ shiftBy: '-3' }, 0)).toEqual({ kind: 'shift', by: -3 });

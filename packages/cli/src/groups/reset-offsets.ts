@@ -2,13 +2,11 @@
  * `tidelog groups reset-offsets`: works out where each partition's offset would go, shows it, and with --execute
  * commits it as somebody who is no member, which a coordinator allows only while the group has none.
  */
-import { ItemsFailedError } from '@tidelog/client';
+import { partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
-import type { Admin } from '../support/admin.ts';
+import { commitOffsetReset, planOffsetReset, type ResetTarget } from '@tidelog/operations';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
-import { byTopic } from '../support/partitions-file.ts';
-import { committedBy, earliest, latest, nameOf, offsetsAt } from './partition-offsets.ts';
 import { durationMs, timeMs } from './reset-times.ts';
 import { partitionsOf } from './topic-specs.ts';
 
@@ -26,38 +24,27 @@ export interface ResetFlags extends CommonFlags {
   readonly execute?: boolean;
 }
 
-/** Where an offset may go, and where it is. */
-export interface OffsetRange {
-  readonly earliest: number;
-  readonly latest: number;
-  readonly committed: number | undefined;
-}
-
-export type ResetTarget =
-  | { readonly kind: 'earliest' }
-  | { readonly kind: 'latest' }
-  | { readonly kind: 'current' }
-  | { readonly kind: 'offset'; readonly offset: number }
-  | { readonly kind: 'shift'; readonly by: number }
-  | { readonly kind: 'time'; readonly timestamp: number };
-
 interface ResetRow extends TopicPartition {
   readonly group: string;
   readonly newOffset: number;
   /** Why the coordinator rejected it; undefined when it was not asked. */
-  readonly error?: string | null;
+  readonly error: string | null | undefined;
 }
 
-export async function reset(admin: Admin, flags: ResetFlags, names: readonly string[]): Promise<void> {
+export async function reset(kafka: Kafka, flags: ResetFlags, names: readonly string[]): Promise<void> {
   const target = targetOf(flags, Date.now());
   if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('say which: --topic or --all-topics');
   if (flags.execute === true && flags.dryRun === true) throw new Error('choose one of --execute and --dry-run');
-  // All are planned first: a rejection must not come after other groups were moved.
-  const plans = new Map<string, ResetRow[]>();
-  for (const group of names) plans.set(group, await plan(admin, flags, { group, target }));
+  const partitions = flags.allTopics === true ? undefined : await partitionsOf(kafka, flags.topic);
+  // Plan all groups first, so that an invalid reset is rejected before any offset is committed.
+  const plans = await planOffsetReset(kafka.admin, { groupIds: names, target, partitions });
   const rows: ResetRow[] = [];
-  for (const [group, planned] of plans) {
-    rows.push(...(flags.execute === true ? await commit(admin, group, planned) : planned));
+  for (const [group, plan] of plans) {
+    const result = flags.execute === true ? await settle(commitOffsetReset(kafka.admin, group, plan)) : undefined;
+    for (const { topic, partition, after: newOffset } of plan) {
+      const error = result && (result.failures[partitionName({ topic, partition })]?.message ?? null);
+      rows.push({ group, topic, partition, newOffset, error });
+    }
   }
   print(rows, flags);
   if (rows.some(({ error }) => typeof error === 'string')) process.exitCode = 1;
@@ -79,62 +66,6 @@ export function targetOf(flags: Partial<ResetFlags>, now: number): ResetTarget {
     throw new Error(`say where to, in exactly one way: ${all}`);
   }
   return way;
-}
-
-/** The new offset, never outside of what the partition holds. `atTime` is the first one at the target's time. */
-export function newOffset(target: ResetTarget, range: OffsetRange, atTime: number | undefined): number {
-  const { earliest, latest, committed } = range;
-  const wanted = {
-    earliest,
-    latest,
-    current: committed ?? latest,
-    offset: target.kind === 'offset' ? target.offset : 0,
-    shift: (committed ?? latest) + (target.kind === 'shift' ? target.by : 0),
-    // No record is that young: the end.
-    time: atTime === undefined || atTime < 0 ? latest : atTime,
-  }[target.kind];
-  return Math.min(latest, Math.max(earliest, wanted));
-}
-
-async function plan(
-  admin: Admin,
-  flags: ResetFlags,
-  { group, target }: { readonly group: string; readonly target: ResetTarget },
-): Promise<ResetRow[]> {
-  const committed = await committedBy(admin, group);
-  const partitions = flags.allTopics === true ? committed : await partitionsOf(admin, flags.topic);
-  const offsets = new Map(committed.map((one) => [nameOf(one), one.offset]));
-  const [starts, ends, atTime] = await Promise.all([
-    offsetsAt(admin, partitions, earliest),
-    offsetsAt(admin, partitions, latest),
-    // Times below 0 mean other things to a broker.
-    target.kind === 'time' ? offsetsAt(admin, partitions, Math.max(0, target.timestamp)) : undefined,
-  ]);
-  return partitions.map(({ topic, partition }) => {
-    const name = nameOf({ topic, partition });
-    const told = (found: ReadonlyMap<string, number | undefined>): number => {
-      const offset = found.get(name);
-      if (offset === undefined) throw new Error(`the leader of ${name} cannot be asked for offsets`);
-      return offset;
-    };
-    if (target.kind === 'shift' && !offsets.has(name)) throw new Error(`${group} has no offset of ${name} to shift`);
-    const range = { earliest: told(starts), latest: told(ends), committed: offsets.get(name) };
-    return { group, topic, partition, newOffset: newOffset(target, range, atTime && told(atTime)) };
-  });
-}
-
-async function commit({ kafka }: Admin, groupId: string, rows: readonly ResetRow[]): Promise<ResetRow[]> {
-  const wanted = Array.from(byTopic(rows), ([topic, of]) => {
-    return [topic, Object.fromEntries(of.map((row) => [row.partition, row.newOffset]))] as const;
-  });
-  let failures: ItemsFailedError['failures'] = {};
-  try {
-    await kafka.admin.resetOffsets(groupId, Object.fromEntries(wanted));
-  } catch (error) {
-    if (!(error instanceof ItemsFailedError)) throw error;
-    ({ failures } = error);
-  }
-  return rows.map((row) => ({ ...row, error: failures[nameOf(row)]?.message ?? null }));
 }
 
 function print(rows: readonly ResetRow[], flags: ResetFlags): void {

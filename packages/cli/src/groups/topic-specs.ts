@@ -1,6 +1,6 @@
 /** Topics as Kafka's group tool takes them: `orders` is all of its partitions, `orders:0,2` two of them. */
+import type { Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
-import type { Admin } from '../support/admin.ts';
 
 export interface TopicSpec {
   readonly topic: string;
@@ -15,7 +15,7 @@ export function topicSpec(text: string): TopicSpec {
 }
 
 /** The partitions that the texts name; throws for what does not exist. */
-export async function partitionsOf({ cluster }: Admin, texts: readonly string[]): Promise<TopicPartition[]> {
+export async function partitionsOf({ cluster }: Kafka, texts: readonly string[]): Promise<TopicPartition[]> {
   const specs = texts.map(topicSpec);
   await cluster.metadata.refresh(specs.map(({ topic }) => topic));
   return specs.flatMap(({ topic, partitions }) => {

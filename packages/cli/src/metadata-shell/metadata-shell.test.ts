@@ -12,7 +12,7 @@ test('the files of a node that runs are walked through as a tree', async () => {
   await nodes.start(1);
   await using kafka = new Kafka(nodes.brokerAddress(1));
   await kafka.admin.createTopics({ orders: { partitions: 2, config: { 'retention.ms': 1000 } } });
-  await kafka.admin.setScramPassword('alice', { password: 'hush' });
+  await kafka.admin.alterUserScramCredentials({ alice: { password: 'hush' } });
   const secret = 'listener.name.plaintext.ssl.key.password';
   await kafka.admin.alterConfig({ broker: 1 }, { [secret]: 'hush-key' });
   const directory = join(nodes.logDir(1), '__cluster_metadata-0');

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { keyValues, oneName, withAdmin, withCommonOptions } from './common-options.ts';
+import { keyValues, oneName, withClient, withCommonOptions } from './common-options.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-options-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -64,7 +64,7 @@ test('at a terminal a verb is not begun where no broker answers; in a script it 
   const { isTTY } = process.stderr;
   onTestFinished(() => void (process.stderr.isTTY = isTTY));
   const run = (): Promise<string> =>
-    withAdmin({ bootstrapServer: '127.0.0.1:1', timeout: '30000' }, async () => 'begun');
+    withClient({ bootstrapServer: '127.0.0.1:1', timeout: '30000' }, async () => 'begun');
   process.stderr.isTTY = true;
   await expect(run()).rejects.toThrow('No broker answers at 127.0.0.1:1');
   process.stderr.isTTY = false;

@@ -1,8 +1,8 @@
 /** Options that every verb which talks to a cluster has. */
 import { readFileSync } from 'node:fs';
-import type { KafkaOptions, SaslOptions } from '@tidelog/client';
+import type { Kafka, KafkaOptions, SaslOptions } from '@tidelog/client';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { Admin } from './admin.ts';
+import { checkReachable, createClient } from './admin.ts';
 import { clientPropertiesOf, type ClientSettings } from './client-properties.ts';
 
 export interface CommonFlags {
@@ -54,11 +54,11 @@ async function readCommandConfig(command: Command): Promise<void> {
  * Runs a verb with a connection that is closed at its end. At a terminal it says at once that no broker answers; a
  * script may have started its cluster just now, and most verbs wait for that, as Kafka's tools do.
  */
-export async function withAdmin<T>(flags: CommonFlags, run: (admin: Admin) => Promise<T>): Promise<T> {
+export async function withClient<T>(flags: CommonFlags, run: (kafka: Kafka) => Promise<T>): Promise<T> {
   const { bootstrapServer: brokers, timeout, clientId, tls, sasl } = flags;
-  await using admin = new Admin(brokers, Number(timeout), { clientId, tls, sasl });
-  if (process.stderr.isTTY) await admin.checkReachable();
-  return await run(admin);
+  await using kafka = createClient(brokers, Number(timeout), { clientId, tls, sasl });
+  if (process.stderr.isTTY) await checkReachable(kafka);
+  return await run(kafka);
 }
 
 /** For options that are numbers: rejects what is none before anything is done. */

@@ -2,9 +2,15 @@
  * Transactions as partitions see them (KIP-664). One hangs when it is open in a partition and its coordinator does not
  * know of that any more: nobody will write the marker, and readers of committed data wait there for ever.
  */
-import type { ActiveProducer, Kafka, PartitionsByTopic, TransactionDescription } from '@tidelog/client';
+import {
+  flattenPartitions,
+  partitionsByTopic,
+  type Kafka,
+  type PartitionsByTopic,
+  type ProducerState,
+  type TransactionDescription,
+} from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
-import type { Admin } from '../support/admin.ts';
 
 export interface PartitionsWanted {
   /** Without one: every topic. */
@@ -16,23 +22,19 @@ export interface PartitionsWanted {
 
 export type KnownTransactions = Readonly<Record<string, TransactionDescription>>;
 
-export type PartitionProducer = TopicPartition & ActiveProducer;
+export type PartitionProducer = TopicPartition & ProducerState;
 
 const stateTopic = '__transaction_state';
 
 /** The producers that partitions remember. */
-export async function producersOf({ kafka }: Admin, wanted: PartitionsWanted): Promise<PartitionProducer[]> {
+export async function producersOf(kafka: Kafka, wanted: PartitionsWanted): Promise<PartitionProducer[]> {
   const { brokerId } = wanted;
   const found = await kafka.admin.describeProducers(await partitionsOf(kafka.admin, wanted), { brokerId });
-  return Object.entries(found).flatMap(([topic, partitions]) =>
-    Object.entries(partitions).flatMap(([partition, producers]) =>
-      producers.map((producer) => ({ topic, partition: Number(partition), ...producer })),
-    ),
-  );
+  return flattenPartitions(found).flatMap(({ value, ...partition }) => value.map((one) => ({ ...partition, ...one })));
 }
 
 /** What the coordinators know of the transactions of these producers, and will end, by transactional id. */
-export async function transactionsOf({ kafka }: Admin, producerIds: readonly number[]): Promise<KnownTransactions> {
+export async function transactionsOf(kafka: Kafka, producerIds: readonly number[]): Promise<KnownTransactions> {
   if (producerIds.length === 0) return {};
   await checkCoordinators(kafka);
   const listed = await kafka.admin.listTransactions({ producerIds: [...new Set(producerIds)] });
@@ -75,6 +77,5 @@ async function partitionsOf(admin: Kafka['admin'], wanted: PartitionsWanted): Pr
   if (leaderless.length > 0) {
     console.error(`without a leader, and not asked (--broker-id asks another replica): ${leaderless.join(', ')}`);
   }
-  const asked = Map.groupBy(places.filter(isAsked), (place) => place.topic);
-  return Object.fromEntries(Array.from(asked, ([name, of]) => [name, of.map((one) => one.partition)]));
+  return partitionsByTopic(places.filter(isAsked));
 }

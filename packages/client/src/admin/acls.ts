@@ -1,4 +1,4 @@
-/** Access control lists: who may do what to which topics, groups and other resources. */
+/** Creates, describes and deletes ACLs. */
 import {
   AclOperationCode,
   AclPatternType,
@@ -11,51 +11,64 @@ import {
   type AclOperation,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { routeTo } from '../cluster/target.ts';
+import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
-import { forEachItem, resultsOf, type AdminOptions } from './items.ts';
+import { asList, asVoid, outcomeOf, runBatch, unwrap, type AdminOptions } from './items.ts';
 
-/** `{ principal: 'User:alice', operation: 'READ', resourceType: 'TOPIC', resourceName: 'orders' }` */
+/**
+ * An ACL to create, for example `{ principal: 'User:alice', operation: 'READ', resourceType: 'TOPIC', resourceName:
+ * 'orders' }`.
+ */
 export interface NewAcl {
-  /** `User:alice`; `User:*` is everybody. */
+  /** The principal, such as `User:alice`. `User:*` matches all users. */
   readonly principal: string;
   readonly operation: AclOperation | 'ALL';
   readonly resourceType: 'TOPIC' | 'GROUP' | 'CLUSTER' | 'TRANSACTIONAL_ID' | 'DELEGATION_TOKEN' | 'USER';
-  /** `*` is all of the type; of type CLUSTER there is only `kafka-cluster`. */
+  /** The resource name. `*` matches all resources of the type. The only `CLUSTER` resource is `kafka-cluster`. */
   readonly resourceName: string;
-  /** PREFIXED: all whose names begin like that. Default is LITERAL. */
+  /**
+   * `PREFIXED` matches all resources whose names start with `resourceName`.
+   * @defaultValue `'LITERAL'`
+   */
   readonly patternType?: 'LITERAL' | 'PREFIXED';
-  /** An address; default is `*`, all. */
+  /**
+   * The client's IP address.
+   * @defaultValue `'*'`, which matches all hosts
+   */
   readonly host?: string;
-  /** Default is ALLOW. DENY outweighs all that allow. */
+  /**
+   * Whether the ACL allows or denies the operation. `DENY` takes precedence over `ALLOW`.
+   * @defaultValue `'ALLOW'`
+   */
   readonly permission?: 'ALLOW' | 'DENY';
 }
 
+/** An ACL as stored in the cluster, with all fields set. */
 export type Acl = Required<NewAcl>;
 
-/** What is left out may be anything. */
+/** Selects ACLs. An omitted field matches any value. */
 export interface AclFilter extends Partial<Omit<NewAcl, 'patternType'>> {
-  /** MATCH: all that apply to a resource of that name, prefixes and `*` included. */
+  /** `MATCH` selects all ACLs that apply to the named resource, including prefixed and wildcard ACLs. */
   readonly patternType?: 'LITERAL' | 'PREFIXED' | 'MATCH';
 }
 
 export async function createAcls(cluster: Cluster, acls: readonly NewAcl[], options: AdminOptions): Promise<void> {
-  const byName = new Map(acls.map((acl) => [describeAcl(acl), acl]));
-  const ask = async (names: readonly string[], left: AdminOptions) => {
-    const creations = names.flatMap((name) => byName.get(name) ?? []).map(creationOf);
-    const { results } = await cluster.request(routeTo.anyBroker, CreateAcls, { creations }, left);
+  const send = async (target: RequestTarget, items: NewAcl[], attempt: AdminOptions) => {
+    const { results } = await cluster.request(target, CreateAcls, { creations: items.map(creationOf) }, attempt);
+    const names = items.map(aclName);
     return results.map((result, at) => ({ ...result, name: names[at] ?? '', result: undefined }));
   };
-  await forEachItem(cluster, { what: 'Cannot create the ACL', names: [...byName.keys()], ask }, options);
+  const targetOf = (): RequestTarget => routeTo.anyBroker;
+  const batch = { action: 'Cannot create the ACL', items: acls, nameOf: aclName, targetOf, send };
+  unwrap(await runBatch(cluster, batch, options), asVoid);
 }
 
 export async function describeAcls(cluster: Cluster, filter: AclFilter, options: AdminOptions): Promise<Acl[]> {
-  const answer = await cluster.request(routeTo.anyBroker, DescribeAcls, wireFilter(filter), options);
-  throwIfError('Cannot read the ACLs', answer.errorCode, answer.errorMessage);
-  return answer.resources.flatMap(({ acls, ...pattern }) => acls.map((acl) => aclOf({ ...acl, ...pattern })));
+  const response = await cluster.request(routeTo.anyBroker, DescribeAcls, wireFilter(filter), options);
+  throwIfError('Cannot describe the ACLs', response.errorCode, response.errorMessage);
+  return response.resources.flatMap(({ acls, ...pattern }) => acls.map((acl) => aclOf({ ...acl, ...pattern })));
 }
 
-/** Gives what was deleted. */
 export async function deleteAcls(cluster: Cluster, filter: AclFilter, options: AdminOptions): Promise<Acl[]> {
   const { filterResults } = await cluster.request(
     routeTo.anyBroker,
@@ -65,14 +78,14 @@ export async function deleteAcls(cluster: Cluster, filter: AclFilter, options: A
   );
   const [result] = filterResults;
   throwIfError('Cannot delete ACLs', result?.errorCode ?? 0, result?.errorMessage);
-  const answers = (result?.matchingAcls ?? []).map((entry) => {
+  const responses = (result?.matchingAcls ?? []).map((entry) => {
     const acl = aclOf(entry);
-    return { name: describeAcl(acl), errorCode: entry.errorCode, errorMessage: entry.errorMessage, result: acl };
+    return { name: aclName(acl), errorCode: entry.errorCode, errorMessage: entry.errorMessage, result: acl };
   });
-  return Object.values(resultsOf('Cannot delete the ACL', answers));
+  return unwrap(outcomeOf('Cannot delete the ACL', responses), asList);
 }
 
-function describeAcl(acl: NewAcl): string {
+function aclName(acl: NewAcl): string {
   const { permission = 'ALLOW', principal, operation, host = '*', patternType = 'LITERAL' } = acl;
   const resource = `${patternType} ${acl.resourceType} ${acl.resourceName}`;
   return `${permission} ${principal} ${operation} from ${host} on ${resource}`;
@@ -113,18 +126,18 @@ interface WireAcl {
   readonly permissionType: number;
 }
 
-/** A newer server may have words that this client does not: they are shown as their numbers. */
+/** Converts protocol codes to names. A code that this client does not know is returned as its number in a string. */
 function aclOf(acl: WireAcl): Acl {
-  const word = <W extends string>(words: Readonly<Record<W, number>>, code: number): W =>
-    aclCodeName(words, code) ?? (String(code) as W);
+  const nameOf = <W extends string>(codes: Readonly<Record<W, number>>, code: number): W =>
+    aclCodeName(codes, code) ?? (String(code) as W);
   const { principal, host, resourceName } = acl;
   return {
     principal,
-    operation: word(AclOperationCode, acl.operation) as Acl['operation'],
-    resourceType: word(AclResourceType, acl.resourceType) as Acl['resourceType'],
+    operation: nameOf(AclOperationCode, acl.operation) as Acl['operation'],
+    resourceType: nameOf(AclResourceType, acl.resourceType) as Acl['resourceType'],
     resourceName,
-    patternType: word(AclPatternType, acl.patternType) as Acl['patternType'],
+    patternType: nameOf(AclPatternType, acl.patternType) as Acl['patternType'],
     host,
-    permission: word(AclPermissionType, acl.permissionType) as Acl['permission'],
+    permission: nameOf(AclPermissionType, acl.permissionType) as Acl['permission'],
   };
 }

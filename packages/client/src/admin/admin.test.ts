@@ -57,7 +57,7 @@ test('configuration is read and changed key by key', async () => {
   expect(Object.keys(await admin.describeConfig({ brokerLogger: 2 }))).not.toEqual([]);
   await expect(admin.alterConfig({ topic: 'configured' }, { 'no.such.key': 1 })).rejects.toMatchObject({
     code: 'INVALID_CONFIG',
-    message: expect.stringContaining('Cannot change the configuration of topic configured'),
+    message: expect.stringContaining('Cannot alter the configuration of topic configured'),
   });
 });
 
@@ -73,16 +73,18 @@ test('offsets are found, records deleted, and a group moved', async () => {
   for await (const { value } of consumer) if (value?.toString() === 'b') break;
   const { state, members } = await admin.describeGroup('billing');
   expect([state, members.map(({ assignment }) => assignment)]).toEqual(['Stable', [{ read: [0, 1] }]]);
-  await expect(admin.resetOffsets('billing', { read: 'latest' })).rejects.toMatchObject({ code: 'NON_EMPTY_GROUP' });
+  await expect(admin.alterConsumerGroupOffsets('billing', { read: 'latest' })).rejects.toMatchObject({
+    code: 'NON_EMPTY_GROUP',
+  });
   await consumer.close();
   expect((await admin.committedOffsets('billing'))['read']?.[0]).toBe(1);
-  expect(await admin.resetOffsets('billing', { read: 'latest' })).toEqual({ read: { 0: 3, 1: 0 } });
-  await admin.resetOffsets('billing', { read: { 0: 2 } });
+  expect(await admin.alterConsumerGroupOffsets('billing', { read: 'latest' })).toEqual({ read: { 0: 3, 1: 0 } });
+  await admin.alterConsumerGroupOffsets('billing', { read: { 0: 2 } });
   expect(await admin.committedOffsets('billing')).toEqual({ read: { 0: 2, 1: 0 } });
   expect(await admin.listGroups({ states: ['Empty'] })).toMatchObject([{ groupId: 'billing', state: 'Empty' }]);
-  await admin.deleteOffsets('billing', { read: [1] });
+  await admin.deleteConsumerGroupOffsets('billing', { read: [1] });
   expect(await admin.committedOffsets('billing')).toEqual({ read: { 0: 2 } });
-  await admin.deleteGroups(['billing']);
+  await admin.deleteConsumerGroups(['billing']);
   await expect(admin.describeGroup('billing')).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });
 
   await expect(admin.deleteRecords({ read: { 0: -1 } })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
@@ -99,10 +101,10 @@ test('a static member that went away without a word is taken out of its group', 
   for await (const _ of consumer) break;
   await consumer.close();
   expect((await admin.describeGroup('watchers')).members).toMatchObject([{ instanceId: 'worker-1' }]);
-  await expect(admin.removeGroupMembers('watchers', { instanceIds: ['worker-2'] })).rejects.toMatchObject({
+  await expect(admin.removeMembersFromConsumerGroup('watchers', { instanceIds: ['worker-2'] })).rejects.toMatchObject({
     failures: { 'worker-2': { code: 'UNKNOWN_MEMBER_ID' } },
   });
-  await admin.removeGroupMembers('watchers');
+  await admin.removeMembersFromConsumerGroup('watchers');
   expect(await admin.describeGroup('watchers')).toMatchObject({ state: 'Empty', members: [] });
 });
 

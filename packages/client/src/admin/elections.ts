@@ -1,30 +1,33 @@
-/** Elections of leaders that an operator asks for (KIP-460). */
+/** Triggers preferred and unclean leader elections (KIP-460). */
 import type { TopicPartition } from '@tidelog/core';
 import { ElectLeaders, ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
-import { brokerTimeout, resultsOf, type AdminOptions } from './items.ts';
-import { nameOf, type PartitionsByTopic } from './partitions.ts';
+import { asList, brokerTimeout, outcomeOf, unwrap, type AdminOptions } from './items.ts';
+import { partitionName, type PartitionsByTopic } from './partitions.ts';
 
 /**
- * `preferred` gives partitions back to their first replica. `unclean` gives one without a leader to a replica that may
- * lack records, which are then lost.
+ * `preferred` moves leadership back to the partition's first replica. `unclean` elects an out-of-sync replica for a
+ * partition that has no leader, which can lose committed records.
  */
 export type ElectionType = 'preferred' | 'unclean';
 
-export interface ElectionOptions extends AdminOptions {
-  /** `{ orders: [0, 1] }`; default is every partition that needs it. */
+/** Options for `Admin.electLeaders`. */
+export interface ElectLeadersOptions extends AdminOptions {
+  /**
+   * The partitions to elect leaders for.
+   * @defaultValue all partitions that need an election
+   */
   readonly partitions?: PartitionsByTopic | undefined;
 }
 
 const electionTypes = { preferred: 0, unclean: 1 } as const;
 
-/** Gives those that have another leader now. One that has the leader it should have is no failure. */
 export async function electLeaders(
   cluster: Cluster,
   type: ElectionType,
-  options: ElectionOptions,
+  options: ElectLeadersOptions,
 ): Promise<TopicPartition[]> {
   const { partitions: wanted } = options;
   const named = wanted && Object.entries(wanted).map(([topic, partitions]) => ({ topic, partitions: [...partitions] }));
@@ -33,14 +36,14 @@ export async function electLeaders(
     topicPartitions: named ?? null,
     timeoutMs: brokerTimeout(options),
   };
-  const answer = await cluster.request(routeTo.controller, ElectLeaders, request, options);
-  throwIfError('Cannot elect leaders', answer.errorCode);
-  const needed = answer.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+  const response = await cluster.request(routeTo.controller, ElectLeaders, request, options);
+  throwIfError('Cannot elect leaders', response.errorCode);
+  const needed = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
     partitionResult
       .filter(({ errorCode }) => errorCode !== ErrorCode.ELECTION_NOT_NEEDED)
       .map(({ partitionId: partition, ...outcome }) => {
-        return { name: nameOf({ topic, partition }), ...outcome, result: { topic, partition } };
+        return { name: partitionName({ topic, partition }), ...outcome, result: { topic, partition } };
       }),
   );
-  return Object.values(resultsOf('Cannot elect a leader of', needed));
+  return unwrap(outcomeOf('Cannot elect a leader for', needed), asList);
 }

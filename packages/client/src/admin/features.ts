@@ -1,24 +1,33 @@
-/** The levels of the cluster's features (KIP-584). All that are changed at once change together, or none does. */
+/** Describes and updates the cluster's feature levels (KIP-584). */
 import { ApiVersions, UpdateFeatures, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
-import { brokerTimeout, resultsOf, type AdminOptions } from './items.ts';
+import { asVoid, brokerTimeout, outcomeOf, unwrap, type AdminOptions } from './items.ts';
 
+/** The finalized level and the supported range of one feature. */
 export interface Feature {
-  /** In force; 0 is off. */
+  /** The finalized level. 0 means that the feature is disabled. */
   readonly level: number;
-  /** What the broker that was asked can do. */
+  /** The lowest level that the queried broker supports. */
   readonly lowest: number;
+  /** The highest level that the queried broker supports. */
   readonly highest: number;
-  /** Of the metadata that says what is in force: the same for all, and higher after each change. */
+  /** The finalized features epoch. It is the same for all features and increases with each update. */
   readonly epoch: number;
 }
 
+/** Options for `Admin.updateFeatures`. */
 export interface UpdateFeaturesOptions extends AdminOptions {
-  /** Levels may only be raised unless this says otherwise. `unsafe` also lowers them where metadata is lost by it. */
+  /**
+   * Allows levels to be lowered. `unsafe` also allows downgrades that lose metadata. By default, levels can only be
+   * raised.
+   */
   readonly downgrade?: 'safe' | 'unsafe' | undefined;
-  /** Only finds out whether it would succeed. */
+  /**
+   * Validates the update without applying it.
+   * @defaultValue `false`
+   */
   readonly validateOnly?: boolean | undefined;
 }
 
@@ -26,30 +35,37 @@ const upgrade = 1;
 const downgrades = { safe: 2, unsafe: 3 } as const;
 
 export async function describeFeatures(cluster: Cluster, options: AdminOptions): Promise<Record<string, Feature>> {
-  const answer = await askWhoKnows(cluster, options);
-  const levels = new Map(answer.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
+  const response = await requestFinalizedFeatures(cluster, options);
+  const levels = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   return Object.fromEntries(
-    answer.supportedFeatures.map(({ name, minVersion: lowest, maxVersion: highest }) => {
-      return [name, { level: levels.get(name) ?? 0, lowest, highest, epoch: answer.finalizedFeaturesEpoch }];
+    response.supportedFeatures.map(({ name, minVersion: lowest, maxVersion: highest }) => {
+      return [name, { level: levels.get(name) ?? 0, lowest, highest, epoch: response.finalizedFeaturesEpoch }];
     }),
   );
 }
 
-/** A broker that has just started answers ApiVersions before it has read which levels are in force. */
-async function askWhoKnows(cluster: Cluster, options: AdminOptions): Promise<ResponseOf<typeof ApiVersions>> {
+/**
+ * Retries until the response has finalized features. A broker that has just started serves ApiVersions before it has
+ * loaded them.
+ */
+async function requestFinalizedFeatures(
+  cluster: Cluster,
+  options: AdminOptions,
+): Promise<ResponseOf<typeof ApiVersions>> {
   const software = { clientSoftwareName: 'tidelog-client', clientSoftwareVersion: '0.1.0' };
-  const patience = cluster.retryDeadline(options);
+  const deadline = cluster.retryDeadline(options);
   for (;;) {
-    const answer = await cluster.request(routeTo.anyBroker, ApiVersions, software, {
+    const response = await cluster.request(routeTo.anyBroker, ApiVersions, software, {
       ...options,
-      timeoutMs: patience.remainingMs,
+      timeoutMs: deadline.remainingMs,
     });
-    throwIfError('Cannot describe the features', answer.errorCode);
-    if (answer.finalizedFeaturesEpoch >= 0 || answer.supportedFeatures.length === 0) return answer;
-    patience.recordFailure(new Error('the broker has not read the metadata yet'));
-    if (!(await patience.backOff())) throw patience.timedOut('Describing the features');
-    // Only a broker that has read it says who the others are, and the one that answered last is asked next.
-    await cluster.connect({ ...options, timeoutMs: patience.remainingMs });
+    throwIfError('Cannot describe the features', response.errorCode);
+    if (response.finalizedFeaturesEpoch >= 0 || response.supportedFeatures.length === 0) return response;
+    deadline.recordFailure(new Error('the broker has not loaded the cluster metadata yet'));
+    if (!(await deadline.backOff())) throw deadline.timedOut('Describing the features');
+    // Only a broker that has loaded the metadata lists the brokers, and the next request goes to the broker that
+    // responded last.
+    await cluster.connect({ ...options, timeoutMs: deadline.remainingMs });
   }
 }
 
@@ -63,11 +79,9 @@ export async function updateFeatures(
     return { feature, maxVersionLevel, upgradeType };
   });
   const request = { featureUpdates, validateOnly, timeoutMs: brokerTimeout(options) };
-  const answer = await cluster.request(routeTo.controller, UpdateFeatures, request, options);
-  throwIfError('No feature was changed', answer.errorCode, answer.errorMessage);
-  // Until version 1 each had an answer of its own.
-  resultsOf(
-    'Cannot change feature',
-    answer.results.map(({ feature: name, ...outcome }) => ({ name, ...outcome, result: undefined })),
-  );
+  const response = await cluster.request(routeTo.controller, UpdateFeatures, request, options);
+  throwIfError('Cannot update the features (none was changed)', response.errorCode, response.errorMessage);
+  // Up to version 1, the response has a result for each feature.
+  const responses = response.results.map(({ feature: name, ...result }) => ({ name, ...result, result: undefined }));
+  unwrap(outcomeOf('Cannot update feature', responses), asVoid);
 }

@@ -1,4 +1,4 @@
-/** Groups of either protocol, each asked for at its coordinator. */
+/** Lists, describes and deletes groups of the classic and the consumer (KIP-848) protocol. */
 import { Chunks } from '@tidelog/core';
 import {
   ConsumerGroupDescribe,
@@ -11,140 +11,206 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { routeTo } from '../cluster/target.ts';
-import { throwIfError, KafkaError } from '../kafka-error.ts';
-import { forEachItem, oneByOne, resultsOf, type AdminOptions } from './items.ts';
+import { routeTo, type RequestTarget } from '../cluster/target.ts';
+import { KafkaError, throwIfError } from '../kafka-error.ts';
+import {
+  asList,
+  asRecord,
+  asVoid,
+  outcomeOf,
+  runBatch,
+  throwFirstFailure,
+  unwrap,
+  type AdminOptions,
+  type Batch,
+} from './items.ts';
+import type { PartitionsByTopic } from './partitions.ts';
+import { liveBrokerIds } from './routing.ts';
 
-export interface ListedGroup {
+/** A group as returned by `Admin.listGroups`. */
+export interface GroupListing {
   readonly groupId: string;
-  /** `consumer` is the protocol of KIP-848, `classic` the one before; empty where the brokers are too old to say. */
+  /** The group protocol, such as `classic` or `consumer` (KIP-848). Empty if the broker is too old to report it. */
   readonly type: string;
-  /** Empty, Stable and so on. */
+  /** The kind of client that uses the group, such as `consumer` or `connect`. Empty if it only stores offsets. */
+  readonly protocolType: string;
+  /** The group state, such as `Empty` or `Stable`. */
   readonly state: string;
 }
 
+/** Options for `Admin.listGroups`. */
 export interface ListGroupsOptions extends AdminOptions {
+  /** Lists only groups in these states, for example `['Empty']`. */
   readonly states?: readonly string[] | undefined;
+  /** Lists only groups of these types, for example `['consumer']`. */
   readonly types?: readonly string[] | undefined;
 }
 
-export interface GroupMember {
+/** A member of a consumer group. */
+export interface MemberDescription {
   readonly memberId: string;
+  /** The `group.instance.id` of a static member, or `null` for a dynamic member. */
   readonly instanceId: string | null;
   readonly clientId: string;
   readonly host: string;
-  /** Which assignment it has taken over; of the `consumer` protocol only. */
+  /** The member epoch, or `undefined` in a classic group. */
   readonly epoch: number | undefined;
-  /** Partitions by topic. */
-  readonly assignment: Readonly<Record<string, readonly number[]>>;
+  /** The partitions currently assigned to the member. */
+  readonly assignment: PartitionsByTopic;
 }
 
-export interface Group {
+/** The state and members of a consumer group of either protocol. */
+export interface ConsumerGroupDescription {
   readonly groupId: string;
+  /** The group protocol. `consumer` is the protocol of KIP-848. */
   readonly type: 'classic' | 'consumer';
+  /** The group state, such as `Empty` or `Stable`. */
   readonly state: string;
+  /** The name of the partition assignor. Empty if none has been chosen. */
   readonly assignor: string;
-  /** Goes up with each change of members or topics; of the `consumer` protocol only. */
+  /** The group epoch, which increases when members or subscriptions change, or `undefined` in a classic group. */
   readonly epoch: number | undefined;
-  readonly members: readonly GroupMember[];
+  readonly members: readonly MemberDescription[];
 }
 
-/** Every broker knows the groups that it coordinates. */
-export async function listGroups(cluster: Cluster, options: ListGroupsOptions): Promise<ListedGroup[]> {
-  const { states = [], types = [] } = options;
-  await cluster.metadata.refresh([]);
-  const answers = Array.from(cluster.metadata.image.brokers.keys(), async (nodeId) => {
-    const request = { statesFilter: [...states], typesFilter: [...types] };
-    const answer = await cluster.request(routeTo.broker(nodeId), ListGroups, request, options);
-    throwIfError(`Broker ${nodeId} cannot list its groups`, answer.errorCode);
-    return answer.groups.map(({ groupId, groupType: type, groupState: state }) => ({ groupId, type, state }));
-  });
-  return (await Promise.all(answers)).flat().toSorted((one, other) => (one.groupId < other.groupId ? -1 : 1));
+/** A classic group of any protocol type, with the members' metadata and assignments left undecoded. */
+export interface ClassicGroupDescription {
+  readonly groupId: string;
+  /** The group state, such as `Empty` or `Stable`. */
+  readonly state: string;
+  /** The kind of client that uses the group, such as `consumer` or `connect`. */
+  readonly protocolType: string;
+  /** The selected protocol. For consumers, this is the name of the partition assignor. */
+  readonly protocol: string;
+  readonly members: readonly (Pick<MemberDescription, 'memberId' | 'instanceId' | 'clientId' | 'host'> & {
+    readonly metadata: Buffer;
+    readonly assignment: Buffer;
+  })[];
 }
 
-export async function describeGroup(cluster: Cluster, groupId: string, options: AdminOptions): Promise<Group> {
-  const newer = await describeNewer(cluster, groupId, options);
-  if (newer?.errorCode === ErrorCode.NONE) return consumerGroup(newer);
-  const what = `Cannot describe group ${groupId}`;
-  if (newer !== undefined && newer.errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) {
-    throwIfError(what, newer.errorCode, newer.errorMessage);
-  }
-  const { groups } = await cluster.request(
-    routeTo.groupCoordinator(groupId),
-    DescribeGroups,
-    { groups: [groupId] },
-    options,
-  );
-  const [classic] = groups;
-  if (classic === undefined) throw new KafkaError('PROTOCOL_ERROR', `${what}: the answer lacks it`);
-  throwIfError(what, classic.errorCode, classic.errorMessage);
-  // Until version 6 a group that is not there was called dead.
-  if (classic.groupState === 'Dead') throwIfError(what, ErrorCode.GROUP_ID_NOT_FOUND);
-  return classicGroup(classic);
-}
-
-export async function deleteGroups(cluster: Cluster, ids: readonly string[], options: AdminOptions): Promise<void> {
-  const ask = oneByOne(async (groupId, left) => {
-    const { results } = await cluster.request(
-      routeTo.groupCoordinator(groupId),
-      DeleteGroups,
-      { groupsNames: [groupId] },
-      left,
-    );
-    return results.map(({ errorCode }) => ({ name: groupId, errorCode, result: undefined }));
-  });
-  await forEachItem(cluster, { what: 'Cannot delete group', names: ids, ask }, options);
-}
-
+/** Options for `Admin.removeMembersFromConsumerGroup`. */
 export interface RemoveMembersOptions extends AdminOptions {
-  /** Static members (group.instance.id); default is all members. */
+  /**
+   * The `group.instance.id` of each static member to remove.
+   * @defaultValue all members, static and dynamic
+   */
   readonly instanceIds?: readonly string[] | undefined;
 }
 
-/** One that still runs joins again, and gets partitions as a new member does. */
-export async function removeGroupMembers(
+export async function listGroups(cluster: Cluster, options: ListGroupsOptions): Promise<GroupListing[]> {
+  const { states = [], types = [] } = options;
+  const request = { statesFilter: [...states], typesFilter: [...types] };
+  const send = async (broker: RequestTarget, [nodeId]: number[], attempt: AdminOptions) => {
+    const { errorCode, groups } = await cluster.request(broker, ListGroups, request, attempt);
+    const result = groups.map(({ groupId, groupType: type, protocolType, groupState: state }): GroupListing => {
+      return { groupId, type, protocolType, state };
+    });
+    return [{ name: String(nodeId), errorCode, result }];
+  };
+  const items = await liveBrokerIds(cluster, options);
+  const batch = { action: 'Cannot list the groups of broker', items, nameOf: String, targetOf: routeTo.broker, send };
+  return unwrap(await runBatch(cluster, batch, options), (lists) => {
+    return asList(lists)
+      .flat()
+      .toSorted((one, other) => (one.groupId < other.groupId ? -1 : 1));
+  });
+}
+
+function groupBatch<T>(action: string, items: readonly string[], send: Batch<string, T>['send']): Batch<string, T> {
+  return { action, items, nameOf: String, targetOf: routeTo.groupCoordinator, send };
+}
+
+export async function describeConsumerGroups(
+  cluster: Cluster,
+  groupIds: readonly string[],
+  options: AdminOptions,
+): Promise<Record<string, ConsumerGroupDescription>> {
+  const batch = groupBatch('Cannot describe group', groupIds, async (coordinator, ids, attempt) => {
+    const request = { groupIds: ids, includeAuthorizedOperations: false };
+    const { groups } = await cluster.request(coordinator, ConsumerGroupDescribe, request, attempt).catch((error) => {
+      if (error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION') return { groups: [] };
+      throw error;
+    });
+    // ConsumerGroupDescribe reports a classic group as not found.
+    const found = groups.filter(({ errorCode }) => errorCode !== ErrorCode.GROUP_ID_NOT_FOUND);
+    const foundIds = new Set(found.map(({ groupId }) => groupId));
+    const others = ids.filter((id) => !foundIds.has(id));
+    const classic = others.length === 0 ? [] : await requestClassicGroups(cluster, coordinator, others, attempt);
+    return [
+      ...found.map((group) => ({ ...group, name: group.groupId, result: fromConsumerGroup(group) })),
+      ...classic.map((response) => ({ ...response, result: fromClassicGroup(response.result) })),
+    ];
+  });
+  return unwrap(await runBatch(cluster, batch, options), asRecord);
+}
+
+export async function describeClassicGroups(
+  cluster: Cluster,
+  groupIds: readonly string[],
+  options: AdminOptions,
+): Promise<Record<string, ClassicGroupDescription>> {
+  const batch = groupBatch('Cannot describe group', groupIds, (...args) => requestClassicGroups(cluster, ...args));
+  return unwrap(await runBatch(cluster, batch, options), asRecord);
+}
+
+async function requestClassicGroups(
+  cluster: Cluster,
+  coordinator: RequestTarget,
+  ids: string[],
+  attempt: AdminOptions,
+) {
+  const { groups } = await cluster.request(coordinator, DescribeGroups, { groups: ids }, attempt);
+  return groups.map(({ groupId, groupState: state, protocolType, protocolData: protocol, ...group }) => {
+    const members = group.members.map(({ memberId, groupInstanceId: instanceId, clientId, clientHost, ...member }) => {
+      const { memberMetadata: metadata, memberAssignment: assignment } = member;
+      return { memberId, instanceId, clientId, host: clientHost, metadata, assignment };
+    });
+    // Before version 6, the broker reports a group that does not exist as Dead, without an error.
+    const errorCode = group.errorCode || (state === 'Dead' ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE);
+    const result: ClassicGroupDescription = { groupId, state, protocolType, protocol, members };
+    return { name: groupId, errorCode, errorMessage: group.errorMessage, result };
+  });
+}
+
+export async function deleteConsumerGroups(
+  cluster: Cluster,
+  groupIds: readonly string[],
+  options: AdminOptions,
+): Promise<void> {
+  const batch = groupBatch('Cannot delete group', groupIds, async (coordinator, groupsNames, attempt) => {
+    const { results } = await cluster.request(coordinator, DeleteGroups, { groupsNames }, attempt);
+    return results.map(({ groupId, errorCode }) => ({ name: groupId, errorCode, result: undefined }));
+  });
+  unwrap(await runBatch(cluster, batch, options), asVoid);
+}
+
+export async function removeMembersFromConsumerGroup(
   cluster: Cluster,
   groupId: string,
   { instanceIds, ...options }: RemoveMembersOptions,
 ): Promise<void> {
   const leaving =
     instanceIds?.map((instanceId) => ({ memberId: '', instanceId })) ??
-    (await describeGroup(cluster, groupId, options)).members;
+    (await describeConsumerGroups(cluster, [groupId], options).catch(throwFirstFailure))[groupId]?.members ??
+    [];
   if (leaving.length === 0) return;
   const members = leaving.map(({ memberId, instanceId: groupInstanceId }) => {
-    // A static member is named by its instance alone: a restart has given it another member id by then.
+    // Identify a static member only by its instance ID, because a restart changes its member ID.
     return { memberId: groupInstanceId === null ? memberId : '', groupInstanceId, reason: 'removed by an operator' };
   });
-  const answer = await cluster.request(routeTo.groupCoordinator(groupId), LeaveGroup, { groupId, members }, options);
-  throwIfError(`Cannot remove members of group ${groupId}`, answer.errorCode);
-  const answers = answer.members.map(({ memberId, groupInstanceId, errorCode }) => {
+  const response = await cluster.request(routeTo.groupCoordinator(groupId), LeaveGroup, { groupId, members }, options);
+  throwIfError(`Cannot remove members from group ${groupId}`, response.errorCode);
+  const responses = response.members.map(({ memberId, groupInstanceId, errorCode }) => {
     return { name: groupInstanceId ?? memberId, errorCode, result: undefined };
   });
-  resultsOf(`Cannot remove from group ${groupId} member`, answers);
+  unwrap(outcomeOf(`Group ${groupId}: cannot remove member`, responses), asVoid);
 }
 
-type ConsumerAnswer = ResponseOf<typeof ConsumerGroupDescribe>['groups'][number];
-type ClassicAnswer = ResponseOf<typeof DescribeGroups>['groups'][number];
-
-/** Undefined where the brokers do not know the newer protocol. */
-async function describeNewer(
-  cluster: Cluster,
-  groupId: string,
-  options: AdminOptions,
-): Promise<ConsumerAnswer | undefined> {
-  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
-  try {
-    return (await cluster.request(routeTo.groupCoordinator(groupId), ConsumerGroupDescribe, request, options))
-      .groups[0];
-  } catch (error) {
-    if (error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION') return undefined;
-    throw error;
-  }
-}
-
-function consumerGroup(answer: ConsumerAnswer): Group {
-  const { groupId, groupState: state, assignorName: assignor, groupEpoch: epoch } = answer;
-  const members = answer.members.map(({ memberId, instanceId, clientId, clientHost: host, ...member }) => {
+function fromConsumerGroup(
+  group: ResponseOf<typeof ConsumerGroupDescribe>['groups'][number],
+): ConsumerGroupDescription {
+  const { groupId, groupState: state, assignorName: assignor, groupEpoch: epoch } = group;
+  const members = group.members.map(({ memberId, instanceId, clientId, clientHost: host, ...member }) => {
     const { topicPartitions } = member.assignment;
     const topics = topicPartitions.map(({ topicName, partitions }) => [topicName, partitions] as const);
     return { memberId, instanceId, clientId, host, epoch: member.memberEpoch, assignment: Object.fromEntries(topics) };
@@ -152,22 +218,26 @@ function consumerGroup(answer: ConsumerAnswer): Group {
   return { groupId, type: 'consumer', state, assignor, epoch, members };
 }
 
-function classicGroup(answer: ClassicAnswer): Group {
-  const { groupId, groupState: state, protocolData: assignor, protocolType } = answer;
-  const members = answer.members.map(
-    ({ memberId, groupInstanceId: instanceId, clientId, clientHost: host, ...member }) => {
-      // Connectors and others write something else there.
-      const assignment = protocolType === 'consumer' ? assignmentOf(member.memberAssignment) : {};
-      return { memberId, instanceId, clientId, host, epoch: undefined, assignment };
-    },
-  );
+function fromClassicGroup(group: ClassicGroupDescription): ConsumerGroupDescription {
+  const { groupId, state, protocol: assignor, protocolType } = group;
+  const members = group.members.map(({ memberId, instanceId, clientId, host, assignment: bytes }) => {
+    // Other protocol types, such as Kafka Connect, have their own assignment format.
+    const assignment = protocolType === 'consumer' ? decodeAssignment(bytes) : {};
+    return { memberId, instanceId, clientId, host, epoch: undefined, assignment };
+  });
   return { groupId, type: 'classic', state, assignor, epoch: undefined, members };
 }
 
-/** Members wrote these bytes for each other; empty ones are of a member that got nothing yet. */
-function assignmentOf(bytes: Buffer): Record<string, readonly number[]> {
-  if (bytes.length < 2) return {};
-  const version = Math.min(bytes.readInt16BE(0), ConsumerProtocolAssignment.versions.max);
-  const { assignedPartitions } = ConsumerProtocolAssignment.decode(Chunks.of(bytes), version, 2);
-  return Object.fromEntries(assignedPartitions.map(({ topic, partitions }) => [topic, partitions]));
+/**
+ * Decodes a classic member's assignment. It is empty until the member's first SyncGroup. Clients write these bytes, so
+ * a malformed assignment counts as empty instead of failing the other groups of the batch.
+ */
+function decodeAssignment(bytes: Buffer): PartitionsByTopic {
+  try {
+    const version = Math.min(bytes.readInt16BE(0), ConsumerProtocolAssignment.versions.max);
+    const { assignedPartitions } = ConsumerProtocolAssignment.decode(Chunks.of(bytes), version, 2);
+    return Object.fromEntries(assignedPartitions.map(({ topic, partitions }) => [topic, partitions]));
+  } catch {
+    return {};
+  }
 }

@@ -1,128 +1,230 @@
 /**
- * Operations on several things at once: each has its own result. What only has to wait for an election or a quota is
- * asked again; when all have come to an end the results are there, or one error that has all of them.
+ * Runs an admin operation on many items (topics, partitions, groups, brokers). It sends one request per broker, retries
+ * only the items that failed with a transient error, and keeps a result or an error for every item.
  */
+import { ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isTransient } from '../cluster/core/error-codes.ts';
-import { KafkaError, brokerError } from '../kafka-error.ts';
+import type { RequestTarget } from '../cluster/target.ts';
+import { brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
+import { resolveTargets } from './routing.ts';
 
+/** Options that every `Admin` method accepts. */
 export interface AdminOptions {
-  /** All attempts; default is the client's `timeoutMs`. */
+  /**
+   * The time limit for the whole operation, including retries, in milliseconds.
+   * @defaultValue the client's `timeoutMs`
+   */
   readonly timeoutMs?: number | undefined;
+  /** Aborts the operation, which then rejects with the signal's reason. Requests already sent may still take effect. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Whether to retry after network errors and transient errors such as `LEADER_NOT_AVAILABLE`. Set it to `false` to
+   * fail immediately instead of waiting for a broker or a leader.
+   * @defaultValue `true`
+   */
+  readonly retry?: boolean | undefined;
 }
 
-/** For answers that describe what is: an error in them is a finding, and not a reason to ask again until it is gone. */
-export const asItIs = { retryOn: (): boolean => false };
+/** Request options that return a response with its error codes instead of retrying because of them. */
+export const acceptErrorCodes = { retryOn: (): boolean => false };
 
-/** Some of several things went wrong: which, and what became of the others. */
+/**
+ * Thrown when some items of an admin operation fail. `code` and `retriable` are those of the first failure. Use
+ * {@link settle} to get the partial results with their type.
+ */
 export class ItemsFailedError extends KafkaError {
-  /** By name. */
+  /** The error of each failed item, by item name: a topic name, `orders-0` for a partition, a group or broker ID. */
   readonly failures: Readonly<Record<string, KafkaError>>;
-  readonly results: Readonly<Record<string, unknown>>;
+  /** The results of the items that succeeded, in the shape that the method returns on success. */
+  readonly results: unknown;
 
-  constructor(failures: Readonly<Record<string, KafkaError>>, results: Readonly<Record<string, unknown>>) {
+  constructor(failures: Readonly<Record<string, KafkaError>>, results: unknown) {
     const all = Object.values(failures);
     const [first] = all;
     const others = all.length > 1 ? ` (and ${all.length - 1} more: see \`failures\`)` : '';
-    super(first?.code ?? 'UNKNOWN_SERVER_ERROR', `${first?.message}${others}`, { cause: first });
+    const options = { cause: first, retriable: first?.retriable ?? false };
+    super(first?.code ?? 'UNKNOWN_SERVER_ERROR', `${first?.message}${others}`, options);
     this.failures = failures;
     this.results = results;
   }
 }
 
-/** What a response says of one of the things. */
-export interface ItemAnswer<T> {
+/** The outcome of an admin operation in which individual items may have failed. */
+export interface Settled<T> {
+  /** The results of the items that succeeded. */
+  readonly results: T;
+  /** The error of each failed item, by item name. Empty if all items succeeded. */
+  readonly failures: Readonly<Record<string, KafkaError>>;
+}
+
+/**
+ * Awaits an admin operation and returns its partial results instead of throwing {@link ItemsFailedError}.
+ *
+ * @throws {KafkaError} if the operation failed as a whole, for example because no broker is reachable.
+ * @example
+ * ```ts
+ * const { results, failures } = await settle(kafka.admin.listOffsets({ orders: 'latest' }, { retry: false }));
+ * ```
+ */
+export async function settle<T>(operation: Promise<T>): Promise<Settled<T>> {
+  try {
+    return { results: await operation, failures: {} };
+  } catch (error) {
+    if (!(error instanceof ItemsFailedError)) throw error;
+    return { results: error.results as T, failures: error.failures };
+  }
+}
+
+/** The part of a response that concerns one item. */
+export interface ItemResponse<T> {
   readonly name: string;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly result: T;
 }
 
-export interface ItemsOperation<T> {
-  /** `Cannot create topic`: the name follows. */
-  readonly what: string;
-  readonly names: readonly string[];
-  readonly ask: (names: readonly string[], left: AdminOptions) => Promise<readonly ItemAnswer<T>[]>;
+/** Results and errors by item name. These are maps because `__proto__` is a valid topic or group name. */
+export interface Outcome<T> {
+  readonly results: Map<string, T>;
+  readonly failures: Map<string, KafkaError>;
 }
 
-/** The `ask` of an operation whose things may each have another broker. */
-export function oneByOne<T>(
-  ask: (name: string, left: AdminOptions) => Promise<readonly ItemAnswer<T>[]>,
-): ItemsOperation<T>['ask'] {
-  return async (names, left) => (await Promise.all(names.map((name) => ask(name, left)))).flat();
+export interface Batch<Item, T> {
+  /** The start of an item's error message, such as `Cannot create topic`. The item's name follows it. */
+  readonly action: string;
+  readonly items: Iterable<Item>;
+  readonly nameOf: (item: Item) => string;
+  readonly targetOf: (item: Item) => RequestTarget;
+  /** Sends one request for all items of one broker. It must pass `options` on to `cluster.request`. */
+  readonly send: (target: RequestTarget, items: Item[], options: AdminOptions) => Promise<readonly ItemResponse<T>[]>;
 }
 
-/** Rejects with ItemsFailedError unless all succeed. */
-export async function forEachItem<T>(
+/**
+ * Runs a batch until every item has a result or a final error. An unreachable broker fails only its own items.
+ * @throws {KafkaError} if a request that any broker could serve fails, so that the cluster as a whole is unavailable.
+ */
+export async function runBatch<Item, T>(
   cluster: Cluster,
-  { what, names, ask }: ItemsOperation<T>,
+  batch: Batch<Item, T>,
   options: AdminOptions,
-): Promise<Record<string, T>> {
-  const patience = cluster.retryDeadline(options);
-  const results = new Map<string, T>();
-  const failures = new Map<string, KafkaError>();
-  let left = names;
-  while (left.length > 0) {
-    const answers = await ask(left, { timeoutMs: patience.remainingMs, signal: options.signal });
-    const again: string[] = [];
-    for (const name of left) {
-      const answer = answers.find((one) => one.name === name);
-      if (answer === undefined)
-        failures.set(name, new KafkaError('PROTOCOL_ERROR', `${what} ${name}: no answer for it`));
-      else if (answer.errorCode === 0) results.set(name, answer.result);
-      else failures.set(name, brokerError(`${what} ${name}`, answer.errorCode, answer.errorMessage));
-      if (answer !== undefined && isTransient(answer.errorCode)) again.push(name);
-    }
-    if (again.length === 0) break;
-    patience.recordFailure(failures.get(again[0] ?? ''));
-    if (!(await patience.backOff())) break;
-    for (const name of again) failures.delete(name);
-    left = again;
-  }
-  return outcomeOf(results, failures);
-}
-
-/** Asks for each thing by itself, all at once: all results by name, or ItemsFailedError. */
-export async function eachAlone<Item, T>(
-  items: Iterable<Item>,
-  nameOf: (item: Item) => string,
-  ask: (item: Item) => Promise<T>,
-): Promise<Record<string, T>> {
-  const results = new Map<string, T>();
-  const failures = new Map<string, KafkaError>();
-  const asked = Array.from(items, async (item) => {
+): Promise<Outcome<T>> {
+  const deadline = cluster.retryDeadline(options);
+  const outcome: Outcome<T> = { results: new Map(), failures: new Map() };
+  let pending = [...new Map(Array.from(batch.items, (item) => [batch.nameOf(item), item])).values()];
+  while (pending.length > 0) {
     try {
-      results.set(nameOf(item), await ask(item));
+      const attempt = { timeoutMs: deadline.remainingMs, signal: options.signal, retry: false };
+      pending = await new Attempt(cluster, batch, outcome).run(pending, attempt);
+      if (pending[0] === undefined) break;
+      deadline.recordFailure(outcome.failures.get(batch.nameOf(pending[0])));
+      if (!(await deadline.backOff())) break;
     } catch (error) {
-      if (!(error instanceof KafkaError)) throw error;
-      failures.set(nameOf(item), error);
+      if (!isRetriableError(error)) throw error;
+      deadline.recordFailure(error);
+      if (!(await deadline.backOff())) throw deadline.timedOut('The admin request');
     }
-  });
-  await Promise.all(asked);
-  return outcomeOf(results, failures);
+  }
+  return outcome;
 }
 
-/** They are collected in maps: `__proto__` is a valid name, and no key that can be assigned to an object. */
-function outcomeOf<T>(results: ReadonlyMap<string, T>, failures: ReadonlyMap<string, KafkaError>): Record<string, T> {
-  if (failures.size > 0) throw new ItemsFailedError(Object.fromEntries(failures), Object.fromEntries(results));
-  return Object.fromEntries(results);
+/** One round of requests: at most one to each broker. */
+class Attempt<Item, T> {
+  readonly #cluster: Cluster;
+  readonly #batch: Batch<Item, T>;
+  readonly #outcome: Outcome<T>;
+  readonly #retriable: Item[] = [];
+
+  constructor(cluster: Cluster, batch: Batch<Item, T>, outcome: Outcome<T>) {
+    this.#cluster = cluster;
+    this.#batch = batch;
+    this.#outcome = outcome;
+  }
+
+  /** Records a result or an error for each item, and returns the items that are worth retrying. */
+  async run(items: readonly Item[], options: AdminOptions): Promise<Item[]> {
+    const { targetOf } = this.#batch;
+    const resolve = await resolveTargets(this.#cluster, items.map(targetOf), options);
+    const requests = new Map<number | string, { target: RequestTarget; items: Item[] }>();
+    for (const item of items) {
+      const target = resolve(targetOf(item));
+      if ('errorCode' in target) {
+        this.#onError(item, target);
+        continue;
+      }
+      const key = target.kind === 'broker' ? target.nodeId : target.kind;
+      const request = requests.get(key) ?? { target, items: [] };
+      requests.set(key, request);
+      request.items.push(item);
+    }
+    await Promise.all(Array.from(requests.values(), (one) => this.#send(one.target, one.items, options)));
+    return this.#retriable;
+  }
+
+  async #send(target: RequestTarget, items: Item[], options: AdminOptions): Promise<void> {
+    const { action, nameOf, send } = this.#batch;
+    let responses: Map<string, ItemResponse<T>>;
+    try {
+      responses = new Map((await send(target, items, options)).map((response) => [response.name, response]));
+    } catch (error) {
+      if (!(error instanceof KafkaError) || target.kind !== 'broker') throw error;
+      for (const item of items) this.#fail(item, error, { retry: error.retriable });
+      return;
+    }
+    for (const item of items) {
+      const name = nameOf(item);
+      const response = responses.get(name);
+      if (response === undefined) {
+        const error = new KafkaError('PROTOCOL_ERROR', `${action} ${name}: it is missing from the broker's response`);
+        this.#fail(item, error, { retry: false });
+      } else if (response.errorCode === ErrorCode.NONE) {
+        this.#outcome.results.set(name, response.result);
+        this.#outcome.failures.delete(name);
+      } else this.#onError(item, response);
+    }
+  }
+
+  #onError(item: Item, { errorCode, errorMessage }: Pick<ItemResponse<T>, 'errorCode' | 'errorMessage'>): void {
+    const { action, nameOf } = this.#batch;
+    const error = brokerError(`${action} ${nameOf(item)}`, errorCode, errorMessage);
+    this.#fail(item, error, { retry: isTransient(errorCode) });
+  }
+
+  #fail(item: Item, error: KafkaError, { retry }: { readonly retry: boolean }): void {
+    this.#outcome.failures.set(this.#batch.nameOf(item), error);
+    // The cached leader may be the cause. Coordinators are looked up again in every attempt.
+    const target = this.#batch.targetOf(item);
+    if (target.kind === 'leader') this.#cluster.invalidate(target);
+    if (retry) this.#retriable.push(item);
+  }
 }
 
-/** For answers that are final: all results by name, or ItemsFailedError. */
-export function resultsOf<T>(what: string, answers: readonly ItemAnswer<T>[]): Record<string, T> {
-  const [failed, done] = [answers.filter(isFailure), answers.filter((answer) => !isFailure(answer))];
-  const results = Object.fromEntries(done.map(({ name, result }) => [name, result]));
-  if (failed.length === 0) return results;
-  const failures = failed.map(({ name, errorCode, errorMessage }) => {
-    return [name, brokerError(`${what} ${name}`, errorCode, errorMessage)] as const;
-  });
-  throw new ItemsFailedError(Object.fromEntries(failures), results);
+/** Sorts the items of a final response into results and errors. */
+export function outcomeOf<T>(action: string, responses: readonly ItemResponse<T>[]): Outcome<T> {
+  const outcome: Outcome<T> = { results: new Map(), failures: new Map() };
+  for (const { name, errorCode, errorMessage, result } of responses) {
+    if (errorCode === ErrorCode.NONE) outcome.results.set(name, result);
+    else outcome.failures.set(name, brokerError(`${action} ${name}`, errorCode, errorMessage));
+  }
+  return outcome;
 }
 
-const isFailure = ({ errorCode }: Pick<ItemAnswer<unknown>, 'errorCode'>): boolean => errorCode !== 0;
+/** Returns the results in the given shape, or throws `ItemsFailedError` with them if any item failed. */
+export function unwrap<T, R>({ results, failures }: Outcome<T>, shape: (results: Map<string, T>) => R): R {
+  if (failures.size > 0) throw new ItemsFailedError(Object.fromEntries(failures), shape(results));
+  return shape(results);
+}
 
-/** How long the controller may take: less than this side waits for it. */
+export const asRecord = <T>(results: Map<string, T>): Record<string, T> => Object.fromEntries(results);
+export const asList = <T>(results: Map<string, T>): T[] => [...results.values()];
+export const asVoid = (): void => undefined;
+
+/** Returns the timeout to put in a request. It is shorter than the client's, so that the broker responds in time. */
 export function brokerTimeout({ timeoutMs = 30_000 }: AdminOptions): number {
   return Math.min(30_000, Math.max(1, Math.floor(timeoutMs * 0.9)));
+}
+
+/** Rethrows the first failure of a batch, for callers that have no partial results to return. */
+export function throwFirstFailure(error: unknown): never {
+  throw error instanceof ItemsFailedError ? error.cause : error;
 }

@@ -1,55 +1,66 @@
-/** Log directories: what is where on the disks of the brokers. Each broker knows its own. */
+/** Describes the log directories of brokers and the replicas in them. */
 import type { TopicPartition } from '@tidelog/core';
 import { DescribeLogDirs, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { routeTo } from '../cluster/target.ts';
-import { throwIfError, brokerError, type KafkaError } from '../kafka-error.ts';
-import { askBrokers, type BrokersOptions } from './brokers.ts';
-import { asItIs } from './items.ts';
+import { routeTo, type RequestTarget } from '../cluster/target.ts';
+import { brokerError, type KafkaError } from '../kafka-error.ts';
+import { asRecord, runBatch, unwrap, type AdminOptions } from './items.ts';
+import { liveBrokerIds } from './routing.ts';
 
-export interface LogDirectory {
-  readonly path: string;
-  /** Why the broker cannot use it; null when it can. */
-  readonly error: KafkaError | null;
-  /** Of the disk; null where the broker is too old to say. */
-  readonly totalBytes: number | null;
-  readonly usableBytes: number | null;
-  /** It gets no new replicas (KIP-1066). */
-  readonly isCordoned: boolean;
-  readonly replicas: readonly ReplicaLog[];
+/** Options for `Admin.describeLogDirs`. */
+export interface DescribeLogDirsOptions extends AdminOptions {
+  /**
+   * The node IDs of the brokers to query.
+   * @defaultValue all unfenced brokers
+   */
+  readonly brokers?: readonly number[] | undefined;
 }
 
-export interface ReplicaLog extends TopicPartition {
+/** One log directory of a broker. */
+export interface LogDirDescription {
+  readonly path: string;
+  /** The reason why the directory is offline, or `null` if it is online. */
+  readonly error: KafkaError | null;
+  /** The size of the directory's volume in bytes, or `null` if the broker does not report it. */
+  readonly totalBytes: number | null;
+  /** The free space on the directory's volume in bytes, or `null` if the broker does not report it. */
+  readonly usableBytes: number | null;
+  /** True if no new replicas are placed in this directory (KIP-1066). */
+  readonly isCordoned: boolean;
+  readonly replicas: readonly ReplicaInfo[];
+}
+
+/** A replica in a log directory. */
+export interface ReplicaInfo extends TopicPartition {
+  /** The size of the replica's log in bytes. */
   readonly bytes: number;
-  /** Records that it is behind. */
+  /** The number of offsets by which the log lags behind the high watermark, or a future log behind the current log. */
   readonly offsetLag: number;
-  /** A copy that will take the place of the one in another directory of the broker. */
+  /** True if this log will replace the replica's current log in another directory of the same broker. */
   readonly isFuture: boolean;
 }
 
 export async function describeLogDirs(
   cluster: Cluster,
-  options: BrokersOptions,
-): Promise<Record<number, LogDirectory[]>> {
-  const ask = async (nodeId: number): Promise<LogDirectory[]> => {
-    const answer = await cluster.request(
-      routeTo.broker(nodeId),
-      DescribeLogDirs,
-      { topics: null },
-      { ...options, ...asItIs },
-    );
-    throwIfError(`Broker ${nodeId} cannot describe its log directories`, answer.errorCode);
-    return answer.results.map(directoryOf);
+  { brokers, ...options }: DescribeLogDirsOptions,
+): Promise<Record<number, LogDirDescription[]>> {
+  const send = async (broker: RequestTarget, [nodeId]: number[], attempt: AdminOptions) => {
+    const { errorCode, results } = await cluster.request(broker, DescribeLogDirs, { topics: null }, attempt);
+    return [{ name: String(nodeId), errorCode, result: results.map(directoryOf) }];
   };
-  return await askBrokers(cluster, ask, options);
+  const items = brokers ?? (await liveBrokerIds(cluster, options));
+  const action = 'Cannot describe the log directories of broker';
+  return unwrap(
+    await runBatch(cluster, { action, items, nameOf: String, targetOf: routeTo.broker, send }, options),
+    asRecord,
+  );
 }
 
-type Answered = ResponseOf<typeof DescribeLogDirs>['results'][number];
-
-function directoryOf({ logDir: path, errorCode, totalBytes, usableBytes, isCordoned, topics }: Answered): LogDirectory {
+function directoryOf(directory: ResponseOf<typeof DescribeLogDirs>['results'][number]): LogDirDescription {
+  const { logDir: path, errorCode, totalBytes, usableBytes, isCordoned, topics } = directory;
   return {
     path,
-    error: errorCode === 0 ? null : brokerError(`Cannot use ${path}`, errorCode),
+    error: errorCode === 0 ? null : brokerError(`Log directory ${path} is unavailable`, errorCode),
     totalBytes: totalBytes < 0 ? null : totalBytes,
     usableBytes: usableBytes < 0 ? null : usableBytes,
     isCordoned,

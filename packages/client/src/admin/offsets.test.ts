@@ -34,8 +34,8 @@ test('a record that is written while its time is looked for is not skipped', asy
 test('a topic or group named __proto__ has results and failures like any other', async () => {
   const { admin } = shared.kafka;
   const name = '__proto__';
-  await expect(admin.deleteGroups([name])).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });
+  await expect(admin.deleteConsumerGroups([name])).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });
   expect(Object.keys(await admin.createTopics({ [name]: { partitions: 1 } }))).toEqual([name]);
-  await admin.resetOffsets('odd', { [name]: 'earliest' });
+  await admin.alterConsumerGroupOffsets('odd', { [name]: 'earliest' });
   expect(Object.entries(await admin.committedOffsets('odd'))).toEqual([[name, { 0: 0 }]]);
 });

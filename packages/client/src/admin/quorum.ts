@@ -1,4 +1,4 @@
-/** The metadata quorum: who votes, how far each is (KIP-836), and who joins or leaves it (KIP-853). */
+/** Describes the metadata quorum (KIP-836), changes its voters (KIP-853), and unregisters brokers. */
 import type { Uuid } from '@tidelog/core';
 import {
   AddRaftVoter,
@@ -13,42 +13,48 @@ import { routeTo } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
 import { brokerTimeout, type AdminOptions } from './items.ts';
 
+/** The replication state of a voter or observer, as the quorum leader sees it. */
 export interface QuorumMember {
   readonly nodeId: number;
-  /** All zeros where the quorum is older than KIP-853. */
+  /** The ID of the node's metadata directory. All zeros if the quorum does not use KIP-853. */
   readonly directoryId: Uuid;
   readonly logEndOffset: number;
-  /** Null where the leader does not know. */
+  /** The time of the node's last fetch from the leader, or `null` if it is unknown. */
   readonly lastFetchAt: Date | null;
+  /** The last time at which the node was caught up with the leader, or `null` if it is unknown. */
   readonly lastCaughtUpAt: Date | null;
 }
 
-export interface MetadataQuorum {
+/** The state of the KRaft metadata quorum. */
+export interface QuorumInfo {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
   readonly voters: readonly QuorumMember[];
   readonly observers: readonly QuorumMember[];
+  /** Diagnostic text from the leader, if any. Tidelog uses it to report recently rejected votes. */
+  readonly diagnostics?: string | undefined;
 }
 
-/** A controller, by its node.id and the directory.id of its metadata. */
+/** A controller, identified by its `node.id` and the `directory.id` of its metadata directory. */
 export interface RaftVoter {
   readonly nodeId: number;
   readonly directoryId: Uuid;
 }
 
+/** A controller to add to the quorum. */
 export interface NewRaftVoter extends RaftVoter {
-  /** Where the other controllers reach it: `[{ name: 'CONTROLLER', host: 'kafka-4', port: 9093 }]` */
+  /** The controller's listeners, for example `[{ name: 'CONTROLLER', host: 'kafka-4', port: 9093 }]`. */
   readonly listeners: readonly { readonly name: string; readonly host: string; readonly port: number }[];
 }
 
-export async function describeMetadataQuorum(cluster: Cluster, options: AdminOptions): Promise<MetadataQuorum> {
-  const what = 'Cannot describe the quorum';
+export async function describeMetadataQuorum(cluster: Cluster, options: AdminOptions): Promise<QuorumInfo> {
+  const action = 'Cannot describe the metadata quorum';
   const request = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
-  const answer = await cluster.request(routeTo.controller, DescribeQuorum, request, options);
-  throwIfError(what, answer.errorCode, answer.errorMessage);
-  const partition = answer.topics[0]?.partitions[0];
-  throwIfError(what, partition?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, partition?.errorMessage);
+  const response = await cluster.request(routeTo.anyBroker, DescribeQuorum, request, options);
+  throwIfError(action, response.errorCode, response.errorMessage);
+  const partition = response.topics[0]?.partitions[0];
+  throwIfError(action, partition?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, partition?.errorMessage);
   const { leaderId = -1, leaderEpoch = -1, highWatermark = -1, currentVoters = [], observers = [] } = partition ?? {};
   return {
     leaderId,
@@ -56,6 +62,7 @@ export async function describeMetadataQuorum(cluster: Cluster, options: AdminOpt
     highWatermark,
     voters: currentVoters.map(memberOf),
     observers: observers.map(memberOf),
+    diagnostics: partition?.errorMessage || undefined,
   };
 }
 
@@ -64,14 +71,14 @@ export async function addRaftVoter(cluster: Cluster, voter: NewRaftVoter, option
   const timeoutMs = brokerTimeout(options);
   const request = { clusterId: null, timeoutMs, voterId, voterDirectoryId, listeners: [...voter.listeners] };
   const { errorCode, errorMessage } = await cluster.request(routeTo.controller, AddRaftVoter, request, options);
-  throwIfError(`Cannot make controller ${voterId} a voter`, errorCode, errorMessage);
+  throwIfError(`Cannot add controller ${voterId} as a voter`, errorCode, errorMessage);
 }
 
 export async function removeRaftVoter(cluster: Cluster, voter: RaftVoter, options: AdminOptions): Promise<void> {
   const { nodeId: voterId, directoryId: voterDirectoryId } = voter;
   const request = { clusterId: null, voterId, voterDirectoryId };
   const { errorCode, errorMessage } = await cluster.request(routeTo.controller, RemoveRaftVoter, request, options);
-  throwIfError(`Cannot take controller ${voterId} out of the quorum`, errorCode, errorMessage);
+  throwIfError(`Cannot remove controller ${voterId} from the quorum`, errorCode, errorMessage);
 }
 
 export async function unregisterBroker(cluster: Cluster, brokerId: number, options: AdminOptions): Promise<void> {
@@ -84,9 +91,9 @@ export async function unregisterBroker(cluster: Cluster, brokerId: number, optio
   throwIfError(`Cannot unregister broker ${brokerId}`, errorCode, errorMessage);
 }
 
-type Answered = ResponseOf<typeof DescribeQuorum>['topics'][number]['partitions'][number]['observers'][number];
+type WireMember = ResponseOf<typeof DescribeQuorum>['topics'][number]['partitions'][number]['observers'][number];
 
-function memberOf(member: Answered): QuorumMember {
+function memberOf(member: WireMember): QuorumMember {
   const dateOf = (timestamp: number): Date | null => (timestamp < 0 ? null : new Date(timestamp));
   return {
     nodeId: member.replicaId,

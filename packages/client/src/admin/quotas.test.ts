@@ -17,10 +17,10 @@ test('clients are held to their quotas, and lose nothing by it', async () => {
   const [writer, reader, maker] = clients as [Kafka, Kafka, Kafka];
   const { admin } = writer;
   await admin.createTopics({ events: { partitions: 1 } });
-  await admin.alterQuotas({ clientId: 'writer' }, { producer_byte_rate: 100_000 });
-  await admin.alterQuotas({ clientId: 'reader' }, { consumer_byte_rate: 100_000, request_percentage: 1000 });
-  await admin.alterQuotas({ user: null, clientId: 'maker' }, { controller_mutation_rate: 10 });
-  await expect.poll(() => admin.describeQuotas()).toHaveLength(3);
+  await admin.alterClientQuotas({ clientId: 'writer' }, { producer_byte_rate: 100_000 });
+  await admin.alterClientQuotas({ clientId: 'reader' }, { consumer_byte_rate: 100_000, request_percentage: 1000 });
+  await admin.alterClientQuotas({ user: null, clientId: 'maker' }, { controller_mutation_rate: 10 });
+  await expect.poll(() => admin.describeClientQuotas()).toHaveLength(3);
 
   const value = 'x'.repeat(20_000);
   const send = async (): Promise<void> => {
@@ -45,8 +45,8 @@ test('topics that a quota lets pass do not fail because others of the same call 
   await using cluster = await createCluster({ brokers: 1, settings: { 'controller.quota.window.num': 1 } });
   await using kafka = new Kafka({ brokers: cluster.bootstrap, clientId: 'maker' });
   const { admin } = kafka;
-  await admin.alterQuotas({ clientId: 'maker' }, { controller_mutation_rate: 20 });
-  await expect.poll(() => admin.describeQuotas()).toHaveLength(1);
+  await admin.alterClientQuotas({ clientId: 'maker' }, { controller_mutation_rate: 20 });
+  await expect.poll(() => admin.describeClientQuotas()).toHaveLength(1);
   await admin.createTopics({ one: { partitions: 21 }, two: { partitions: 21 } });
   await admin.createPartitions({ one: 42, two: 42 });
   await admin.deleteTopics(['one', 'two']);

@@ -1,4 +1,4 @@
-/** Quotas of clients: how much users, client ids and addresses may have of each broker (KIP-546). */
+/** Describes and alters client quotas, which limit users, client IDs and IP addresses on each broker (KIP-546). */
 import { AlterClientQuotas, DescribeClientQuotas } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
@@ -6,8 +6,8 @@ import { throwIfError } from '../kafka-error.ts';
 import type { AdminOptions } from './items.ts';
 
 /**
- * `{ user: 'alice' }`, `{ clientId: 'billing' }`, both together, or `{ ip: '10.0.0.7' }`. Null stands for all that have
- * no quota of their own.
+ * The clients that a quota applies to: `{ user: 'alice' }`, `{ clientId: 'billing' }`, both together, or `{ ip:
+ * '10.0.0.7' }`. `null` means the default entity, which applies to clients that have no quota of their own.
  */
 export interface QuotaEntity {
   readonly user?: string | null | undefined;
@@ -15,9 +15,13 @@ export interface QuotaEntity {
   readonly ip?: string | null | undefined;
 }
 
-/** What entities have to look like; true stands for any name. Empty: all entities. */
+/**
+ * Selects the entities that have exactly these components. `true` matches any name. An empty filter selects all
+ * entities.
+ */
 export type QuotaFilter = { readonly [Part in keyof QuotaEntity]: QuotaEntity[Part] | true };
 
+/** The name of a quota. Rates are per second and per broker. */
 export type QuotaKey =
   | 'producer_byte_rate'
   | 'consumer_byte_rate'
@@ -25,6 +29,7 @@ export type QuotaKey =
   | 'controller_mutation_rate'
   | 'connection_creation_rate';
 
+/** The quotas that are set for one entity. */
 export interface EntityQuotas {
   readonly entity: QuotaEntity;
   readonly quotas: Readonly<Partial<Record<QuotaKey, number>>>;
@@ -34,16 +39,16 @@ const wireTypes = { user: 'user', clientId: 'client-id', ip: 'ip' } as const;
 const parts = Object.keys(wireTypes) as (keyof typeof wireTypes)[];
 const matchTypes = { exact: 0, default: 1, any: 2 };
 
-export async function describeQuotas(
+export async function describeClientQuotas(
   cluster: Cluster,
   filter: QuotaFilter,
   options: AdminOptions,
 ): Promise<EntityQuotas[]> {
   const components = parts.flatMap((part) => componentOf(wireTypes[part], filter[part]));
   const request = { components, strict: components.length > 0 };
-  const answer = await cluster.request(routeTo.anyBroker, DescribeClientQuotas, request, options);
-  throwIfError('Cannot read the quotas', answer.errorCode, answer.errorMessage);
-  return (answer.entries ?? []).map(({ entity, values }) => ({
+  const response = await cluster.request(routeTo.anyBroker, DescribeClientQuotas, request, options);
+  throwIfError('Cannot describe the client quotas', response.errorCode, response.errorMessage);
+  return (response.entries ?? []).map(({ entity, values }) => ({
     entity: Object.fromEntries(
       entity.map(({ entityType, entityName }) => [
         parts.find((part) => wireTypes[part] === entityType) ?? entityType,
@@ -60,13 +65,14 @@ function componentOf(entityType: string, match: string | null | true | undefined
   return [{ entityType, matchType: match === null ? matchTypes.default : matchTypes.exact, match }];
 }
 
+/** Changes to the quotas of one entity. */
 export interface QuotaChange {
   readonly entity: QuotaEntity;
-  /** Null takes a quota away. */
+  /** The new values by quota key. `null` removes a quota. */
   readonly quotas: Readonly<Partial<Record<QuotaKey, number | null>>>;
 }
 
-export async function alterQuotas(cluster: Cluster, change: QuotaChange, options: AdminOptions): Promise<void> {
+export async function alterClientQuotas(cluster: Cluster, change: QuotaChange, options: AdminOptions): Promise<void> {
   const entity = parts.flatMap((part) => {
     const entityName = change.entity[part];
     return entityName === undefined ? [] : [{ entityType: wireTypes[part], entityName }];
@@ -76,5 +82,6 @@ export async function alterQuotas(cluster: Cluster, change: QuotaChange, options
   });
   const request = { entries: [{ entity, ops }], validateOnly: false };
   const { entries } = await cluster.request(routeTo.anyBroker, AlterClientQuotas, request, options);
-  for (const { errorCode, errorMessage } of entries) throwIfError('Cannot change the quotas', errorCode, errorMessage);
+  for (const { errorCode, errorMessage } of entries)
+    throwIfError('Cannot alter the client quotas', errorCode, errorMessage);
 }

@@ -1,21 +1,42 @@
-/** Moves of partitions to other replicas (KIP-455). The brokers copy; these functions begin, watch and call off. */
+/** Starts, lists and cancels partition reassignments (KIP-455). */
 import { AlterPartitionReassignments, ListPartitionReassignments } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
-import { brokerTimeout, resultsOf, type AdminOptions } from './items.ts';
-import { nameOf, nested } from './partitions.ts';
+import { asVoid, brokerTimeout, outcomeOf, unwrap, type AdminOptions } from './items.ts';
+import {
+  flattenPartitions,
+  groupByTopic,
+  nestPartitions,
+  partitionResponses,
+  type ByPartition,
+  type PartitionsByTopic,
+} from './partitions.ts';
 
-/** By topic and partition: the brokers that shall have it, the one that should lead first. Null calls a move off. */
-export type NewReplicas = Readonly<Record<string, Readonly<Record<number, readonly number[] | null>>>>;
+/** The target replicas of each partition, preferred leader first. `null` cancels the partition's reassignment. */
+export type NewPartitionReassignments = ByPartition<readonly number[] | null>;
 
-export interface ReassignmentOptions extends AdminOptions {
-  /** False rejects moves that change the number of replicas (KIP-860). Default is true. */
+/** Options for `Admin.alterPartitionReassignments`. */
+export interface AlterPartitionReassignmentsOptions extends AdminOptions {
+  /**
+   * If `false`, the controller rejects reassignments that change the replication factor (KIP-860).
+   * @defaultValue `true`
+   */
   readonly allowReplicationFactorChange?: boolean | undefined;
 }
 
-export interface Reassignment {
-  /** All that have the partition now or will have it. */
+/** Options for `Admin.listPartitionReassignments`. */
+export interface ListPartitionReassignmentsOptions extends AdminOptions {
+  /**
+   * The partitions to list.
+   * @defaultValue all partitions
+   */
+  readonly partitions?: PartitionsByTopic | undefined;
+}
+
+/** A reassignment in progress. */
+export interface PartitionReassignment {
+  /** The current replicas, including those being added and removed. */
   readonly replicas: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
@@ -23,36 +44,28 @@ export interface Reassignment {
 
 export async function alterPartitionReassignments(
   cluster: Cluster,
-  wanted: NewReplicas,
-  options: ReassignmentOptions,
+  reassignments: NewPartitionReassignments,
+  { allowReplicationFactorChange = true, ...options }: AlterPartitionReassignmentsOptions,
 ): Promise<void> {
-  const topics = Object.entries(wanted).map(([name, partitions]) => ({
-    name,
-    partitions: Object.entries(partitions).map(([partition, replicas]) => {
-      return { partitionIndex: Number(partition), replicas: replicas === null ? null : [...replicas] };
-    }),
-  }));
-  const { allowReplicationFactorChange = true } = options;
+  const topics = groupByTopic(flattenPartitions(reassignments), ({ partition, value }) => {
+    return { partitionIndex: partition, replicas: value === null ? null : [...value] };
+  });
   const request = { topics, allowReplicationFactorChange, timeoutMs: brokerTimeout(options) };
-  const answer = await cluster.request(routeTo.controller, AlterPartitionReassignments, request, options);
-  throwIfError('Cannot move partitions', answer.errorCode, answer.errorMessage);
-  const answers = answer.responses.flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partitionIndex: partition, ...outcome }) => {
-      return { name: nameOf({ topic, partition }), ...outcome, result: undefined };
-    }),
-  );
-  resultsOf('Cannot move partition', answers);
+  const response = await cluster.request(routeTo.controller, AlterPartitionReassignments, request, options);
+  throwIfError('Cannot reassign partitions', response.errorCode, response.errorMessage);
+  unwrap(outcomeOf('Cannot reassign partition', partitionResponses(response.responses, asVoid)), asVoid);
 }
 
 export async function listPartitionReassignments(
   cluster: Cluster,
-  options: AdminOptions,
-): Promise<Record<string, Record<number, Reassignment>>> {
-  const request = { topics: null, timeoutMs: brokerTimeout(options) };
-  const answer = await cluster.request(routeTo.controller, ListPartitionReassignments, request, options);
-  throwIfError('Cannot list the moves of partitions', answer.errorCode, answer.errorMessage);
-  const moves = answer.topics.flatMap(({ name: topic, partitions }) =>
+  { partitions: wanted, ...options }: ListPartitionReassignmentsOptions,
+): Promise<ByPartition<PartitionReassignment>> {
+  const topics = wanted && Object.entries(wanted).map(([name, numbers]) => ({ name, partitionIndexes: [...numbers] }));
+  const request = { topics: topics ?? null, timeoutMs: brokerTimeout(options) };
+  const response = await cluster.request(routeTo.controller, ListPartitionReassignments, request, options);
+  throwIfError('Cannot list the partition reassignments', response.errorCode, response.errorMessage);
+  const found = response.topics.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, ...value }) => ({ topic, partition, value })),
   );
-  return nested(moves);
+  return nestPartitions(found, ({ value }) => value);
 }

@@ -32,7 +32,7 @@ test('a job logs in with a token of its owner, which others may renew, until it 
   };
   // Brokers of Apache Kafka hear of a token, and of its end, a moment later.
   await expect.poll(work, patiently).toBe('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED');
-  expect(await bob.admin.describeDelegationTokens({ owners: ['User:alice'] })).toEqual([token]);
+  expect(await bob.admin.describeDelegationToken({ owners: ['User:alice'] })).toEqual([token]);
   expect((await bob.admin.renewDelegationToken(hmac, { periodMs: 60_000 })).getTime()).toBeGreaterThan(Date.now());
   expect(await alice.admin.expireDelegationToken(hmac)).toBeNull();
   await expect.poll(work, patiently).toBe('SASL_AUTHENTICATION_FAILED');

@@ -1,6 +1,6 @@
 /**
- * Delegation tokens (KIP-48): logins for a time, for jobs that must not know a password. A job logs in by SCRAM as the
- * token's owner: `{ mechanism, username: tokenId, password: hmac, isToken: true }`.
+ * Manages delegation tokens (KIP-48), which are temporary credentials for jobs that must not hold a password. A job
+ * authenticates as the token's owner with SCRAM: `{ mechanism, username: tokenId, password: hmac, isToken: true }`.
  */
 import {
   CreateDelegationToken,
@@ -13,35 +13,47 @@ import { routeTo } from '../cluster/target.ts';
 import { throwIfError, KafkaError } from '../kafka-error.ts';
 import type { AdminOptions } from './items.ts';
 
+/** A delegation token. To authenticate with it, use `tokenId` as the SCRAM username and `hmac` as the password. */
 export interface DelegationToken {
   readonly tokenId: string;
-  /** The password of who logs in with it, in base64. */
+  /** The token's secret in base64. Clients use it as the SCRAM password. */
   readonly hmac: string;
-  /** `User:alice`: as whom its holder acts. */
+  /** The principal that the token authenticates as, such as `User:alice`. */
   readonly owner: string;
+  /** The principal that created the token. */
   readonly requester: string;
-  /** Who else may renew and end it. */
+  /** The principals other than the owner that may renew or expire the token. */
   readonly renewers: readonly string[];
   readonly issuedAt: Date;
   readonly expiresAt: Date;
   readonly renewableUntil: Date;
 }
 
+/** The settings of a delegation token to create. */
 export interface NewDelegationToken {
-  /** Default is who asks. For another one it takes the right to CREATE_TOKENS on that user (KIP-373). */
+  /**
+   * The principal that the token authenticates as. Naming another user requires the `CREATE_TOKENS` permission on that
+   * user (KIP-373).
+   * @defaultValue the authenticated principal
+   */
   readonly owner?: string | undefined;
   readonly renewers?: readonly string[] | undefined;
-  /** Until when it can be renewed; default is as long as the cluster allows. */
+  /**
+   * How long the token can be renewed, in milliseconds from its creation.
+   * @defaultValue the cluster's `delegation.token.max.lifetime.ms`
+   */
   readonly maxLifetimeMs?: number | undefined;
 }
 
+/** Options for `Admin.describeDelegationToken`. */
 export interface DescribeTokensOptions extends AdminOptions {
-  /** Only theirs: `['User:alice']` */
+  /** Returns only the tokens of these owners, for example `['User:alice']`. */
   readonly owners?: readonly string[] | undefined;
 }
 
+/** Options for `Admin.renewDelegationToken` and `Admin.expireDelegationToken`. */
 export interface TokenPeriodOptions extends AdminOptions {
-  /** From now on. */
+  /** The time from now until the token expires, in milliseconds. The default depends on the method. */
   readonly periodMs?: number | undefined;
 }
 
@@ -60,20 +72,20 @@ export async function createDelegationToken(
     renewers: renewers.map(partsOf),
     maxLifetimeMs,
   };
-  const answer = await cluster.request(routeTo.controller, CreateDelegationToken, request, options);
-  throwIfError('Cannot issue a token', answer.errorCode);
-  const { issueTimestampMs, expiryTimestampMs, maxTimestampMs } = answer;
+  const response = await cluster.request(routeTo.controller, CreateDelegationToken, request, options);
+  throwIfError('Cannot create the delegation token', response.errorCode);
+  const { issueTimestampMs, expiryTimestampMs, maxTimestampMs } = response;
   const times = { issueTimestamp: issueTimestampMs, expiryTimestamp: expiryTimestampMs, maxTimestamp: maxTimestampMs };
-  return tokenOf({ ...answer, ...times, renewers: request.renewers });
+  return tokenOf({ ...response, ...times, renewers: request.renewers });
 }
 
-export async function describeDelegationTokens(
+export async function describeDelegationToken(
   cluster: Cluster,
   { owners, ...options }: DescribeTokensOptions,
 ): Promise<DelegationToken[]> {
   const request = { owners: owners?.map(partsOf) ?? null };
   const { errorCode, tokens } = await cluster.request(routeTo.anyBroker, DescribeDelegationToken, request, options);
-  throwIfError('Cannot list tokens', errorCode);
+  throwIfError('Cannot describe the delegation tokens', errorCode);
   return tokens.map(tokenOf);
 }
 
@@ -83,9 +95,9 @@ export async function renewDelegationToken(
   { periodMs = unlimited, ...options }: TokenPeriodOptions,
 ): Promise<Date> {
   const request = { hmac: Buffer.from(hmac, 'base64'), renewPeriodMs: periodMs };
-  const answer = await cluster.request(routeTo.controller, RenewDelegationToken, request, options);
-  throwIfError('Cannot renew the token', answer.errorCode);
-  return new Date(answer.expiryTimestampMs);
+  const response = await cluster.request(routeTo.controller, RenewDelegationToken, request, options);
+  throwIfError('Cannot renew the delegation token', response.errorCode);
+  return new Date(response.expiryTimestampMs);
 }
 
 export async function expireDelegationToken(
@@ -94,10 +106,10 @@ export async function expireDelegationToken(
   { periodMs = unlimited, ...options }: TokenPeriodOptions,
 ): Promise<Date | null> {
   const request = { hmac: Buffer.from(hmac, 'base64'), expiryTimePeriodMs: periodMs };
-  const answer = await cluster.request(routeTo.controller, ExpireDelegationToken, request, options);
-  throwIfError('Cannot end the token', answer.errorCode);
-  // Of a token that is gone at once Apache Kafka tells the time, and others nothing.
-  return periodMs < 0 ? null : new Date(answer.expiryTimestampMs);
+  const response = await cluster.request(routeTo.controller, ExpireDelegationToken, request, options);
+  throwIfError('Cannot expire the delegation token', response.errorCode);
+  // For a token that is removed immediately, Apache Kafka reports an expiry time and other brokers do not.
+  return periodMs < 0 ? null : new Date(response.expiryTimestampMs);
 }
 
 interface Parts {
@@ -108,7 +120,10 @@ interface Parts {
 function partsOf(principal: string): Parts {
   const at = principal.indexOf(':');
   if (at > 0) return { principalType: principal.slice(0, at), principalName: principal.slice(at + 1) };
-  throw new KafkaError('INVALID_ARGUMENT', `"${principal}" is no principal: write it as User:alice`);
+  throw new KafkaError(
+    'INVALID_ARGUMENT',
+    `Invalid principal "${principal}": expected <type>:<name>, for example User:alice`,
+  );
 }
 
 interface Described extends Parts {

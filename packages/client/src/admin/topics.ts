@@ -1,54 +1,108 @@
-/** Topics: made, enlarged, described, deleted. */
+/** Creates, lists, describes and deletes topics, and adds partitions to them. */
 import { zeroUuid, type Uuid } from '@tidelog/core';
-import { CreatePartitions, CreateTopics, DeleteTopics, ErrorCode, Metadata } from '@tidelog/protocol';
+import {
+  CreatePartitions,
+  CreateTopics,
+  DeleteTopics,
+  DescribeTopicPartitions,
+  Metadata,
+  type ResponseOf,
+} from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { ClusterImage, type Topic } from '../cluster/core/cluster-image.ts';
-import { isTransient } from '../cluster/core/error-codes.ts';
+import { ClusterImage, type Partition, type Topic } from '../cluster/core/cluster-image.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
-import { asItIs, brokerTimeout, forEachItem, type AdminOptions } from './items.ts';
+import {
+  acceptErrorCodes,
+  asRecord,
+  asVoid,
+  brokerTimeout,
+  outcomeOf,
+  runBatch,
+  unwrap,
+  type AdminOptions,
+  type Batch,
+  type ItemResponse,
+} from './items.ts';
 
+/** A configuration value. Numbers and booleans are sent as strings. */
 export type ConfigValue = string | number | boolean;
 
+/** The settings of a topic to create. */
 export interface NewTopic {
-  /** Default: the cluster's num.partitions. */
+  /**
+   * The number of partitions.
+   * @defaultValue the cluster's `num.partitions`
+   */
   readonly partitions?: number | undefined;
-  /** Default: the cluster's default.replication.factor. */
+  /**
+   * The number of replicas of each partition.
+   * @defaultValue the cluster's `default.replication.factor`
+   */
   readonly replicationFactor?: number | undefined;
-  /** The brokers of each partition, the one that should lead first; instead of the two numbers. */
+  /** The broker IDs of each partition, preferred leader first. Overrides `partitions` and `replicationFactor`. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
-  /** `{ 'cleanup.policy': 'compact' }` */
+  /** Topic configuration overrides, for example `{ 'cleanup.policy': 'compact' }`. */
   readonly config?: Readonly<Record<string, ConfigValue>> | undefined;
 }
 
+/** A topic as the controller created it, with the cluster's defaults applied. */
 export interface CreatedTopic {
   readonly topicId: Uuid;
+  /** The number of partitions. */
   readonly partitions: number;
   readonly replicationFactor: number;
 }
 
+/** A topic's new total number of partitions, optionally with the broker IDs of each added partition. */
+export type NewPartitions =
+  | number
+  | { readonly count: number; readonly assignment?: readonly (readonly number[])[] | undefined };
+
+/** Options for `Admin.listTopics`. */
 export interface ListTopicsOptions extends AdminOptions {
-  /** Also those that brokers keep for themselves, such as __consumer_offsets. */
+  /**
+   * Whether to include internal topics such as `__consumer_offsets`.
+   * @defaultValue `false`
+   */
   readonly internal?: boolean | undefined;
 }
 
+/** Options for `Admin.createTopics` and `Admin.createPartitions`. */
 export interface CreateTopicsOptions extends AdminOptions {
-  /** Only finds out whether it would succeed. */
+  /**
+   * Validates the request without creating anything.
+   * @defaultValue `false`
+   */
   readonly validateOnly?: boolean | undefined;
 }
 
-/** A broker that has not heard of a change by then is in trouble of its own. */
-const seenMs = 5000;
+/** A topic whose partitions include their eligible leader replicas (ELR, KIP-966). */
+export interface TopicDescription extends Topic {
+  readonly partitions: readonly (Partition & {
+    /** Replicas outside the ISR that have all committed records, or `null` if the broker does not report them. */
+    readonly eligibleLeaderReplicas: readonly number[] | null;
+    /** Former ELR members that had an unclean shutdown, or `null` if the broker does not report them. */
+    readonly lastKnownElr: readonly number[] | null;
+  })[];
+}
 
-/** A quota lets some topics of a request pass. Only the others are asked for again: these would be rejected as done. */
-const retryOn = (code: number): boolean => isTransient(code) && code !== ErrorCode.THROTTLING_QUOTA_EXCEEDED;
+/** How long to wait for a broker to apply a change that the controller has committed. */
+const propagationTimeoutMs = 5000;
+
+function controllerBatch<T>(
+  action: string,
+  items: readonly string[],
+  send: Batch<string, T>['send'],
+): Batch<string, T> {
+  return { action, items, nameOf: String, targetOf: () => routeTo.controller, send };
+}
 
 export async function createTopics(
   cluster: Cluster,
   topics: Readonly<Record<string, NewTopic>>,
-  options: CreateTopicsOptions,
+  { validateOnly = false, ...options }: CreateTopicsOptions,
 ): Promise<Record<string, CreatedTopic>> {
-  const { validateOnly = false } = options;
   const requestOf = (name: string) => {
     const { partitions = -1, replicationFactor = -1, assignment = [], config = {} } = topics[name] ?? {};
     const isAssigned = assignment.length > 0;
@@ -60,99 +114,78 @@ export async function createTopics(
       configs: Object.entries(config).map(([key, value]) => ({ name: key, value: String(value) })),
     };
   };
-  const created = await forEachItem(
-    cluster,
-    {
-      what: 'Cannot create topic',
-      names: Object.keys(topics),
-      ask: async (names, left) => {
-        const request = { topics: names.map(requestOf), timeoutMs: brokerTimeout(left), validateOnly };
-        const answer = await cluster.request(routeTo.controller, CreateTopics, request, { ...left, retryOn });
-        return answer.topics.map((one) => ({
-          ...one,
-          result: { topicId: one.topicId, partitions: one.numPartitions, replicationFactor: one.replicationFactor },
-        }));
-      },
-    },
-    options,
-  );
-  if (!validateOnly) await untilSeen(cluster, Object.keys(topics), (topic) => topic !== undefined, options);
+  const batch = controllerBatch('Cannot create topic', Object.keys(topics), async (target, names, attempt) => {
+    const request = { topics: names.map(requestOf), timeoutMs: brokerTimeout(attempt), validateOnly };
+    const response = await cluster.request(target, CreateTopics, request, attempt);
+    return response.topics.map((one) => ({
+      ...one,
+      result: { topicId: one.topicId, partitions: one.numPartitions, replicationFactor: one.replicationFactor },
+    }));
+  });
+  const created = unwrap(await runBatch(cluster, batch, options), asRecord);
+  if (!validateOnly) await awaitPropagation(cluster, Object.keys(topics), (topic) => topic !== undefined, options);
   return created;
 }
 
-export async function deleteTopics(cluster: Cluster, names: readonly string[], options: AdminOptions): Promise<void> {
-  await forEachItem(
-    cluster,
-    {
-      what: 'Cannot delete topic',
-      names,
-      ask: async (left, rest) => {
-        const answer = await cluster.request(
-          routeTo.controller,
-          DeleteTopics,
-          (version) => ({
-            topics: version >= 6 ? left.map((name) => ({ name, topicId: zeroUuid })) : [],
-            topicNames: version >= 6 ? [] : [...left],
-            timeoutMs: brokerTimeout(rest),
-          }),
-          { ...rest, retryOn },
-        );
-        return answer.responses.map((one) => ({ ...one, name: one.name ?? '', result: undefined }));
-      },
-    },
-    options,
-  );
-  await untilSeen(cluster, names, (topic) => topic === undefined, options);
+export async function deleteTopics(cluster: Cluster, all: readonly string[], options: AdminOptions): Promise<void> {
+  const batch = controllerBatch('Cannot delete topic', all, async (target, names, attempt) => {
+    const request = (version: number) => ({
+      topics: version >= 6 ? names.map((name) => ({ name, topicId: zeroUuid })) : [],
+      topicNames: version >= 6 ? [] : names,
+      timeoutMs: brokerTimeout(attempt),
+    });
+    const { responses } = await cluster.request(target, DeleteTopics, request, attempt);
+    return responses.map((one) => ({ ...one, name: one.name ?? '', result: undefined }));
+  });
+  unwrap(await runBatch(cluster, batch, options), asVoid);
+  await awaitPropagation(cluster, all, (topic) => topic === undefined, options);
 }
 
 export async function createPartitions(
   cluster: Cluster,
-  counts: Readonly<Record<string, number>>,
-  options: AdminOptions,
+  wanted: Readonly<Record<string, NewPartitions>>,
+  { validateOnly = false, ...options }: CreateTopicsOptions,
 ): Promise<void> {
-  await forEachItem(
-    cluster,
-    {
-      what: 'Cannot add partitions to topic',
-      names: Object.keys(counts),
-      ask: async (names, left) => {
-        const topics = names.map((name) => ({ name, count: counts[name] ?? 0, assignments: null }));
-        const request = { topics, timeoutMs: brokerTimeout(left), validateOnly: false };
-        const { results } = await cluster.request(routeTo.controller, CreatePartitions, request, { ...left, retryOn });
-        return results.map((one) => ({ ...one, result: undefined }));
-      },
-    },
-    options,
-  );
-  const isEnlarged = (topic: Topic | undefined, name: string): boolean => {
-    return (topic?.partitions.length ?? 0) >= (counts[name] ?? 0);
+  const requestOf = (name: string) => {
+    const value = wanted[name] ?? 0;
+    const { count, assignment } = typeof value === 'number' ? { count: value, assignment: undefined } : value;
+    return { name, count, assignments: assignment?.map((ids) => ({ brokerIds: [...ids] })) ?? null };
   };
-  await untilSeen(cluster, Object.keys(counts), isEnlarged, options);
+  const all = Object.keys(wanted);
+  const batch = controllerBatch('Cannot add partitions to topic', all, async (target, names, attempt) => {
+    const request = { topics: names.map(requestOf), timeoutMs: brokerTimeout(attempt), validateOnly };
+    const { results } = await cluster.request(target, CreatePartitions, request, attempt);
+    return results.map((one) => ({ ...one, result: undefined }));
+  });
+  unwrap(await runBatch(cluster, batch, options), asVoid);
+  const hasGrown = (topic: Topic | undefined, name: string): boolean =>
+    (topic?.partitions.length ?? 0) >= requestOf(name).count;
+  if (!validateOnly) await awaitPropagation(cluster, all, hasGrown, options);
 }
 
 /**
- * Brokers hear of a change after the controller has answered for it. Whoever looks or writes next finds what was done,
- * as the broker that is asked now is the one that is asked then.
+ * Waits until the client's metadata shows a change. Brokers apply a change only after the controller has responded, so
+ * without this wait the caller's next request could miss it.
  */
-async function untilSeen(
+async function awaitPropagation(
   cluster: Cluster,
   names: readonly string[],
-  isSeen: (topic: Topic | undefined, name: string) => boolean,
-  { timeoutMs = seenMs, signal }: AdminOptions,
+  isApplied: (topic: Topic | undefined, name: string) => boolean,
+  { timeoutMs = propagationTimeoutMs, signal }: AdminOptions,
 ): Promise<void> {
   const { metadata, world } = cluster;
-  const patience = cluster.retryDeadline({ timeoutMs: Math.min(timeoutMs, seenMs), signal });
+  const deadline = cluster.retryDeadline({ timeoutMs: Math.min(timeoutMs, propagationTimeoutMs), signal });
   for (;;) {
     for (const name of names) metadata.invalidate(name);
     try {
-      await patience.until(within(world, patience.remainingMs, metadata.refresh(names)));
-      if (names.every((name) => isSeen(metadata.image.topics.get(name), name))) return;
-      patience.recordFailure(undefined);
+      await deadline.until(within(world, deadline.remainingMs, metadata.refresh(names)));
+      if (names.every((name) => isApplied(metadata.image.topics.get(name), name))) return;
+      deadline.recordFailure(undefined);
     } catch (error) {
-      // What was asked for is done, whether a broker can tell now or not.
-      patience.recordFailure(error);
+      // The change is committed, so a failed metadata request must not fail the operation.
+      deadline.recordFailure(error);
     }
-    if (!(await patience.backOff())) return;
+    if (!(await deadline.backOff())) return;
   }
 }
 
@@ -161,32 +194,50 @@ export async function listTopics(
   { internal = false, ...options }: ListTopicsOptions,
 ): Promise<string[]> {
   const request = { topics: null, allowAutoTopicCreation: false };
-  const answer = await cluster.request(routeTo.anyBroker, Metadata, request, { ...options, ...asItIs });
-  const wanted = answer.topics.filter(({ isInternal }) => internal || !isInternal);
+  const response = await cluster.request(routeTo.anyBroker, Metadata, request, { ...options, ...acceptErrorCodes });
+  const wanted = response.topics.filter(({ isInternal }) => internal || !isInternal);
   return wanted.flatMap(({ name }) => name ?? []).toSorted();
 }
 
 export async function describeTopics(
   cluster: Cluster,
-  names: readonly string[],
+  all: readonly string[],
   options: AdminOptions,
 ): Promise<Record<string, Topic>> {
-  return await forEachItem(
-    cluster,
-    {
-      what: 'Cannot describe topic',
-      names,
-      ask: async (left, rest) => {
-        const topics = left.map((name) => ({ name, topicId: zeroUuid }));
-        const request = { topics, allowAutoTopicCreation: false };
-        const answer = await cluster.request(routeTo.anyBroker, Metadata, request, { ...rest, ...asItIs });
-        const image = new ClusterImage();
-        image.update(answer);
-        return answer.topics.map(({ name, errorCode }) => {
-          return { name: name ?? '', errorCode, result: image.topics.get(name ?? '') as Topic };
-        });
-      },
-    },
-    options,
-  );
+  const batch = controllerBatch('Cannot describe topic', all, async (target, names, attempt) => {
+    const request = { topics: names.map((name) => ({ name, topicId: zeroUuid })), allowAutoTopicCreation: false };
+    const response = await cluster.request(target, Metadata, request, attempt);
+    const image = new ClusterImage();
+    image.update(response);
+    return response.topics.map(({ name, errorCode }) => {
+      return { name: name ?? '', errorCode, result: image.topics.get(name ?? '') as Topic };
+    });
+  });
+  return unwrap(await runBatch(cluster, { ...batch, targetOf: () => routeTo.anyBroker }, options), asRecord);
+}
+
+export async function describeTopicPartitions(
+  cluster: Cluster,
+  names: readonly string[],
+  options: AdminOptions,
+): Promise<Record<string, TopicDescription>> {
+  type Page = ResponseOf<typeof DescribeTopicPartitions>;
+  const found = new Map<string, ItemResponse<TopicDescription>>();
+  let cursor: Page['nextCursor'] = null;
+  do {
+    const request = { topics: names.map((name) => ({ name })), cursor };
+    const attempt = { ...options, ...acceptErrorCodes };
+    const page: Page = await cluster.request(routeTo.anyBroker, DescribeTopicPartitions, request, attempt);
+    for (const { errorCode, topicId, isInternal, ...topic } of page.topics) {
+      const name = topic.name ?? '';
+      const added = topic.partitions.map(({ errorCode: _, partitionIndex, replicaNodes, isrNodes, ...rest }) => {
+        return { partition: partitionIndex, replicas: replicaNodes, inSyncReplicas: isrNodes, ...rest };
+      });
+      // A topic with many partitions spans several pages.
+      const partitions = [...(found.get(name)?.result.partitions ?? []), ...added];
+      found.set(name, { name, errorCode, result: { name, topicId, isInternal, partitions } });
+    }
+    cursor = page.nextCursor;
+  } while (cursor !== null);
+  return unwrap(outcomeOf('Cannot describe topic', [...found.values()]), asRecord);
 }

@@ -1,6 +1,6 @@
 /**
- * Transactions, as their coordinators and the partitions know them (KIP-664). One hangs when it is open in a partition
- * and no coordinator knows it: readers of committed data wait there until it is aborted by hand.
+ * Inspects and aborts transactions (KIP-664). A transaction is hanging if it is open in a partition but unknown to its
+ * coordinator. It blocks `read_committed` consumers of that partition until an operator aborts it.
  */
 import type { TopicPartition } from '@tidelog/core';
 import {
@@ -13,79 +13,111 @@ import {
   type ResponseOf,
 } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { routeTo } from '../cluster/target.ts';
+import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
-import { askBrokers } from './brokers.ts';
-import { forEachItem, oneByOne, resultsOf, type AdminOptions } from './items.ts';
-import { nameOf, nested, type PartitionsByTopic } from './partitions.ts';
+import { asList, asRecord, asVoid, runBatch, unwrap, type AdminOptions, type Batch } from './items.ts';
+import {
+  asNested,
+  groupByTopic,
+  leaderOf,
+  partitionName,
+  partitionResponses,
+  topicPartitions,
+  type ByPartition,
+  type PartitionsByTopic,
+} from './partitions.ts';
+import { liveBrokerIds } from './routing.ts';
 
+/** Options for `Admin.listTransactions`. A transaction must match all filters that are set. */
 export interface ListTransactionsOptions extends AdminOptions {
-  /** Ongoing, PrepareCommit, CompleteAbort and so on. */
+  /** Lists only transactions in these states, such as `Ongoing`, `PrepareCommit` or `CompleteAbort`. */
   readonly states?: readonly string[] | undefined;
+  /** Lists only transactions of these producer IDs. */
   readonly producerIds?: readonly number[] | undefined;
-  /** Only those that are open for longer. */
+  /** Lists only transactions that have been open for longer than this many milliseconds. */
   readonly openForMs?: number | undefined;
-  /** A regular expression for the whole transactional id. */
+  /** A regular expression that the whole transactional ID must match. */
   readonly pattern?: string | undefined;
 }
 
+/** Options for `Admin.describeProducers`. */
 export interface DescribeProducersOptions extends AdminOptions {
-  /** Asks this replica for what it knows, instead of the leaders. */
+  /**
+   * The broker whose replicas to query.
+   * @defaultValue the leader of each partition
+   */
   readonly brokerId?: number | undefined;
 }
 
-export interface ListedTransaction {
+/** A transaction as returned by `Admin.listTransactions`. */
+export interface TransactionListing {
   readonly transactionalId: string;
   readonly producerId: number;
+  /** The transaction state, such as `Ongoing` or `CompleteCommit`. */
   readonly state: string;
-  /** The broker that ends it. */
+  /** The node ID of the transaction coordinator. */
   readonly coordinatorId: number;
 }
 
+/** The coordinator's state of a transactional ID. */
 export interface TransactionDescription {
+  /** The transaction state, such as `Ongoing` or `CompleteCommit`. */
   readonly state: string;
   readonly producerId: number;
   readonly producerEpoch: number;
+  /** The producer's `transaction.timeout.ms`. */
   readonly timeoutMs: number;
-  /** Null when none is open. */
+  /** The start time of the transaction, or `null` if none is open. */
   readonly startedAt: Date | null;
-  /** What it has written to. */
+  /** The partitions that have been added to the transaction. */
   readonly partitions: PartitionsByTopic;
 }
 
-/** What a partition remembers of one that has written to it. */
-export interface ActiveProducer {
+/** A partition's state for one idempotent or transactional producer. */
+export interface ProducerState {
   readonly producerId: number;
   readonly producerEpoch: number;
+  /** The coordinator epoch of the producer's last transaction marker in the partition, or -1 if there is none. */
   readonly coordinatorEpoch: number;
+  /** The sequence number of the producer's last record. */
   readonly lastSequence: number;
+  /** The timestamp of the producer's last write, or `null` if it is unknown. */
   readonly lastWrittenAt: Date | null;
-  /** Where its open transaction begins; null when it has none here. */
+  /** The first offset of the producer's open transaction in the partition, or `null` if it has none. */
   readonly openSinceOffset: number | null;
 }
 
-export type HangingTransaction = TopicPartition &
-  Pick<ActiveProducer, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>;
+/** Identifies the transaction to abort in one partition. Take the producer fields from `Admin.describeProducers`. */
+export type AbortTransactionSpec = TopicPartition &
+  Pick<ProducerState, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>;
 
-/** Every broker knows the transactions that it coordinates. */
 export async function listTransactions(
   cluster: Cluster,
-  options: ListTransactionsOptions,
-): Promise<ListedTransaction[]> {
-  const { states = [], producerIds = [], openForMs, pattern = null, ...times } = options;
+  { states = [], producerIds = [], openForMs, pattern, ...options }: ListTransactionsOptions,
+): Promise<TransactionListing[]> {
   const request = {
     stateFilters: [...states],
     producerIdFilters: [...producerIds],
-    transactionalIdPattern: pattern,
+    transactionalIdPattern: pattern ?? null,
     ...(openForMs === undefined ? {} : { durationFilter: openForMs }),
   };
-  const ask = async (coordinatorId: number): Promise<ListedTransaction[]> => {
-    const answer = await cluster.request(routeTo.broker(coordinatorId), ListTransactions, request, times);
-    throwIfError(`Broker ${coordinatorId} cannot list its transactions`, answer.errorCode);
-    return answer.transactionStates.map(({ transactionState: state, ...one }) => ({ ...one, state, coordinatorId }));
+  const send = async (broker: RequestTarget, [coordinatorId = -1]: number[], attempt: AdminOptions) => {
+    const { errorCode, transactionStates } = await cluster.request(broker, ListTransactions, request, attempt);
+    const result = transactionStates.map(({ transactionState: state, ...one }) => ({ ...one, state, coordinatorId }));
+    return [{ name: String(coordinatorId), errorCode, result }];
   };
-  const lists = Object.values(await askBrokers(cluster, ask, times));
-  return lists.flat().toSorted((one, other) => (one.transactionalId < other.transactionalId ? -1 : 1));
+  const items = await liveBrokerIds(cluster, options);
+  const action = 'Cannot list the transactions of broker';
+  const batch = { action, items, nameOf: String, targetOf: routeTo.broker, send };
+  return unwrap(await runBatch(cluster, batch, options), (lists) => {
+    return asList(lists)
+      .flat()
+      .toSorted((one, other) => (one.transactionalId < other.transactionalId ? -1 : 1));
+  });
+}
+
+function idBatch<T>(action: string, items: readonly string[], send: Batch<string, T>['send']): Batch<string, T> {
+  return { action, items, nameOf: String, targetOf: routeTo.transactionCoordinator, send };
 }
 
 export async function describeTransactions(
@@ -93,102 +125,83 @@ export async function describeTransactions(
   ids: readonly string[],
   options: AdminOptions,
 ): Promise<Record<string, TransactionDescription>> {
-  const ask = oneByOne(async (id, left) => {
-    const request = { transactionalIds: [id] };
-    const { transactionStates } = await cluster.request(
-      routeTo.transactionCoordinator(id),
-      DescribeTransactions,
-      request,
-      left,
-    );
-    return transactionStates.map((one) => ({ name: id, errorCode: one.errorCode, result: descriptionOf(one) }));
+  const batch = idBatch('Cannot describe transaction', ids, async (coordinator, transactionalIds, attempt) => {
+    const response = await cluster.request(coordinator, DescribeTransactions, { transactionalIds }, attempt);
+    return response.transactionStates.map((one) => ({ ...one, name: one.transactionalId, result: descriptionOf(one) }));
   });
-  return await forEachItem(cluster, { what: 'Cannot describe transaction', names: ids, ask }, options);
+  return unwrap(await runBatch(cluster, batch, options), asRecord);
 }
 
-/** Whoever takes a transactional id fences its producer, and what that had open is aborted. */
+/** InitProducerId bumps the producer epoch and aborts the open transaction. It takes one transactional ID at a time. */
 export async function fenceProducers(cluster: Cluster, ids: readonly string[], options: AdminOptions): Promise<void> {
-  const ask = oneByOne(async (transactionalId, left) => {
-    const request = { transactionalId, transactionTimeoutMs: 60_000 };
-    const { errorCode } = await cluster.request(
-      routeTo.transactionCoordinator(transactionalId),
-      InitProducerId,
-      request,
-      left,
-    );
-    return [{ name: transactionalId, errorCode, result: undefined }];
+  const batch = idBatch('Cannot fence the producer of', ids, async (coordinator, transactionalIds, attempt) => {
+    const responses = transactionalIds.map(async (transactionalId) => {
+      const request = { transactionalId, transactionTimeoutMs: 60_000 };
+      const { errorCode } = await cluster.request(coordinator, InitProducerId, request, attempt);
+      return { name: transactionalId, errorCode, result: undefined };
+    });
+    return await Promise.all(responses);
   });
-  await forEachItem(cluster, { what: 'Cannot fence the producer of', names: ids, ask }, options);
+  unwrap(await runBatch(cluster, batch, options), asVoid);
 }
 
 export async function describeProducers(
   cluster: Cluster,
   wanted: PartitionsByTopic,
   { brokerId, ...options }: DescribeProducersOptions,
-): Promise<Record<string, Record<number, ActiveProducer[]>>> {
-  const places = Object.entries(wanted).flatMap(([topic, of]) => of.map((partition) => ({ topic, partition })));
-  const asked = places.map(async ({ topic, partition }) => {
-    const request = { topics: [{ name: topic, partitionIndexes: [partition] }] };
-    const target = brokerId === undefined ? routeTo.leader(topic, partition) : routeTo.broker(brokerId);
-    const answer = await cluster.request(target, DescribeProducers, request, options);
-    return answer.topics.flatMap(({ partitions }) =>
-      partitions.map(({ activeProducers, errorCode, errorMessage }) => {
-        const result = { topic, partition, value: activeProducers.map(producerOf) };
-        return { name: nameOf(result), errorCode, errorMessage, result };
-      }),
-    );
-  });
-  const answers = (await Promise.all(asked)).flat();
-  return nested(Object.values(resultsOf('Cannot describe the producers of', answers)));
+): Promise<ByPartition<ProducerState[]>> {
+  const send = async (broker: RequestTarget, items: TopicPartition[], attempt: AdminOptions) => {
+    const topics = groupByTopic(items, ({ partition }) => partition).map(({ name, partitions }) => {
+      return { name, partitionIndexes: partitions };
+    });
+    const response = await cluster.request(broker, DescribeProducers, { topics }, attempt);
+    return partitionResponses(response.topics, ({ activeProducers }) => activeProducers.map(producerOf));
+  };
+  const targetOf = brokerId === undefined ? leaderOf : () => routeTo.broker(brokerId);
+  const items = topicPartitions(wanted);
+  const batch = { action: 'Cannot describe the producers of', items, nameOf: partitionName, targetOf, send };
+  return unwrap(await runBatch(cluster, batch, options), asNested);
 }
 
 export async function abortTransaction(
   cluster: Cluster,
-  hanging: HangingTransaction,
+  spec: AbortTransactionSpec,
   options: AdminOptions,
 ): Promise<void> {
-  const { topic, partition, producerId, producerEpoch } = hanging;
+  const { topic, partition, producerId, producerEpoch } = spec;
   const marker = {
     producerId,
     producerEpoch,
-    // A partition that has never had a marker of this producer does not know of an epoch.
-    coordinatorEpoch: Math.max(0, hanging.coordinatorEpoch),
+    // The coordinator epoch is -1 if the partition has never had a marker from this producer.
+    coordinatorEpoch: Math.max(0, spec.coordinatorEpoch),
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],
   };
-  const answer = await cluster.request(
-    routeTo.leader(topic, partition),
-    WriteTxnMarkers,
-    { markers: [marker] },
-    options,
-  );
-  const errorCode = answer.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-  throwIfError(`Cannot abort the transaction in ${nameOf(hanging)}`, errorCode);
+  const response = await cluster.request(leaderOf(spec), WriteTxnMarkers, { markers: [marker] }, options);
+  const errorCode = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+  throwIfError(`Cannot abort the transaction in ${partitionName(spec)}`, errorCode);
 }
 
-type AnsweredTransaction = ResponseOf<typeof DescribeTransactions>['transactionStates'][number];
+type WireTransaction = ResponseOf<typeof DescribeTransactions>['transactionStates'][number];
 
-function descriptionOf(answered: AnsweredTransaction): TransactionDescription {
-  const { producerId, producerEpoch, topics } = answered;
+function descriptionOf(transaction: WireTransaction): TransactionDescription {
+  const { producerId, producerEpoch, topics } = transaction;
   return {
-    state: answered.transactionState,
+    state: transaction.transactionState,
     producerId,
     producerEpoch,
-    timeoutMs: answered.transactionTimeoutMs,
-    startedAt: dateOf(answered.transactionStartTimeMs),
+    timeoutMs: transaction.transactionTimeoutMs,
+    startedAt: dateOf(transaction.transactionStartTimeMs),
     partitions: Object.fromEntries(topics.map(({ topic, partitions }) => [topic, partitions])),
   };
 }
 
-type AnsweredPartition = ResponseOf<typeof DescribeProducers>['topics'][number]['partitions'][number];
+type WirePartition = ResponseOf<typeof DescribeProducers>['topics'][number]['partitions'][number];
 
-function producerOf({
-  lastTimestamp,
-  currentTxnStartOffset,
-  ...same
-}: AnsweredPartition['activeProducers'][number]): ActiveProducer {
+function producerOf(producer: WirePartition['activeProducers'][number]): ProducerState {
+  const { lastTimestamp, currentTxnStartOffset, ...rest } = producer;
   const openSinceOffset = currentTxnStartOffset < 0 ? null : currentTxnStartOffset;
-  return { ...same, lastWrittenAt: dateOf(lastTimestamp), openSinceOffset };
+  return { ...rest, lastWrittenAt: dateOf(lastTimestamp), openSinceOffset };
 }
 
 const dateOf = (timestamp: number): Date | null => (timestamp < 0 ? null : new Date(timestamp));

@@ -1,4 +1,7 @@
-/** Users who log in by SCRAM. The cluster gets a salted password, of which it keeps what checks a login (KIP-554). */
+/**
+ * Manages SCRAM credentials (KIP-554). The client sends only the salted password, from which the cluster derives the
+ * keys it stores.
+ */
 import { AlterUserScramCredentials, DescribeUserScramCredentials, ErrorCode } from '@tidelog/protocol';
 import {
   saltedPassword,
@@ -10,25 +13,33 @@ import {
 } from '@tidelog/security/sasl';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
-import { throwIfError, brokerError } from '../kafka-error.ts';
-import type { AdminOptions } from './items.ts';
+import { throwIfError } from '../kafka-error.ts';
+import { asVoid, outcomeOf, unwrap, type AdminOptions } from './items.ts';
 
+/** A user and the SCRAM mechanisms that it has credentials for. */
 export interface ScramUser {
   readonly user: string;
   readonly credentials: readonly { readonly mechanism: ScramMechanism; readonly iterations: number }[];
 }
 
-export interface NewPassword {
+/** A SCRAM password to set. */
+export interface NewScramCredential {
   readonly password: string;
-  /** Default: SCRAM-SHA-512. Other mechanisms of the user stay as they are. */
+  /**
+   * The mechanism that the password is for. The user's credentials for other mechanisms are unchanged.
+   * @defaultValue `'SCRAM-SHA-512'`
+   */
   readonly mechanism?: ScramMechanism | undefined;
-  /** What a guess costs, 4,096 to 16,384; default 4,096. */
+  /**
+   * The PBKDF2 iteration count, from 4,096 to 16,384.
+   * @defaultValue 4096
+   */
   readonly iterations?: number | undefined;
 }
 
-export async function listScramUsers(cluster: Cluster, options: AdminOptions): Promise<ScramUser[]> {
+export async function describeUserScramCredentials(cluster: Cluster, options: AdminOptions): Promise<ScramUser[]> {
   const response = await cluster.request(routeTo.anyBroker, DescribeUserScramCredentials, { users: null }, options);
-  throwIfError('Cannot list users', response.errorCode, response.errorMessage);
+  throwIfError('Cannot describe the SCRAM credentials', response.errorCode, response.errorMessage);
   return response.results
     .map(({ user, credentialInfos }) => ({
       user,
@@ -40,30 +51,34 @@ export async function listScramUsers(cluster: Cluster, options: AdminOptions): P
     .sort((one, other) => (one.user < other.user ? -1 : 1));
 }
 
-export async function setScramPassword(
+export async function alterUserScramCredentials(
   cluster: Cluster,
-  wanted: NewPassword & { readonly user: string },
+  changes: Readonly<Record<string, NewScramCredential | null>>,
   options: AdminOptions,
 ): Promise<void> {
-  const { user: name, password, mechanism = 'SCRAM-SHA-512', iterations = storedIterations.min } = wanted;
-  const salting = { salt: cluster.world.random.bytes(20), iterations };
+  const entries = Object.entries(changes);
+  const deleted = entries.flatMap(([user, credential]) => (credential === null ? [user] : []));
+  const existing = deleted.length === 0 ? [] : await describeUserScramCredentials(cluster, options);
+  const deletions = existing
+    .filter(({ user }) => deleted.includes(user))
+    .flatMap(({ user: name, credentials }) =>
+      credentials.map((one) => ({ name, mechanism: scramNumbers[one.mechanism] })),
+    );
+  const upsertions = await Promise.all(
+    entries.flatMap(([name, credential]) => (credential === null ? [] : [upsertionOf(cluster, name, credential)])),
+  );
+  const request = { deletions, upsertions };
+  const { results } = await cluster.request(routeTo.controller, AlterUserScramCredentials, request, options);
+  const unknown = deleted
+    .filter((name) => !existing.some(({ user }) => user === name))
+    .map((user) => ({ user, errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage: 'the user has no credentials' }));
+  const responses = [...results, ...unknown].map((one) => ({ ...one, name: one.user, result: undefined }));
+  unwrap(outcomeOf('Cannot alter the SCRAM credentials of user', responses), asVoid);
+}
+
+async function upsertionOf({ world }: Cluster, name: string, credential: NewScramCredential) {
+  const { password, mechanism = 'SCRAM-SHA-512', iterations = storedIterations.min } = credential;
+  const salting = { salt: world.random.bytes(20), iterations };
   const salted = await saltedPassword(scramHashes[mechanism], password, salting);
-  const upsertion = { name, mechanism: scramNumbers[mechanism], saltedPassword: salted, ...salting };
-  await alter(cluster, { deletions: [], upsertions: [upsertion] }, options);
-}
-
-export async function deleteScramUser(cluster: Cluster, user: string, options: AdminOptions): Promise<void> {
-  const found = (await listScramUsers(cluster, options)).find((one) => one.user === user);
-  if (found === undefined) throw brokerError(`No user ${user}`, ErrorCode.RESOURCE_NOT_FOUND);
-  const deletions = found.credentials.map(({ mechanism }) => ({ name: user, mechanism: scramNumbers[mechanism] }));
-  await alter(cluster, { deletions, upsertions: [] }, options);
-}
-
-type Changes = Parameters<typeof AlterUserScramCredentials.request.encode>[0];
-
-async function alter(cluster: Cluster, changes: Changes, options: AdminOptions): Promise<void> {
-  const { results } = await cluster.request(routeTo.controller, AlterUserScramCredentials, changes, options);
-  for (const { user, errorCode, errorMessage } of results) {
-    throwIfError(`Cannot change user ${user}`, errorCode, errorMessage);
-  }
+  return { name, mechanism: scramNumbers[mechanism], saltedPassword: salted, ...salting };
 }

@@ -60,6 +60,13 @@ export interface RequestOptions extends RequestOnceOptions {
   readonly retryOn?: ((errorCode: number) => boolean) | undefined;
   /** An attempt has failed, which may have had its effect all the same, and another one follows. */
   readonly onRetry?: (() => void) | undefined;
+  /** `false` makes a single attempt and reports its error instead of `TIMED_OUT`. */
+  readonly retry?: boolean | undefined;
+}
+
+interface ConnectOptions extends Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'> {
+  /** Topics whose metadata the same request also refreshes. */
+  readonly topics?: readonly string[] | undefined;
 }
 
 export interface TopicMetadataOptions {
@@ -173,11 +180,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Asks who the brokers are, until one of them says so. */
-  async connect(options: Pick<RequestOptions, 'timeoutMs' | 'signal'> = {}): Promise<void> {
+  async connect({ topics = [], ...options }: ConnectOptions = {}): Promise<void> {
     const patience = this.retryDeadline(options);
     for (;;) {
       try {
-        return await patience.until(this.metadata.refresh([]));
+        return await patience.until(this.metadata.refresh(topics));
       } catch (error) {
         patience.signal?.throwIfAborted();
         const failure = this.#explain(error);
@@ -219,10 +226,11 @@ export class Cluster implements AsyncDisposable {
   retryDeadline({
     timeoutMs,
     signal,
-  }: { timeoutMs?: Millis | undefined; signal?: AbortSignal | undefined } = {}): RetryDeadline {
+    retry,
+  }: Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'> = {}): RetryDeadline {
     const { world, retryBackoffMs: baseMs = 100, retryBackoffMaxMs: maxMs = 1000 } = this.#options;
     const wholeMs = timeoutMs ?? this.#options.timeoutMs ?? defaults.timeoutMs;
-    return new RetryDeadline({ world, timeoutMs: wholeMs, signal, backoff: { baseMs, maxMs } });
+    return new RetryDeadline({ world, timeoutMs: wholeMs, signal, retry, backoff: { baseMs, maxMs } });
   }
 
   /** Ends the connections that only one user has, or on which a broker holds back an answer nobody wants any more. */

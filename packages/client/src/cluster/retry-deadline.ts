@@ -11,6 +11,8 @@ export interface RetryDeadlineOptions {
   readonly timeoutMs: Millis;
   readonly signal?: AbortSignal | undefined;
   readonly backoff: Backoff;
+  /** `false` allows a single attempt. */
+  readonly retry?: boolean | undefined;
 }
 
 export class RetryDeadline {
@@ -41,7 +43,7 @@ export class RetryDeadline {
   async backOff(): Promise<boolean> {
     const { world, backoff } = this.#options;
     const waitMs = backoffMs(this.#failures, backoff, () => world.random.next());
-    if (waitMs >= this.remainingMs) return false;
+    if (waitMs >= this.remainingMs || this.#options.retry === false) return false;
     await this.sleep(waitMs);
     return true;
   }
@@ -57,7 +59,8 @@ export class RetryDeadline {
   }
 
   timedOut(what: string): KafkaError {
-    const { timeoutMs } = this.#options;
+    const { timeoutMs, retry } = this.#options;
+    if (retry === false && this.#lastFailure instanceof KafkaError) return this.#lastFailure;
     const last = this.#lastFailure instanceof Error ? `: ${this.#lastFailure.message}` : '';
     return new KafkaError('TIMED_OUT', `${what} did not succeed within ${Math.round(timeoutMs)} ms${last}`, {
       cause: this.#lastFailure,

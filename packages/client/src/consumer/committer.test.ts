@@ -86,7 +86,7 @@ test('a commit that has waited while its partition was lost does not take the gr
   for await (const _ of consumer) break;
   const [first, second] = [1, 0].map((offset) => consumer.commit([{ topic: 'queued', partition: 0, offset }]));
   await cluster.answered.promise;
-  await admin.removeGroupMembers(group);
+  await admin.removeMembersFromConsumerGroup(group);
   await expect.poll(() => assigned).toBe(2);
   cluster.released.resolve();
   await first;

@@ -40,7 +40,7 @@ test('a partition that is lost while it is given up is read when it comes back',
   const other = kafka.consumer(options);
   const otherRun = other.run(() => undefined);
   await revoking.promise;
-  await kafka.admin.removeGroupMembers(topic);
+  await kafka.admin.removeMembersFromConsumerGroup(topic);
   await lost.promise;
   await other.close();
   await otherRun;
@@ -67,7 +67,7 @@ test('a partition that is paused stays so when it was lost and comes back', asyn
   const seen: number[] = [];
   const run = consumer.run(({ partition }) => void seen.push(partition));
   await expect.poll(() => consumer.assignment).toEqual(both(topic));
-  await kafka.admin.removeGroupMembers(topic);
+  await kafka.admin.removeMembersFromConsumerGroup(topic);
   await lost.promise;
   for (const partition of [0, 1]) await kafka.producer().send(topic, { partition, value: 'x' });
   await expect.poll(() => seen).toEqual([1]);
@@ -123,7 +123,7 @@ test.each(['run', 'runBatches'] as const)('%s goes on where a handler fails at w
   let calls = 0;
   const handle = async (): Promise<void> => {
     if (calls++ > 0) return abort.abort();
-    await kafka.admin.removeGroupMembers(name);
+    await kafka.admin.removeMembersFromConsumerGroup(name);
     await lost.promise;
     await consumer.commit([{ topic: name, partition: 0, offset: 1 }]);
   };

@@ -72,7 +72,7 @@ test('a position that was reset and then chosen is found again where the group s
     'chosen',
     ['a', 'b', 'c'].map((value) => ({ value })),
   );
-  await admin.resetOffsets('chooser', { chosen: { 0: 2 } });
+  await admin.alterConsumerGroupOffsets('chooser', { chosen: { 0: 2 } });
   const feed = new PartitionBuffer(topic('chosen', { value: string }), 0, 0);
   const feeds = new Feeds();
   feeds.add([feed]);

@@ -420,7 +420,7 @@ test('where a commit was lost and the offset of the group is gone, reading goes 
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ expired: {} });
   await kafka.producer().send('expired', { value: 'old' });
-  await kafka.admin.resetOffsets('expired', { expired: { 0: 0 } });
+  await kafka.admin.alterConsumerGroupOffsets('expired', { expired: { 0: 0 } });
   await kafka.admin.deleteRecords({ expired: { 0: 1 } });
   await using cluster = deafCluster();
   await using producer = new Producer(cluster, { transactionalId: 'expired' });
@@ -479,7 +479,7 @@ test.each([
   const name = `replay-${seeksAt}-${fault}`;
   await kafka.admin.createTopics({ [name]: { partitions: 1 }, [`${name}-out`]: {} });
   await kafka.producer().send(name, [{ value: 'a' }, { value: 'b' }]);
-  await kafka.admin.resetOffsets(name, { [name]: { 0: seeksAt === 'start' ? 2 : 1 } });
+  await kafka.admin.alterConsumerGroupOffsets(name, { [name]: { 0: seeksAt === 'start' ? 2 : 1 } });
   await using cluster = deafCluster();
   await using producer = new Producer(cluster, { transactionalId: name });
   const onAssigned = (): void => (seeksAt === 'start' ? consumer.seek(name, 0, 0) : undefined);

@@ -1,5 +1,5 @@
 /** The cluster in one answer: who is there, and whether every partition is well. */
-import { routeTo, type Cluster, type Partition, type Topic } from '@tidelog/client';
+import type { Kafka, Partition, Topic } from '@tidelog/client';
 import {
   isOffline,
   isUnderReplicated,
@@ -9,41 +9,38 @@ import {
   type Sight,
 } from '@tidelog/operations';
 import type { BrokerView, ClusterView, PartitionList } from '@tidelog/operations/views';
-import { DescribeCluster } from '@tidelog/protocol';
-import { activeController } from './quorum.ts';
 import type { AdminContext } from './route.ts';
 
 const shownTopics = 5;
 
 type Known = Pick<AdminContext, 'history' | 'findings' | 'drained'>;
 
-export async function readCluster(cluster: Cluster, known: Known, viewer: Sight): Promise<ClusterView> {
+export async function readCluster({ admin, cluster }: Kafka, known: Known, viewer: Sight): Promise<ClusterView> {
   const { history, findings } = known;
   const drained = known.drained();
   const [described, controllerId, disks] = await Promise.all([
-    cluster.request(routeTo.anyBroker, DescribeCluster, {
-      includeClusterAuthorizedOperations: false,
-      includeFencedBrokers: true,
-    }),
-    // While nobody leads, that is what there is to show.
-    activeController(cluster).catch(() => -1),
-    readLogDirs(cluster),
+    admin.describeCluster({ includeFencedBrokers: true }),
+    // DescribeCluster names an arbitrary broker as the controller, so get the active controller from the quorum.
+    admin.describeMetadataQuorum().then(
+      ({ leaderId }) => leaderId,
+      () => -1,
+    ),
+    readLogDirs(admin),
     cluster.metadata.refreshAll(),
   ]);
   const topics = [...cluster.metadata.image.topics.values()].filter(({ name }) => viewer.sees('TOPIC', name));
   const partitions = topics.flatMap((topic) => topic.partitions);
   const brokers = described.brokers
-    .map((broker) => ({ ...broker, ...countsOf(broker.brokerId, partitions, disks.get(broker.brokerId)) }))
-    .map(({ brokerId: nodeId, isFenced, host, port, rack, leaders, replicas, bytes, disk }): BrokerView => {
+    .map((broker) => ({ ...broker, ...countsOf(broker.nodeId, partitions, disks.get(broker.nodeId)) }))
+    .map(({ nodeId, isFenced, host, port, rack, leaders, replicas, bytes, disk }): BrokerView => {
       const state = isFenced ? 'down' : 'up';
       const since = history.changedAt(nodeId);
       const isDrained = drained.has(nodeId);
       return { nodeId, host, port, rack, state, since, isDrained, leaders, replicas, bytes, disk };
-    })
-    .toSorted((a, b) => a.nodeId - b.nodeId);
+    });
   const full = brokers.filter(({ disk }) => disk?.isNearlyFull === true);
   return {
-    clusterId: described.clusterId,
+    clusterId: described.clusterId ?? '',
     controllerId,
     brokers,
     topics: topics.length,

@@ -1,42 +1,35 @@
-/** Settings of topics and brokers: what they come to, where that is from, and what it would be otherwise. */
-import { throwIfError, routeTo, type Cluster, type ConfigResource } from '@tidelog/client';
+/** Builds the view of a topic's or broker's configuration: each value, its source, and the value that it overrides. */
+import type { Admin, ConfigEntry, ConfigSource } from '@tidelog/client';
 import type { ConfigView } from '@tidelog/operations/views';
-import { DescribeConfigs, type ResponseOf } from '@tidelog/protocol';
 
-type Entry = ResponseOf<typeof DescribeConfigs>['results'][number]['configs'][number];
-
-const sources = { 1: 'here', 2: 'broker', 3: 'cluster', 4: 'file' } as const;
-const types = ['', 'boolean', 'string', 'int', 'short', 'long', 'double', 'list', 'class', 'password'];
+const sources: Partial<Record<ConfigSource, ConfigView['source']>> = {
+  DYNAMIC_BROKER_CONFIG: 'broker',
+  DYNAMIC_DEFAULT_BROKER_CONFIG: 'cluster',
+  STATIC_BROKER_CONFIG: 'file',
+};
 
 export async function readConfigs(
-  cluster: Cluster,
-  resource: Extract<ConfigResource, { topic: string } | { broker: number | null }>,
+  admin: Admin,
+  resource: { readonly topic: string } | { readonly broker: number },
 ): Promise<ConfigView[]> {
-  const isTopic = 'topic' in resource;
-  const named = isTopic
-    ? { resourceType: 2, resourceName: resource.topic }
-    : { resourceType: 4, resourceName: String(resource.broker) };
-  const resources = [{ ...named, configurationKeys: null }];
-  const request = { resources, includeSynonyms: true, includeDocumentation: true };
-  const target = isTopic ? routeTo.anyBroker : routeTo.broker(resource.broker ?? -1);
-  const { results } = await cluster.request(target, DescribeConfigs, request);
-  const { errorCode = 0, errorMessage, configs = [] } = results[0] ?? {};
-  throwIfError(`Cannot read the settings of ${named.resourceName}`, errorCode, errorMessage);
-  return configs.map((entry) => viewOf(entry, isTopic ? 1 : 2)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const entries = await admin.describeConfig(resource, { includeSynonyms: true, includeDocumentation: true });
+  const ownSource = 'topic' in resource ? 'DYNAMIC_TOPIC_CONFIG' : 'DYNAMIC_BROKER_CONFIG';
+  return Object.entries(entries)
+    .map(([name, entry]) => viewOf(name, entry, ownSource))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** A topic has `retention.ms` from the brokers' `log.retention.hours`, which comes in hours. */
-function inMillis({ name, value }: Pick<Entry['synonyms'][number], 'name' | 'value'>): string | null {
+/** Converts an inherited value to milliseconds. For example, `retention.ms` may inherit from `log.retention.hours`. */
+function inMillis({ name, value }: ConfigEntry['synonyms'][number]): string | null {
   const unit = name.endsWith('.hours') ? 3_600_000 : name.endsWith('.minutes') ? 60_000 : undefined;
   return unit === undefined || !(Number(value) >= 0) ? value : String(Number(value) * unit);
 }
 
-function viewOf(entry: Entry, ownSource: number): ConfigView {
-  const { name, value, configSource, isSensitive, readOnly: isReadOnly, synonyms, configType, documentation } = entry;
-  const isOwn = configSource === ownSource;
+function viewOf(name: string, entry: ConfigEntry, ownSource: ConfigSource): ConfigView {
+  const { value, type, isSensitive, isReadOnly, synonyms, documentation } = entry;
+  const isOwn = entry.source === ownSource;
   const next = isOwn ? synonyms.find(({ source }) => source !== ownSource) : undefined;
   const inherited = isOwn ? (next === undefined ? null : inMillis(next)) : value;
-  const source = isOwn ? 'here' : (sources[configSource as keyof typeof sources] ?? 'default');
-  const type = types[configType] ?? '';
+  const source = isOwn ? 'here' : (sources[entry.source] ?? 'default');
   return { name, value, type, source, inherited, isReadOnly, isSensitive, documentation: documentation ?? '' };
 }

@@ -2,10 +2,10 @@
  * Rebalances of all groups, as their coordinators write them to __consumer_offsets: the last hour once somebody asks,
  * and then what comes, until nobody has asked for a while.
  */
-import type { Consumer, Kafka } from '@tidelog/client';
+import { partitionName, type Consumer, type Kafka } from '@tidelog/client';
 import { decodeGroupRecord } from '@tidelog/coordinator';
 import type { Timer } from '@tidelog/core';
-import { answersAt, latest, nameOf, offsetsAt, topicNow } from '@tidelog/operations';
+import { partitionsOfTopic, readOffsets, topicNow } from '@tidelog/operations';
 import type { ClusterEvent } from '../api/events.ts';
 import { Rebalances } from '../events/core/rebalances.ts';
 import { followRecords } from './records.ts';
@@ -51,19 +51,17 @@ export class GroupEvents {
   }
 
   async #follow(): Promise<Consumer> {
-    const { cluster } = this.#kafka;
-    const { partitions } = await topicNow(cluster, topic);
-    const all = partitions.map(({ partition }) => ({ topic, partition }));
+    const { admin, cluster } = this.#kafka;
+    const all = partitionsOfTopic(await topicNow(cluster, topic));
     const [since, ends] = await Promise.all([
-      answersAt(cluster, all, Date.now() - lookBackMs),
-      offsetsAt(cluster, all, latest),
+      readOffsets(admin, all, new Date(Date.now() - lookBackMs)),
+      readOffsets(admin, all, 'latest'),
     ]);
     const starts = new Map(
       all.map((one) => {
-        const end = ends.get(nameOf(one)) ?? 0;
+        const end = ends.get(partitionName(one)) ?? 0;
         // A search that has failed does not say that nothing is so young: then only the number of records limits.
-        const found = since.get(nameOf(one)) ?? 0;
-        const first = found < 0 ? end : Math.max(found, end - mostLookedBack);
+        const first = Math.max(since.get(partitionName(one)) ?? 0, end - mostLookedBack);
         return [one.partition, this.#next.get(one.partition) ?? first];
       }),
     );

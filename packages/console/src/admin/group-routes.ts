@@ -1,9 +1,10 @@
 /** Consumer groups and their offsets. */
 import { KafkaError } from '@tidelog/client';
-import { readGroup, readGroups, resetOffsets } from '@tidelog/operations';
+import { readGroup, readGroups } from '@tidelog/operations';
 import { GroupHistory, GroupSummary, GroupView, MovedOffset, OffsetReset } from '@tidelog/operations/views';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
+import { resetOffsets } from './reset-offsets.ts';
 import { describe, nothingBack, type AdminContext } from './route.ts';
 
 interface OfGroup {
@@ -31,7 +32,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
     '/groups/:group',
     describe({ summary: 'Forgets a group that has no members', needs: 'DELETE GROUP', gives: nothingBack }),
     async ({ params }) => {
-      await kafka.admin.deleteGroups([params.group]);
+      await kafka.admin.deleteConsumerGroups([params.group]);
       return {};
     },
   );

@@ -11,8 +11,8 @@
  */
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { KafkaError, type Consumer, type Kafka, type Message } from '@tidelog/client';
-import { latest, nameOf, offsetsAt, topicNow } from '@tidelog/operations';
+import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
+import { readOffsets, topicNow } from '@tidelog/operations';
 import type { FastifyReply } from 'fastify';
 import type { Problem } from '../api/problem.ts';
 import type { LiveChoice } from '../api/records.ts';
@@ -74,11 +74,11 @@ export class LiveRecords {
     const named = partitions
       .filter(({ partition }) => chosen === undefined || partition === chosen)
       .map(({ partition }) => ({ topic, partition }));
-    const ends = await offsetsAt(this.#kafka.cluster, named, latest);
+    const ends = await readOffsets(this.#kafka.admin, named, 'latest');
     const last = placesIn(lastId);
     return new Map(
       named.map((one) => {
-        const end = ends.get(nameOf(one));
+        const end = ends.get(partitionName(one));
         const place = last.get(one.partition) ?? end ?? 0;
         return [one.partition, Math.min(place, end ?? place)];
       }),

@@ -1,49 +1,25 @@
-/** The metadata quorum: who leads it, and how far each member is. */
-import { throwIfError, routeTo, type Cluster } from '@tidelog/client';
+/** Builds the view of the metadata quorum: its leader and the replication lag of each member. */
+import type { Admin, QuorumMember as Member } from '@tidelog/client';
 import type { QuorumMember, QuorumView } from '@tidelog/operations/views';
-import { DescribeQuorum, ErrorCode, type ResponseOf } from '@tidelog/protocol';
 import { parseRejectedVotes } from '@tidelog/raft';
 
-type State = ResponseOf<typeof DescribeQuorum>['topics'][number]['partitions'][number];
-
-export async function readQuorum(cluster: Cluster): Promise<QuorumView> {
-  const described = await describeQuorum(cluster);
-  const { leaderId, leaderEpoch: epoch, highWatermark, currentVoters, observers, errorMessage } = described;
-  const end = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? highWatermark;
-  const memberOf =
-    (role: QuorumMember['role']) =>
-    ({ replicaId, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp }: State['currentVoters'][number]) => ({
-      nodeId: replicaId,
-      role: replicaId === leaderId ? 'leader' : role,
-      endOffset: logEndOffset,
-      behind: logEndOffset < 0 ? undefined : Math.max(0, end - logEndOffset),
-      lastFetch: lastFetchTimestamp < 0 ? undefined : lastFetchTimestamp,
-      lastCaughtUp: lastCaughtUpTimestamp < 0 ? undefined : lastCaughtUpTimestamp,
-    });
-  const members = [...currentVoters.map(memberOf('voter')), ...observers.map(memberOf('observer'))];
+export async function readQuorum(admin: Admin): Promise<QuorumView> {
+  const { leaderId, leaderEpoch, highWatermark, voters, observers, diagnostics } = await admin.describeMetadataQuorum();
+  const end = voters.find(({ nodeId }) => nodeId === leaderId)?.logEndOffset ?? highWatermark;
+  const viewOf = (member: Member, role: QuorumMember['role']): QuorumMember => ({
+    nodeId: member.nodeId,
+    role: member.nodeId === leaderId ? 'leader' : role,
+    endOffset: member.logEndOffset,
+    behind: member.logEndOffset < 0 ? undefined : Math.max(0, end - member.logEndOffset),
+    lastFetch: member.lastFetchAt?.getTime(),
+    lastCaughtUp: member.lastCaughtUpAt?.getTime(),
+  });
+  const members = [...voters.map((one) => viewOf(one, 'voter')), ...observers.map((one) => viewOf(one, 'observer'))];
   return {
     leaderId,
-    epoch,
+    epoch: leaderEpoch,
     highWatermark,
     members: members.toSorted((a, b) => a.nodeId - b.nodeId),
-    rejectedVotes: parseRejectedVotes(errorMessage).toSorted((a, b) => b.time - a.time),
+    rejectedVotes: parseRejectedVotes(diagnostics ?? null).toSorted((a, b) => b.time - a.time),
   };
-}
-
-/** DescribeCluster names any broker that forwards to the controller; the quorum knows the real one. */
-export async function activeController(cluster: Cluster): Promise<number> {
-  return (await describeQuorum(cluster)).leaderId;
-}
-
-async function describeQuorum(cluster: Cluster): Promise<State> {
-  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
-  const {
-    errorCode,
-    errorMessage,
-    topics: answered,
-  } = await cluster.request(routeTo.anyBroker, DescribeQuorum, { topics });
-  const state = answered[0]?.partitions[0];
-  const code = errorCode || (state?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-  throwIfError('Cannot ask the quorum', code, errorMessage ?? state?.errorMessage);
-  return state as State;
 }

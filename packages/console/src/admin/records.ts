@@ -2,8 +2,8 @@
  * Records for people to look at: a bounded number from a place on or the newest, all or those that fit, and a live view
  * that goes on. They are read as any consumer reads them, without a group.
  */
-import { KafkaError, type Consumer, type Kafka, type Message } from '@tidelog/client';
-import { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf, topicNow } from '@tidelog/operations';
+import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
+import { dateOf, readOffsets, topicNow } from '@tidelog/operations';
 import type { LiveChoice, RecordChoice, RecordPage, RecordView } from '../api/records.ts';
 import { recordView } from './record-view.ts';
 
@@ -122,29 +122,27 @@ interface Range {
 
 async function rangesOf(kafka: Kafka, wanted: RecordsWanted, isSearch: boolean): Promise<Range[]> {
   const { topic, partition: chosen, offset, time, limit } = wanted;
-  const { cluster } = kafka;
+  const { admin, cluster } = kafka;
   const { partitions } = await topicNow(cluster, topic);
   const all = partitions.filter(({ partition }) => chosen === undefined || partition === chosen);
   const named = all.map(({ partition }) => ({ topic, partition }));
   const [starts, ends, atTime] = await Promise.all([
-    offsetsAt(cluster, named, earliest),
-    offsetsAt(cluster, named, latest),
-    time === undefined ? undefined : answersAt(cluster, named, timestampOf(time)),
+    readOffsets(admin, named, 'earliest'),
+    readOffsets(admin, named, 'latest'),
+    time === undefined ? undefined : readOffsets(admin, named, dateOf(time)),
   ]);
   const share = (most: number): number => Math.ceil(most / Math.max(1, all.length));
   const count = isSearch ? share(mostSearched) : Math.min(limit, share(mostRecords));
   return named.map((one) => {
-    const [start, end] = [starts.get(nameOf(one)), ends.get(nameOf(one))];
+    const [start, end] = [starts.get(partitionName(one)), ends.get(partitionName(one))];
     // Without a leader: the other partitions are shown.
     if (start === undefined || end === undefined) return { ...one, from: 0, end: 0, count: 0, isWhole: false };
-    const found = offset ?? (atTime === undefined ? start : atTime.get(nameOf(one)));
+    const found = offset ?? (atTime === undefined ? start : atTime.get(partitionName(one)));
     if (found === undefined) {
-      const text = `The leader of ${nameOf(one)} could not search it by time: try again, or begin at an offset`;
+      const text = `The leader of ${partitionName(one)} could not search it by time: try again, or begin at an offset`;
       throw new KafkaError('LEADER_NOT_AVAILABLE', text, { retriable: true });
     }
-    // No record is that young: the end.
-    const first = found < 0 ? end : found;
-    const from = Math.min(end, Math.max(start, startsAtEnd(wanted) ? end - count : first));
+    const from = Math.min(end, Math.max(start, startsAtEnd(wanted) ? end - count : found));
     const isWhole = startsAtEnd(wanted) ? from === start : end - from <= count;
     return { partition: one.partition, from, end, count, isWhole };
   });

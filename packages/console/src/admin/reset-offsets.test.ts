@@ -1,9 +1,9 @@
 import { Kafka } from '@tidelog/client';
-import { resetOffsets } from '@tidelog/operations';
 import { allowAll } from '@tidelog/security';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { damageFirstSegment } from '../testing/damage.ts';
+import { resetOffsets } from './reset-offsets.ts';
 import { Viewer } from './viewer.ts';
 
 test('a reset to a time goes to the end only when the leader says that no record is so late', async () => {
@@ -22,5 +22,24 @@ test('a reset to a time goes to the end only when the leader says that no record
 
   damageFirstSegment(servers, 'orders-0');
   expect(await offsetFor(4000)).toBe(3);
-  await expect(offsetFor(2000)).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE' });
+  await expect(offsetFor(2000)).rejects.toMatchObject({
+    retriable: true,
+    message: expect.stringContaining('orders-0'),
+  });
+});
+
+test('a shift is rejected and commits nothing if the group has no committed offset for a partition', async () => {
+  await using servers = await createCluster();
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ orders: { partitions: 2 } });
+  const records = Array.from({ length: 100 }, (_, i) => ({ value: 'a', partition: i % 2 }));
+  await kafka.producer().send('orders', records);
+  await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 30 } });
+  const viewer = new Viewer({ authorizer: allowAll, principal: 'User:ANONYMOUS' }, '127.0.0.1');
+  const reset = { to: 'shift', shift: -10, dryRun: false } as const;
+  await expect(resetOffsets(kafka, { groupId: 'billing', reset }, viewer)).rejects.toMatchObject({
+    code: 'INVALID_REQUEST',
+    message: expect.stringContaining('orders-1: group billing has no committed offset'),
+  });
+  expect(await kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 30 } });
 });

@@ -71,7 +71,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
 
 function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
   const { kafka, traffic, viewerOf } = context;
-  const { cluster } = kafka;
+  const { admin } = kafka;
   app.get(
     '/cluster',
     describe({
@@ -79,7 +79,7 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
       needs: 'DESCRIBE CLUSTER',
       gives: ClusterView,
     }),
-    (request) => readCluster(cluster, context, viewerOf(request)),
+    (request) => readCluster(kafka, context, viewerOf(request)),
   );
   app.get<{ Querystring: EventChoice }>(
     '/events',
@@ -94,13 +94,13 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
   app.get(
     '/quorum',
     describe({ summary: 'Who leads the metadata quorum', needs: 'DESCRIBE CLUSTER', gives: QuorumView }),
-    () => readQuorum(cluster),
+    () => readQuorum(admin),
   );
   const directories = Type.Array(LogDirectory);
   app.get(
     '/log-dirs',
     describe({ summary: 'The log directories of all brokers', needs: 'DESCRIBE CLUSTER', gives: directories }),
-    () => readDirectories(cluster),
+    () => readDirectories(admin),
   );
   app.get(
     '/drains',
@@ -115,7 +115,7 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
   app.get<{ Params: { broker: string } }>(
     '/brokers/:broker/configs',
     describe({ summary: 'The settings of a broker', needs: 'DESCRIBE_CONFIGS CLUSTER', gives: configs }),
-    ({ params }) => readConfigs(cluster, { broker: brokerId(params.broker) }),
+    ({ params }) => readConfigs(admin, { broker: brokerId(params.broker) }),
   );
   app.patch<{ Params: { broker: string }; Body: ConfigChanges }>(
     '/brokers/:broker/configs',
@@ -127,8 +127,8 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
     }),
     async ({ params, body }) => {
       const broker = brokerId(params.broker);
-      await kafka.admin.alterConfig({ broker }, body);
-      return await readConfigs(cluster, { broker });
+      await admin.alterConfig({ broker }, body);
+      return await readConfigs(admin, { broker });
     },
   );
 }

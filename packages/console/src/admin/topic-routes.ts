@@ -1,5 +1,5 @@
 /** Topics and their settings. */
-import { createTopic, readTopic, readTopics, topicNow } from '@tidelog/operations';
+import { readTopic, readTopics, topicNow } from '@tidelog/operations';
 import {
   ConfigChanges,
   ConfigView,
@@ -22,20 +22,21 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   app.get(
     '/topics',
     describe({ summary: 'All topics', needs: 'nothing', gives: Type.Array(TopicSummary) }),
-    (request) => readTopics(cluster, viewerOf(request)),
+    (request) => readTopics(kafka, viewerOf(request)),
   );
   app.post<{ Body: NewTopic }>(
     '/topics',
     describe({ summary: 'Makes a topic', needs: 'CREATE TOPIC', body: NewTopic, gives: TopicView, status: 201 }),
     async ({ body }, reply) => {
-      await createTopic(cluster, body);
-      return reply.code(201).send(await readTopic(cluster, body.name));
+      const { name, configs: config, ...counts } = body;
+      await admin.createTopics({ [name]: { ...counts, config } });
+      return reply.code(201).send(await readTopic(kafka, name));
     },
   );
   app.get<OfTopic>(
     '/topics/:topic',
     describe({ summary: 'A topic with its partitions', needs: 'DESCRIBE TOPIC', gives: TopicView }),
-    ({ params }) => readTopic(cluster, params.topic),
+    ({ params }) => readTopic(kafka, params.topic),
   );
   app.delete<OfTopic>(
     '/topics/:topic',
@@ -50,14 +51,14 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
     describe({ summary: 'Adds partitions', needs: 'ALTER TOPIC', body: PartitionCount, gives: TopicView }),
     async ({ params, body }) => {
       await admin.createPartitions({ [params.topic]: body.count });
-      return await readTopic(cluster, params.topic);
+      return await readTopic(kafka, params.topic);
     },
   );
   const configs = Type.Array(ConfigView);
   app.get<OfTopic>(
     '/topics/:topic/configs',
     describe({ summary: 'The settings of a topic', needs: 'DESCRIBE_CONFIGS TOPIC', gives: configs }),
-    ({ params }) => readConfigs(cluster, params),
+    ({ params }) => readConfigs(admin, params),
   );
   app.patch<OfTopic & { Body: ConfigChanges }>(
     '/topics/:topic/configs',
@@ -70,7 +71,7 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
     async ({ params, body }) => {
       await topicNow(cluster, params.topic);
       await admin.alterConfig(params, body);
-      return await readConfigs(cluster, params);
+      return await readConfigs(admin, params);
     },
   );
 }

@@ -29,10 +29,10 @@ test('what groups read is told too, with how far behind they were', async () => 
   const producer = kafka.producer();
   const value = 'x'.repeat(1000);
   await Promise.all(Array.from({ length: 20 }, () => producer.send('read', { value })));
-  await kafka.admin.resetOffsets('slow', { read: 'earliest' });
+  await kafka.admin.alterConsumerGroupOffsets('slow', { read: 'earliest' });
   const lags = (): readonly number[] => traffic.groupHistory('slow', ownSight).lag;
   await expect.poll(lags, { timeout: 60_000 }).toContain(20);
-  await kafka.admin.resetOffsets('slow', { read: 'latest' });
+  await kafka.admin.alterConsumerGroupOffsets('slow', { read: 'latest' });
   await expect.poll(lags, { timeout: 60_000 }).toContain(0);
   const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
   const bytesPerRecord = (): number => {

@@ -2,17 +2,15 @@
  * How much is written and read, from where the logs end, how large they are and what groups commit, every few seconds
  * for as long as somebody looks and a while longer. Nobody who never opens the console pays for it.
  */
-import type { Cluster } from '@tidelog/client';
+import { partitionName, type Cluster } from '@tidelog/client';
 import type { Timer, TopicPartition } from '@tidelog/core';
 import {
-  earliest,
-  latest,
-  nameOf,
-  offsetsAt,
   ownSight,
+  partitionsOfTopic,
   readGroups,
   readLogDirs,
-  type LagReader,
+  readOffsets,
+  type GroupReader,
   type Sight,
 } from '@tidelog/operations';
 import type { GroupHistory, TrafficView } from '@tidelog/operations/views';
@@ -53,7 +51,7 @@ interface Rates {
 }
 
 export class Traffic {
-  readonly #reader: LagReader;
+  readonly #reader: GroupReader;
   readonly #cluster: Cluster;
   readonly #groups = new GroupLooks(shownLooks);
   readonly #intervalMs: number;
@@ -64,7 +62,7 @@ export class Traffic {
   #isClosed = false;
   #timer: Timer | undefined;
 
-  constructor(reader: LagReader, intervalMs = usualIntervalMs) {
+  constructor(reader: GroupReader, intervalMs = usualIntervalMs) {
     this.#reader = reader;
     this.#cluster = reader.kafka.cluster;
     this.#intervalMs = intervalMs;
@@ -139,10 +137,10 @@ export class Traffic {
   async #look(): Promise<void> {
     // Without them it is still known what is written.
     const groups = await readGroups(this.#reader, ownSight).catch(() => []);
-    const partitions = [...this.#cluster.metadata.image.topics.values()].flatMap((topic) =>
-      topic.partitions.map(({ partition }) => ({ topic: topic.name, partition })),
-    );
-    const [ends, disks] = await Promise.all([offsetsAt(this.#cluster, partitions, latest), readLogDirs(this.#cluster)]);
+    const { admin } = this.#reader.kafka;
+    await this.#cluster.metadata.refreshAll();
+    const partitions = [...this.#cluster.metadata.image.topics.values()].flatMap(partitionsOfTopic);
+    const [ends, disks] = await Promise.all([readOffsets(admin, partitions, 'latest'), readLogDirs(admin)]);
     const sizes = new Map<string, number>();
     for (const disk of disks.values()) {
       for (const [name, size] of disk.sizes) sizes.set(name, Math.max(size, sizes.get(name) ?? 0));
@@ -160,7 +158,7 @@ export class Traffic {
       return rate;
     };
     for (const partition of partitions) {
-      const name = nameOf(partition);
+      const name = partitionName(partition);
       const written = growth(before.ends, now.ends, name);
       if (written === 0) continue;
       const rate = rateOf(partition.topic);
@@ -182,9 +180,9 @@ export class Traffic {
 
   /** The mean size of the records that a topic has, in bytes. */
   async #recordSizes(partitions: readonly TopicPartition[], { ends, sizes }: Look): Promise<Map<string, number>> {
-    const starts = await offsetsAt(this.#cluster, partitions, earliest);
+    const starts = await readOffsets(this.#reader.kafka.admin, partitions, 'earliest');
     const sumOf = (all: readonly TopicPartition[], valueOf: (name: string) => number): number =>
-      all.reduce((sum, one) => sum + valueOf(nameOf(one)), 0);
+      all.reduce((sum, one) => sum + valueOf(partitionName(one)), 0);
     return new Map(
       Array.from(
         Map.groupBy(partitions, ({ topic }) => topic),

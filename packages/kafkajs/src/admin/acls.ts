@@ -1,9 +1,9 @@
 /** The admin client's access control lists, by kafkajs's numbers, which are the protocol's. */
-import { CreateAcls, DeleteAcls, DescribeAcls, routeTo } from '@tidelog/client';
+import { ErrorCode, type Acl as ClientAcl, type AclFilter as ClientAclFilter } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
-import { explaining, protocolError } from '../explain.ts';
+import { protocolError } from '../explain.ts';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../numbers.ts';
-import type { OpenClient } from './open-client.ts';
+import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
 export interface Acl {
   principal: string;
@@ -70,18 +70,24 @@ export function aclAdmin(open: OpenClient): AclAdmin {
         const isText = [one.principal, one.host, one.resourceName].every((text) => typeof text === 'string');
         requireThat(isText, 'Invalid ACL array: principal, host and resourceName have to be strings');
       }
-      const { cluster } = await open();
-      const { results } = await explaining(() => cluster.request(routeTo.anyBroker, CreateAcls, { creations: acl }));
-      checkAll(results);
+      const { admin } = await open();
+      await withProtocolErrors(admin.createAcls(acl.map((one) => toClientFilter(one) as ClientAcl)));
       return true;
     },
     async describeAcls(filter) {
       checkNumbers(filter);
-      const { cluster } = await open();
-      const answer = await explaining(() => cluster.request(routeTo.anyBroker, DescribeAcls, wireFilter(filter)));
-      checkAll([answer]);
-      const resources = answer.resources.map(({ patternType, ...resource }) => {
-        return { ...resource, resourcePatternType: patternType } as DescribeAclResource;
+      const { admin } = await open();
+      const found = (await withProtocolErrors(admin.describeAcls(toClientFilter(filter)))).map(fromClientAcl);
+      const byResource = Map.groupBy(
+        found,
+        (one) => `${one.resourceType} ${one.resourcePatternType} ${one.resourceName}`,
+      );
+      const resources = Array.from(byResource.values(), (entries) => {
+        const { resourceType, resourceName, resourcePatternType } = entries[0] as AclEntry;
+        const acls = entries.map(({ principal, host, operation, permissionType }) => {
+          return { principal, host, operation, permissionType };
+        });
+        return { resourceType, resourceName, resourcePatternType, acls };
       });
       return { throttleTime: 0, errorCode: 0, resources };
     },
@@ -89,17 +95,16 @@ export function aclAdmin(open: OpenClient): AclAdmin {
       requireList('ACL Filter', filters);
       requireThat(filters.length > 0, 'Empty ACL Filter array');
       for (const filter of filters) checkNumbers(filter);
-      const { cluster } = await open();
-      const request = { filters: filters.map(wireFilter) };
-      const { filterResults } = await explaining(() => cluster.request(routeTo.anyBroker, DeleteAcls, request));
-      checkAll(filterResults);
-      const filterResponses = filterResults.map(({ errorCode, errorMessage, matchingAcls }) => ({
-        errorCode,
-        errorMessage: errorMessage as string,
-        matchingAcls: matchingAcls.map(({ patternType, ...acl }) => {
-          return { ...acl, resourcePatternType: patternType } as MatchingAcl;
-        }),
-      }));
+      const { admin } = await open();
+      const success = { errorCode: 0, errorMessage: null as unknown as string };
+      const filterResponses: DeleteAclFilterResponses[] = [];
+      for (const filter of filters.map(toClientFilter)) {
+        const deleted = await withProtocolErrors(admin.deleteAcls(filter));
+        filterResponses.push({
+          ...success,
+          matchingAcls: deleted.map((acl) => ({ ...success, ...fromClientAcl(acl) })),
+        });
+      }
       return { throttleTime: 0, filterResponses };
     },
   };
@@ -112,19 +117,33 @@ function checkNumbers({ operation, permissionType, resourceType, resourcePattern
   requireNumberOf('resource type', AclResourceTypes, resourceType);
 }
 
-function wireFilter({ resourceType, resourcePatternType, operation, permissionType, ...texts }: AclFilter) {
-  return {
-    resourceTypeFilter: resourceType,
-    resourceNameFilter: texts.resourceName ?? null,
-    patternTypeFilter: resourcePatternType,
-    principalFilter: texts.principal ?? null,
-    hostFilter: texts.host ?? null,
-    operation,
-    permissionType,
+/** kafkajs's constants, completed with the values that Kafka has added since. */
+const resourceTypes = { ...AclResourceTypes, USER: 7 };
+const operations = { ...AclOperationTypes, CREATE_TOKENS: 13, DESCRIBE_TOKENS: 14, TWO_PHASE_COMMIT: 15 };
+
+/** The client uses the same names as kafkajs's constants. */
+function toClientFilter(filter: AclFilter): ClientAclFilter {
+  const nameOf = (names: Readonly<Record<string, number>>, code: number): string | undefined => {
+    if (code === 0) throw protocolError(ErrorCode.INVALID_REQUEST, 'An ACL or ACL filter must not contain UNKNOWN');
+    return Object.keys(names).find((name) => names[name] === code);
   };
+  return {
+    principal: filter.principal,
+    host: filter.host,
+    resourceName: filter.resourceName,
+    resourceType: nameOf(resourceTypes, filter.resourceType),
+    patternType: nameOf(ResourcePatternTypes, filter.resourcePatternType),
+    operation: nameOf(operations, filter.operation),
+    permission: nameOf(AclPermissionTypes, filter.permissionType),
+  } as ClientAclFilter;
 }
 
-function checkAll(answers: readonly { readonly errorCode: number; readonly errorMessage: string | null }[]): void {
-  const failed = answers.find(({ errorCode }) => errorCode !== 0);
-  if (failed !== undefined) throw protocolError(failed.errorCode, failed.errorMessage ?? 'The ACLs were rejected');
+function fromClientAcl({ resourceType, patternType, operation, permission, ...names }: ClientAcl): AclEntry {
+  return {
+    ...names,
+    resourceType: resourceTypes[resourceType] as AclResourceTypes,
+    resourcePatternType: ResourcePatternTypes[patternType],
+    operation: operations[operation] as AclOperationTypes,
+    permissionType: AclPermissionTypes[permission],
+  };
 }

@@ -1,9 +1,9 @@
 /** The admin client's configuration of topics and brokers. */
-import { AlterConfigs, DescribeConfigs, routeTo, type Kafka, type RequestTarget } from '@tidelog/client';
+import { configSources, ErrorCode, type ConfigEntry, type ConfigResource } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
-import { explaining, protocolError } from '../explain.ts';
+import { protocolError } from '../explain.ts';
 import { ConfigResourceTypes, ConfigSource } from '../numbers.ts';
-import type { OpenClient } from './open-client.ts';
+import { withProtocolErrors, type OpenClient } from './open-client.ts';
 import type { IResourceConfigEntry } from './topics.ts';
 
 export interface ResourceConfigQuery {
@@ -63,9 +63,16 @@ export function configAdmin(open: OpenClient): ConfigAdmin {
   return {
     async describeConfigs({ resources, includeSynonyms = false }) {
       checkResources(resources);
-      const kafka = await open();
-      const answers = resources.map((resource) => describeConfig(kafka, resource, includeSynonyms));
-      return { resources: (await Promise.all(answers)).flat(), throttleTime: 0 };
+      const { admin } = await open();
+      const described = await withProtocolErrors(admin.describeConfigs(resources.map(toResource), { includeSynonyms }));
+      const results = resources.map(({ type: resourceType, name: resourceName, configNames }, index) => {
+        const entries = Object.entries(described[index]?.entries ?? {});
+        const configEntries = entries
+          .filter(([name]) => !configNames?.length || configNames.includes(name))
+          .map(toConfigEntry);
+        return { errorCode: 0, errorMessage: null as unknown as string, resourceType, resourceName, configEntries };
+      });
+      return { resources: results, throttleTime: 0 };
     },
     async alterConfigs({ resources, validateOnly = false }) {
       checkResources(resources);
@@ -74,9 +81,16 @@ export function configAdmin(open: OpenClient): ConfigAdmin {
         const isText = configEntries.every(({ name, value }) => typeof name === 'string' && typeof value === 'string');
         requireThat(isText, `Invalid resource config value: ${JSON.stringify(configEntries)}`);
       }
-      const kafka = await open();
-      const answers = resources.map((resource) => alterConfig(kafka, resource, validateOnly));
-      return { resources: (await Promise.all(answers)).flat(), throttleTime: 0 };
+      const { admin } = await open();
+      const updates = resources.map((resource) => ({
+        resource: toResource(resource),
+        configs: Object.fromEntries(resource.configEntries.map(({ name, value }) => [name, value])),
+      }));
+      await withProtocolErrors(admin.replaceConfigs(updates, { validateOnly }));
+      const results = resources.map(({ type: resourceType, name: resourceName }) => {
+        return { errorCode: 0, errorMessage: null, resourceType, resourceName };
+      });
+      return { resources: results, throttleTime: 0 };
     },
   };
 }
@@ -91,41 +105,24 @@ function checkResources(resources: readonly ResourceConfigQuery[]): void {
   }
 }
 
-/** What a broker is configured with it says itself. */
-function targetOf({ type, name }: { readonly type: number; readonly name: string }): RequestTarget {
-  const isBroker = type === ConfigResourceTypes.BROKER || type === ConfigResourceTypes.BROKER_LOGGER;
-  return isBroker ? routeTo.broker(Number(name)) : routeTo.anyBroker;
+function toResource({ type, name }: ResourceConfigQuery): ConfigResource {
+  if (type === ConfigResourceTypes.TOPIC) return { topic: name };
+  if (type === ConfigResourceTypes.BROKER) return { broker: Number(name) };
+  if (type === ConfigResourceTypes.BROKER_LOGGER) return { brokerLogger: Number(name) };
+  throw protocolError(ErrorCode.INVALID_REQUEST, `Unsupported type ${type} of configuration resource ${name}`);
 }
 
-async function describeConfig({ cluster }: Kafka, resource: ResourceConfigQuery, includeSynonyms: boolean) {
-  const { type: resourceType, name: resourceName, configNames: configurationKeys = null } = resource;
-  const request = { resources: [{ resourceType, resourceName, configurationKeys }], includeSynonyms };
-  const { results } = await explaining(() => cluster.request(targetOf(resource), DescribeConfigs, request));
-  return results.map(({ errorCode, errorMessage, configs }) => {
-    if (errorCode !== 0) throw protocolError(errorCode, errorMessage ?? `Cannot describe ${resourceName}`);
-    const configEntries = configs.map(({ name, value, configSource, isSensitive, readOnly, synonyms }) => ({
-      configName: name,
-      configValue: value as string,
-      isDefault: configSource === ConfigSource.DEFAULT_CONFIG,
-      configSource: configSource as ConfigSource,
-      isSensitive,
-      readOnly,
-      configSynonyms: synonyms.map((one) => ({
-        configName: one.name,
-        configValue: one.value as string,
-        configSource: one.source as ConfigSource,
-      })),
-    }));
-    return { errorCode, errorMessage: errorMessage as string, resourceType, resourceName, configEntries };
-  });
-}
-
-async function alterConfig({ cluster }: Kafka, resource: IResourceConfig, validateOnly: boolean) {
-  const { type: resourceType, name: resourceName, configEntries: configs } = resource;
-  const request = { resources: [{ resourceType, resourceName, configs }], validateOnly };
-  const { responses } = await explaining(() => cluster.request(targetOf(resource), AlterConfigs, request));
-  return responses.map(({ errorCode, errorMessage }) => {
-    if (errorCode !== 0) throw protocolError(errorCode, errorMessage ?? `Cannot configure ${resourceName}`);
-    return { errorCode, errorMessage, resourceType, resourceName };
-  });
+function toConfigEntry([configName, entry]: [string, ConfigEntry]): ConfigEntries {
+  const codeOf = (source: ConfigEntry['source']): ConfigSource => configSources.indexOf(source) as ConfigSource;
+  return {
+    configName,
+    configValue: entry.value as string,
+    isDefault: entry.isDefault,
+    configSource: codeOf(entry.source),
+    isSensitive: entry.isSensitive,
+    readOnly: entry.isReadOnly,
+    configSynonyms: entry.synonyms.map(({ name, value, source }) => {
+      return { configName: name, configValue: value as string, configSource: codeOf(source) };
+    }),
+  };
 }

@@ -1,7 +1,8 @@
 /** Groups as kafkajs describes them: what members say to each other stays bytes (see AssignerProtocol). */
-import { DeleteGroups, DescribeGroups, ListGroups, routeTo, type Kafka } from '@tidelog/client';
-import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, type KafkaJSProtocolError } from '../errors.ts';
-import { explaining, protocolError } from '../explain.ts';
+import { DeleteGroups, settle, type Kafka } from '@tidelog/client';
+import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors.ts';
+import { explained, failureOf } from '../explain.ts';
+import { withProtocolErrors } from './open-client.ts';
 
 export interface MemberDescription {
   clientHost: string;
@@ -37,57 +38,44 @@ export interface DeleteGroupsResult {
   error?: KafkaJSProtocolError;
 }
 
-const notFound = 69;
-
-export async function listGroups({ cluster }: Kafka): Promise<{ groups: GroupOverview[] }> {
-  await explaining(() => cluster.connect());
-  const answers = Array.from(cluster.metadata.image.brokers.keys(), async (nodeId) => {
-    const answer = await explaining(() => cluster.request(routeTo.broker(nodeId), ListGroups, {}));
-    if (answer.errorCode !== 0) throw protocolError(answer.errorCode, `Broker ${nodeId} cannot list its groups`);
-    return answer.groups.map(({ groupId, protocolType }) => ({ groupId, protocolType }));
-  });
-  return { groups: (await Promise.all(answers)).flat() };
+export async function listGroups({ admin }: Kafka): Promise<{ groups: GroupOverview[] }> {
+  const groups = await withProtocolErrors(admin.listGroups());
+  return { groups: groups.map(({ groupId, protocolType }) => ({ groupId, protocolType })) };
 }
 
-/** One that does not exist is `Dead`. */
-export async function describeGroups({ cluster }: Kafka, groupIds: readonly string[]): Promise<GroupDescriptions> {
-  const groups = groupIds.map(async (groupId): Promise<GroupDescription> => {
-    const request = { groups: [groupId] };
-    const answer = await explaining(() => cluster.request(routeTo.groupCoordinator(groupId), DescribeGroups, request));
-    const [group] = answer.groups;
-    if (group === undefined || (group.errorCode !== 0 && group.errorCode !== notFound)) {
-      throw protocolError(group?.errorCode ?? -1, `Cannot describe group ${groupId}`);
-    }
-    const { protocolData: protocol, protocolType, groupState, members } = group;
+/** Reports a group that does not exist as `Dead`, as kafkajs does. */
+export async function describeGroups({ admin }: Kafka, groupIds: readonly string[]): Promise<GroupDescriptions> {
+  const { results, failures } = await withProtocolErrors(settle(admin.describeClassicGroups(groupIds)));
+  const failure = Object.values(failures).find(({ code }) => code !== 'GROUP_ID_NOT_FOUND');
+  if (failure !== undefined) await withProtocolErrors(Promise.reject(failure));
+  const found = new Map(Object.entries(results));
+  const groups = groupIds.map((groupId): GroupDescription => {
+    const { state = 'Dead', protocol = '', protocolType = '', members = [] } = found.get(groupId) ?? {};
     return {
       errorCode: 0,
       groupId,
       protocol,
       protocolType,
-      state: groupState as ConsumerGroupState,
-      members: members.map(({ memberId, clientId, clientHost, memberMetadata, memberAssignment }) => {
-        return { memberId, clientId, clientHost, memberMetadata, memberAssignment };
+      state: state as ConsumerGroupState,
+      members: members.map(({ memberId, clientId, host, metadata, assignment }) => {
+        return { memberId, clientId, clientHost: host, memberMetadata: metadata, memberAssignment: assignment };
       }),
     };
   });
-  return { groups: await Promise.all(groups) };
+  return { groups };
 }
 
-/** Rejects with KafkaJSDeleteGroupsError when one of them could not be deleted; the others are. */
-export async function deleteGroups({ cluster }: Kafka, groupIds: string[]): Promise<DeleteGroupsResult[]> {
+/** @throws {KafkaJSDeleteGroupsError} if a group cannot be deleted. The other groups are still deleted. */
+export async function deleteGroups({ admin }: Kafka, groupIds: string[]): Promise<DeleteGroupsResult[]> {
   if (!Array.isArray(groupIds) || groupIds.some((one) => typeof one !== 'string')) {
     throw new KafkaJSNonRetriableError(`Invalid groupIds array ${String(groupIds)}`);
   }
-  const deleted = groupIds.map(async (groupId) => {
-    const answer = await explaining(() => {
-      return cluster.request(routeTo.groupCoordinator(groupId), DeleteGroups, { groupsNames: [groupId] });
-    });
-    return { groupId, errorCode: answer.results[0]?.errorCode ?? -1 };
-  });
-  const results = await Promise.all(deleted);
-  const errors = results.flatMap(({ groupId, errorCode }) => {
-    return errorCode === 0 ? [] : [{ groupId, errorCode, error: protocolError(errorCode, `Cannot delete ${groupId}`) }];
+  const { failures } = await withProtocolErrors(settle(admin.deleteConsumerGroups(groupIds)));
+  const errors = Object.entries(failures).map(([groupId, failure]) => {
+    const error = failureOf(failure);
+    if (!(error instanceof KafkaJSProtocolError)) throw explained(failure);
+    return { groupId, errorCode: error.code, error };
   });
   if (errors.length > 0) throw new KafkaJSDeleteGroupsError('Error in DeleteGroups', errors);
-  return results;
+  return groupIds.map((groupId) => ({ groupId, errorCode: 0 }));
 }

@@ -1,5 +1,5 @@
 /** The admin client's offsets: of partitions, and of groups. */
-import { KafkaError, OffsetFetch, routeTo, type Kafka, type OffsetAt } from '@tidelog/client';
+import { KafkaError, partitionName, settle, type Kafka, type OffsetSpec } from '@tidelog/client';
 import { requireList, requireName, requireThat } from '../check.ts';
 import {
   KafkaJSBrokerNotFound,
@@ -7,9 +7,9 @@ import {
   KafkaJSNonRetriableError,
   type KafkaJSError,
 } from '../errors.ts';
-import { explained, explaining, protocolError } from '../explain.ts';
+import { explained, explaining } from '../explain.ts';
 import type { PartitionOffset } from '../producer/transaction.ts';
-import type { OpenClient } from './open-client.ts';
+import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
 export interface SeekEntry extends PartitionOffset {}
 
@@ -85,28 +85,23 @@ export function offsetAdmin(open: OpenClient): OffsetAdmin {
   };
 }
 
-async function offsetsAt({ admin }: Kafka, topic: string, at: OffsetAt): Promise<Map<number, number>> {
+async function offsetsAt({ admin }: Kafka, topic: string, at: OffsetSpec): Promise<Map<number, number>> {
   const found = await explaining(() => admin.listOffsets({ [topic]: at }));
   return new Map(Object.entries(found[topic] ?? {}).map(([partition, offset]) => [Number(partition), offset]));
 }
 
-async function groupOffsets({ cluster }: Kafka, groupId: string, names: string[]): Promise<GroupOffsets[]> {
+async function groupOffsets({ admin, cluster }: Kafka, groupId: string, names: string[]): Promise<GroupOffsets[]> {
   const topics = await explaining(() => Promise.all(names.map((name) => cluster.topicMetadata(name))));
-  const wanted = topics.map(({ name, partitions }) => ({
-    name,
-    partitionIndexes: partitions.map(({ partition }) => partition),
-  }));
-  const request = { groupId, topics: names.length === 0 ? null : wanted, requireStable: false };
-  // The last version that names topics.
-  const options = { maxVersion: 7 };
-  const answer = await explaining(() =>
-    cluster.request(routeTo.groupCoordinator(groupId), OffsetFetch, request, options),
-  );
-  if (answer.errorCode !== 0) throw protocolError(answer.errorCode, `Cannot read the offsets of group ${groupId}`);
-  return answer.topics.map(({ name: topic, partitions }) => ({
+  const committed = (await withProtocolErrors(admin.listConsumerGroupOffsets([groupId])))[groupId] ?? {};
+  const wanted =
+    names.length === 0
+      ? Object.entries(committed).map(([topic, offsets]) => ({ topic, numbers: Object.keys(offsets).map(Number) }))
+      : topics.map(({ name, partitions }) => ({ topic: name, numbers: partitions.map(({ partition }) => partition) }));
+  return wanted.map(({ topic, numbers }) => ({
     topic,
-    partitions: partitions.map(({ partitionIndex: partition, committedOffset, metadata }) => {
-      return { partition, offset: String(committedOffset), metadata: metadata || null };
+    partitions: numbers.map((partition) => {
+      const { offset = -1, metadata = null } = committed[topic]?.[partition] ?? {};
+      return { partition, offset: String(offset), metadata: metadata || null };
     }),
   }));
 }
@@ -127,7 +122,7 @@ async function moveOffsets(kafka: Kafka, { groupId, topic, partitions }: Move): 
     return [partition, named.get(Number(offset))?.get(partition) ?? Number(offset)];
   });
   try {
-    await kafka.admin.resetOffsets(groupId, { [topic]: Object.fromEntries(offsets) });
+    await kafka.admin.alterConsumerGroupOffsets(groupId, { [topic]: Object.fromEntries(offsets) });
   } catch (error) {
     if (!(error instanceof KafkaError && error.code === 'NON_EMPTY_GROUP')) throw explained(error);
     throw new KafkaJSNonRetriableError('The consumer group must have no running instances', { cause: error });
@@ -144,15 +139,13 @@ async function deleteRecords(kafka: Kafka, topic: string, partitions: readonly S
     const error = new KafkaJSBrokerNotFound(`No broker leads this partition of ${topic}`, { retriable: false });
     throw new KafkaJSDeleteTopicRecordsError({ partitions: leaderless.map((one) => ({ ...one, error })) });
   }
-  const ends = await Promise.allSettled(
-    partitions.map(({ partition, offset }) => {
-      const before = Number(offset) === latest ? Infinity : Number(offset);
-      return explaining(() => admin.deleteRecords({ [topic]: { [partition]: before } }));
-    }),
-  );
-  const failed = partitions.flatMap(({ partition, offset }, index) => {
-    const end = ends[index];
-    return end?.status === 'rejected' ? [{ partition, offset, error: end.reason as KafkaJSError }] : [];
+  const before = partitions.map(({ partition, offset }) => {
+    return [partition, Number(offset) === latest ? Infinity : Number(offset)] as const;
+  });
+  const { failures } = await explaining(() => settle(admin.deleteRecords({ [topic]: Object.fromEntries(before) })));
+  const failed = partitions.flatMap(({ partition, offset }) => {
+    const error = failures[partitionName({ topic, partition })];
+    return error === undefined ? [] : [{ partition, offset, error: explained(error) as KafkaJSError }];
   });
   if (failed.length === 0) return;
   const failure = new KafkaJSDeleteTopicRecordsError({ partitions: failed });

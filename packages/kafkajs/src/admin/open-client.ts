@@ -1,5 +1,18 @@
-/** Gives the admin operations access to the underlying client. */
-import type { Kafka } from '@tidelog/client';
+/** Gives the admin operations access to the underlying client, and converts that client's errors. */
+import { ItemsFailedError, KafkaError, type Kafka } from '@tidelog/client';
+import { KafkaJSProtocolError } from '../errors.ts';
+import { explained, failureOf } from '../explain.ts';
 
-/** The client, connected if it is not. */
+/** Returns the client, connecting it first if necessary. */
 export type OpenClient = () => Promise<Kafka>;
+
+/** Awaits an admin call for which kafkajs throws a broker's error as a bare `KafkaJSProtocolError`. */
+export async function withProtocolErrors<T>(call: Promise<T>): Promise<T> {
+  try {
+    return await call;
+  } catch (error) {
+    const cause = error instanceof ItemsFailedError ? error.cause : error;
+    const failure = cause instanceof KafkaError && cause.code !== 'TIMED_OUT' ? failureOf(cause) : undefined;
+    throw failure instanceof KafkaJSProtocolError ? failure : explained(cause);
+  }
+}

@@ -1,10 +1,10 @@
 /** The admin client's reassignments: which brokers have the replicas of a partition. */
-import { AlterPartitionReassignments, ListPartitionReassignments, routeTo } from '@tidelog/client';
+import { nestPartitions, partitionName, settle } from '@tidelog/client';
 import { requireList, requireThat, requireTopics } from '../check.ts';
 import type { TopicPartitions } from '../consumer/paused-partitions.ts';
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '../errors.ts';
-import { explaining, protocolError } from '../explain.ts';
-import type { OpenClient } from './open-client.ts';
+import { failureOf } from '../explain.ts';
+import { withProtocolErrors, type OpenClient } from './open-client.ts';
 import type { ReplicaAssignment } from './topics.ts';
 
 export interface PartitionReassignment {
@@ -38,42 +38,35 @@ export interface ReassignmentAdmin {
 
 export function reassignmentAdmin(open: OpenClient): ReassignmentAdmin {
   return {
-    async alterPartitionReassignments({ topics, timeout: timeoutMs = 5000 }) {
+    async alterPartitionReassignments({ topics, timeout: timeoutMs }) {
       checkReassignments(topics);
-      const request = topics.map(({ topic: name, partitionAssignment }) => {
-        return { name, partitions: partitionAssignment.map(({ partition, replicas }) => placeOf(partition, replicas)) };
+      const entries = topics.flatMap(({ topic, partitionAssignment }) => {
+        return partitionAssignment.map((assignment) => ({ topic, ...assignment }));
       });
-      const { cluster } = await open();
-      const answer = await explaining(() => {
-        return cluster.request(routeTo.controller, AlterPartitionReassignments, { topics: request, timeoutMs });
-      });
-      if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'Reassignment rejected');
-      const errors = answer.responses.flatMap(({ name, partitions }) => {
-        const failed = partitions.filter(({ errorCode }) => errorCode !== 0);
-        return failed.map(({ partitionIndex, errorCode, errorMessage }) => {
-          const reason = protocolError(errorCode, errorMessage ?? `Cannot reassign ${name}-${partitionIndex}`);
-          return new KafkaJSAlterPartitionReassignmentsError(reason, name, partitionIndex);
-        });
+      const { admin } = await open();
+      const targets = nestPartitions(entries, ({ replicas }) => replicas);
+      const { failures } = await withProtocolErrors(settle(admin.alterPartitionReassignments(targets, { timeoutMs })));
+      const errors = entries.flatMap(({ topic, partition }) => {
+        const failure = failures[partitionName({ topic, partition })];
+        return failure ? [new KafkaJSAlterPartitionReassignmentsError(failureOf(failure), topic, partition)] : [];
       });
       if (errors.length > 0) throw new KafkaJSAggregateError('some partitions could not be moved', errors);
     },
-    async listPartitionReassignments({ topics, timeout: timeoutMs = 5000 }) {
+    async listPartitionReassignments({ topics, timeout: timeoutMs }) {
       if (topics) requireTopics('topics', topics);
-      for (const { topic, partitions } of topics ?? []) checkPartitions(topic, partitions);
-      const wanted =
-        topics?.map(({ topic: name, partitions: partitionIndexes }) => ({ name, partitionIndexes })) ?? null;
-      const { cluster } = await open();
-      const answer = await explaining(() => {
-        return cluster.request(routeTo.controller, ListPartitionReassignments, { topics: wanted, timeoutMs });
-      });
-      if (answer.errorCode !== 0) throw protocolError(answer.errorCode, answer.errorMessage ?? 'The list was rejected');
-      return { topics: answer.topics.map(({ name: topic, partitions }) => ({ topic, partitions: [...partitions] })) };
+      for (const one of topics ?? []) checkPartitions(one.topic, one.partitions);
+      const partitions = topics && Object.fromEntries(topics.map((one) => [one.topic, one.partitions]));
+      const { admin } = await open();
+      const found = await withProtocolErrors(admin.listPartitionReassignments({ partitions, timeoutMs }));
+      const ongoing = Object.entries(found).map(([topic, reassignments]) => ({
+        topic,
+        partitions: Object.entries(reassignments).map(([index, reassignment]) => {
+          return { partitionIndex: Number(index), ...reassignment } as OngoingPartitionReassignment;
+        }),
+      }));
+      return { topics: ongoing };
     },
   };
-}
-
-function placeOf(partitionIndex: number, replicas: number[]) {
-  return { partitionIndex, replicas };
 }
 
 function checkReassignments(topics: readonly PartitionReassignment[]): void {

@@ -1,10 +1,10 @@
 /** The admin client's topics. */
-import { CreatePartitions, ItemsFailedError, routeTo, type Kafka, type Topic } from '@tidelog/client';
+import { ItemsFailedError, type Kafka, type Topic } from '@tidelog/client';
 import { requireList, requireName, requireThat, requireTopics } from '../check.ts';
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from '../errors.ts';
-import { explaining, failureOf, protocolError } from '../explain.ts';
+import { explaining, failureOf } from '../explain.ts';
 import { partitionMetadata, type ITopicMetadata } from '../metadata.ts';
-import type { OpenClient } from './open-client.ts';
+import { withProtocolErrors, type OpenClient } from './open-client.ts';
 
 export interface ReplicaAssignment {
   partition: number;
@@ -127,20 +127,10 @@ async function untilLed(cluster: Kafka['cluster'], names: string[], timeoutMs: n
   }
 }
 
-async function createPartitions({ cluster }: Kafka, request: CreatePartitionsRequest): Promise<boolean> {
-  const { topicPartitions, validateOnly = false, timeout: timeoutMs = 5000 } = request;
-  const topics = topicPartitions.map(({ topic: name, count, assignments }) => {
-    return { name, count, assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null };
-  });
-  const { results } = await explaining(() => {
-    return cluster.request(routeTo.controller, CreatePartitions, { topics, timeoutMs, validateOnly });
-  });
-  const failed = results.find(({ errorCode }) => errorCode !== 0);
-  if (failed !== undefined) {
-    const { name, errorCode, errorMessage } = failed;
-    throw protocolError(errorCode, errorMessage ?? `Cannot add partitions to topic ${name}`);
-  }
-  for (const { topic } of topicPartitions) cluster.metadata.invalidate(topic);
+async function createPartitions({ admin }: Kafka, request: CreatePartitionsRequest): Promise<boolean> {
+  const { topicPartitions, validateOnly, timeout: timeoutMs } = request;
+  const counts = topicPartitions.map(({ topic, count, assignments }) => [topic, { count, assignment: assignments }]);
+  await withProtocolErrors(admin.createPartitions(Object.fromEntries(counts), { validateOnly, timeoutMs }));
   return true;
 }
 

@@ -6,15 +6,7 @@
  *   start ─▶ joining ─▶ running ─▶ crashed ─(after a pause)─▶ joining
  *                          └─stop─▶ stopped        └─▶ stopped
  */
-import {
-  throwIfError,
-  cooperativeSticky,
-  ListOffsets,
-  routeTo,
-  type Consumer as ClientConsumer,
-  type Kafka,
-  type OffsetToCommit,
-} from '@tidelog/client';
+import { cooperativeSticky, type Consumer as ClientConsumer, type Kafka, type OffsetToCommit } from '@tidelog/client';
 import { partitionIn } from '../check.ts';
 import { KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Events } from '../events.ts';
@@ -117,16 +109,13 @@ export class GroupRun {
     const count = (this.#seekCounts.get(key) ?? 0) + 1;
     this.#seekCounts.set(key, count);
     if (offset >= 0) return this.#seek(topic, partition, offset);
-    const { cluster } = await this.#options.connect();
+    const { admin } = await this.#options.connect();
     this.#consumer?.pause(topic, partition);
     try {
-      // The names of the beginning and the end are the protocol's. Other partitions may have no leader now.
-      const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: offset }] }];
-      const isolationLevel = this.#options.config.readUncommitted === true ? 0 : 1;
-      const request = { replicaId: -1, isolationLevel, topics };
-      const answer = await cluster.request(routeTo.leader(topic, partition), ListOffsets, request);
-      const { errorCode = 0, offset: found = 0 } = answer.topics[0]?.partitions[0] ?? {};
-      throwIfError(`Cannot find the offset ${offset} of ${topic}-${partition}`, errorCode);
+      // Look up only this partition, because the others may have no leader.
+      const specs = { [topic]: { [partition]: offset === -2 ? 'earliest' : 'latest' } } as const;
+      const readCommitted = this.#options.config.readUncommitted !== true;
+      const found = (await admin.listOffsets(specs, { readCommitted }))[topic]?.[partition] ?? 0;
       if (this.#seekCounts.get(key) === count) this.#seek(topic, partition, found);
     } finally {
       this.applyPauses();

@@ -1,62 +1,61 @@
-/** Moves the offsets of a group that has no members, or tells where they would go. */
-import { KafkaError, type Kafka, type PartitionOffsets } from '@tidelog/client';
+/** Plans and commits offset resets for `tidelog groups reset-offsets` and the admin API. */
+import {
+  flattenPartitions,
+  KafkaError,
+  nestPartitions,
+  partitionName,
+  type Admin,
+  type OffsetSpec,
+} from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
-import type { MovedOffset, OffsetReset } from '../views/groups.ts';
-import { offsetAfter } from './core/reset-offset.ts';
-import { committedBy } from './groups.ts';
-import { answersAt, earliest, latest, nameOf, offsetsAt, timestampOf } from './offsets.ts';
-import { topicNow } from './topics.ts';
-import type { Sight } from './visibility.ts';
+import type { MovedOffset } from '../views/groups.ts';
+import { offsetAfter, type ResetTarget } from './core/reset-offset.ts';
+import { dateOf } from './offsets.ts';
 
-export async function resetOffsets(
-  kafka: Kafka,
-  { groupId, reset }: { readonly groupId: string; readonly reset: OffsetReset },
-  viewer: Sight & { may(operation: 'READ', topic: { type: 'TOPIC'; name: string }): boolean },
-): Promise<MovedOffset[]> {
-  const { cluster } = kafka;
-  const { to } = reset;
-  if (to !== 'earliest' && to !== 'latest' && reset[to] === undefined) {
-    throw new KafkaError('INVALID_REQUEST', `Say where to: beside "to": "${to}" there has to be a number as "${to}"`);
-  }
-  await cluster.metadata.refreshAll();
-  const committed = (await committedBy(cluster, groupId)).filter(({ topic }) => viewer.sees('TOPIC', topic));
-  const topics = [...new Set(reset.topics ?? committed.map(({ topic }) => topic))];
-  const denied = topics.find((name) => !viewer.may('READ', { type: 'TOPIC', name }));
-  if (denied !== undefined) {
-    const text = `Moving offsets takes the operation READ on topic ${denied}`;
-    throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', text);
-  }
-  const partitions = (await Promise.all(topics.map((name) => partitionsOf(kafka, name)))).flat();
-  const before = new Map(committed.map((one) => [nameOf(one), one.offset]));
-  const [starts, ends] = await Promise.all([
-    offsetsAt(cluster, partitions, earliest),
-    offsetsAt(cluster, partitions, latest),
+export interface ResetRequest {
+  readonly groupIds: readonly string[];
+  readonly target: ResetTarget;
+  /** If undefined, each group's reset covers the partitions that it has committed offsets for. */
+  readonly partitions: readonly TopicPartition[] | undefined;
+}
+
+/**
+ * Returns the new offsets by group ID without committing them.
+ * @throws {KafkaError} `INVALID_REQUEST` for a shift without a committed offset, or the error of a failed offset lookup.
+ */
+export async function planOffsetReset(admin: Admin, request: ResetRequest): Promise<Map<string, MovedOffset[]>> {
+  const { groupIds, target } = request;
+  const committed = await admin.listConsumerGroupOffsets(groupIds);
+  const partitionsOf = (groupId: string): readonly TopicPartition[] =>
+    request.partitions ?? flattenPartitions(committed[groupId] ?? {});
+  const all = groupIds.flatMap(partitionsOf);
+  const list = (spec: OffsetSpec) =>
+    admin.listOffsets(
+      nestPartitions(all, () => spec),
+      { retry: false },
+    );
+  const [starts, ends, atTimes] = await Promise.all([
+    list('earliest'),
+    list('latest'),
+    target.kind === 'time' ? list(dateOf(target.timestamp)) : undefined,
   ]);
-  const atTime = to === 'time' ? await answersAt(cluster, partitions, timestampOf(reset.time ?? 0)) : ends;
-  const moved = partitions.map((one): MovedOffset => {
-    const name = nameOf(one);
-    const [start, end, found] = [starts.get(name), ends.get(name), atTime.get(name)];
-    if (start === undefined || end === undefined || found === undefined) {
-      const text = `Nobody leads ${name} now, so nobody knows where it ends: try again when it has a leader`;
-      throw new KafkaError('LEADER_NOT_AVAILABLE', text, { retriable: true });
-    }
-    const was = before.get(name);
-    const after = offsetAfter(reset, { start, end, atTime: found < 0 ? undefined : found, committed: was });
-    return { ...one, before: was ?? null, after, end };
-  });
-  if (!reset.dryRun && moved.length > 0) await kafka.admin.resetOffsets(groupId, byTopic(moved));
-  return moved;
+  const plan = (groupId: string, { topic, partition }: TopicPartition): MovedOffset => {
+    const [start = 0, end = 0, atTime] = [starts, ends, atTimes].map((offsets) => offsets?.[topic]?.[partition]);
+    const before = committed[groupId]?.[topic]?.[partition]?.offset;
+    const after = offsetAfter(target, { start, end, atTime, committed: before });
+    if (after !== undefined) return { topic, partition, before: before ?? null, after, end };
+    const problem = `Cannot shift the offset of ${partitionName({ topic, partition })}`;
+    const reason = `group ${groupId} has no committed offset for it. Reset it to an offset or a time instead`;
+    throw new KafkaError('INVALID_REQUEST', `${problem}: ${reason}`);
+  };
+  return new Map(groupIds.map((groupId) => [groupId, partitionsOf(groupId).map((one) => plan(groupId, one))]));
 }
 
-async function partitionsOf(kafka: Kafka, topic: string): Promise<TopicPartition[]> {
-  const { partitions } = await topicNow(kafka.cluster, topic);
-  return partitions.map(({ partition }) => ({ topic, partition }));
-}
-
-function byTopic(moved: readonly MovedOffset[]): Record<string, PartitionOffsets> {
-  const topics = Map.groupBy(moved, ({ topic }) => topic);
-  const offsets = Array.from(topics, ([topic, of]) => {
-    return [topic, Object.fromEntries(of.map(({ partition, after }) => [partition, after]))] as const;
-  });
-  return Object.fromEntries(offsets);
+/** @throws {ItemsFailedError} `NON_EMPTY_GROUP` if the group has members. */
+export async function commitOffsetReset(admin: Admin, groupId: string, plan: readonly MovedOffset[]): Promise<void> {
+  if (plan.length > 0)
+    await admin.alterConsumerGroupOffsets(
+      groupId,
+      nestPartitions(plan, ({ after }) => after),
+    );
 }

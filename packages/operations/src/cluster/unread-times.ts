@@ -2,12 +2,11 @@
  * For how long the first record that a group has not read has been there, by the time that the record itself has. Each
  * is read once and remembered: what is at an offset does not change.
  */
-import { routeTo, type Cluster } from '@tidelog/client';
+import { partitionName, routeTo, type Cluster } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, Fetch, readBatchHeader } from '@tidelog/protocol';
-import { nameOf } from './offsets.ts';
 
-export interface ReadUpTo extends TopicPartition {
+export interface RecordPosition extends TopicPartition {
   /** The next offset to be read. */
   readonly offset: number;
 }
@@ -27,11 +26,11 @@ export class UnreadTimes {
   }
 
   /** Undefined where nobody has looked yet, or nobody leads the partition. */
-  of(place: ReadUpTo): number | undefined {
+  of(place: RecordPosition): number | undefined {
     return this.#times.get(keyOf(place));
   }
 
-  async look(places: readonly ReadUpTo[]): Promise<void> {
+  async look(places: readonly RecordPosition[]): Promise<void> {
     const missing = places.filter((place) => !this.#times.has(keyOf(place))).slice(0, mostRead);
     const next = missing.values();
     const workers = Array.from({ length: atOnce }, async () => {
@@ -44,7 +43,7 @@ export class UnreadTimes {
     }
   }
 
-  async #read(place: ReadUpTo): Promise<void> {
+  async #read(place: RecordPosition): Promise<void> {
     const { topic, partition, offset: fetchOffset } = place;
     const { image } = this.#cluster.metadata;
     const leader = image.leaderOf(topic, partition);
@@ -64,6 +63,6 @@ export class UnreadTimes {
   }
 }
 
-function keyOf(place: ReadUpTo): string {
-  return `${nameOf(place)}@${place.offset}`;
+function keyOf(place: RecordPosition): string {
+  return `${partitionName(place)}@${place.offset}`;
 }

@@ -1,7 +1,6 @@
 /** The cluster as a drain sees it: who has which replicas, which moves go on, and how far the copies are. */
-import type { Kafka } from '@tidelog/client';
+import { partitionName, type Kafka } from '@tidelog/client';
 import { readLogDirs } from '../cluster/log-dirs.ts';
-import { nameOf } from '../cluster/offsets.ts';
 import type { DrainBroker, PartitionState } from './core/drain-plan.ts';
 import type { DrainLook } from './core/drain-progress.ts';
 
@@ -15,7 +14,7 @@ export async function lookAt({ admin, cluster }: Kafka): Promise<Look> {
   const moves = await admin.listPartitionReassignments();
   await cluster.metadata.refreshAll();
   const { image } = cluster.metadata;
-  const directories = await readLogDirs(cluster);
+  const directories = await readLogDirs(admin);
   const partitions = [...image.topics.values()].flatMap((topic) =>
     topic.partitions.map(({ partition, leaderId, inSyncReplicas, replicas }): PartitionState => {
       const place = { topic: topic.name, partition };
@@ -27,7 +26,7 @@ export async function lookAt({ admin, cluster }: Kafka): Promise<Look> {
     }),
   );
   const sizeOn = (partition: PartitionState, id: number): number =>
-    directories.get(id)?.sizes.get(nameOf(partition)) ?? 0;
+    directories.get(id)?.sizes.get(partitionName(partition)) ?? 0;
   const sizeOf = (partition: PartitionState): number =>
     Math.max(...[partition.leaderId, ...partition.inSyncReplicas].map((id) => sizeOn(partition, id)));
   return {

@@ -1,10 +1,6 @@
 /** What people should look at though the cluster serves: told by `/readyz` and by the console. */
 import { addressFindings, type ClusterImage } from '@tidelog/metadata';
-
-export interface Finding {
-  readonly problem: string;
-  readonly remedy: string;
-}
+import type { Finding } from '../views/cluster.ts';
 
 /** As far as the metadata shows it, so every node finds the same. */
 export function findingsIn(cluster: ClusterImage, interBrokerListenerName: string): readonly Finding[] {

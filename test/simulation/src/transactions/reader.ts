@@ -1,5 +1,5 @@
 /** Applications that read what is committed: all of it alone, or a share of it in a group that handles every record. */
-import type { Consumer, PartitionOffsets } from '@tidelog/client';
+import type { ByPartition, Consumer } from '@tidelog/client';
 import type { Application } from './application.ts';
 import type { ReaderProgress, TransactionHistory } from './oracle/transaction-history.ts';
 import { auditGroup, copiesTopic, ledgerTopic } from './transaction-settings.ts';
@@ -39,7 +39,7 @@ export async function inspect(application: Application, history: TransactionHist
   const { admin } = application.kafka;
   for (;;) {
     await application.sleep(inspectEveryMs);
-    const committed = await admin.committedOffsets(auditGroup).catch((): Record<string, PartitionOffsets> => ({}));
+    const committed = await admin.committedOffsets(auditGroup).catch((): ByPartition<number> => ({}));
     for (const [partition, offset] of Object.entries(committed[ledgerTopic] ?? {})) {
       history.onAuditCommitted({ topic: ledgerTopic, partition: Number(partition), offset });
     }

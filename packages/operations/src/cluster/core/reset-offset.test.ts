@@ -1,21 +1,25 @@
 import { expect, test } from 'vitest';
-import { offsetAfter } from './reset-offset.ts';
+import { offsetAfter, type ResetTarget } from './reset-offset.ts';
 
-const range = { start: 10, end: 100, committed: 40 };
+const range = { start: 10, end: 100, atTime: 70, committed: 40 };
 
-test.each([
-  [{ to: 'earliest' }, 10],
-  [{ to: 'latest' }, 100],
-  [{ to: 'offset', offset: 50 }, 50],
-  [{ to: 'offset', offset: 5 }, 10],
-  [{ to: 'shift', shift: -20 }, 20],
-  [{ to: 'shift', shift: 500 }, 100],
-  [{ to: 'time', time: 1 }, 100],
-] as const)('%o leads to offset %d', (reset, offset) => {
-  expect(offsetAfter({ dryRun: true, ...reset }, range)).toBe(offset);
+test.each<[ResetTarget, number]>([
+  [{ kind: 'earliest' }, 10],
+  [{ kind: 'latest' }, 100],
+  [{ kind: 'current' }, 40],
+  [{ kind: 'offset', offset: 50 }, 50],
+  [{ kind: 'shift', by: -20 }, 20],
+  [{ kind: 'time', timestamp: 1 }, 70],
+])('a reset with target %o gives offset %d', (target, offset) => {
+  expect(offsetAfter(target, range)).toBe(offset);
 });
 
-test('a time leads to its first record, and a shift without an offset begins at the end', () => {
-  expect(offsetAfter({ to: 'time', dryRun: true }, { ...range, atTime: 70 })).toBe(70);
-  expect(offsetAfter({ to: 'shift', shift: -1, dryRun: true }, { ...range, committed: undefined })).toBe(99);
+test('a reset clamps the new offset to the start and end offsets of the partition', () => {
+  expect(offsetAfter({ kind: 'offset', offset: 5 }, range)).toBe(10);
+  expect(offsetAfter({ kind: 'shift', by: 500 }, range)).toBe(100);
+});
+
+test('without a committed offset, a reset to the current offset gives the end and a shift gives nothing', () => {
+  expect(offsetAfter({ kind: 'current' }, { ...range, committed: undefined })).toBe(100);
+  expect(offsetAfter({ kind: 'shift', by: -1 }, { ...range, committed: undefined })).toBeUndefined();
 });

@@ -1,16 +1,33 @@
-/** Where a reset takes a group's offset: never outside of what the partition holds. */
-import type { OffsetReset } from '../../views/groups.ts';
+/** Computes a partition's new committed offset for each strategy of an offset reset. */
+
+/** The strategies of Kafka's `kafka-consumer-groups --reset-offsets`. `timestamp` is in milliseconds since the epoch. */
+export type ResetTarget =
+  | { readonly kind: 'earliest' | 'latest' | 'current' }
+  | { readonly kind: 'offset'; readonly offset: number }
+  | { readonly kind: 'shift'; readonly by: number }
+  | { readonly kind: 'time'; readonly timestamp: number };
 
 export interface PartitionRange {
   readonly start: number;
   readonly end: number;
-  /** The first record of the wanted time; undefined when there is none so late. */
+  /** For a `time` target: the first offset at or after the timestamp, or the end offset if there is none. */
   readonly atTime?: number | undefined;
   readonly committed: number | undefined;
 }
 
-export function offsetAfter({ to, offset = 0, shift = 0 }: OffsetReset, range: PartitionRange): number {
-  const { start, end, atTime = end, committed = end } = range;
-  const wanted = { earliest: start, latest: end, offset, time: atTime, shift: committed + shift }[to];
-  return Math.min(end, Math.max(start, wanted));
+/**
+ * Returns the new offset, clamped to the partition's range. Returns undefined for a shift without a committed offset:
+ * any starting point would be a guess that could make the group skip records.
+ */
+export function offsetAfter(target: ResetTarget, range: PartitionRange): number | undefined {
+  const { start, end, atTime = end, committed } = range;
+  const clamp = (offset: number): number => Math.min(end, Math.max(start, offset));
+  switch (target.kind) {
+    case 'offset':
+      return clamp(target.offset);
+    case 'shift':
+      return committed === undefined ? undefined : clamp(committed + target.by);
+    default:
+      return clamp({ earliest: start, latest: end, current: committed ?? end, time: atTime }[target.kind]);
+  }
 }

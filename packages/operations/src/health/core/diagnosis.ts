@@ -1,6 +1,7 @@
 /** From what was found to what is wrong, and which setting or command mends it. */
 import { counted } from '@tidelog/core';
 import { addressFindings } from '@tidelog/metadata';
+import type { Finding } from '../../views/cluster.ts';
 import {
   addressText,
   type Answer,
@@ -9,14 +10,13 @@ import {
   type ExaminedBroker,
 } from './examination.ts';
 
-export interface Finding {
-  /** An error keeps clients from working; a warning will, or costs safety. */
+/** A finding of `tidelog doctor`. */
+export interface Diagnosis extends Finding {
+  /** An error prevents clients from working now. A warning is a future problem or reduces durability. */
   readonly severity: 'error' | 'warning';
-  readonly problem: string;
-  readonly remedy: string;
 }
 
-export function diagnose(examination: Examination): Finding[] {
+export function diagnose(examination: Examination): Diagnosis[] {
   const { bootstrap, brokers } = examination;
   return [
     ...bootstrap.flatMap(bootstrapFinding),
@@ -27,11 +27,11 @@ export function diagnose(examination: Examination): Finding[] {
   ];
 }
 
-function error(problem: string, remedy: string): Finding[] {
+function error(problem: string, remedy: string): Diagnosis[] {
   return [{ severity: 'error', problem, remedy }];
 }
 
-function bootstrapFinding({ address, answer }: BootstrapServer): Finding[] {
+function bootstrapFinding({ address, answer }: BootstrapServer): Diagnosis[] {
   switch (answer.kind) {
     case 'serves':
       return [];
@@ -47,7 +47,7 @@ function bootstrapFinding({ address, answer }: BootstrapServer): Finding[] {
   }
 }
 
-function brokerFinding(broker: ExaminedBroker, { clusterId, bootstrap }: Examination): Finding[] {
+function brokerFinding(broker: ExaminedBroker, { clusterId, bootstrap }: Examination): Diagnosis[] {
   const { id, address, isFenced, answer, isItself } = broker;
   const told = `Broker ${id} tells clients to connect to ${addressText(address)}`;
   if (isFenced) {
@@ -68,7 +68,7 @@ function brokerFinding(broker: ExaminedBroker, { clusterId, bootstrap }: Examina
 }
 
 /** They answer from here, and will not for clients elsewhere. */
-function unlikelyAddresses(brokers: readonly ExaminedBroker[]): Finding[] {
+function unlikelyAddresses(brokers: readonly ExaminedBroker[]): Diagnosis[] {
   const serving = brokers.filter(({ isFenced }) => !isFenced);
   const answering = serving.filter(({ answer, isItself }) => answer.kind === 'serves' && isItself !== false);
   return addressFindings(serving.map(({ id, address }) => ({ nodeId: id, ...address })))
@@ -132,9 +132,9 @@ function advertise({ id, address }: ExaminedBroker, bootstrap: readonly Bootstra
   );
 }
 
-function partitionFindings({ partitions }: Examination): Finding[] {
+function partitionFindings({ partitions }: Examination): Diagnosis[] {
   const { all, offline, underReplicated } = partitions;
-  const findings: Finding[] = [];
+  const findings: Diagnosis[] = [];
   if (offline > 0) {
     findings.push({
       severity: 'error',
@@ -158,9 +158,9 @@ const internalTopics = [
   { topic: '__transaction_state', key: 'transaction.state.log.replication.factor', without: 'Transactions' },
 ] as const;
 
-function factorFindings({ brokers, partitions, settings }: Examination): Finding[] {
+function factorFindings({ brokers, partitions, settings }: Examination): Diagnosis[] {
   const serving = brokers.filter(({ isFenced }) => !isFenced).length;
-  const findings: Finding[] = [];
+  const findings: Diagnosis[] = [];
   for (const { topic, key, without } of internalTopics) {
     const factor = Number(settings.get(key) ?? 0);
     if (partitions.internal.includes(topic) || factor <= serving) continue;

@@ -1,0 +1,133 @@
+/** Lists, alters and deletes the committed offsets of consumer groups. */
+import type { Uuid } from '@tidelog/core';
+import { ErrorCode, OffsetCommit, OffsetDelete, OffsetFetch } from '@tidelog/protocol';
+import type { Cluster } from '../cluster/cluster.ts';
+import { routeTo, type RequestTarget } from '../cluster/target.ts';
+import { throwIfError } from '../kafka-error.ts';
+import {
+  asRecord,
+  asVoid,
+  outcomeOf,
+  runBatch,
+  throwFirstFailure,
+  unwrap,
+  type AdminOptions,
+  type ItemResponse,
+} from './items.ts';
+import { isOffsetSpec, listOffsets, type OffsetSpec } from './offsets.ts';
+import {
+  asNested,
+  groupByTopic,
+  nestPartitions,
+  partitionName,
+  partitionResponses,
+  topicPartitions,
+  type ByPartition,
+  type PartitionsByTopic,
+} from './partitions.ts';
+
+/** A group's committed position in one partition. */
+export interface OffsetAndMetadata {
+  /** The offset of the next record that the group will consume. */
+  readonly offset: number;
+  /** The string that the consumer committed with the offset, if any. */
+  readonly metadata: string | null;
+}
+
+/** By topic name: an offset to look up for all partitions of the topic, or explicit offsets by partition number. */
+export type NewOffsets = Readonly<Record<string, OffsetSpec | Readonly<Record<number, number>>>>;
+
+export async function listConsumerGroupOffsets(
+  cluster: Cluster,
+  groupIds: readonly string[],
+  options: AdminOptions,
+): Promise<Record<string, ByPartition<OffsetAndMetadata>>> {
+  type Responses = ItemResponse<ByPartition<OffsetAndMetadata>>[];
+  const send = async (coordinator: RequestTarget, ids: string[], attempt: AdminOptions): Promise<Responses> => {
+    const [firstId = '', ...otherIds] = ids;
+    const request = (version: number) =>
+      version >= 8 ? { groups: ids.map((groupId) => ({ groupId, topics: null })) } : { groupId: firstId, topics: null };
+    const response = await cluster.request(coordinator, OffsetFetch, request, attempt);
+    if (response.groups.length > 0) return await Promise.all(response.groups.map((one) => offsetsOf(cluster, one)));
+    // Before version 8 (KIP-709), a request has a single group.
+    const others = await Promise.all(otherIds.map((groupId) => send(coordinator, [groupId], attempt)));
+    return [await offsetsOf(cluster, { ...response, groupId: firstId }), ...others.flat()];
+  };
+  const action = 'Cannot list the offsets of group';
+  const batch = { action, items: groupIds, nameOf: String, targetOf: routeTo.groupCoordinator, send };
+  return unwrap(await runBatch(cluster, batch, options), asRecord);
+}
+
+/** A topic in a response. Newer versions leave the name empty and give the topic ID instead. */
+interface WireTopic<Partition> {
+  readonly name: string;
+  readonly topicId?: Uuid;
+  readonly partitions: readonly (Partition & { readonly partitionIndex: number; readonly errorCode: number })[];
+}
+
+interface WireGroup {
+  readonly groupId: string;
+  readonly errorCode: number;
+  readonly topics: readonly WireTopic<{ readonly committedOffset: number; readonly metadata: string | null }>[];
+}
+
+async function offsetsOf(
+  { metadata: cache }: Cluster,
+  { groupId, errorCode, topics }: WireGroup,
+): Promise<ItemResponse<ByPartition<OffsetAndMetadata>>> {
+  const nameOf = ({ name, topicId }: WireTopic<unknown>): string | undefined =>
+    name === '' && topicId !== undefined ? cache.image.nameOf(topicId) : name;
+  if (topics.some((topic) => nameOf(topic) === undefined)) await cache.refreshAll();
+  const committed = topics.flatMap((one) => {
+    const topic = nameOf(one);
+    // A topic that is still unknown was deleted, so its offsets are meaningless.
+    if (topic === undefined) return [];
+    return one.partitions
+      .filter((entry) => entry.errorCode === ErrorCode.NONE && entry.committedOffset >= 0)
+      .map((entry) => ({ topic, partition: entry.partitionIndex, ...entry }));
+  });
+  const result = nestPartitions(committed, ({ committedOffset: offset, metadata }) => ({ offset, metadata }));
+  return { name: groupId, errorCode, result };
+}
+
+export async function alterConsumerGroupOffsets(
+  cluster: Cluster,
+  { groupId, offsets }: { readonly groupId: string; readonly offsets: NewOffsets },
+  options: AdminOptions,
+): Promise<ByPartition<number>> {
+  const specs = Object.entries(offsets).filter((entry): entry is [string, OffsetSpec] => isOffsetSpec(entry[1]));
+  const found = await listOffsets(cluster, Object.fromEntries(specs), options).catch(throwFirstFailure);
+  const resolved = { ...offsets, ...found } as ByPartition<number>;
+  const topics = await Promise.all(
+    Object.entries(resolved).map(async ([name, partitions]) => ({
+      name,
+      topicId: (await cluster.topicMetadata(name, options)).topicId,
+      partitions: Object.entries(partitions).map(([partition, committedOffset]) => {
+        return { partitionIndex: Number(partition), committedOffset, committedMetadata: '' };
+      }),
+    })),
+  );
+  const request = { groupId, memberId: '', topics };
+  const response = await cluster.request(routeTo.groupCoordinator(groupId), OffsetCommit, request, options);
+  const names = new Map(topics.map(({ name, topicId }) => [topicId, name]));
+  const named = response.topics.map((topic) => ({ ...topic, name: topic.name || (names.get(topic.topicId) ?? '') }));
+  const responses = partitionResponses(named, () => -1).map(({ errorCode, result }) => ({
+    name: partitionName(result),
+    // The coordinator responds with UNKNOWN_MEMBER_ID to a commit by a non-member while the group has members.
+    errorCode: errorCode === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : errorCode,
+    result: { ...result, value: resolved[result.topic]?.[result.partition] ?? -1 },
+  }));
+  return unwrap(outcomeOf(`Cannot alter the offset of group ${groupId} for`, responses), asNested);
+}
+
+export async function deleteConsumerGroupOffsets(
+  cluster: Cluster,
+  { groupId, partitions }: { readonly groupId: string; readonly partitions: PartitionsByTopic },
+  options: AdminOptions,
+): Promise<void> {
+  const topics = groupByTopic(topicPartitions(partitions), ({ partition }) => ({ partitionIndex: partition }));
+  const response = await cluster.request(routeTo.groupCoordinator(groupId), OffsetDelete, { groupId, topics }, options);
+  throwIfError(`Cannot delete offsets of group ${groupId}`, response.errorCode);
+  const responses = partitionResponses(response.topics, asVoid);
+  unwrap(outcomeOf(`Cannot delete the offset of group ${groupId} for`, responses), asVoid);
+}
