@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Starts the bundled command. V8's compile cache keeps what it compiled for the next start; where no directory can be
-// written the command runs without it. In a checkout that was never built it runs as `npm run tidelog` does.
+// Runs the bundled CLI, with V8's compile cache if a cache directory is writable. In a source checkout without a
+// bundle, it runs the sources, like `npm run tidelog`.
 import { existsSync } from 'node:fs';
 import module from 'node:module';
 import { homedir } from 'node:os';
@@ -14,9 +14,9 @@ if (existsSync(bundle)) {
   const cache = env.NODE_COMPILE_CACHE ?? join(env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'tidelog');
   const { status } = module.enableCompileCache(cache);
   if (status === module.constants.compileCacheStatus.FAILED) module.enableCompileCache();
-  // A broker that is killed writes nothing at its end, so what it compiled is kept while it runs.
+  // Node writes the cache on exit, which does not happen if the broker is killed, so flush it while running.
   setTimeout(module.flushCompileCache, 10_000).unref();
-  // Number 1 in a container ignores a signal that nobody handles. Until the command does, there is nothing to end well.
+  // PID 1 in a container ignores unhandled signals. Exit immediately until the command installs its own handlers.
   for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
     process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(code));
   }
@@ -30,11 +30,11 @@ if (existsSync(bundle)) {
 function rejectOldNode() {
   const [major, minor] = version.slice(1).split('.').map(Number);
   if (major > 22 || (major === 22 && minor >= 15)) return;
-  console.error(`tidelog needs Node 22.15 or newer; this is ${version}`);
+  console.error(`tidelog requires Node.js 22.15 or later, but the current version is ${version}`);
   process.exit(1);
 }
 
-/** A SIGTERM to npx ends the shell between npx and this process, which passes on nothing: only the parent changes. */
+/** Stops this process when its parent exits. A SIGTERM to npx kills the intermediate shell but is not forwarded. */
 function stopWithNpm() {
   const parent = process.ppid;
   const watch = setInterval(() => {
@@ -45,7 +45,7 @@ function stopWithNpm() {
   watch.unref();
 }
 
-/** Older versions of Node call a part of themselves experimental that is none any more. */
+/** Suppresses the warnings that older Node.js versions print for APIs that have since become stable. */
 function silenceExperiments() {
   const printers = process.listeners('warning');
   process.removeAllListeners('warning');

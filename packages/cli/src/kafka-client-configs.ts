@@ -1,6 +1,6 @@
 /**
- * What kafka-configs does for users, clients and ips: quotas are `tidelog quotas`, passwords of SCRAM `tidelog users`.
- * Its entities may be named in two ways: `--user alice`, or `--entity-type users --entity-name alice`.
+ * Translates kafka-configs commands for users, clients and IPs to `tidelog quotas` and, for SCRAM credentials, `tidelog
+ * users`. An entity can be given as `--user alice` or as `--entity-type users --entity-name alice`.
  */
 import { parseArgs } from 'node:util';
 import { keyValues } from './support/common-options.ts';
@@ -12,7 +12,7 @@ const flag = { type: 'boolean' } as const;
 const entityOptions: Readonly<Record<string, string>> = { users: 'user', clients: 'client', ips: 'ip' };
 const shortNames = ['user', 'client', 'ip', 'user-defaults', 'client-defaults', 'ip-defaults'];
 
-/** The arguments of `tidelog`; undefined where kafka-configs is about something else. */
+/** Returns the equivalent `tidelog` arguments, or undefined if the command concerns another entity type. */
 export function clientConfigArguments(args: readonly string[]): readonly string[] | undefined {
   const isAbout = (argument: string, at: number): boolean => {
     const [name = '', value = args[at + 1] ?? ''] = argument.split('=', 2);
@@ -41,7 +41,7 @@ export function clientConfigArguments(args: readonly string[]): readonly string[
       'ip-defaults': flag,
     },
   });
-  if (values.alter === values.describe) throw new Error('kafka-configs: say what to do with --alter or --describe');
+  if (values.alter === values.describe) throw new Error('kafka-configs: specify exactly one of --alter and --describe');
   const common = (['bootstrap-server', 'command-config'] as const).flatMap((name) =>
     values[name] === undefined ? [] : [`--${name}`, values[name]],
   );
@@ -51,7 +51,8 @@ export function clientConfigArguments(args: readonly string[]): readonly string[
     ...options.filter(({ name }) => shortNames.includes(name)).map(({ name, value }) => optionOf(name, value)),
     ...(values['entity-type'] ?? []).map((type, at) => {
       const option = entityOptions[type];
-      if (option === undefined) throw new Error(`kafka-configs: ${type} go with no other --entity-type`);
+      if (option === undefined)
+        throw new Error(`kafka-configs: --entity-type ${type} cannot be combined with other entity types`);
       return named[at]?.name === 'entity-default' ? [`--${option}-defaults`] : optionOf(option, named[at]?.value);
     }),
   ].flat();
@@ -80,22 +81,23 @@ interface Changes {
   readonly deleted: readonly string[];
 }
 
-/** `SCRAM-SHA-512=[iterations=8192,password=secret]`, for one mechanism or for both. */
+/** Translates `SCRAM-SHA-512=[iterations=8192,password=secret]`, for one or both mechanisms. */
 function passwordArguments([option, user, ...others]: readonly string[], { added, deleted }: Changes): string[] {
   if (option !== '--user' || user === undefined || others.length > 0) {
-    throw new Error('kafka-configs: a SCRAM password is that of one --user');
+    throw new Error('kafka-configs: SCRAM credentials require exactly one --user and no other entity');
   }
-  if (deleted.length > 0) throw new Error(`kafka-configs: tidelog users delete ${user} takes the SCRAM passwords`);
+  if (deleted.length > 0)
+    throw new Error(`kafka-configs: to delete SCRAM credentials, run "tidelog users delete ${user}"`);
   const credentials = keyValues(added, '--add-config').map(({ name, value }) => {
     const [, iterations = '4096', password] = /^(?:iterations=(\d+),)?password=(.*)$/s.exec(value) ?? [];
     if (!name.startsWith('SCRAM-') || password === undefined) {
-      throw new Error('kafka-configs: a SCRAM password is SCRAM-SHA-512=[password=...], and goes with no quota');
+      throw new Error('kafka-configs: expected SCRAM-SHA-512=[password=...]; set quotas in a separate command');
     }
     return { mechanism: name, rest: ['--iterations', iterations, '--password', password] };
   });
   const rest = credentials[0]?.rest ?? [];
   if (credentials.some((other) => other.rest.join() !== rest.join())) {
-    throw new Error('kafka-configs: set different passwords for different mechanisms one after the other');
+    throw new Error('kafka-configs: use a separate command for each mechanism if the passwords or iterations differ');
   }
   return [user, ...credentials.flatMap(({ mechanism }) => ['--mechanism', mechanism]), ...rest];
 }

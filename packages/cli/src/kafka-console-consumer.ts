@@ -1,13 +1,15 @@
 /**
- * Kafka's console consumer as `tidelog consume`. It differs in what is meant when nothing is said: it begins at the end
- * of a topic and shows records of transactions that are open or aborted.
+ * Translates kafka-console-consumer arguments to `tidelog consume`. Kafka's defaults are preserved: it starts at the
+ * end of the topic and uses the read_uncommitted isolation level.
  */
 import { parseArgs } from 'node:util';
 
 const text = { type: 'string' } as const;
 const texts = { type: 'string', multiple: true } as const;
 
-/** What a line consists of, in Kafka's order: the property that asks for it, its format, and whether it is default. */
+/**
+ * The fields of an output line in Kafka's order: the enabling property, the format, and whether it is on by default.
+ */
 const parts = [
   ['print.timestamp', 'CreateTime:%T', false],
   ['print.partition', 'Partition:%p', false],
@@ -17,7 +19,7 @@ const parts = [
   ['print.value', '%s', true],
 ] as const;
 
-/** The arguments of `tidelog consume`; throws for an option that has no counterpart. */
+/** Returns the arguments for `tidelog consume`. Throws for an unsupported option. */
 export function consumeArguments(args: readonly string[]): string[] {
   const { values } = parseArgs({
     args: [...args],

@@ -1,4 +1,4 @@
-/** Kafka's performance tools as `tidelog perf`: the same measurements, some under other names. */
+/** Translates the arguments of Kafka's performance tools to `tidelog perf`. */
 
 const olderNames: Readonly<Record<string, string>> = {
   '--broker-list': '--bootstrap-server',
@@ -10,22 +10,26 @@ const olderNames: Readonly<Record<string, string>> = {
 
 const renamed = (args: readonly string[]): string[] => args.map((one) => olderNames[one] ?? one);
 
-/** Where the cluster is stands among the settings of the producer: `--producer-props bootstrap.servers=...`. */
+/**
+ * kafka-producer-perf-test takes the cluster address as a producer property: `--producer-props bootstrap.servers=...`.
+ */
 export function producerPerfArguments(args: readonly string[]): string[] {
   const place = args.find((one) => one.startsWith('bootstrap.servers='));
   const others = renamed(args).filter((one) => !/^(bootstrap\.servers|client\.id)=/.test(one));
-  // An option that takes several values may have none left.
+  // Drop --producer-props if none of its values remain.
   const kept = others.filter((one, i) => one !== '--producer-props' || (others[i + 1] ?? '--').includes('='));
   return place === undefined ? kept : [...kept, '--bootstrap-server', place.slice(place.indexOf('=') + 1)];
 }
 
-/** Settings of sockets and of Java's consumer are left out: they say how, not what. */
+/** Drops the socket, fetch size and thread options, which only tune the Java consumer. */
 export function consumerPerfArguments(args: readonly string[]): string[] {
   const withoutMeaning = new Set(['--fetch-size', '--socket-buffer-size', '--threads', '--num-fetch-threads']);
   return renamed(args).filter((one, i, all) => !withoutMeaning.has(one) && !withoutMeaning.has(all[i - 1] ?? ''));
 }
 
-/** Up to 4.1 it takes its arguments by their places: brokers, topic, how many, acks, size, a file of properties. */
+/**
+ * Up to Kafka 4.1, kafka-e2e-latency takes positional arguments: brokers, topic, count, acks, size, properties file.
+ */
 export function latencyArguments(args: readonly string[]): string[] {
   if (args[0]?.startsWith('--') !== false) return renamed(args);
   const options = [

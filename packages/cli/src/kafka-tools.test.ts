@@ -41,13 +41,13 @@ test.each([
     'configs alter --entity-type brokers --entity-name 1',
   ],
   ['topics list', 'topics list'],
-])('%s is tidelog %s', (asked, done) => {
+])('%s is translated to tidelog %s', (asked, done) => {
   expect(withoutKafkaNames(asked.split(' ')).join(' ')).toBe(done);
 });
 
-test('a tool that is not there yet says so, and one that is not told what to do asks', () => {
+test('an unsupported tool or a missing action is an error that lists the choices', () => {
   expect(() => withoutKafkaNames(['kafka-replica-verification', '--list'])).toThrow(
-    'kafka-replica-verification is not there yet; there are',
+    'kafka-replica-verification is not supported. Supported tools:',
   );
-  expect(() => withoutKafkaNames(['kafka-topics'])).toThrow('kafka-topics: say what to do with one of --create,');
+  expect(() => withoutKafkaNames(['kafka-topics'])).toThrow('kafka-topics: specify one of --create,');
 });

@@ -1,26 +1,27 @@
 /**
- * Kafka's own tools under their own names: `tidelog kafka-topics --list` is `tidelog topics list`. In a container they
- * stand where scripts and health checks look for them (/opt/kafka/bin/kafka-topics.sh, /usr/bin/kafka-topics).
+ * Accepts the names of Kafka's command-line tools: `tidelog kafka-topics --list` runs `tidelog topics list`. The
+ * container image installs them where scripts and health checks expect them (/opt/kafka/bin/kafka-topics.sh,
+ * /usr/bin/kafka-topics).
  *
- * Kafka's tools say what to do with an option (`--list`) or with a word that may follow options (`describe`); here the
- * verb comes first. All other options have the same names.
+ * Kafka's tools select the action with an option (`--list`) or with a word that may follow other options (`describe`).
+ * The translation turns it into a leading subcommand. Most other options have the same names.
  */
 import { clientConfigArguments } from './kafka-client-configs.ts';
 import { consumeArguments } from './kafka-console-consumer.ts';
 import { consumerPerfArguments, latencyArguments, producerPerfArguments } from './kafka-perf-tools.ts';
 
 interface Tool {
-  /** With its verb where the tool has only one. */
+  /** The `tidelog` command, including the subcommand if the tool has only one action. */
   readonly noun: string;
-  /** All arguments, where another noun does what is asked for. */
+  /** Returns the complete arguments if a different `tidelog` command handles this invocation. */
   readonly elsewhere?: (args: readonly string[]) => readonly string[] | undefined;
-  /** Where more than the verb differs. */
+  /** Translates the options, for tools where they differ. */
   readonly options?: (args: readonly string[]) => readonly string[];
-  /** The words or options that say what to do, and the verb that each of them is. */
+  /** Maps each word or option that selects an action to its subcommand. */
   readonly verbs?: Readonly<Record<string, string>>;
 }
 
-/** Each verb is the option of its name. */
+/** Maps `--name` to the subcommand `name`. */
 function options(...verbs: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(verbs.map((verb) => [`--${verb}`, verb]));
 }
@@ -29,7 +30,7 @@ function words(...verbs: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(verbs.map((verb) => [verb, verb]));
 }
 
-/** Older names of options, which scripts still have. */
+/** Deprecated option names that existing scripts still use. */
 const olderNames: Readonly<Record<string, string>> = {
   '--broker-list': '--bootstrap-server',
   '--producer.config': '--command-config',
@@ -60,13 +61,13 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-leader-election': { noun: 'leader-election' },
   'kafka-log-dirs': {
     noun: 'log-dirs',
-    // Its document is what scripts read.
+    // Scripts parse the JSON document that kafka-log-dirs prints.
     options: (args) => [...args.filter((one) => one !== '--describe'), '--json'],
   },
   'kafka-metadata-quorum': {
     noun: 'quorum',
     verbs: words('describe', 'add-controller', 'remove-controller'),
-    // One table shows what Kafka's has two for.
+    // Tidelog prints status and replication in one table.
     options: (args) => args.filter((one) => one !== '--status' && one !== '--replication'),
   },
   'kafka-metadata-shell': { noun: 'metadata-shell' },
@@ -85,12 +86,13 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-topics': { noun: 'topics', verbs: options('create', 'list', 'describe', 'alter', 'delete') },
 };
 
-/** The arguments of `tidelog` that do what a tool of Kafka is asked for; what is no such tool stays as it is. */
+/** Translates an invocation of a Kafka tool to `tidelog` arguments. Other invocations are returned unchanged. */
 export function withoutKafkaNames(args: readonly string[]): readonly string[] {
   const [name = '', ...given] = args;
   if (!name.startsWith('kafka-')) return args;
   const tool = tools[name];
-  if (tool === undefined) throw new Error(`${name} is not there yet; there are ${Object.keys(tools).join(', ')}`);
+  if (tool === undefined)
+    throw new Error(`${name} is not supported. Supported tools: ${Object.keys(tools).join(', ')}`);
   const { noun, verbs, options: translated, elsewhere } = tool;
   const whole = elsewhere?.(given);
   if (whole !== undefined) return whole;
@@ -100,5 +102,5 @@ export function withoutKafkaNames(args: readonly string[]): readonly string[] {
   const verb = verbs[rest[at] ?? ''];
   if (verb !== undefined) return [noun, verb, ...rest.toSpliced(at, 1)];
   if (rest.includes('--help')) return [noun, '--help'];
-  throw new Error(`${name}: say what to do with one of ${Object.keys(verbs).join(', ')}`);
+  throw new Error(`${name}: specify one of ${Object.keys(verbs).join(', ')}`);
 }

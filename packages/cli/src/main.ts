@@ -1,11 +1,11 @@
 /**
- * The `tidelog` command: `tidelog <noun> <verb>`, a noun per tool of Kafka's bin/. Every noun lives in its own file and
- * is loaded when it is asked for, so that `tidelog server` starts without the rest.
+ * The entry point of `tidelog <command> <subcommand>`, with about one command per tool in Kafka's bin/ directory.
+ * Commands are loaded on demand, so that `tidelog server` starts without loading the others.
  */
 import type { Command } from 'commander';
 import { optionsBehindVerb } from './support/argument-order.ts';
 
-/** Loads a noun's commands: the function that comes back adds them to the program. */
+/** Imports a command's module and returns the function that registers the command. */
 type Noun = () => Promise<(program: Command) => void>;
 
 const nouns: Readonly<Record<string, Noun>> = {
@@ -46,9 +46,9 @@ async function main(typed: readonly string[]): Promise<void> {
   const args = optionsBehindVerb(isKafkaName ? (await import('./kafka-tools.ts')).withoutKafkaNames(typed) : typed);
   const [{ Command }, { helpStyle }] = await Promise.all([import('commander'), import('./support/help-style.ts')]);
   const program = new Command('tidelog')
-    .description('A broker cluster that speaks the Kafka protocol, and the tools to run it.')
+    .description('A Kafka-compatible broker and the tools to operate it.')
     .version('0.1.0')
-    .showHelpAfterError('(add --help for help)')
+    .showHelpAfterError('(run with --help for usage)')
     .configureHelp(helpStyle);
   const asked = args[0] === 'help' ? args[1] : args[0];
   const isOne = asked !== undefined && Object.hasOwn(nouns, asked) && asked !== 'completion';
@@ -60,7 +60,7 @@ async function main(typed: readonly string[]): Promise<void> {
 main(process.argv.slice(2)).catch((error: unknown) => {
   const { code, path } = error as NodeJS.ErrnoException;
   const isMissing = code === 'ENOENT' && path !== undefined;
-  const text = isMissing ? `there is no file ${path}` : error instanceof Error ? error.message : String(error);
+  const text = isMissing ? `file not found: ${path}` : error instanceof Error ? error.message : String(error);
   console.error(`tidelog: ${text}`);
   process.exitCode = 1;
 });

@@ -9,11 +9,11 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { addCerts } from './certs.ts';
 
-// Making keys takes as long as it takes.
+// Key generation can be very slow on a busy machine.
 const patienceMs = 600_000;
 
 test(
-  'an authority signs for a node and for one client after the other, in files that both understand',
+  'certs dev creates a CA, a node certificate and client certificates, and reuses the CA',
   async () => {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
@@ -44,8 +44,13 @@ test(
   patienceMs,
 );
 
-test.each(['authority', 'Node', 'server'])('--user %s would overwrite the files of another', async (user) => {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  await expect(runCommand(addCerts, 'certs', 'dev', directory, '--user', user)).rejects.toThrow('take another name');
-});
+test.each(['authority', 'Node', 'server'])(
+  '--user %s is rejected because it would overwrite another file',
+  async (user) => {
+    const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    await expect(runCommand(addCerts, 'certs', 'dev', directory, '--user', user)).rejects.toThrow(
+      'choose a different name',
+    );
+  },
+);

@@ -1,6 +1,6 @@
 /**
- * `tidelog certs dev`: an authority of one's own, and certificates and settings for a node and a client that trust it.
- * Run again, the same authority makes them for another client, or for a node under other names.
+ * `tidelog certs dev`: creates a development certificate authority (CA), and certificates and properties files for a
+ * node and a client. Later runs reuse the CA to add a client or to reissue the node certificate for other host names.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -14,17 +14,17 @@ interface DevFlags {
 }
 
 export function addCerts(program: Command): void {
-  const certs = program.command('certs').description('certificates for trying TLS');
+  const certs = program.command('certs').description('generate TLS certificates for development');
   certs
     .command('dev')
-    .description('make an authority, and certificates and settings for a node and a client')
-    .argument('[directory]', 'where to', 'certs')
-    .option('--host <name>', 'another name or address of the node (repeatable)', collect, [])
-    .option('--user <name>', 'who the client is', 'admin')
-    .option('--days <number>', 'how long they are valid', wholeNumber, '365')
+    .description('create a CA, and certificates and properties files for a node and a client')
+    .argument('[directory]', 'output directory', 'certs')
+    .option('--host <name>', 'additional host name or IP address for the node certificate (repeatable)', collect, [])
+    .option('--user <name>', 'common name of the client certificate', 'admin')
+    .option('--days <number>', 'validity period in days', wholeNumber, '365')
     .addHelpText(
       'after',
-      '\nExamples:\n  tidelog certs dev\n  tidelog certs dev --user alice      # by the same authority',
+      '\nExamples:\n  tidelog certs dev\n  tidelog certs dev --user alice      # another client, signed by the same CA',
     )
     .action(makeCertificates);
 }
@@ -32,9 +32,10 @@ export function addCerts(program: Command): void {
 const organization = 'tidelog dev';
 
 async function makeCertificates(to: string, { host, user, days }: DevFlags): Promise<void> {
-  if (!/^[\w.-]+$/.test(user)) throw new Error('--user is also the name of a file: letters, digits, "_", "." and "-"');
+  if (!/^[\w.-]+$/.test(user))
+    throw new Error(`invalid --user "${user}": only letters, digits, "_", "." and "-" are allowed`);
   if (/^(authority|node|server)$/i.test(user)) {
-    throw new Error(`--user ${user} would overwrite a file of the authority or the node: take another name`);
+    throw new Error(`--user ${user} would overwrite a CA or node file: choose a different name`);
   }
   const directory = resolve(to);
   const { createCertificateAuthority, issueCertificate } = await import('@tidelog/security');
@@ -46,7 +47,7 @@ async function makeCertificates(to: string, { host, user, days }: DevFlags): Pro
   const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
   const isNew = !existsSync(join(directory, 'authority.key'));
   const authority = isNew
-    ? await createCertificateAuthority({ ...common, commonName: 'authority for development' })
+    ? await createCertificateAuthority({ ...common, commonName: 'development CA' })
     : { cert: read('authority.pem'), key: read('authority.key') };
   if (isNew) {
     write('authority.pem', authority.cert);
@@ -62,12 +63,12 @@ async function makeCertificates(to: string, { host, user, days }: DevFlags): Pro
   write(`${user}.pem`, client.key, client.cert);
   const how = 'bootstrap.servers=localhost:9093\nsecurity.protocol=SSL\n';
   write(`${user}.properties`, how, storeProperties(directory, `${user}.pem`));
-  console.log(`${to} has what a node and ${user} need. Try it:
+  console.log(`Wrote certificates and settings for a node and for client ${user} to ${to}. To try them, run:
 
   tidelog server ${to}/server.properties
   tidelog produce hello "hello, world" --command-config ${to}/${user}.properties
 
-Whoever has ${to}/authority.key can let anybody in: it is for trying things on this machine.`);
+For local development only: the CA key ${to}/authority.key can issue a certificate for any user.`);
 }
 
 function serverProperties(directory: string): string {
@@ -77,7 +78,7 @@ ssl.client.auth=required
 ${storeProperties(directory, 'node.pem')}`;
 }
 
-/** Clients of Kafka in Java take them too. */
+/** Returns the keystore and truststore settings, which also work with Kafka's Java clients. */
 function storeProperties(directory: string, own: string): string {
   return `ssl.keystore.type=PEM
 ssl.keystore.location=${directory}/${own}

@@ -1,17 +1,17 @@
-/** `tidelog completion`: prints what makes a shell complete the commands and options of this one. */
+/** `tidelog completion`: prints a shell completion script for all commands and options. */
 import { Argument, type Command } from 'commander';
 import { completionScript, type CommandTree, type Shell } from '../completion/core/completion-script.ts';
 
 const examples = `
-Once, or in the file that your shell reads when it starts:
+To enable completion, run the command for your shell, or add it to the shell's startup file:
   bash   source <(tidelog completion bash)
-  zsh    source <(tidelog completion zsh)          behind compinit
+  zsh    source <(tidelog completion zsh)          (after compinit)
   fish   tidelog completion fish > ~/.config/fish/completions/tidelog.fish`;
 
 export function addCompletion(program: Command): void {
   program
     .command('completion')
-    .description('print completion for bash, zsh or fish')
+    .description('print a shell completion script for bash, zsh or fish')
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish']))
     .addHelpText('after', examples)
     .action((shell: Shell) => void process.stdout.write(completionScript(shell, treeOf(program))));

@@ -21,7 +21,7 @@ async function fill(topic: string, values: readonly PlainRecord['value'][]): Pro
   await kafka.producer().send(topic, records);
 }
 
-/** What it writes into a pipe whose reader takes so long for each piece. */
+/** Runs `tidelog consume` and returns its output. The simulated pipe takes `readMs` to drain after each write. */
 async function consumed(line: string, readMs = 0): Promise<Buffer> {
   const pieces: Buffer[] = [];
   using _ = vi.spyOn(process.stdout, 'write').mockImplementation((piece) => {
@@ -33,20 +33,20 @@ async function consumed(line: string, readMs = 0): Promise<Buffer> {
   return Buffer.concat(pieces);
 }
 
-test('bytes that are no text reach a pipe as they are', async () => {
+test('binary values are written to a pipe unchanged', async () => {
   await fill('pictures', ['a', Buffer.from([0x89, 0xff]), 'b']);
   expect((await consumed('pictures --exit')).toString('latin1')).toBe('a\n\x89\xff\nb\n');
 });
 
-test('a reader that is slower than --timeout-ms gets all records', async () => {
+test('a pipe reader that is slower than --timeout-ms still receives all records', async () => {
   await fill('many', Array<string>(600).fill('x'));
   let printed = 0;
-  // On a busy machine the time may be over before the first record.
+  // On a busy machine the timeout can expire before the first record, so retry with a longer one.
   for (let ms = 200; printed === 0; ms *= 2) printed = (await consumed(`many --timeout-ms ${ms}`, ms + 50)).length;
   expect(printed).toBe(1200);
 });
 
-test('from an offset that was deleted it prints what is left', async () => {
+test('consuming from a deleted offset starts at the log start offset', async () => {
   await fill('cut', ['a', 'b', 'c']);
   await kafka.admin.deleteRecords({ cut: { 0: 1 } });
   expect(String(await consumed('cut --partition 0 --from 0 --exit'))).toBe('b\nc\n');

@@ -1,4 +1,4 @@
-/** `tidelog consume`: prints the records of topics, as Kafka's console consumer and kcat do. */
+/** `tidelog consume`: prints records from topics, like kafka-console-consumer and kcat. */
 import { Kafka, partitionName, type Message, type StartPosition } from '@tidelog/client';
 import { readOffsets } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
@@ -21,35 +21,38 @@ interface ConsumeFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog consume orders                          everything there is, then what comes
-  tidelog consume orders --exit | wc -l           everything there is
-  tidelog consume orders --from 10m --key         the last ten minutes, keys too
-  tidelog consume orders --from latest --json     what comes from now on, a line of JSON each
-  tidelog consume orders --group billing          as a member of a group, which remembers how far it is
-  tidelog consume orders --format '%p@%o %k %s\\n'`;
+  tidelog consume orders                          print all records, then wait for new ones
+  tidelog consume orders --exit | wc -l           count the existing records
+  tidelog consume orders --from 10m --key         start ten minutes ago and print keys
+  tidelog consume orders --from latest --json     print new records as JSON lines
+  tidelog consume orders --group billing          consume in a group, from its committed offsets
+  tidelog consume orders --format '%p@%o %k %s\\n'  use a custom output format`;
 
 export function addConsume(program: Command): void {
-  const command = program.command('consume').description('print the records of topics').argument('[topics...]');
+  const command = program
+    .command('consume')
+    .description('consume records from topics and print them')
+    .argument('[topics...]', 'topics to consume');
   withCommonOptions(command)
-    .option('--topic <name>', 'a topic (repeatable)', collect, [])
+    .option('--topic <name>', 'topic to consume (repeatable)', collect, [])
     .option(
       '--from <where>',
-      'earliest, latest, a time (2026-12-24T18:00Z), how long ago (30s, 10m, 2h, 7d), or the offset in a --partition',
+      'start position: earliest, latest, a timestamp (2026-12-24T18:00Z), an age (10m, 2h, 7d) or an offset',
       'earliest',
     )
-    .addOption(new Option('--from-beginning', 'the same as --from earliest').conflicts('from'))
-    .option('--partition <n>', 'only this partition (repeatable)', collect, [])
-    .option('--group <id>', 'share the partitions with the other members of a group')
-    .option('--max-messages <n>', 'end after so many', wholeNumber)
-    .option('--timeout-ms <ms>', 'end when nothing comes for so long', wholeNumber)
-    .option('-e, --exit', 'end when everything is printed that was there at the beginning')
-    .option('--key', 'print keys too, before a tab')
+    .addOption(new Option('--from-beginning', 'same as --from earliest').conflicts('from'))
+    .option('--partition <n>', 'consume only this partition (repeatable; required if --from is an offset)', collect, [])
+    .option('--group <id>', 'join this consumer group and commit offsets')
+    .option('--max-messages <n>', 'exit after this many records', wholeNumber)
+    .option('--timeout-ms <ms>', 'exit if no record arrives for this long', wholeNumber)
+    .option('-e, --exit', 'exit after reaching the end offsets that the partitions had at startup')
+    .option('--key', 'print the key before the value, separated by a tab')
     .option(
       '--format <text>',
-      'print by a format: %t topic, %p partition, %o offset, %k key, %s value, %T time, %h headers',
+      'output format: %t topic, %p partition, %o offset, %k key, %s value, %T timestamp, %h headers',
     )
     .addOption(
-      new Option('--isolation-level <level>', 'read_uncommitted shows records of open and aborted transactions too')
+      new Option('--isolation-level <level>', 'read_uncommitted includes records of open and aborted transactions')
         .choices(['read_committed', 'read_uncommitted'])
         .default('read_committed'),
     )
@@ -59,7 +62,7 @@ export function addConsume(program: Command): void {
 
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
   const topics = [...names, ...flags.topic];
-  if (topics.length === 0) throw new Error('Which topic? For example: tidelog consume orders');
+  if (topics.length === 0) throw new Error('no topic specified. Example: tidelog consume orders');
   const print = printerFor(flags);
   const output = new LineOutput();
   const { bootstrapServer: brokers, clientId = 'tidelog-consume', tls, sasl } = flags;
@@ -67,7 +70,7 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   await tellOfMissing(kafka, topics, flags);
   const offset = /^\d+$/.test(flags.from) ? Number(flags.from) : undefined;
   if (offset !== undefined && flags.partition.length === 0) {
-    throw new Error(`--from ${offset} is an offset: say of which partition, --partition <n>`);
+    throw new Error(`--from ${offset} is an offset, which requires --partition <n>`);
   }
   const places = topics.flatMap((topic) => flags.partition.map((one) => ({ topic, partition: Number(one) })));
   const starts = await readOffsets(kafka.admin, offset === undefined ? [] : places, 'earliest');
@@ -78,7 +81,7 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
     onAssigned: (assigned) => {
       if (offset === undefined) return;
       for (const [topic, partitions] of assigned) {
-        // From an offset that was deleted it would go to the end, past all that is still there.
+        // Seeking to a deleted offset would reset to the end of the log and skip the remaining records.
         const first = (partition: number): number => starts.get(partitionName({ topic, partition })) ?? 0;
         for (const one of partitions) consumer.seek(topic, one, Math.max(offset, first(one)));
       }
@@ -87,17 +90,17 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
     stopAtEnd: flags.exit,
     isolation: flags.isolationLevel,
   });
-  // As for Kafka's tool, -1 is no limit.
+  // As in kafka-console-consumer, -1 means no limit.
   const most = Number(flags.maxMessages ?? -1);
   let left = most < 0 ? Infinity : most;
   if (left === 0) return;
   const stop = (): void => void consumer.close();
   process.once('SIGINT', stop).once('SIGTERM', stop);
   let isPrinting = false;
-  // To wait for a slow reader is no silence of the topic.
+  // Time spent waiting for a slow pipe reader does not count toward the timeout.
   const onSilence = (): void => (isPrinting ? undefined : stop());
   const silence = flags.timeoutMs === undefined ? undefined : setTimeout(onSilence, Number(flags.timeoutMs)).unref();
-  // Where they are counted they come one by one, so that a group's offset stands right behind the last one.
+  // With --max-messages, take one record at a time so that the group commits only the records that were printed.
   for await (const { messages } of consumer.batches({ maxMessages: left === Infinity ? 500 : 1 })) {
     isPrinting = true;
     for (const message of messages) output.text(print(message));
@@ -110,18 +113,18 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   clearTimeout(silence);
 }
 
-/** A consumer waits for brokers and topics that may come. Whoever types wants to know that they are not there. */
+/** Reports an unreachable cluster or an unknown topic or partition immediately. The consumer itself would wait. */
 async function tellOfMissing({ cluster }: Kafka, topics: readonly string[], flags: ConsumeFlags): Promise<void> {
   const { exit, partition: wanted } = flags;
   await cluster.metadata.refresh(topics);
   for (const { name, partitions } of topics.flatMap((topic) => cluster.metadata.topic(topic) ?? [])) {
     const strange = wanted.find((number) => partitions[Number(number)] === undefined);
     if (strange === undefined) continue;
-    throw new Error(`topic ${name} has the partitions 0 to ${partitions.length - 1}, not ${strange}`);
+    throw new Error(`topic ${name} has no partition ${strange}: its partitions are 0 to ${partitions.length - 1}`);
   }
   for (const topic of topics.filter((name) => cluster.metadata.topic(name) === undefined)) {
-    if (exit === true) throw new Error(`there is no topic ${topic}; "tidelog topics list" names all`);
-    console.error(`There is no topic ${topic} yet: waiting for it.`);
+    if (exit === true) throw new Error(`topic ${topic} does not exist; run "tidelog topics list" to see all topics`);
+    console.error(`Topic ${topic} does not exist yet. Waiting for it to be created.`);
   }
 }
 
@@ -140,6 +143,7 @@ function startAt(text: string): StartPosition {
   const time = new Date(text);
   if (!Number.isNaN(time.getTime())) return time;
   throw new Error(
-    `--from takes earliest, latest, a time such as 2026-12-24T18:00Z, or 30s, 10m, 2h, 7d; not "${text}"`,
+    `invalid --from "${text}": expected earliest, latest, a timestamp such as 2026-12-24T18:00Z, an age such as ` +
+      '30s, 10m, 2h or 7d, or an offset',
   );
 }

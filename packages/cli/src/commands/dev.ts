@@ -1,6 +1,6 @@
 /**
- * `tidelog dev`, which is `npm start`: a cluster on this machine, one process per broker, each broker and controller in
- * one. Prints what to type next; Ctrl-C stops it cleanly.
+ * `tidelog dev` (also `npm start`): runs a local cluster with one combined broker and controller process per node. It
+ * prints example commands when the cluster is ready, and Ctrl-C shuts the cluster down cleanly.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,12 +37,12 @@ const highestPort = 65_535;
 export function addDev(program: Command): void {
   program
     .command('dev')
-    .description('run a cluster on this machine (this is what "npm start" does)')
-    .option('--brokers <n>', 'how many brokers (default: as many as the data is of, else 3)', numberUpTo(mostBrokers))
-    .option('--port <n>', 'the first port (default: 9092, or the next that is free)', numberUpTo(highestPort))
-    .option('--data <directory>', 'where the data is kept', 'data')
-    .option('--ephemeral', 'keep the data in a temporary directory that goes away at the end')
-    .option('--override <key=value>', 'set a key on every broker (repeatable)', collect, [])
+    .description('run a local development cluster (same as "npm start")')
+    .option('--brokers <n>', 'number of brokers (default: that of the existing data, or 3)', numberUpTo(mostBrokers))
+    .option('--port <n>', 'first port to use (default: 9092, or the next free port)', numberUpTo(highestPort))
+    .option('--data <directory>', 'data directory', 'data')
+    .option('--ephemeral', 'store data in a temporary directory that is deleted on exit')
+    .option('--override <key=value>', 'set a configuration key on every broker (repeatable)', collect, [])
     .addHelpText('after', `\nExamples:\n  ${invocation('dev')}\n  ${invocation('dev', '--brokers 1 --ephemeral')}`)
     .action(runDev);
 }
@@ -80,7 +80,8 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
   const isStopping = stopOnSignals(brokers, status);
   for (const broker of brokers) {
     void tellOfEnd(broker, (line) => {
-      if (!isStopping()) status.printAbove(`${line}; its log is in ${shown(brokerDirectory(data, broker.nodeId))}`);
+      if (!isStopping())
+        status.printAbove(`${line}; see its log file in ${shown(brokerDirectory(data, broker.nodeId))}`);
     });
   }
   const all = Promise.all(brokers.map(({ ended }) => ended));
@@ -91,7 +92,7 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
   process.exitCode = codes.every((code) => code === 0) ? 0 : 1;
 }
 
-/** Resolves when every broker serves or has ended. */
+/** Shows startup progress until every broker is ready or has exited. */
 async function showProgress(brokers: readonly BrokerProcess[], status: StatusLine): Promise<void> {
   let ready = 0;
   const show = (): void => status.show(`Starting: ${ready} of ${counted(brokers.length, 'broker')} ready`);
@@ -115,28 +116,28 @@ ${counted(brokers.length, 'broker')} ready. Bootstrap: ${ports.map((port) => `lo
 Console: http://localhost:${brokers[0]?.admin}
 Data and logs: ${data}     Metrics: http://localhost:${brokers[0]?.http}/metrics
 
-Type next, in another terminal:
+Try it in another terminal:
   ${invocation('produce', `hello "hello, world"${where}`)}
   ${invocation('consume', `hello${where}`)}
 
-Ctrl-C stops ${brokers.length === 1 ? 'it' : 'them'} cleanly.`;
+Press Ctrl-C to stop the cluster.`;
 }
 
 function alreadyRunning({ bootstrap }: FoundCluster, port: number, data: string): string {
-  return `a cluster runs on ${shown(data)} already, started by ${holderText(portHolder(port))}.
-  Use it: its bootstrap servers are ${bootstrap}.
-  Or run another one beside it: ${invocation('dev', '--ephemeral')}`;
+  return `a cluster is already running in ${shown(data)}, started by ${holderText(portHolder(port))}.
+  To use it, connect to ${bootstrap}.
+  To run a second cluster: ${invocation('dev', '--ephemeral')}`;
 }
 
 function otherLayout({ asked, found }: Layout & { kind: 'otherLayout' }, data: string): string {
-  return `${shown(data)} has the data of a cluster of ${counted(found, 'broker')}, which ${asked} cannot serve.
-  Start that cluster: ${invocation('dev', data === resolve('data') ? '' : `--data ${shown(data)}`)}
-  Or begin another one beside it: ${invocation('dev', `--brokers ${asked} --data ${shown(data)}-${asked}`)}`;
+  return `${shown(data)} contains a cluster of ${counted(found, 'broker')}, but --brokers is ${asked}.
+  To start the existing cluster: ${invocation('dev', data === resolve('data') ? '' : `--data ${shown(data)}`)}
+  To create a new cluster: ${invocation('dev', `--brokers ${asked} --data ${shown(data)}-${asked}`)}`;
 }
 
 async function tellOfEnd({ nodeId, ended }: BrokerProcess, tell: (line: string) => void): Promise<void> {
   const code = await ended;
-  tell(code === null ? `Broker ${nodeId} was killed` : `Broker ${nodeId} has ended with code ${code}`);
+  tell(code === null ? `Broker ${nodeId} was killed` : `Broker ${nodeId} exited with code ${code}`);
 }
 
 function shown(path: string): string {
@@ -148,6 +149,6 @@ function numberUpTo(highest: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (Number.isInteger(value) && value >= 1 && value <= highest) return value;
-    throw new InvalidArgumentError(`It must be a number from 1 to ${highest}.`);
+    throw new InvalidArgumentError(`Expected an integer from 1 to ${highest}.`);
   };
 }

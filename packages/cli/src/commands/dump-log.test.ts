@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { addDumpLog } from './dump-log.ts';
 
-test('all that is wrong with a large index is told', async () => {
+test('every error in a large index is reported', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-dump-'));
   const { error } = console;
   onTestFinished(() => {
@@ -16,7 +16,7 @@ test('all that is wrong with a large index is told', async () => {
   });
   let told = 0;
   console.error = () => void told++;
-  // All the same, and more than a call takes arguments.
+  // Identical entries, and more of them than fit into the arguments of one function call.
   const entries = 600_000;
   const path = join(directory, `${'0'.repeat(20)}.index`);
   writeFileSync(path, Buffer.alloc(entries * 8, 1));
@@ -26,11 +26,11 @@ test('all that is wrong with a large index is told', async () => {
   expect([told, process.exitCode]).toEqual([entries - 1, 1]);
 });
 
-test('a directory without the files of a log does not pass for a sound one', async () => {
-  await expect(runCommand(addDumpLog, 'dump-log', import.meta.dirname)).rejects.toThrow('none of the files of a log');
+test('a directory without log files is an error', async () => {
+  await expect(runCommand(addDumpLog, 'dump-log', import.meta.dirname)).rejects.toThrow('no log files found');
 });
 
-test('--max-bytes that is no number does not make a log seem empty', async () => {
+test('a non-numeric --max-bytes is rejected', async () => {
   using _ = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const dumped = runCommand(addDumpLog, 'dump-log', '--max-bytes', '1MB', import.meta.dirname);
   await expect(dumped).rejects.toThrow('whole number');

@@ -1,7 +1,9 @@
 /**
- * `tidelog dump-log`: what Kafka's DumpLogSegments does, over files that Tidelog or Apache Kafka wrote. It reads only,
- * and needs no broker. What is wrong with a file goes to standard error and makes the exit code 1. The metadata log is
- * decoded where it is Tidelog's own: its values are protobuf (KIP-595 control records are everybody's).
+ * `tidelog dump-log`: the equivalent of kafka-dump-log, for files written by Tidelog or Apache Kafka. It is read-only
+ * and needs no broker. Problems are printed to standard error and set the exit code to 1.
+ *
+ * Metadata records are decoded only in Tidelog's protobuf encoding. KIP-595 control records are the same in both
+ * systems.
  */
 import { basename, dirname } from 'node:path';
 import { createNodeWorld, type Disk } from '@tidelog/core';
@@ -38,7 +40,7 @@ interface Dump {
   readonly disk: Disk;
   readonly flags: Flags;
   readonly output: LineOutput;
-  /** What was found wrong, over all files. */
+  /** The problems found so far, across all files. */
   readonly problems: string[];
 }
 
@@ -47,28 +49,35 @@ const metadataDirectory = '__cluster_metadata-0';
 export function addDumpLog(program: Command): void {
   program
     .command('dump-log')
-    .description('print and check the files of a log: segments, indexes, producer snapshots, checkpoints')
-    .argument('[files...]', 'the files; a directory means all files in it')
-    .option('--files <path,...>', 'the same, separated by commas')
-    .option('--deep-iteration', 'look into the batches: decompress, walk and count their records')
-    .option('--print-data-log', 'print keys and values too (implies --deep-iteration)')
-    .option('--cluster-metadata-decoder', `decode metadata records (set by itself under ${metadataDirectory})`)
-    .option('--skip-record-metadata', 'print of each record its key and value only')
-    .option('--index-sanity-check', 'check the indexes themselves, without printing them or reading the log')
-    .option('--verify-index-only', 'check the indexes against the log without printing them')
-    .option('--max-bytes <n>', 'read so much of each log file', wholeNumber, String(Number.MAX_SAFE_INTEGER))
-    .option('--json', 'print one JSON object per line: batches, records and entries, then a summary of each file')
+    .description('print and verify log segments, indexes, producer snapshots and checkpoints')
+    .argument('[files...]', 'files or partition directories to dump')
+    .option('--files <path,...>', 'comma-separated list of files to dump')
+    .option('--deep-iteration', 'decompress each batch and iterate over its records')
+    .option('--print-data-log', 'print record keys and values (implies --deep-iteration)')
+    .option('--cluster-metadata-decoder', `decode metadata records (automatic for files in ${metadataDirectory})`)
+    .option('--skip-record-metadata', 'print only the key and value of each record')
+    .option(
+      '--index-sanity-check',
+      'check the internal consistency of indexes without printing them or reading the log',
+    )
+    .option('--verify-index-only', 'verify indexes against the log without printing them')
+    .option(
+      '--max-bytes <n>',
+      'maximum number of bytes to read from each log file',
+      wholeNumber,
+      String(Number.MAX_SAFE_INTEGER),
+    )
+    .option('--json', 'print one JSON object per batch, record or entry, and a summary per file')
     .addHelpText('after', '\nExample:\n  tidelog dump-log --deep-iteration data/orders-0/00000000000000000000.log')
     .action(run);
 }
 
 async function run(names: readonly string[], flags: Flags): Promise<void> {
   const paths = [...names, ...(flags.files?.split(',') ?? [])];
-  if (paths.length === 0) throw new Error('Which files? For example: tidelog dump-log data/broker-1/hello-0');
+  if (paths.length === 0) throw new Error('no files specified. Example: tidelog dump-log data/broker-1/hello-0');
   const dump: Dump = { disk: createNodeWorld().disk, flags, output: new LineOutput(), problems: [] };
   const files = filesOf(dump.disk, paths);
-  if (files.length === 0)
-    throw new Error(`${paths.join(', ')} holds none of the files of a log: name the directory of a partition`);
+  if (files.length === 0) throw new Error(`no log files found in ${paths.join(', ')}: specify a partition directory`);
   for (const path of files) {
     const before = dump.problems.length;
     if (flags.json !== true) dump.output.line(`Dumping ${path}`);
@@ -90,7 +99,7 @@ async function dumpFile(dump: Dump, path: string): Promise<Summary | undefined> 
   if (name.endsWith('.index') || name.endsWith('.timeindex')) return dumpIndex(dump, path);
   const entries = entriesOf(dump.disk, path, name);
   if (entries === undefined) {
-    dump.problems.push('its content is damaged');
+    dump.problems.push('the file is corrupt');
     return undefined;
   }
   for (const entry of entries) print(dump, entry);
@@ -105,7 +114,9 @@ function entriesOf(disk: Disk, path: string, name: string): readonly object[] | 
     const topicId = dumpPartitionMetadata(disk, path);
     return topicId === undefined ? undefined : [{ topicId }];
   }
-  throw new Error(`${path} is none of the files of a log: its name says what it holds, and must be kept`);
+  throw new Error(
+    `cannot dump ${path}: unknown file type. The type is detected from the name, so keep the original file name`,
+  );
 }
 
 function dumpIndex(dump: Dump, path: string): Summary {
@@ -134,7 +145,8 @@ async function dumpBatches(dump: Dump, path: string): Promise<Summary> {
       end = position + header.sizeInBytes;
       count.batches++;
       count.records += deepIteration && isValid ? records.length : header.recordCount;
-      if (!isValid) problems.push(`the batch of offset ${header.baseOffset} at byte ${position}: wrong checksum`);
+      if (!isValid)
+        problems.push(`checksum mismatch in the batch with offset ${header.baseOffset} at byte ${position}`);
       if (flags.json === true) print(dump, { type: 'batch', position, isValid, ...batchValue(header) });
       else if (flags.skipRecordMetadata !== true) output.line(batchLine(batch));
       if (isPrinting(flags)) printRecords(dump, batch, decoder);
@@ -143,12 +155,12 @@ async function dumpBatches(dump: Dump, path: string): Promise<Summary> {
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    problems.push(`the batch at byte ${end} cannot be read: ${error.message}`);
+    problems.push(`cannot parse the batch at byte ${end}: ${error.message}`);
   }
   progress.end();
   const trailing = segment.trailingBytes();
   if (trailing > 0 && end + trailing < maxBytes)
-    problems.push(`${trailing} bytes from byte ${end} on are no whole batch`);
+    problems.push(`found ${trailing} trailing bytes at byte ${end} that are not a complete batch`);
   return { ...count, bytes: end };
 }
 
@@ -162,7 +174,7 @@ function printRecords(dump: Dump, batch: Parameters<typeof recordLine>[0], decod
   }
 }
 
-/** The header's fields, which are getters in part. */
+/** Copies the header's fields into a plain object, because JSON.stringify skips getters. */
 function batchValue(header: Parameters<typeof recordLine>[0]['header']): object {
   const { baseOffset, lastOffset, recordCount, producerId, producerEpoch, baseSequence, lastSequence } = header;
   const { partitionLeaderEpoch, isTransactional, isControl, maxTimestamp, sizeInBytes, codec, crc } = header;
@@ -203,7 +215,7 @@ function summaryLine(summary: Summary): string {
   return `${parts.join(', ')}.`;
 }
 
-/** As in Kafka, a decoder asks for printing; that of the metadata directory, which nobody asked for, does not. */
+/** As in Kafka, an explicit decoder implies --print-data-log. The automatic metadata decoder does not. */
 function isPrinting(flags: Flags): boolean {
   return flags.printDataLog === true || flags.clusterMetadataDecoder === true;
 }
@@ -222,11 +234,11 @@ function decodeMetadata(value: Buffer): unknown {
   }
 }
 
-/** A directory stands for the files in it that can be dumped. */
+/** Expands each directory to the log files that it contains. */
 function filesOf(disk: Disk, paths: readonly string[]): string[] {
   return paths.flatMap((path) => {
     const stat = disk.stat(path);
-    if (stat === undefined) throw new Error(`there is no file ${path}`);
+    if (stat === undefined) throw new Error(`file not found: ${path}`);
     if (!stat.isDirectory) return [path];
     const names = disk
       .list(path)

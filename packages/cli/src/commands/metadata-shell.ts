@@ -1,4 +1,4 @@
-/** `tidelog metadata-shell`: what Kafka's kafka-metadata-shell does, over the files of one node. Needs no broker. */
+/** `tidelog metadata-shell`: the equivalent of kafka-metadata-shell. It reads one node's files and needs no broker. */
 import { createInterface } from 'node:readline/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import type { Command } from 'commander';
@@ -6,7 +6,7 @@ import { commands, MetadataShell } from '../metadata-shell/core/shell.ts';
 import { readImage, type MetadataFiles } from '../metadata-shell/read-image.ts';
 
 const help = `
-Commands, here or at its prompt:${commands}
+Commands (as arguments or at the interactive prompt):${commands}
 
 Examples:
   tidelog metadata-shell --directory data/broker-1/__cluster_metadata-0
@@ -15,17 +15,17 @@ Examples:
 export function addMetadataShell(program: Command): void {
   program
     .command('metadata-shell')
-    .description('walk through the metadata in the files of a node: topics, brokers, configs')
-    .argument('[command...]', 'one command to run; a prompt when not given')
-    .option('-d, --directory <path>', 'the __cluster_metadata-0 of a node')
-    .option('-s, --snapshot <file>', 'a snapshot (.checkpoint) alone')
+    .description("browse the cluster metadata (topics, brokers, configs) in a node's metadata log")
+    .argument('[command...]', 'command to run; starts an interactive shell if omitted')
+    .option('-d, --directory <path>', "path of a node's __cluster_metadata-0 directory")
+    .option('-s, --snapshot <file>', 'path of a single snapshot file (.checkpoint)')
     .addHelpText('after', help)
     .action(run);
 }
 
 async function run(command: readonly string[], files: MetadataFiles): Promise<void> {
   if ((files.directory === undefined) === (files.snapshot === undefined)) {
-    throw new Error('say what to read: --directory data/broker-1/__cluster_metadata-0, or --snapshot <file>');
+    throw new Error('specify exactly one of --directory <path to __cluster_metadata-0> and --snapshot <file>');
   }
   const shell = new MetadataShell(readImage(createNodeWorld().disk, silentLogger, files));
   if (command.length > 0) print(shell.run(command));

@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-test('records come from the command line and from files, with keys and headers', async () => {
+test('produces records from arguments and files, with keys and headers', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);
@@ -53,13 +53,13 @@ test('records come from the command line and from files, with keys and headers',
   const misspelt = runCommand(addConsume, 'consume', 'hello', '--exit', '--isolation-level', 'read-uncommitted', ...at);
   await expect(misspelt).rejects.toThrow('read_uncommitted');
   const strange = runCommand(addConsume, 'consume', 'hello', '--partition', '7', '--exit', ...at);
-  await expect(strange).rejects.toThrow('topic hello has the partitions 0 to 0, not 7');
+  await expect(strange).rejects.toThrow('topic hello has no partition 7: its partitions are 0 to 0');
   vi.mocked(console.log).mockClear();
   await runCommand(addTopics, 'topics', 'delete', 'hello', '--json', ...at);
   expect(JSON.parse(String(vi.mocked(console.log).mock.lastCall?.[0]))).toEqual({ done: 'Deleted topic hello.' });
 });
 
-test('where there is no cluster, or no topic to read, it says so at once', async () => {
+test('an unreachable cluster or an unknown topic is reported immediately', async () => {
   const nowhere = ['--bootstrap-server', '127.0.0.1:1'];
   const sent = runCommand(addProduce, 'produce', 'hello', 'one', ...nowhere);
   await expect(sent).rejects.toThrow('No broker answers at 127.0.0.1:1');
@@ -70,10 +70,10 @@ test('where there is no cluster, or no topic to read, it says so at once', async
   await nodes.format(1, '--standalone');
   await nodes.start(1);
   const missing = runCommand(addConsume, 'consume', 'hello', '--exit', '--bootstrap-server', nodes.brokerAddress(1));
-  await expect(missing).rejects.toThrow('there is no topic hello');
+  await expect(missing).rejects.toThrow('topic hello does not exist');
 });
 
-test('Ctrl-C loses nothing that a pipe still has', async () => {
+test('after Ctrl-C, the records that are still in the pipe are produced', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);
@@ -95,7 +95,7 @@ test('Ctrl-C loses nothing that a pipe still has', async () => {
   expect(await ended).toEqual([0, null]);
 });
 
-test('--header is taken as it is, and adds to the headers of a record', async () => {
+test("--header values are used verbatim and appended to a record's own headers", async () => {
   await using cluster = await createCluster();
   const file = join(cluster.directory, 'records.json');
   writeFileSync(file, '{"value":"v","headers":{"own":"1"}}\n');
@@ -110,12 +110,15 @@ test('--header is taken as it is, and adds to the headers of a record', async ()
   expect(headers).toEqual(['own 1', 'tags ["a","b"]', 'tracestate a=1,b=2']);
 });
 
-test.each(['--file=a.txt', '--json-lines', '--key-separator=:'])('%s is not dropped beside a value', async (option) => {
-  const sent = runCommand(addProduce, 'produce', 'hello', option, 'b.txt', '--bootstrap-server', '127.0.0.1:1');
-  await expect(sent).rejects.toThrow('values are written as they are');
-});
+test.each(['--file=a.txt', '--json-lines', '--key-separator=:'])(
+  '%s is rejected together with a value argument',
+  async (option) => {
+    const sent = runCommand(addProduce, 'produce', 'hello', option, 'b.txt', '--bootstrap-server', '127.0.0.1:1');
+    await expect(sent).rejects.toThrow('value arguments cannot be combined with');
+  },
+);
 
-test('nothing is written when one of the files is not there', async () => {
+test('no records are produced if one of the files is missing', async () => {
   await using cluster = await createCluster();
   const file = join(cluster.directory, 'there.txt');
   writeFileSync(file, 'one\n');
@@ -126,7 +129,7 @@ test('nothing is written when one of the files is not there', async () => {
   expect(await kafka.admin.listOffsets({ half: 'latest' })).toEqual({ half: { 0: 0 } });
 });
 
-test('a record that is rejected is told before the input ends', async () => {
+test('a rejected record is reported before the input ends', async () => {
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ keyed: { config: { 'cleanup.policy': 'compact' } } });

@@ -1,4 +1,4 @@
-/** `tidelog produce`: writes records to a topic, as Kafka's console producer and kcat do. */
+/** `tidelog produce`: writes records to a topic, like kafka-console-producer and kcat. */
 import { accessSync, constants, createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
@@ -26,51 +26,51 @@ interface ProduceFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog produce hello "hello, world"                          one record
+  tidelog produce hello "hello, world"                          send one record
   tidelog produce orders '{"item":"pizza"}' --key o-1 --header trace=abc
-  seq 1 1000 | tidelog produce numbers                          a record per line
-  tidelog produce people --file people.txt --key-separator :    lines such as "ada:{...}"
-  tidelog produce pictures --file cat.png --whole               a file is a record
+  seq 1 1000 | tidelog produce numbers                          send one record per line
+  tidelog produce people --file people.txt --key-separator :    parse lines such as "ada:{...}"
+  tidelog produce pictures --file cat.png --whole               send a file as one record
   tidelog consume old --exit --json | tidelog produce new --json-lines
 
---property takes what kafka-console-producer takes: parse.key, key.separator, parse.headers, headers.delimiter,
-headers.separator, headers.key.separator, null.marker.`;
+--property supports these kafka-console-producer properties: parse.key, key.separator, parse.headers,
+headers.delimiter, headers.separator, headers.key.separator, null.marker.`;
 
 export function addProduce(program: Command): void {
   const command = program
     .command('produce')
-    .description('write records to a topic: from the command line, files or standard input')
-    .argument('[topic]')
-    .argument('[values...]');
+    .description('produce records to a topic from arguments, files or standard input')
+    .argument('[topic]', 'topic to produce to')
+    .argument('[values...]', 'record values; if omitted, records are read from --file or standard input');
   withCommonOptions(command)
-    .option('--topic <name>', 'the topic, if it does not come first')
-    .option('--key <text>', 'the key of every record')
-    .option('--header <name=value>', 'a header of every record (repeatable)', collect, [])
-    .option('--partition <n>', 'write to this partition', wholeNumber)
+    .option('--topic <name>', 'topic to produce to (alternative to the first argument)')
+    .option('--key <text>', 'key for all records')
+    .option('--header <name=value>', 'header to add to all records (repeatable)', collect, [])
+    .option('--partition <n>', 'produce to this partition', wholeNumber)
     .option('--file <path>', 'read from a file instead of standard input (repeatable)', collect, [])
-    .option('--whole', 'a file, or all of standard input, is one record')
-    .option('--json-lines', 'each line is a record as "tidelog consume --json" prints it')
-    .option('--key-separator <text>', 'each line is a key, this, and a value')
-    .option('--property <key=value>', "how lines are read, in Kafka's words (repeatable)", collect, [])
-    .option('--reader-property <key=value>', 'the same', collect, [])
-    .option('--compression-codec <codec>', 'none, gzip, snappy, lz4 or zstd', 'none')
-    .option('--request-required-acks <acks>', 'all, 1 or 0', 'all')
+    .option('--whole', 'send each file, or all of standard input, as a single record')
+    .option('--json-lines', 'parse each line as JSON, in the format of "tidelog consume --json"')
+    .option('--key-separator <text>', 'split each line into key and value at this separator')
+    .option('--property <key=value>', 'line reader property, as in kafka-console-producer (repeatable)', collect, [])
+    .option('--reader-property <key=value>', 'same as --property', collect, [])
+    .option('--compression-codec <codec>', 'compression codec: none, gzip, snappy, lz4 or zstd', 'none')
+    .option('--request-required-acks <acks>', 'required acknowledgments: all, 1 or 0', 'all')
     .addHelpText('after', examples)
     .action(produce);
 }
 
-/** Input may have no end, so records that were lost are told at once. */
+/** The input may never end, so delivery failures are printed as they occur. */
 const tell: Logger['error'] = ({ err }, text) => console.error(err instanceof Error ? `${text}: ${err.message}` : text);
 const logger: Logger = { ...silentLogger, warn: tell, error: tell };
 
 async function produce(first: string | undefined, others: readonly string[], flags: ProduceFlags): Promise<void> {
   const topic = flags.topic ?? first;
-  if (topic === undefined) throw new Error('Which topic? For example: tidelog produce hello "hello, world"');
+  if (topic === undefined) throw new Error('no topic specified. Example: tidelog produce hello "hello, world"');
   const values = flags.topic === undefined || first === undefined ? others : [first, ...others];
   const { file, jsonLines, keySeparator, property, readerProperty } = flags;
   const isOfLines = [...file, ...property, ...readerProperty].length > 0 || keySeparator !== undefined || jsonLines;
   if (values.length > 0 && isOfLines === true) {
-    throw new Error('values are written as they are, without --file, --json-lines, --key-separator or --property');
+    throw new Error('value arguments cannot be combined with --file, --json-lines, --key-separator or --property');
   }
   const records = values.length > 0 ? values.map((value) => ({ value })) : input(flags);
   const timeoutMs = Number(flags.timeout);
@@ -82,7 +82,7 @@ async function produce(first: string | undefined, others: readonly string[], fla
     timeoutMs,
     logger,
   });
-  // Once, without trying again: whoever types wants to know at once that there is no cluster.
+  // Fetch metadata once without retries, so that an unreachable cluster is reported immediately.
   await kafka.cluster.metadata.refresh([topic], { create: true });
   const producer = kafka.producer({ ...producerOptions(flags), deliveryTimeoutMs: timeoutMs });
   const common = commonParts(flags);
@@ -90,7 +90,7 @@ async function produce(first: string | undefined, others: readonly string[], fla
   else await stream(producer, topic, records, { common, flags });
 }
 
-/** The few that stand on the command line: says where each of them went. */
+/** Sends the records given as arguments and prints the partition and offset of each. */
 async function sendAll(
   producer: Producer,
   topic: string,
@@ -123,11 +123,12 @@ async function stream(
 }
 
 /**
- * Ctrl-C also reaches the command that writes into the pipe. What it has written counts, up to the pipe's end; a later
- * Ctrl-C ends at once. One comes twice where a script between passes it on.
+ * Handles Ctrl-C while reading from a pipe. The signal also stops the upstream command, so keep producing until the
+ * pipe is drained; a second Ctrl-C exits immediately. Signals within 500 ms count as one, because wrapper scripts
+ * forward a duplicate.
  */
 function onInterrupt(): void {
-  if (interruptedAt === undefined) console.error('Writing what the pipe still has; Ctrl-C once more ends at once.');
+  if (interruptedAt === undefined) console.error('Producing the remaining input. Press Ctrl-C again to exit now.');
   interruptedAt ??= performance.now();
   if (performance.now() - interruptedAt > 500) process.exit(130);
 }
@@ -137,8 +138,8 @@ async function* input(flags: ProduceFlags): AsyncGenerator<PlainRecord, void, un
   const { file: files, whole, jsonLines } = flags;
   const format = lineFormat(flags);
   const fromKeyboard = files.length === 0 && process.stdin.isTTY;
-  if (fromKeyboard) console.error('Type a record per line. Ctrl-D ends.');
-  // A name that is misspelt must not show when half of the records are written.
+  if (fromKeyboard) console.error('Enter one record per line. Press Ctrl-D to finish.');
+  // Check all files first, so that a misspelled name fails before any record is produced.
   for (const path of files) accessSync(path, constants.R_OK);
   if (whole === true) {
     if (files.length === 0) yield { value: await buffer(process.stdin) };
@@ -169,7 +170,8 @@ function lineFormat({ keySeparator, property, readerProperty }: ProduceFlags): L
   const nullMarker = pairs.get('null.marker');
   pairs.delete('null.marker');
   const [unknown] = pairs.keys();
-  if (unknown !== undefined) throw new Error(`--property does not know ${unknown}; "tidelog produce --help" names all`);
+  if (unknown !== undefined)
+    throw new Error(`unknown --property ${unknown}; run "tidelog produce --help" for the supported properties`);
   return {
     keySeparator: keySeparator ?? (hasKeys ? separator : undefined),
     headers: hasHeaders ? headers : undefined,
@@ -177,12 +179,12 @@ function lineFormat({ keySeparator, property, readerProperty }: ProduceFlags): L
   };
 }
 
-/** What the command line says of every record. */
+/** Returns a function that applies --key, --partition and --header to a record. */
 function commonParts({ key, header, partition }: ProduceFlags): (record: PlainRecord) => PlainRecord {
-  // Commas and brackets are the value's own.
+  // Split only at the first "=". Commas and brackets are part of the value.
   const pairs = header.map((text) => {
     const at = text.indexOf('=');
-    if (at <= 0) throw new Error(`--header takes name=value, not "${text}"`);
+    if (at <= 0) throw new Error(`invalid --header "${text}": expected name=value`);
     return [text.slice(0, at), text.slice(at + 1)] as const;
   });
   const parts = {
@@ -202,6 +204,7 @@ function producerOptions({ compressionCodec, requestRequiredAcks }: ProduceFlags
     ['1', 1],
     ['0', 0],
   ]).get(requestRequiredAcks);
-  if (acks === undefined) throw new Error(`--request-required-acks takes all, 1 or 0, not "${requestRequiredAcks}"`);
+  if (acks === undefined)
+    throw new Error(`invalid --request-required-acks "${requestRequiredAcks}": expected all, 1 or 0`);
   return { acks, compression: compressionCodec as ProducerOptions['compression'] };
 }

@@ -1,4 +1,4 @@
-/** `tidelog server`: one node, in the foreground, until SIGTERM or SIGINT. */
+/** `tidelog server`: runs one node in the foreground until it receives SIGTERM or SIGINT. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { collectProperties, SettingsError } from '@tidelog/config';
@@ -15,25 +15,27 @@ interface ServerFlags {
   readonly clusterId?: string;
 }
 
-/** What those who start Kafka in a container wait for in its log; they know no other sign of a broker that serves. */
+/** Returns the phrases from Kafka's log that container tools wait for to detect that a broker is ready. */
 function kafkaStarted(nodeId: number): string {
   return `[KafkaServer id=${nodeId}] started: Kafka Server started, Transitioning from RECOVERY to RUNNING`;
 }
 
-/** A start that takes longer has something to say. */
+/** If startup takes longer than this, the buffered log lines are written without waiting for it. */
 const logDueAfterMs = 1000;
 
 export function addServer(program: Command): void {
   program
     .command('server')
-    .description('run one node: broker, controller or both')
-    .argument(
-      '[server.properties]',
-      'settings, under the keys of Kafka; KAFKA_* variables and --override win over them',
+    .description('run one node as a broker, a controller or both')
+    .argument('[server.properties]', 'Kafka-style configuration file; KAFKA_* variables and --override take precedence')
+    .option(
+      '--override <key=value>',
+      'set a configuration key (repeatable)',
+      (value: string, all: string[]) => [...all, value],
+      [],
     )
-    .option('--override <key=value>', 'set one key (repeatable)', (value: string, all: string[]) => [...all, value], [])
-    .option('--no-format', 'reject to start on storage that is not formatted')
-    .option('--cluster-id <id>', 'format new storage for this cluster (or set CLUSTER_ID)')
+    .option('--no-format', 'fail instead of formatting unformatted storage')
+    .option('--cluster-id <id>', 'cluster ID for formatting new storage (default: $CLUSTER_ID)')
     .addHelpText('after', '\nExample:\n  tidelog server config/server.properties --override node.id=2')
     .action(runServer);
 }
@@ -78,15 +80,15 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
   process.exit(0);
 }
 
-/** To a process that has started this one with a channel between them, as `tidelog dev` does. */
+/** Sends a message to the parent process if there is an IPC channel, as with `tidelog dev`. */
 function tellParent(message: string): void {
-  // It may be gone by now; then the channel's end is what stops this node.
+  // Ignore errors: if the parent has exited, the `disconnect` event stops this node.
   process.send?.(message, () => undefined);
 }
 
 /**
- * Aborted by the first signal, from the first moment on: a process that is number 1 in its container would otherwise
- * ignore one that comes while it starts. The end of its terminal stops a node too, and that of a parent with a channel.
+ * Returns a signal that aborts on SIGTERM, SIGINT, SIGHUP or loss of the parent's IPC channel. The handlers are
+ * installed before startup, because PID 1 in a container ignores unhandled signals.
  */
 function stopSignal(logger: ServerLogger): AbortSignal {
   const stopping = new AbortController();
@@ -96,7 +98,7 @@ function stopSignal(logger: ServerLogger): AbortSignal {
     stopping.abort();
   };
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, stop);
-  process.on('disconnect', () => stop('the process that started this one has ended'));
+  process.on('disconnect', () => stop('the parent process exited'));
   return stopping.signal;
 }
 
@@ -110,11 +112,11 @@ async function die(logger: ServerLogger, error: unknown): Promise<void> {
   process.exit(1);
 }
 
-/** What happened and what to do, for the error that a start meets most and Node words for itself. */
+/** Replaces Node's EADDRINUSE error with one that names the process that holds the port, and the fix. */
 function sentenceOf(error: unknown): Error {
   if (!(error instanceof Error)) return new Error(String(error));
   const { code, port } = error as NodeJS.ErrnoException & { readonly port?: number };
   if (code !== 'EADDRINUSE' || port === undefined) return error;
-  const text = `port ${port} is taken by ${holderText(portHolder(port))}: stop it, or change "listeners"`;
+  const text = `port ${port} is in use by ${holderText(portHolder(port))}: stop that process or change "listeners"`;
   return new Error(text, { cause: error });
 }

@@ -5,7 +5,7 @@ import { addTop } from './top.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
-test('topics and groups are shown once where there is no terminal, and then it ends', async () => {
+test('without a terminal, top prints one frame and exits', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);

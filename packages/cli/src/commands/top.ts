@@ -1,6 +1,6 @@
 /**
- * `tidelog top`: what is written now and who is behind. At a terminal one screen that is drawn again; elsewhere frames
- * of plain text, or with --json a line each.
+ * `tidelog top`: shows topic throughput and consumer lag. On a terminal it redraws one screen. Otherwise it prints each
+ * frame as plain text, or as one line of JSON with --json.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka } from '@tidelog/client';
@@ -19,14 +19,14 @@ interface TopFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog top                                until Ctrl-C
-  tidelog top --frames 1                     what happens in two seconds, once
+  tidelog top                                refresh until Ctrl-C
+  tidelog top --frames 1                     measure for two seconds and exit
   tidelog top --frames 60 --interval 60000 --json >> activity.jsonl`;
 
 export function addTop(program: Command): void {
-  withCommonOptions(program.command('top').description('watch which topics are written to and which groups are behind'))
-    .option('--interval <ms>', 'how often to look', wholeNumber, '2000')
-    .option('--frames <n>', 'end after so many (default: one where no terminal shows them)', wholeNumber)
+  withCommonOptions(program.command('top').description('show live topic throughput and consumer group lag'))
+    .option('--interval <ms>', 'refresh interval', wholeNumber, '2000')
+    .option('--frames <n>', 'exit after this many frames (default: 1 if the output is not a terminal)', wholeNumber)
     .addHelpText('after', examples)
     .action((flags: TopFlags) => withClient(flags, (kafka) => watch(kafka, flags)));
 }
@@ -39,7 +39,7 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
   const times = new UnreadTimes(kafka.cluster);
   let before = await look(kafka, times);
-  if (isScreen) output.text('Looking ...\r');
+  if (isScreen) output.text('Loading...\r');
   await output.flush({ all: true });
   for (let shown = 0; shown < frames; shown++) {
     await sleep(Number(flags.interval), undefined, { signal: stopping.signal }).catch(() => undefined);
@@ -76,7 +76,7 @@ async function look(kafka: Kafka, times: UnreadTimes): Promise<Snapshot> {
   };
 }
 
-/** Both tables in so many lines: half of them are for the groups, where there are as many. */
+/** Renders the topic and group tables within `rows` lines. The groups get up to half of the lines. */
 function screen({ topics, groups }: Frame, rows: number): string {
   const room = Math.max(2, rows - 5);
   const groupRows = Math.min(groups.length, Math.floor(room / 2));

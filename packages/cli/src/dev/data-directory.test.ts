@@ -6,7 +6,7 @@ import { formatStorage } from '@tidelog/server';
 import { expect, onTestFinished, test } from 'vitest';
 import { brokerDirectory, findCluster } from './data-directory.ts';
 
-test('a cluster is found although its first broker has no data', () => {
+test('an existing cluster is detected even if its first broker has no data', () => {
   const data = mkdtempSync(join(tmpdir(), 'tidelog-dev-'));
   onTestFinished(() => rmSync(data, { recursive: true }));
   expect(findCluster(data)).toBeUndefined();

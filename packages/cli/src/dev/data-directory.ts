@@ -1,7 +1,8 @@
 /**
- * The data of `tidelog dev`: a directory for each broker, with its server.properties, its log and its log files.
+ * The data directory of `tidelog dev`. Each broker has a subdirectory with its configuration, server log and
+ * partitions:
  *
- *   data/broker-1/server.properties, server.log, meta.properties, ...
+ *    data/broker-1/server.properties, server.log, meta.properties, ...
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,11 +12,11 @@ import { readIdentity } from '@tidelog/server';
 
 export interface FoundCluster {
   readonly clusterId: string;
-  /** How many brokers it was made for. */
+  /** The number of brokers that the cluster was created with. */
   readonly brokers: number;
-  /** Where its brokers are reached, or were. */
+  /** The brokers' addresses from the current or the last run. */
   readonly bootstrap: string;
-  /** The first broker that runs now, by its Kafka port. */
+  /** The Kafka port of the first running broker, or undefined if none is running. */
   readonly runningPort: number | undefined;
 }
 
@@ -23,7 +24,7 @@ export const mostBrokers = 9;
 
 export const brokerDirectory = (data: string, nodeId: number): string => join(data, `broker-${nodeId}`);
 
-/** What the directory holds; undefined while no broker has formatted its part. */
+/** Returns the cluster in a data directory, or undefined if no broker directory has been formatted. */
 export function findCluster(data: string): FoundCluster | undefined {
   for (let nodeId = 1; nodeId <= mostBrokers; nodeId++) {
     const found = clusterOf(data, brokerDirectory(data, nodeId));
@@ -32,7 +33,7 @@ export function findCluster(data: string): FoundCluster | undefined {
   return undefined;
 }
 
-/** As one broker's directory knows it. */
+/** Describes the cluster from one broker's configuration. */
 function clusterOf(data: string, directory: string): FoundCluster | undefined {
   const { disk } = createNodeWorld();
   const identity = readIdentity(disk, directory);
@@ -48,7 +49,9 @@ function clusterOf(data: string, directory: string): FoundCluster | undefined {
   };
 }
 
-/** Makes the directories. Git and its like leave data alone that stands in somebody's project. */
+/**
+ * Creates the broker directories. A new data directory gets a .gitignore, because it may be inside a user's project.
+ */
 export function makeDirectories(data: string, brokers: number): void {
   const isNew = !existsSync(data);
   for (let nodeId = 1; nodeId <= brokers; nodeId++) mkdirSync(brokerDirectory(data, nodeId), { recursive: true });
@@ -62,7 +65,7 @@ function kafkaPortOf(data: string, nodeId: number): number | undefined {
   return parseEndpoints(listeners, settings)[0]?.port;
 }
 
-/** A broker that runs has its directory locked, and the system gives the lock back however it ends. */
+/** Returns true if a broker holds the directory's lock. The operating system releases it when the process exits. */
 function isInUse(directory: string): boolean {
   const { disk } = createNodeWorld();
   const lock = join(directory, '.lock');

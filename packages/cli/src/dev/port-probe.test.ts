@@ -2,11 +2,11 @@ import { createServer, type AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { findPorts } from './port-probe.ts';
 
-test('a port is free although the machine is too busy to say so at once, and taken when somebody listens', async () => {
+test('a port with a listener is in use, and a free port is detected even on a stalled event loop', async () => {
   const server = createServer();
   await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
   const { port } = server.address() as AddressInfo;
-  await expect(findPorts(1, port)).rejects.toThrow(`port ${port} is taken by`);
+  await expect(findPorts(1, port)).rejects.toThrow(`port ${port} is in use by`);
   await new Promise((closed) => void server.close(closed));
 
   const plan = findPorts(1, port);

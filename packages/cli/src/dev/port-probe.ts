@@ -1,11 +1,11 @@
-/** Ports for the brokers of `tidelog dev`, with a look at which are free. */
+/** Finds free ports for the brokers of `tidelog dev`. */
 import { connect, createServer } from 'node:net';
 import { holderText, portHolder } from '../support/port-holder.ts';
 import { defaultPort, planPorts, type PortPlan } from './core/port-plan.ts';
 
 const answerWithinMs = 250;
 
-/** `asked`: --port, which is meant: whoever has it is named instead of passed over. */
+/** Returns a plan of free ports. If the port given by --port is in use, throws instead of skipping it. */
 export async function findPorts(count: number, asked: number | undefined): Promise<PortPlan> {
   const first = asked ?? defaultPort;
   const taken = new Set<number>();
@@ -17,21 +17,23 @@ export async function findPorts(count: number, asked: number | undefined): Promi
     if (asking.length === 0) return plan;
     await Promise.all(asking.map(async (port) => ((await isFree(port)) ? free : taken).add(port)));
     if (asked !== undefined && taken.has(asked)) {
-      throw new Error(`port ${asked} is taken by ${holderText(portHolder(asked))}: stop it, or give another --port`);
+      throw new Error(
+        `port ${asked} is in use by ${holderText(portHolder(asked))}: stop that process or choose another --port`,
+      );
     }
   }
 }
 
-/** One line about each process whose ports were passed over. */
+/** Returns one message per process whose ports were skipped. */
 export function passedOverLines({ passedOver }: PortPlan): string[] {
   const byHolder = Map.groupBy(passedOver, (port) => holderText(portHolder(port)));
   return Array.from(byHolder, ([holder, ports]) => {
     const subject = ports.length === 1 ? `Port ${ports[0]} is` : `Ports ${ports.join(', ')} are`;
-    return `${subject} taken by ${holder}: using the next free ones.`;
+    return `${subject} in use by ${holder}. Using the next free ports instead.`;
   });
 }
 
-/** Listening alone would not tell: some systems let two processes listen on one port, by different addresses. */
+/** Also tries to connect, because some systems let two processes listen on one port with different addresses. */
 async function isFree(port: number): Promise<boolean> {
   return !(await isAnswered(port)) && (await canListen(port));
 }
@@ -43,7 +45,7 @@ function isAnswered(port: number): Promise<boolean> {
       socket.destroy();
       done(answered);
     };
-    // No answer in time says nothing: on a busy machine a rejection is late too.
+    // A timeout does not prove that the port is in use: on a busy machine, "connection refused" arrives late too.
     socket.once('connect', end(true)).once('error', end(false)).once('timeout', end(false));
   });
 }

@@ -1,16 +1,16 @@
 /**
- * How `tidelog dev` ends: Ctrl-C, a supervisor's SIGTERM or the end of its terminal stop all brokers in good order, a
- * second Ctrl-C at once.
+ * Signal handling for `tidelog dev`. Ctrl-C, SIGTERM or SIGHUP shuts all brokers down gracefully, and a second signal
+ * kills them.
  */
 import type { StatusLine } from '../support/status-line.ts';
 import type { BrokerProcess } from './broker-process.ts';
 
-/** npm passes on the Ctrl-C that the terminal has sent already: what follows this soon is the same one. */
+/** npm forwards the Ctrl-C that the terminal has already delivered, so signals within this time count as one. */
 const sameKeyMs = 500;
-/** A stop that takes longer needs a word. */
+/** If the shutdown takes longer than this, a status line is shown. */
 const worthTellingMs = 1500;
 
-/** Returns whether a stop has begun. */
+/** Installs the signal handlers. Returns a function that reports whether the shutdown has begun. */
 export function stopOnSignals(brokers: readonly BrokerProcess[], status: StatusLine): () => boolean {
   let stoppedAt: number | undefined;
   const stop = (): void => {
@@ -19,12 +19,12 @@ export function stopOnSignals(brokers: readonly BrokerProcess[], status: StatusL
     for (const broker of brokers) broker.stop({ now: stoppedAt !== undefined });
     if (stoppedAt === undefined) {
       status.clear();
-      setTimeout(() => status.show('Stopping; Ctrl-C again ends it at once'), worthTellingMs).unref();
+      setTimeout(() => status.show('Shutting down. Press Ctrl-C again to force it.'), worthTellingMs).unref();
     }
     stoppedAt ??= now;
   };
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, stop);
-  // A terminal that was closed takes no more lines; the stop goes on without them.
+  // Writes to a closed terminal fail, which must not interrupt the shutdown.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   return () => stoppedAt !== undefined;
 }

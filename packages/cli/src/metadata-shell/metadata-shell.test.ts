@@ -6,7 +6,7 @@ import { FormattedNodes } from '../testing/formatted-nodes.ts';
 import { MetadataShell } from './core/shell.ts';
 import { readImage } from './read-image.ts';
 
-test('the files of a node that runs are walked through as a tree', async () => {
+test('the metadata of a running node can be browsed as a tree, with secrets redacted', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);
@@ -36,12 +36,12 @@ test('the files of a node that runs are walked through as a tree', async () => {
 
   run('cd ../..');
   expect(run('ls')).toBe('byName\nbyId');
-  expect(() => run('cat byName/bills')).toThrow('there is no /topics/byName/bills');
-  expect(() => run('cd byName/orders/name')).toThrow('has nothing in it');
-  expect(() => run('rm byName')).toThrow('there is no command rm; there are:');
+  expect(() => run('cat byName/bills')).toThrow('no such file or directory: /topics/byName/bills');
+  expect(() => run('cd byName/orders/name')).toThrow('is not a directory');
+  expect(() => run('rm byName')).toThrow('unknown command rm. Available commands:');
 });
 
-test('a directory without metadata is rejected with the one to name', () => {
+test('a directory without a metadata log is rejected with a hint', () => {
   const read = (): unknown => readImage(createNodeWorld().disk, silentLogger, { directory: import.meta.dirname });
-  expect(read).toThrow('name the __cluster_metadata-0 of a log directory');
+  expect(read).toThrow("specify a node's __cluster_metadata-0 directory");
 });

@@ -1,6 +1,6 @@
 /**
- * The metadata as the files of one node have it: the newest snapshot, and the log after it. What stands at the very end
- * of the log may not be committed yet. The files are only read; their node may run.
+ * Builds a metadata image from one node's files: the latest snapshot and the log after it. The last records of the log
+ * may be uncommitted. The files are only read, so the node may be running.
  */
 import { join } from 'node:path';
 import type { Disk, Logger } from '@tidelog/core';
@@ -8,9 +8,9 @@ import { dumpSegment, type DumpedBatch } from '@tidelog/log';
 import { MetadataLoader, type MetadataImage } from '@tidelog/metadata';
 
 export interface MetadataFiles {
-  /** `__cluster_metadata-0` of a node. */
+  /** The path of a node's `__cluster_metadata-0` directory. */
   readonly directory?: string;
-  /** A snapshot alone. */
+  /** The path of a snapshot file to read instead of a directory. */
   readonly snapshot?: string;
 }
 
@@ -26,7 +26,7 @@ export function readImage(disk: Disk, logger: Logger, { directory = '', snapshot
   }
   const segments = names.filter((name) => name.endsWith('.log'));
   if (first === undefined && segments.length === 0) {
-    throw new Error(`${directory} has no metadata in it: name the __cluster_metadata-0 of a log directory`);
+    throw new Error(`no metadata log found in ${directory}: specify a node's __cluster_metadata-0 directory`);
   }
   for (const segment of segments) {
     for (const batch of batchesOf(disk, join(directory, segment))) {

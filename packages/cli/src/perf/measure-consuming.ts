@@ -1,4 +1,4 @@
-/** Reads topics as fast as it can. */
+/** Measures consumer throughput. */
 import type { Kafka } from '@tidelog/client';
 import { StatusLine } from '../support/status-line.ts';
 import { consumedHeader, consumedInAll } from './core/kafka-lines.ts';
@@ -9,9 +9,9 @@ export interface ConsumingOptions {
   readonly topics: readonly string[];
   readonly group: string | undefined;
   readonly from: 'earliest' | 'latest';
-  /** Undefined: all that are there at the beginning. */
+  /** The number of records to consume. If undefined, consumes up to the end offsets at the start of the run. */
   readonly records: number | undefined;
-  /** Ends when nothing comes for so long. */
+  /** The measurement ends if no record arrives for this long. */
   readonly patienceMs: number;
   readonly hasHeader: boolean;
   readonly isQuiet: boolean;
@@ -47,7 +47,7 @@ export async function measureConsuming(kafka: Kafka, options: ConsumingOptions):
   const endedAt = new Date();
   status.clear();
   if (records !== undefined && total.count < records) {
-    console.error(`Only ${total.count} of ${records} records came: nothing more within ${patienceMs} ms (--timeout).`);
+    console.error(`Received only ${total.count} of ${records} records: none arrived for ${patienceMs} ms (--timeout).`);
   }
   const rebalanceMs = (assignedAt ?? endedAt.getTime()) - startedAt.getTime();
   if (!isQuiet) console.log(consumedInAll({ total, startedAt, endedAt, rebalanceMs }));

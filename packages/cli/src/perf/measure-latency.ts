@@ -1,4 +1,4 @@
-/** How long a record takes from a producer to a consumer: one at a time, so that none waits for another. */
+/** Measures end-to-end latency from producer to consumer. Records are sent one at a time to avoid queuing delay. */
 import type { Kafka } from '@tidelog/client';
 import { StatusLine } from '../support/status-line.ts';
 import { latencyInAll } from './core/kafka-lines.ts';
@@ -13,17 +13,17 @@ export interface LatencyOptions {
   readonly isQuiet: boolean;
 }
 
-/** The first ones open connections and find leaders: they are sent, and not counted. */
+/** The number of initial records that are not measured, because they include connection setup and leader discovery. */
 const warmUp = 20;
 
 export async function measureLatency(kafka: Kafka, options: LatencyOptions): Promise<Summary> {
   const { topic, records, recordBytes, acks, isQuiet } = options;
   const producer = kafka.producer({ acks });
-  // Other records that come meanwhile are passed over.
+  // Identifies this run's records, so that records from other producers are skipped.
   const run = `${process.pid}-${Date.now()}`;
   await using consumer = kafka.consumer({ topics: [topic], from: new Date() });
   const arriving = consumer[Symbol.asyncIterator]();
-  // Closing waits for the message in hand until the loop is left.
+  // End the iteration before closing the consumer, which otherwise waits for the current message to be processed.
   await using _ = { [Symbol.asyncDispose]: async () => void (await arriving.return?.()) };
   const status = new StatusLine();
   const progress = new ProgressLine(status, records);
@@ -34,7 +34,7 @@ export async function measureLatency(kafka: Kafka, options: LatencyOptions): Pro
     await producer.send(topic, { value });
     for (;;) {
       const { value: message, done } = await arriving.next();
-      if (done === true) throw new Error(`the consumer ended before record ${sent} came`);
+      if (done === true) throw new Error(`the consumer closed before receiving record ${sent}`);
       if (message.value?.equals(value) === true) break;
     }
     if (sent < 0) continue;

@@ -1,4 +1,4 @@
-/** Writes records as fast as it may and measures until each of them was acknowledged. */
+/** Measures producer throughput and the latency from send to acknowledgment. */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { Producer } from '@tidelog/client';
 import { StatusLine } from '../support/status-line.ts';
@@ -9,15 +9,15 @@ import { ProgressLine } from './progress-line.ts';
 export interface ProducingOptions {
   readonly topic: string;
   readonly records: number;
-  /** The most records in a second; negative for no limit. */
+  /** The maximum number of records per second, or a negative number for no limit. */
   readonly throughput: number;
   readonly value: (index: number) => Buffer;
   readonly reportingMs: number;
-  /** Prints nothing on the way, only for programs at the end. */
+  /** Suppresses the text output, for --json. */
   readonly isQuiet: boolean;
 }
 
-/** So many are handed over before the connections have their turn: they leave in the same batches. */
+/** The number of records sent per event loop iteration, so that they can share batches. */
 const perTurn = 500;
 
 export async function measureProducing(producer: Producer, options: ProducingOptions): Promise<Summary> {
@@ -58,7 +58,7 @@ export async function measureProducing(producer: Producer, options: ProducingOpt
     await producer.ready();
   }
   await producer.flush();
-  // What the last answers resolve runs behind this.
+  // The callbacks of the last deliveries may run after `flush` has resolved.
   while (state.underWay > 0 && state.failure === undefined) await nextTurn();
   status.clear();
   if (state.failure !== undefined) throw state.failure;

@@ -1,4 +1,4 @@
-/** `--producer-props acks=all linger.ms=5`: what Kafka calls these settings, as options of the client. */
+/** Converts Kafka producer properties (`--producer-props acks=all linger.ms=5`) to options of Tidelog's client. */
 import type { ProducerOptions } from '@tidelog/client';
 
 type Reader = (value: string) => Partial<ProducerOptions>;
@@ -15,7 +15,7 @@ const readers: Readonly<Record<string, Reader>> = {
   'max.request.size': (value) => ({ maxRequestBytes: Number(value) }),
 };
 
-/** Throws for what the client has no counterpart of: a figure would mean something else than it says. */
+/** Throws for an unsupported property, because ignoring it would make the results misleading. */
 export function producerOptionsOf(
   pairs: readonly { readonly name: string; readonly value: string }[],
 ): ProducerOptions {
@@ -23,7 +23,9 @@ export function producerOptionsOf(
   for (const { name, value } of pairs) {
     const reader = readers[name];
     if (reader === undefined) {
-      throw new Error(`--producer-props does not know ${name}. It knows ${Object.keys(readers).join(', ')}`);
+      throw new Error(
+        `unsupported property ${name} in --producer-props. Supported: ${Object.keys(readers).join(', ')}`,
+      );
     }
     Object.assign(options, reader(value));
   }

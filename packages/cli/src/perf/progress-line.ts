@@ -1,4 +1,4 @@
-/** How a measurement is going, once a second, where a person looks. */
+/** Shows the progress of a measurement on the terminal, updated once per second. */
 import type { StatusLine } from '../support/status-line.ts';
 import type { Tally } from './core/tally.ts';
 
@@ -10,7 +10,7 @@ export class ProgressLine {
   #shownAt = performance.now();
   #countThen = 0;
 
-  /** `wanted`: how many records there will be; Infinity when nobody knows. */
+  /** `wanted` is the expected number of records, or Infinity if it is unknown. */
   constructor(status: StatusLine, wanted: number) {
     this.#status = status;
     this.#wanted = wanted;
@@ -25,7 +25,7 @@ export class ProgressLine {
     const of = this.#wanted === Infinity ? '' : ` of ${this.#wanted.toLocaleString('en')}`;
     const [p50 = 0, p99 = 0] = withPercentiles ? total.percentiles(50, 99) : [];
     const latency = withPercentiles ? `   p50 ${p50} ms   p99 ${p99} ms` : '';
-    const rate = `${perSecond.toLocaleString('en')} a second`;
+    const rate = `${perSecond.toLocaleString('en')} records/s`;
     this.#status.show(`${total.count.toLocaleString('en')}${of} records   ${rate}${latency}`);
   }
 }

@@ -22,7 +22,7 @@ function lines(flags: Partial<GrantFlags>): string[] {
   );
 }
 
-test('principals, hosts, operations and resources in every combination', () => {
+test('an ACL is created for every combination of principal, host, operation and resource', () => {
   const flags = { allowPrincipal: ['User:a', 'b'], operation: ['Read', 'DescribeConfigs'], topic: ['t'] };
   expect(lines({ ...flags, denyPrincipal: ['User:c'], denyHost: ['10.0.0.1'] })).toEqual([
     'ALLOW User:a READ * LITERAL TOPIC t',
@@ -34,7 +34,7 @@ test('principals, hosts, operations and resources in every combination', () => {
   ]);
 });
 
-test('a producer and a consumer get what they need', () => {
+test('--producer and --consumer expand to the ACLs that those clients need', () => {
   const who = { allowPrincipal: ['a'], topic: ['t'], resourcePatternType: 'prefixed' };
   expect(lines({ ...who, producer: true, idempotent: true, transactionalId: ['x'] })).toEqual([
     'ALLOW User:a WRITE * PREFIXED TOPIC t',
@@ -52,18 +52,18 @@ test('a producer and a consumer get what they need', () => {
 });
 
 test.each<[string, Partial<GrantFlags>]>([
-  ['say who', { topic: ['t'] }],
-  ['--deny-host needs', { allowPrincipal: ['a'], denyHost: ['10.0.0.1'], topic: ['t'] }],
-  ['--allow-host needs', { denyPrincipal: ['a'], allowHost: ['10.0.0.1'], topic: ['t'] }],
-  ['say what for', { allowPrincipal: ['a'] }],
-  ['--operation is one of', { allowPrincipal: ['a'], topic: ['t'], operation: ['Reed'] }],
-  ['say which --group', { allowPrincipal: ['a'], topic: ['t'], consumer: true }],
-  ['literal or prefixed here', { allowPrincipal: ['a'], topic: ['t'], resourcePatternType: 'match' }],
+  ['specify a principal', { topic: ['t'] }],
+  ['--deny-host requires', { allowPrincipal: ['a'], denyHost: ['10.0.0.1'], topic: ['t'] }],
+  ['--allow-host requires', { denyPrincipal: ['a'], allowHost: ['10.0.0.1'], topic: ['t'] }],
+  ['specify a resource', { allowPrincipal: ['a'] }],
+  ['invalid --operation "Reed"', { allowPrincipal: ['a'], topic: ['t'], operation: ['Reed'] }],
+  ['--consumer requires --group', { allowPrincipal: ['a'], topic: ['t'], consumer: true }],
+  ['must be literal or prefixed', { allowPrincipal: ['a'], topic: ['t'], resourcePatternType: 'match' }],
 ])('%s', (message, flags) => {
   expect(() => lines(flags)).toThrow(message);
 });
 
-test('what to look for', () => {
+test('resource options become ACL filters, and no option matches all ACLs', () => {
   expect(filtersOf(nothing)).toEqual([{}]);
   expect(filtersOf({ ...nothing, topic: ['t'], cluster: true, resourcePatternType: 'match' })).toEqual([
     { resourceType: 'TOPIC', resourceName: 't', patternType: 'MATCH' },

@@ -1,6 +1,7 @@
 /**
- * What the options of `tidelog acls` mean, which are those of Kafka's kafka-acls: principals, hosts, operations and
- * resources in every combination, and `--producer` and `--consumer` for all that one of them needs.
+ * Interprets the options of `tidelog acls`, which are the same as those of kafka-acls. Principals, hosts, operations
+ * and resources expand to all combinations. `--producer` and `--consumer` expand to the operations that such a client
+ * needs.
  */
 import type { Acl, AclFilter } from '@tidelog/client';
 
@@ -46,18 +47,20 @@ const operations: readonly Operation[] = [
 ];
 const patternTypes = ['LITERAL', 'PREFIXED', 'MATCH', 'ANY'] as const;
 
-/** The entries that the options make together. */
+/** Returns the ACL bindings that the options describe. */
 export function aclsOf(flags: GrantFlags): Acl[] {
   const patternType = patternTypeOf(flags);
   if (patternType !== 'LITERAL' && patternType !== 'PREFIXED') {
-    throw new Error(`--resource-pattern-type is literal or prefixed here: ${patternType} is for looking and deleting`);
+    throw new Error(
+      `--resource-pattern-type must be literal or prefixed to create ACLs; ${patternType} is only a filter`,
+    );
   }
   return grantsOf(flags).map((grant) => {
     return { ...grant, patternType: grant.resourceType === 'CLUSTER' ? 'LITERAL' : patternType };
   });
 }
 
-/** What finds those entries, under the wider pattern types too. */
+/** Returns filters for the ACL bindings that the options describe. Also accepts the pattern types MATCH and ANY. */
 export function grantFiltersOf(flags: GrantFlags): AclFilter[] {
   const patternType = patternTypeOf(flags);
   if (patternType === 'ANY') return grantsOf(flags);
@@ -67,10 +70,10 @@ export function grantFiltersOf(flags: GrantFlags): AclFilter[] {
 function grantsOf(flags: GrantFlags): Omit<Acl, 'patternType'>[] {
   const { allowPrincipal, denyPrincipal, allowHost, denyHost } = flags;
   if (allowPrincipal.length + denyPrincipal.length === 0) {
-    throw new Error('say who: --allow-principal User:alice, or --deny-principal User:bob');
+    throw new Error('specify a principal with --allow-principal or --deny-principal, for example User:alice');
   }
-  if (allowHost.length > 0 && allowPrincipal.length === 0) throw new Error('--allow-host needs --allow-principal');
-  if (denyHost.length > 0 && denyPrincipal.length === 0) throw new Error('--deny-host needs --deny-principal');
+  if (allowHost.length > 0 && allowPrincipal.length === 0) throw new Error('--allow-host requires --allow-principal');
+  if (denyHost.length > 0 && denyPrincipal.length === 0) throw new Error('--deny-host requires --deny-principal');
   const who = [
     ...grantees(allowPrincipal, allowHost).map((one) => ({ ...one, permission: 'ALLOW' as const })),
     ...grantees(denyPrincipal, denyHost).map((one) => ({ ...one, permission: 'DENY' as const })),
@@ -80,7 +83,7 @@ function grantsOf(flags: GrantFlags): Omit<Acl, 'patternType'>[] {
   );
 }
 
-/** What finds entries; without a resource those of all. */
+/** Returns one filter per resource, or a filter that matches all ACLs if no resource is given. */
 export function filtersOf(flags: ResourceFlags): AclFilter[] {
   const patternType = patternTypeOf(flags);
   const resources = resourcesOf(flags);
@@ -88,7 +91,7 @@ export function filtersOf(flags: ResourceFlags): AclFilter[] {
   return resources.map((resource) => (patternType === 'ANY' ? resource : { ...resource, patternType }));
 }
 
-/** `alice` is short for `User:alice`. */
+/** Expands the shorthand `alice` to `User:alice`. */
 export function principalOf(text: string): string {
   return text.includes(':') ? text : `User:${text}`;
 }
@@ -102,14 +105,14 @@ function permissionsOf(flags: GrantFlags): (readonly [Resource, Operation])[] {
   const { topic, group, transactionalId, producer, consumer, idempotent } = flags;
   if (producer !== true && consumer !== true) {
     const resources = resourcesOf(flags);
-    if (resources.length === 0) throw new Error('say what for: --topic, --group, --cluster or --transactional-id');
+    if (resources.length === 0)
+      throw new Error('specify a resource: --topic, --group, --cluster or --transactional-id');
     const asked = flags.operation.length === 0 ? (['ALL'] as const) : flags.operation.map(operationOf);
     return resources.flatMap((resource) => asked.map((operation) => [resource, operation] as const));
   }
-  if (flags.operation.length > 0)
-    throw new Error('--producer and --consumer say the operations: leave out --operation');
-  if (topic.length === 0) throw new Error('say which --topic it writes or reads');
-  if (consumer === true && group.length === 0) throw new Error('say which --group the consumer is in');
+  if (flags.operation.length > 0) throw new Error('--operation cannot be combined with --producer or --consumer');
+  if (topic.length === 0) throw new Error('--producer and --consumer require --topic');
+  if (consumer === true && group.length === 0) throw new Error('--consumer requires --group');
   const each = (resourceType: Resource['resourceType'], names: readonly string[], needed: readonly Operation[]) =>
     names.flatMap((resourceName) => needed.map((one) => [{ resourceType, resourceName }, one] as const));
   return [
@@ -136,16 +139,18 @@ function resourcesOf(flags: ResourceFlags): Resource[] {
   ];
 }
 
-/** `DescribeConfigs`, `describe_configs` and `describe-configs` are one. */
+/** Parses an operation name. `DescribeConfigs`, `describe_configs` and `describe-configs` are equivalent. */
 function operationOf(text: string): Operation {
   const letters = (word: string): string => word.replaceAll(/[^a-z]/gi, '').toUpperCase();
   const found = operations.find((operation) => letters(operation) === letters(text));
   if (found !== undefined) return found;
-  throw new Error(`--operation is one of ${operations.join(', ')}, not "${text}"`);
+  throw new Error(`invalid --operation "${text}": expected one of ${operations.join(', ')}`);
 }
 
 function patternTypeOf({ resourcePatternType: text }: ResourceFlags): (typeof patternTypes)[number] {
   const found = patternTypes.find((type) => type === text.toUpperCase());
   if (found !== undefined) return found;
-  throw new Error(`--resource-pattern-type is one of ${patternTypes.join(', ').toLowerCase()}, not "${text}"`);
+  throw new Error(
+    `invalid --resource-pattern-type "${text}": expected one of ${patternTypes.join(', ').toLowerCase()}`,
+  );
 }

@@ -14,6 +14,6 @@ test.each([
   ['--help', '--help'],
   ['topics --help', 'topics --help'],
   ['topics --bootstrap-server', 'topics --bootstrap-server'],
-])('%s is understood as %s', (typed, understood) => {
+])('%s is reordered to %s', (typed, understood) => {
   expect(optionsBehindVerb(typed.split(' '))).toEqual(understood.split(' '));
 });

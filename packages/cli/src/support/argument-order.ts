@@ -1,7 +1,8 @@
 /**
- * The options that every verb has may stand in front of the noun or the verb too:
+ * Allows the common options to appear before the command or subcommand, by moving them after it. These are equivalent:
  *
- *   tidelog --bootstrap-server kafka:9092 topics list   is   tidelog topics list --bootstrap-server kafka:9092
+ *    tidelog --bootstrap-server kafka:9092 topics list
+ *    tidelog topics list --bootstrap-server kafka:9092
  */
 
 const withValue = new Set(['--bootstrap-server', '--command-config', '--timeout']);
@@ -23,6 +24,6 @@ export function optionsBehindVerb(args: readonly string[]): string[] {
     }
     at++;
   }
-  // In the order in which they were typed: of an option that stands twice the later one counts.
+  // Preserve the order, so that the last occurrence of a repeated option wins.
   return [...kept, ...moved, ...args.slice(at)];
 }

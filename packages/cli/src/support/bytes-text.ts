@@ -1,4 +1,4 @@
-/** Sizes as people read them: `512 B`, `1.4 GiB`. */
+/** Formats a byte count for display, such as `512 B` or `1.4 GiB`. */
 const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
 export function bytesText(bytes: number): string {

@@ -4,7 +4,7 @@ import { clientPropertiesOf } from './client-properties.ts';
 const read = (properties: Readonly<Record<string, string>>): unknown =>
   clientPropertiesOf(new Map(Object.entries(properties)), 'client.properties');
 
-test('addresses, the name of the client and its patience are taken', () => {
+test('bootstrap servers, client ID and request timeout are read from the properties', () => {
   const properties = { 'bootstrap.servers': 'a:1', 'client.id': 'me', 'request.timeout.ms': '500' };
   expect(read(properties)).toEqual({
     bootstrapServers: 'a:1',
@@ -15,21 +15,21 @@ test('addresses, the name of the client and its patience are taken', () => {
   });
 });
 
-test('a time that is none is named, and not waited for', () => {
-  expect(() => read({ 'request.timeout.ms': '30s' })).toThrow('client.properties: request.timeout.ms is "30s"');
+test('a non-numeric timeout is rejected with the name of its key', () => {
+  expect(() => read({ 'request.timeout.ms': '30s' })).toThrow('client.properties: invalid request.timeout.ms "30s"');
 });
 
-test('a connection is never made without the protection that is asked for', () => {
+test('an unsupported security protocol or SASL mechanism is an error, not a fallback to plaintext', () => {
   expect(() => read({ 'security.protocol': 'TLS' })).toThrow(
-    'client.properties: security.protocol is TLS, but there are',
+    'client.properties: invalid security.protocol TLS: expected one of',
   );
   expect(read({ 'security.protocol': 'ssl' })).toEqual({ usesTls: true, warnings: [] });
-  expect(() => read({ 'security.protocol': 'SASL_PLAINTEXT' })).toThrow('sasl.mechanism is GSSAPI');
+  expect(() => read({ 'security.protocol': 'SASL_PLAINTEXT' })).toThrow('unsupported sasl.mechanism GSSAPI');
   const unused = { 'security.protocol': 'PLAINTEXT', 'ssl.truststore.location': '/t', 'sasl.mechanism': 'PLAIN' };
   expect(read(unused)).toEqual({ usesTls: false, warnings: [] });
 });
 
-test('the user stands in a JAAS line, as for the tools of Kafka', () => {
+test("SASL credentials are read from sasl.jaas.config, as in Kafka's tools", () => {
   const of = (login: string) => ({
     'security.protocol': 'SASL_PLAINTEXT',
     'sasl.mechanism': 'SCRAM-SHA-512',
@@ -43,6 +43,8 @@ test('the user stands in a JAAS line, as for the tools of Kafka', () => {
   expect(() => read(of('password="hush"'))).toThrow(/must have a username(?!.*hush)/);
 });
 
-test('what has no effect is told', () => {
-  expect(read({ 'linger.ms': '5' })).toMatchObject({ warnings: ['client.properties: linger.ms has no effect here'] });
+test('an ignored property causes a warning', () => {
+  expect(read({ 'linger.ms': '5' })).toMatchObject({
+    warnings: ['client.properties: ignoring unsupported property linger.ms'],
+  });
 });

@@ -1,6 +1,6 @@
 /**
- * `--command-config`: the file of client properties that Kafka's tools take. What has no meaning for a command that
- * asks once is told.
+ * Parses `--command-config`, the client properties file that Kafka's tools accept. Properties that the CLI does not use
+ * cause a warning.
  */
 import type { SaslOptions } from '@tidelog/client';
 import { clientCredentials, parseJaasConfig } from '@tidelog/security/sasl';
@@ -13,12 +13,12 @@ export interface ClientSettings {
 
 export interface ClientProperties extends ClientSettings {
   readonly sasl?: SaslOptions;
-  /** The keys that begin with `ssl.` say how. */
+  /** True if the protocol is SSL or SASL_SSL. The `ssl.*` properties then configure TLS. */
   readonly usesTls: boolean;
   readonly warnings: readonly string[];
 }
 
-/** Of a connection that is not plaintext; Kafka's tools, too, pass over them when it is. */
+/** Security properties never cause a warning. Kafka's tools also ignore them silently on a plaintext connection. */
 const ofSecurity = /^(ssl|sasl)\./;
 
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
@@ -26,7 +26,7 @@ const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file: string): ClientProperties {
   const protocol = (properties.get('security.protocol') ?? 'PLAINTEXT').toUpperCase();
   if (!protocols.includes(protocol)) {
-    throw new Error(`${file}: security.protocol is ${protocol}, but there are ${protocols.join(', ')}`);
+    throw new Error(`${file}: invalid security.protocol ${protocol}: expected one of ${protocols.join(', ')}`);
   }
   const known = new Set(['security.protocol', ...Object.values(keys).flat()]);
   const strange = [...properties.keys()].filter((key) => !known.has(key) && !ofSecurity.test(key));
@@ -34,7 +34,7 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
     names.map((name) => properties.get(name)).find((value) => value !== undefined);
   const wrongTime = keys.timeoutMs.find((key) => !/^\d+$/.test((properties.get(key) ?? '0').trim()));
   if (wrongTime !== undefined) {
-    throw new Error(`${file}: ${wrongTime} is "${properties.get(wrongTime)}", and not a number of milliseconds`);
+    throw new Error(`${file}: invalid ${wrongTime} "${properties.get(wrongTime)}": expected a number of milliseconds`);
   }
   const settings = {
     bootstrapServers: first(...keys.bootstrapServers),
@@ -45,7 +45,7 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
     ...(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as ClientSettings),
     ...(protocol.startsWith('SASL_') && { sasl: saslOf(properties, file) }),
     usesTls: protocol.endsWith('SSL'),
-    warnings: strange.map((key) => `${file}: ${key} has no effect here`),
+    warnings: strange.map((key) => `${file}: ignoring unsupported property ${key}`),
   };
 }
 
@@ -57,13 +57,13 @@ const keys = {
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
-/** As Kafka has it: the mechanism, and a JAAS line with the user. */
+/** Reads the SASL mechanism from `sasl.mechanism` and the credentials from `sasl.jaas.config`. */
 function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
   const named = properties.get('sasl.mechanism') ?? 'GSSAPI';
   if (named.toUpperCase() === 'OAUTHBEARER') return tokenLogin(properties, file);
   const mechanism = mechanisms.find((one) => one === named.toUpperCase());
   if (mechanism === undefined) {
-    throw new Error(`${file}: sasl.mechanism is ${named}, but there are ${mechanisms.join(', ')} and OAUTHBEARER`);
+    throw new Error(`${file}: unsupported sasl.mechanism ${named}: expected ${mechanisms.join(', ')} or OAUTHBEARER`);
   }
   const options = loginOptions(properties.get('sasl.jaas.config') ?? '', file);
   const username = options.get('username');
@@ -75,7 +75,7 @@ function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOpti
   throw new Error(`${file}: sasl.jaas.config must have a username and a password`);
 }
 
-/** With the keys of Kafka's clients, or the older options in JAAS. */
+/** Reads the OAuth client credentials from the `sasl.oauthbearer.*` properties or the older JAAS options. */
 function tokenLogin(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
   const options = loginOptions(properties.get('sasl.jaas.config') ?? 'OAuthBearerLoginModule required;', file);
   const prefix = 'sasl.oauthbearer';
@@ -87,7 +87,7 @@ function tokenLogin(properties: ReadonlyMap<string, string>, file: string): Sasl
     return { mechanism: 'OAUTHBEARER', token: clientCredentials({ url, clientId, clientSecret, scope }) };
   }
   const needed = `${prefix}.token.endpoint.url and ${prefix}.client.credentials.client.id and .client.secret`;
-  throw new Error(`${file}: OAUTHBEARER needs ${needed}`);
+  throw new Error(`${file}: OAUTHBEARER requires ${needed}`);
 }
 
 function loginOptions(jaas: string, file: string): ReadonlyMap<string, string> {

@@ -1,10 +1,10 @@
-/** When V8 compiles in a process that is one node's own. A node inside another program leaves that to the program. */
+/** V8 compiler tuning for a dedicated server process. It is not applied to a node embedded in another program. */
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * A request's work is spread flat over hundreds of small functions, which V8 hands to its best compiler one by one, for
- * minutes, and again when leaders move. With a tenth of the calls before it does so, three replicas take some 7 % more
- * processor time for their first 150 MB and 10 to 15 % less for the gigabyte that follows.
+ * Makes V8 optimize functions after a tenth of the default number of calls. Request handling is spread across hundreds
+ * of small functions, so with the default, warm-up takes minutes and repeats when leadership moves. With three
+ * replicas, this costs about 7% more CPU for the first 150 MB and saves 10 to 15% on the next gigabyte.
  */
 export function optimizeSooner(): void {
   setFlagsFromString('--invocation-count-for-turbofan=300');

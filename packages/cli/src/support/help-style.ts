@@ -1,4 +1,4 @@
-/** How help reads: a verb's own options before those that every verb has, and no defaults that are no news. */
+/** Customizes help output: lists a command's own options before the common ones, and hides empty defaults. */
 import { Help, type Command, type HelpConfiguration, type Option } from 'commander';
 
 const ofEveryVerb = new Set(['--bootstrap-server', '--command-config', '--timeout', '--json', '--help']);
@@ -11,7 +11,7 @@ export const helpStyle: HelpConfiguration = {
     return [...options.filter((option) => !isCommon(option)), ...options.filter(isCommon)];
   },
   optionDescription(option: Option): string {
-    // An option that may be repeated begins with an empty list.
+    // Repeatable options default to an empty list, which is not worth showing.
     const isEmptyList = Array.isArray(option.defaultValue) && option.defaultValue.length === 0;
     const shown = isEmptyList ? (Object.create(option, { defaultValue: { value: undefined } }) as Option) : option;
     return new Help().optionDescription(shown);

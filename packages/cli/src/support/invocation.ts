@@ -1,6 +1,6 @@
-/** How the person who reads a hint has called this command, so that what is printed can be typed as it is. */
+/** Detects how the user invoked the CLI, so that commands in hints can be pasted as printed. */
 
-/** What `dev --brokers 1` is called: `npm start -- --brokers 1` in a clone, `npx tidelog dev --brokers 1` elsewhere. */
+/** Returns a command line: `npm start -- --brokers 1` in a checkout, or `npx tidelog dev --brokers 1` under npx. */
 export function invocation(command: string, options = ''): string {
   const isCheckout = process.env['TIDELOG_CHECKOUT'] !== undefined;
   const isNpx = isCheckout || process.env['npm_command'] === 'exec';

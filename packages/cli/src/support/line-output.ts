@@ -1,6 +1,6 @@
 /**
- * Standard output for what can be long: lines are gathered and written in pieces, and the writer waits while the reader
- * is slower. A reader that goes away early (`| head`) ends the command without a word.
+ * Buffered standard output with backpressure, for large outputs. If the reader closes the pipe early (`| head`), the
+ * command exits silently.
  */
 import { once } from 'node:events';
 
@@ -9,7 +9,7 @@ const pieceLength = 64 * 1024;
 export class LineOutput {
   readonly #stream: NodeJS.WriteStream;
   #pending = '';
-  /** What stands before `#pending`, where some of it is no text. */
+  /** Buffered output that precedes `#pending`. Used only when the output contains binary data. */
   #bytes: Buffer[] = [];
 
   constructor(stream: NodeJS.WriteStream = process.stdout) {
@@ -24,7 +24,7 @@ export class LineOutput {
     this.#pending += `${text}\n`;
   }
 
-  /** As it is, without an end of line. */
+  /** Appends text or bytes without a newline. */
   text(text: string | Buffer): void {
     if (typeof text === 'string') this.#pending += text;
     else {
@@ -33,7 +33,7 @@ export class LineOutput {
     }
   }
 
-  /** Writes what has gathered, when it is enough or with `all`. */
+  /** Writes the buffered output if it has reached the chunk size or if `all` is true. */
   async flush({ all }: { readonly all: boolean }): Promise<void> {
     const isText = this.#bytes.length === 0;
     if (isText && this.#pending.length < (all ? 1 : pieceLength)) return;

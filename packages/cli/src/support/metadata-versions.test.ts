@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { levelsOfRelease, metadataVersionName } from './metadata-versions.ts';
 
-test('levels of metadata.version have the names that Kafka gives them', () => {
+test("metadata.version levels have Kafka's names", () => {
   expect([7, 15, 19, 21, 23, 27, 30].map(metadataVersionName)).toEqual([
     '3.3-IV3',
     '3.7-IV0',
@@ -19,7 +19,7 @@ test.each([
   ['4.0', [25, 1, 2, 0]],
   ['3.9', [21, 0, 0, 0]],
   ['4.0-IV1', [23, 1, 0, 0]],
-])('the release %s stands for the levels with which its clusters began', (release, levels) => {
+])('release %s maps to its default feature levels', (release, levels) => {
   expect(levelsOfRelease(release)).toEqual([
     { feature: 'metadata.version', level: levels[0] },
     { feature: 'group.version', level: levels[1] },
@@ -28,6 +28,6 @@ test.each([
   ]);
 });
 
-test('a release that is not known is rejected', () => {
-  expect(() => levelsOfRelease('5.0')).toThrow('5.0 is not known; there are 3.3, 3.4');
+test('an unknown release is rejected', () => {
+  expect(() => levelsOfRelease('5.0')).toThrow('unknown --release-version 5.0: expected one of 3.3, 3.4');
 });

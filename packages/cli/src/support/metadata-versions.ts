@@ -1,9 +1,9 @@
 /**
- * The releases of Apache Kafka by what they mean: a level of metadata.version has a name such as 4.2-IV1, and a release
- * (4.2) stands for the highest level of that name and for the levels of the other features that it began clusters with.
+ * Maps Apache Kafka releases to feature levels. Each metadata.version level has a name such as 4.2-IV1. A release such
+ * as 4.2 stands for its highest metadata.version level and the default levels of the other features in that release.
  */
 
-/** In order, from level 7. */
+/** The metadata.version names in order, starting at level 7. */
 const names = [
   '3.3-IV3',
   '3.4-IV0',
@@ -31,24 +31,24 @@ const names = [
   '4.3-IV0',
 ];
 const firstLevel = 7;
-/** Since which level of metadata.version the other features are on by default, and at which level of their own. */
+/** The default level of each other feature, and the metadata.version level from which it applies. */
 const features = [
   { feature: 'group.version', since: 22, level: 1 },
   { feature: 'transaction.version', since: 24, level: 2 },
   { feature: 'eligible.leader.replicas.version', since: 26, level: 1 },
 ];
 
-/** The name of a level of metadata.version; undefined for one that is not known here. */
+/** Returns the name of a metadata.version level, or undefined if the level is unknown. */
 export function metadataVersionName(level: number): string | undefined {
   return names[level - firstLevel];
 }
 
-/** The levels that a release stands for. */
+/** Returns the feature levels of a release. Throws if the release is unknown. */
 export function levelsOfRelease(release: string): { feature: string; level: number }[] {
   const at = names.findLastIndex((name) => name === release || name.split('-')[0] === release);
   if (at < 0) {
     const known = [...new Set(names.map((name) => name.split('-')[0]))].join(', ');
-    throw new Error(`--release-version: ${release} is not known; there are ${known}`);
+    throw new Error(`unknown --release-version ${release}: expected one of ${known}`);
   }
   const level = firstLevel + at;
   const others = features.map(({ feature, since, level: own }) => ({ feature, level: level >= since ? own : 0 }));

@@ -3,21 +3,21 @@ import { printNames, tableText } from './output.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
-const rows = [{ key: 'retention.ms', meaning: 'Age at which segments go; -1 is never.' }];
+const rows = [{ key: 'retention.ms', meaning: 'Retention time; -1 disables the limit.' }];
 const columns = [
   { title: 'KEY', value: ({ key }: { key: string }) => key },
   { title: 'MEANING', value: ({ meaning }: { meaning: string }) => meaning },
 ];
 const lines = (width?: number): string[] => tableText(rows, columns, width).split('\n');
 
-test('a terminal that is too narrow for a table breaks its last column, not its lines', () => {
+test('the last column is wrapped if the table is wider than the terminal', () => {
   expect(lines()).toHaveLength(2);
   expect(lines(45)).toHaveLength(3);
   expect(Math.max(...lines(45).map((line) => line.length))).toBeLessThanOrEqual(45);
   expect(lines(30)).toEqual(lines());
 });
 
-test('an empty list says so where people look, and is empty for programs', () => {
+test('an empty list prints a message on a terminal and nothing to a pipe', () => {
   const isTerminal = process.stdout.isTTY;
   const printed: string[] = [];
   vi.spyOn(console, 'log').mockImplementation((line: string) => void printed.push(line));

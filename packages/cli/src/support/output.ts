@@ -1,4 +1,4 @@
-/** How verbs print: a table where people look, JSON for programs. */
+/** Output helpers for commands: tables for people and JSON for scripts. */
 import Table from 'cli-table3';
 
 export interface Column<Row> {
@@ -11,7 +11,7 @@ export function printTable<Row>(rows: readonly Row[], columns: readonly Column<R
   console.log(tableText(rows, columns, process.stdout.isTTY ? process.stdout.columns : undefined));
 }
 
-/** Where a terminal is too narrow the last column is broken into lines, if that leaves it room for words. */
+/** Renders a table. If it exceeds `width`, wraps the last column, unless that would make the column too narrow. */
 export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Row>[], width = Infinity): string {
   const all = tableOf(rows, columns);
   const last = columns.at(-1);
@@ -43,18 +43,18 @@ export function printJson(value: unknown): void {
   console.log(JSON.stringify(value, null, 2));
 }
 
-/** Names a line each, as programs read them. Where people look an empty list says that it is one. */
+/** Prints one name per line. If there are none, prints `none` on a terminal. */
 export function printNames(names: readonly string[], none: string): void {
   for (const name of names) console.log(name);
   if (names.length === 0) printNone(none);
 }
 
-/** In place of an empty list. A pipe or a file gets nothing. */
+/** Prints a placeholder for an empty list, but only on a terminal. */
 export function printNone(text: string): void {
   if (process.stdout.isTTY) console.log(text);
 }
 
-/** What a verb has done that has nothing else to tell. */
+/** Prints the confirmation of a command that has no other result. */
 export function printDone(text: string, { json }: { readonly json?: boolean }): void {
   if (json === true) printJson({ done: text });
   else console.log(text);

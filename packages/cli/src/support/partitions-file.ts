@@ -1,10 +1,10 @@
 /**
- * The JSON files of Kafka's reassignment, election and delete-records tools:
+ * Parses the JSON files of Kafka's reassignment, leader election and delete-records tools:
  *
- *   { "version": 1, "partitions": [{ "topic": "orders", "partition": 0, "replicas": [1, 2, 3] }] }
+ *    { "version": 1, "partitions": [{ "topic": "orders", "partition": 0, "replicas": [1, 2, 3] }] }
  *
- * The election tool's file has no replicas, that of delete-records an offset instead. Whatever else is in it is an
- * error that names the place, for a move that was misread cannot be taken back.
+ * An election file omits `replicas`, and a delete-records file has `offset` instead. Unknown fields are errors, because
+ * an operation based on a misread file cannot be undone.
  */
 import { readFileSync } from 'node:fs';
 
@@ -14,24 +14,24 @@ export interface PartitionEntry {
   readonly replicas: readonly number[];
 }
 
-/** Where the records of a partition begin after those before it were deleted; -1 is the end. */
+/** An entry of a delete-records file. Records before `offset` are deleted; -1 means the high watermark. */
 export interface OffsetEntry {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
 }
 
-/** Reads the file; with `replicas`, every entry must name some, each once. */
+/** Reads a reassignment or election file. If `replicas` is true, every entry must have a replica list. */
 export function readPartitionsFile(path: string, { replicas }: { readonly replicas: boolean }): PartitionEntry[] {
   return entriesIn(path, (entry, where) => entryOf(entry, { where, replicas }));
 }
 
-/** Reads the file of delete-records. */
+/** Reads a delete-records file. */
 export function readOffsetsFile(path: string): OffsetEntry[] {
   return entriesIn(path, (entry, where) => {
     const { offset, ...place } = fieldsOf(entry, where, ['offset']);
     if (typeof offset === 'number' && Number.isInteger(offset) && offset >= -1) return { ...place, offset };
-    throw new Error(`${where}: "offset" must be a number from 0 on, or -1 for the end`);
+    throw new Error(`${where}: "offset" must be a non-negative integer, or -1 for the high watermark`);
   });
 }
 
@@ -42,27 +42,28 @@ function entriesIn<Entry extends { readonly topic: string; readonly partition: n
   const content: unknown = parsed(path);
   if (!isObject(content) || !Array.isArray(content['partitions'])) throw new Error(`${path}: "partitions" is missing`);
   const version = content['version'] ?? 1;
-  if (version !== 1) throw new Error(`${path}: version ${JSON.stringify(version)}; this tool knows version 1`);
+  if (version !== 1) throw new Error(`${path}: unsupported version ${JSON.stringify(version)}: expected 1`);
   const entries = content['partitions'].map((entry: unknown, i) => read(entry, `${path}: partitions[${i}]`));
   const names = entries.map(({ topic, partition }) => `${topic}-${partition}`);
   const twice = names.find((name, i) => names.indexOf(name) !== i);
-  if (twice !== undefined) throw new Error(`${path}: ${twice} stands there twice`);
-  if (entries.length === 0) throw new Error(`${path}: no partitions`);
+  if (twice !== undefined) throw new Error(`${path}: partition ${twice} is listed more than once`);
+  if (entries.length === 0) throw new Error(`${path}: "partitions" is empty`);
   return entries;
 }
 
-/** The file of `reassign generate`: {"topics":[{"topic":"orders"}],"version":1}. */
+/** Reads the topics file of `reassign generate`: {"topics":[{"topic":"orders"}],"version":1}. */
 export function readTopicsFile(path: string): string[] {
   const content: unknown = parsed(path);
   if (!isObject(content) || !Array.isArray(content['topics'])) throw new Error(`${path}: "topics" is missing`);
   return content['topics'].map((entry: unknown, i) => {
     const name = isObject(entry) ? entry['topic'] : undefined;
-    if (typeof name !== 'string' || name === '') throw new Error(`${path}: topics[${i}]: "topic" must be a name`);
+    if (typeof name !== 'string' || name === '')
+      throw new Error(`${path}: topics[${i}]: "topic" must be a non-empty string`);
     return name;
   });
 }
 
-/** The entries by topic, as requests have them. */
+/** Groups entries by topic. */
 export function byTopic<Entry extends { readonly topic: string }>(entries: readonly Entry[]): Map<string, Entry[]> {
   return Map.groupBy(entries, ({ topic }) => topic);
 }
@@ -71,7 +72,7 @@ function parsed(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch (error) {
-    throw new Error(`${path} cannot be read: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new Error(`cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`, {
       cause: error,
     });
   }
@@ -84,27 +85,27 @@ function entryOf(
   const { topic, partition, ...others } = fieldsOf(entry, where, ['replicas', 'log_dirs']);
   const { replicas: list = [], log_dirs: directories = [] } = others;
   if (!Array.isArray(list) || !list.every(isId) || new Set(list).size !== list.length) {
-    throw new Error(`${where}: "replicas" must be a list of broker ids, each once`);
+    throw new Error(`${where}: "replicas" must be a list of distinct broker IDs`);
   }
   if (replicas && list.length === 0) throw new Error(`${where}: "replicas" is missing`);
   if (!Array.isArray(directories) || directories.some((directory) => directory !== 'any')) {
-    throw new Error(`${where}: the brokers choose the log directories; "log_dirs" may only say "any"`);
+    throw new Error(`${where}: "log_dirs" supports only "any", because brokers choose the log directory`);
   }
   return { topic, partition, replicas: list };
 }
 
-/** The partition that an entry is about, and the fields that it may have beside that. */
+/** Validates an entry's topic and partition, and rejects any field that is not in `others`. */
 function fieldsOf(
   entry: unknown,
   where: string,
   others: readonly string[],
 ): { readonly topic: string; readonly partition: number; readonly [other: string]: unknown } {
-  if (!isObject(entry)) throw new Error(`${where} is no object`);
+  if (!isObject(entry)) throw new Error(`${where} must be an object`);
   const { topic, partition, ...rest } = entry;
   const strange = Object.keys(rest).find((key) => !others.includes(key));
-  if (strange !== undefined) throw new Error(`${where}: "${strange}" has no meaning here`);
-  if (typeof topic !== 'string' || topic === '') throw new Error(`${where}: "topic" must be a name`);
-  if (!isId(partition)) throw new Error(`${where}: "partition" must be a number from 0 on`);
+  if (strange !== undefined) throw new Error(`${where}: unknown field "${strange}"`);
+  if (typeof topic !== 'string' || topic === '') throw new Error(`${where}: "topic" must be a non-empty string`);
+  if (!isId(partition)) throw new Error(`${where}: "partition" must be a non-negative integer`);
   return { topic, partition, ...rest };
 }
 

@@ -1,13 +1,13 @@
 /**
- * Which process listens on a port of this machine: from /proc on Linux, from lsof elsewhere. Undefined where it cannot
- * be told: without lsof, and for the processes of other users, such as those that forward ports to containers.
+ * Finds the process that listens on a local port, using /proc on Linux and lsof elsewhere. It cannot identify processes
+ * of other users, such as container port forwarders, or any process if lsof is missing.
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 export interface PortHolder {
   readonly pid: number;
-  /** What it was started as, without options and directories, cut to what a line has room for. */
+  /** The command line without options and directories, truncated for display. */
   readonly command: string;
 }
 
@@ -19,9 +19,9 @@ export function portHolder(port: number): PortHolder | undefined {
   return pid === undefined ? undefined : { pid, command: commandOf(pid) };
 }
 
-/** `"node server.js" (process 4711)`, or as much of it as is known. */
+/** Describes a process for a message, for example `"node server.js" (process 4711)`. */
 export function holderText(holder: PortHolder | undefined): string {
-  if (holder === undefined) return 'a process of another user, perhaps a container';
+  if (holder === undefined) return "another user's process or a container";
   return `${holder.command === '' ? 'a process' : `"${holder.command}"`} (process ${holder.pid})`;
 }
 
@@ -32,7 +32,9 @@ function holderInProc(port: number): number | undefined {
   return pids.map(Number).find((pid) => socketsOf(pid).some((inode) => inodes.has(inode)));
 }
 
-/** Columns of the table: slot, local address:port in hexadecimal, remote, state, ..., inode as the tenth. */
+/**
+ * Returns the inodes of the sockets listening on `port`. Columns: slot, local address (hex), remote, state, ..., inode.
+ */
 function listenersIn(table: string, port: number): string[] {
   const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   const rows = orNothing(() => readFileSync(table, 'utf8').split('\n').slice(1)) ?? [];
@@ -66,7 +68,7 @@ function commandOf(pid: number): string {
   return text.length <= commandLength ? text : `${text.slice(0, commandLength)}...`;
 }
 
-/** A process may end, or be somebody else's, while it is looked at. */
+/** Returns undefined if `read` throws. The inspected process may have exited or belong to another user. */
 function orNothing<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -1,4 +1,4 @@
-/** How far a long reading has come, on standard error: only where a person looks and there is much to read. */
+/** A progress bar on standard error. It is shown only on a terminal and only for large inputs. */
 
 const worthShowing = 32 * 1024 * 1024;
 const redrawMs = 100;

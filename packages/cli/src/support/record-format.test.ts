@@ -12,12 +12,12 @@ const message: Message = {
   headers: [{ key: Buffer.from('a'), value: Buffer.from([0xff]) }],
 };
 
-test('a format names fields as kcat does', () => {
+test("format strings use kcat's placeholders", () => {
   expect(formatPrinter('%t-%p@%o %K:%S %% %s\\n')(message)).toBe('t-3@7 -1:5 % grün\n');
-  expect(() => formatPrinter('%x')).toThrow('--format has no %x');
+  expect(() => formatPrinter('%x')).toThrow('unknown placeholder %x');
 });
 
-test('a line of JSON loses nothing: what is no text comes as base64', () => {
+test('JSON output encodes binary data as base64', () => {
   expect(JSON.parse(jsonLine(message))).toEqual({
     topic: 't',
     partition: 3,
@@ -29,6 +29,6 @@ test('a line of JSON loses nothing: what is no text comes as base64', () => {
   });
 });
 
-test('a terminal is not made to act', () => {
+test('terminal control characters are escaped', () => {
   expect(visible('a\u001b[2Jb\tc\n')).toBe('a\\x1b[2Jb\tc\n');
 });

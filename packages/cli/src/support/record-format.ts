@@ -1,8 +1,8 @@
-/** How `tidelog consume` prints a record: by a format of kcat's kind, or as one line of JSON. */
+/** Formats records for `tidelog consume`, with a kcat-style format string or as one line of JSON. */
 import { isUtf8 } from 'node:buffer';
 import type { Message } from '@tidelog/client';
 
-/** Text, which is quicker; bytes where they are no UTF-8. */
+/** A string for valid UTF-8, which is faster to write, and raw bytes otherwise. */
 type Printed = string | Buffer;
 type Printer = (message: Message) => Printed;
 
@@ -22,15 +22,17 @@ const fields: Readonly<Record<string, Printer>> = {
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', '\\': '\\' };
 
-/** `%k: %s\n` and the like; throws when a field is none. */
+/** Compiles a format string such as `%k: %s\n`. Throws for an unknown placeholder. */
 export function formatPrinter(format: string): Printer {
   const parts = format.split(/(%.|\\[ntr\\])/su).map((part): Printer => {
     if (part.startsWith('\\')) return () => escapes[part.slice(1)] ?? part;
     if (!part.startsWith('%') || part.length === 1) return () => part;
     const field = fields[part.slice(1)];
     if (field === undefined) {
-      throw new Error(`--format has no ${part}. It knows %t topic, %p partition, %o offset, %k key, %s value, \
-%K and %S their sizes, %T timestamp, %h headers, %% itself`);
+      throw new Error(
+        `unknown placeholder ${part} in --format. Supported: %t topic, %p partition, %o offset, %k key, %s value, ` +
+          '%K key size, %S value size, %T timestamp, %h headers, %% percent sign',
+      );
     }
     return field;
   });
@@ -46,7 +48,7 @@ function joined(parts: readonly Printed[]): Printed {
   return Buffer.concat(parts.map((part) => Buffer.from(part)));
 }
 
-/** Bytes that are no UTF-8 come as base64, under another name, so that nothing is lost. */
+/** Formats a record as JSON. Data that is not valid UTF-8 is base64-encoded in `keyBase64` or `valueBase64`. */
 export function jsonLine({ topic, partition, offset, timestamp, key, value, headers }: Message): string {
   const pairs = headers.map(({ key: name, value: text }) => ({ key: name.toString('utf8'), ...shown('value', text) }));
   return JSON.stringify({
@@ -66,7 +68,7 @@ function shown(name: string, bytes: Buffer | null): Record<string, string | null
   return Buffer.from(text, 'utf8').equals(bytes) ? { [name]: text } : { [`${name}Base64`]: bytes.toString('base64') };
 }
 
-/** What a terminal would act on, made visible. */
+/** Escapes terminal control characters, except for tab and newline. */
 export function visible(text: string): string {
   // eslint-disable-next-line no-control-regex
   return text.replaceAll(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/g, (character) => {

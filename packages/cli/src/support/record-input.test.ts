@@ -9,7 +9,7 @@ const texts = ({ key, value, headers }: ReturnType<typeof recordOfLine>) => [
   headers,
 ];
 
-test('lines are cut out of any pieces, and stay bytes', async () => {
+test('lines are split correctly at any chunk boundary and keep their raw bytes', async () => {
   const all = Buffer.from('one\ntwo\r\n\nfour \xff', 'latin1');
   for (const size of [1, 3, 100]) {
     const pieces = Array.from({ length: Math.ceil(all.length / size) }, (_, i) =>
@@ -21,7 +21,7 @@ test('lines are cut out of any pieces, and stay bytes', async () => {
   }
 });
 
-test('a line has headers, key and value, as for the console producer', () => {
+test('a line is parsed into headers, key and value, as in kafka-console-producer', () => {
   const format = { keySeparator: '=>', headers: tabs, nullMarker: 'NULL' };
   const line = recordOfLine(Buffer.from('a:1,b:NULL\tk=>v=>w'), format);
   expect(texts(line)).toEqual([
@@ -35,11 +35,11 @@ test('a line has headers, key and value, as for the console producer', () => {
   expect(texts(recordOfLine(Buffer.from('NULL\tNULL=>NULL'), format))).toEqual([null, null, []]);
   expect(texts(recordOfLine(Buffer.from('plain'), {}))).toEqual([null, 'plain', undefined]);
   expect(() => recordOfLine(Buffer.from('plain'), { keySeparator: ':' })).toThrow(
-    'a line without a key: no ":" in "plain"',
+    'missing key separator ":" in line "plain"',
   );
 });
 
-test('a line of JSON is what consume prints, or what people write', () => {
+test('JSON lines are accepted in the output format of consume and in a simple handwritten form', () => {
   const printed = { topic: 't', partition: 3, offset: 9, timestamp: 5, key: null, valueBase64: '/w==' };
   expect(recordOfJson(Buffer.from(JSON.stringify({ ...printed, headers: [{ key: 'a', value: '1' }] })))).toEqual({
     key: null,
@@ -49,11 +49,11 @@ test('a line of JSON is what consume prints, or what people write', () => {
   });
   const written = recordOfJson(Buffer.from('{"key":"k","value":{"amount":1},"headers":{"a":"1"}}'));
   expect(written).toEqual({ key: 'k', value: '{"amount":1}', headers: [['a', '1']] });
-  expect(() => recordOfJson(Buffer.from('{"key":"k"}'))).toThrow('an object with a value');
-  expect(() => recordOfJson(Buffer.from('hello'))).toThrow('this line is no JSON: hello');
+  expect(() => recordOfJson(Buffer.from('{"key":"k"}'))).toThrow('a JSON object with a "value" field');
+  expect(() => recordOfJson(Buffer.from('hello'))).toThrow('invalid JSON in line: hello');
 });
 
-test('numbers in a key or a value keep their digits', () => {
+test('numbers in a JSON key or value keep their exact digits', () => {
   const value = '{"id":1234567890123456789,"price":1.10,"far":1e999}';
   const record = recordOfJson(Buffer.from(`{"key":9007199254740993,"value":${value},"timestamp":5}`));
   expect(record).toMatchObject({ key: '9007199254740993', value, timestamp: 5 });

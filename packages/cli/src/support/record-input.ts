@@ -1,16 +1,16 @@
 /**
- * Records as `tidelog produce` reads them: lines, whole files, or the JSON that `tidelog consume --json` prints. Lines
- * stay bytes, so that what is no UTF-8 arrives as it was.
+ * Parses the input of `tidelog produce`: plain lines, or the JSON that `tidelog consume --json` prints. Lines are
+ * handled as bytes, so data that is not valid UTF-8 is preserved.
  */
 import type { PlainRecord } from '@tidelog/client';
 
-/** How a line becomes a record; Kafka's console producer has these as properties. */
+/** Describes how a line is parsed into a record. It corresponds to the properties of kafka-console-producer. */
 export interface LineFormat {
-  /** Between key and value; undefined where lines have no key. */
+  /** Separates the key from the value. Undefined if lines have no key. */
   readonly keySeparator?: string | undefined;
-  /** Headers in front: `a:1,b:2`, then a tab. */
+  /** The format of the headers at the start of a line, by default `a:1,b:2` and a tab. Undefined if there are none. */
   readonly headers?: HeaderFormat | undefined;
-  /** What stands for null. */
+  /** The text that represents null. */
   readonly nullMarker?: string | undefined;
 }
 
@@ -20,7 +20,7 @@ export interface HeaderFormat {
   readonly keySeparator: string;
 }
 
-/** The lines of a stream, without their ends. */
+/** Yields the lines of a stream without their line endings. */
 export async function* linesOf(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer, void, undefined> {
   let rest: Buffer[] = [];
   for await (const piece of stream) {
@@ -37,20 +37,20 @@ export async function* linesOf(stream: AsyncIterable<Buffer | string>): AsyncGen
   if (rest.length > 0) yield withoutReturn(Buffer.concat(rest));
 }
 
-/** Throws when a line has not the parts that it should have. */
+/** Parses a line into a record. Throws if an expected separator is missing. */
 export function recordOfLine(line: Buffer, format: LineFormat): PlainRecord {
   const { keySeparator, headers, nullMarker } = format;
   const isNull = (bytes: Buffer): boolean => nullMarker !== undefined && bytes.equals(Buffer.from(nullMarker));
   let value = line;
   let pairs: [string, string | null][] | undefined;
   if (headers !== undefined) {
-    const [before, behind] = parted(value, headers.delimiter, 'headers');
+    const [before, behind] = parted(value, headers.delimiter, 'headers delimiter');
     pairs = isNull(before) ? [] : headersOf(before.toString('utf8'), headers, nullMarker);
     value = behind;
   }
   let key: Buffer | null = null;
   if (keySeparator !== undefined) {
-    const [before, behind] = parted(value, keySeparator, 'a key');
+    const [before, behind] = parted(value, keySeparator, 'key separator');
     key = isNull(before) ? null : before;
     value = behind;
   }
@@ -68,11 +68,11 @@ interface JsonRecord {
     | readonly { readonly key: string; readonly value?: string | null; readonly valueBase64?: string }[];
 }
 
-/** Where a record was (topic, partition, offset) is left out: its key decides anew. A value may be any JSON. */
+/** Parses a JSON line into a record. Its topic, partition and offset are ignored. The value may be any JSON. */
 export function recordOfJson(line: Buffer): PlainRecord {
   const record = parse(line);
   if (typeof record !== 'object' || record === null || !('value' in record || 'valueBase64' in record)) {
-    throw new Error('each line is an object with a value, such as {"key":"k","value":"v"}');
+    throw new Error('each line must be a JSON object with a "value" field, such as {"key":"k","value":"v"}');
   }
   const { headers = [], timestamp } = record;
   const pairs = Array.isArray(headers)
@@ -94,7 +94,7 @@ function parse(line: Buffer): JsonRecord {
     const { key, value } = JSON.parse(text, numberAsWritten) as JsonRecord;
     return { ...record, key, value };
   } catch (cause) {
-    throw new Error(`this line is no JSON: ${line.toString('utf8', 0, 80)}`, { cause });
+    throw new Error(`invalid JSON in line: ${line.toString('utf8', 0, 80)}`, { cause });
   }
 }
 
@@ -102,10 +102,10 @@ function isWrittenAgain(part: unknown): boolean {
   return part !== undefined && part !== null && typeof part !== 'string';
 }
 
-/** Node has it; TypeScript's library does not know it yet. */
+/** `JSON.rawJSON` exists in Node.js but not yet in TypeScript's type definitions. */
 const json = JSON as JSON & { rawJSON: (text: string) => unknown };
 
-/** A double would round an id of 64 bits. */
+/** Preserves the source text of numbers, because a double would round a 64-bit ID. */
 function numberAsWritten(_name: string, value: unknown, context?: { readonly source: string }): unknown {
   return typeof value === 'number' && context !== undefined ? json.rawJSON(context.source) : value;
 }
@@ -119,13 +119,14 @@ function bytesOf(value: unknown, base64: string | undefined): string | Buffer | 
 function parted(line: Buffer, separator: string, what: string): [Buffer, Buffer] {
   const at = line.indexOf(separator);
   if (at >= 0) return [line.subarray(0, at), line.subarray(at + Buffer.byteLength(separator))];
-  throw new Error(`a line without ${what}: no ${JSON.stringify(separator)} in "${line.toString('utf8', 0, 80)}"`);
+  throw new Error(`missing ${what} ${JSON.stringify(separator)} in line "${line.toString('utf8', 0, 80)}"`);
 }
 
 function headersOf(text: string, format: HeaderFormat, nullMarker: string | undefined): [string, string | null][] {
   return text.split(format.separator).map((pair) => {
     const at = pair.indexOf(format.keySeparator);
-    if (at < 0) throw new Error(`a header without ${JSON.stringify(format.keySeparator)}: "${pair.slice(0, 80)}"`);
+    if (at < 0)
+      throw new Error(`missing separator ${JSON.stringify(format.keySeparator)} in header "${pair.slice(0, 80)}"`);
     const value = pair.slice(at + format.keySeparator.length);
     return [pair.slice(0, at), value === nullMarker ? null : value];
   });

@@ -1,6 +1,6 @@
 /**
- * A batch and its records as Kafka's DumpLogSegments words them, so that scripts which read its output read ours. Keys
- * and values are text; whatever a terminal would act on is escaped.
+ * Formats batches and records like Kafka's DumpLogSegments, so that existing scripts can parse the output. Keys and
+ * values are printed as text, with control characters escaped.
  */
 import { readControlMessage, readControlRecord, readEndTxnMarker, type Record } from '@tidelog/protocol';
 import type { DumpedBatch } from '@tidelog/log';
@@ -32,7 +32,7 @@ export function recordLine({ header }: DumpedBatch, record: Record, decoder: Dec
   return shape + (key === null ? '' : ` key: ${text(key)}`) + (value === null ? '' : ` payload: ${text(value)}`);
 }
 
-/** The same for programs. */
+/** Returns a record as an object for --json output. */
 export function recordValue({ header }: DumpedBatch, record: Record, decoder: Decoder | undefined): object {
   const { offset, timestamp, key, value, headers } = record;
   const decoded = decoder === undefined || value === null || header.isControl ? undefined : decoder(value);

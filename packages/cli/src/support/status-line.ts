@@ -1,4 +1,4 @@
-/** One line at the end of a terminal that says what is going on and is written over; nothing where no person looks. */
+/** A transient status line at the bottom of a terminal. It prints nothing if the stream is not a terminal. */
 export class StatusLine {
   readonly #stream: NodeJS.WriteStream;
   #text = '';
@@ -18,7 +18,7 @@ export class StatusLine {
     this.#text = '';
   }
 
-  /** A line that stays. */
+  /** Prints a permanent line above the status line. */
   printAbove(line: string): void {
     const text = this.#text;
     this.clear();

@@ -1,6 +1,6 @@
 /**
- * Nodes of a dynamic quorum for tests: formatted by `tidelog storage format`, as an operator would, and run in this
- * process over real sockets and a temporary directory.
+ * A test fixture for the nodes of a dynamic quorum. They are formatted with `tidelog storage format` and run in this
+ * process, with real sockets and a temporary directory.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +31,7 @@ export class FormattedNodes implements AsyncDisposable {
     this.#ports = ports;
   }
 
-  /** Ports and configurations for the nodes 1 to `count`; nothing is formatted, nothing runs. */
+  /** Allocates ports and writes configurations for nodes 1 to `count`, without formatting or starting them. */
   static async create(count: number, settings: NodeSettings = {}): Promise<FormattedNodes> {
     const nodes = new FormattedNodes(await freePorts(count * 2));
     const ids = Array.from({ length: count }, (_, i) => i + 1);
@@ -46,7 +46,7 @@ export class FormattedNodes implements AsyncDisposable {
     return nodes;
   }
 
-  /** Adds settings, or replaces some. */
+  /** Adds or overrides settings of a node. */
   configure(id: number, settings: NodeSettings): void {
     const texts = { ...this.#settings.get(id), ...settings };
     this.#settings.set(id, texts);
@@ -100,7 +100,7 @@ export class FormattedNodes implements AsyncDisposable {
   }
 }
 
-/** Runs a verb of the command line in this process. */
+/** Runs a CLI command in this process. */
 export async function runCommand(add: (program: Command) => void, ...args: readonly string[]): Promise<void> {
   const program = new Command('tidelog').exitOverride();
   add(program);

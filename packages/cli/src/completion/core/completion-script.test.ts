@@ -14,7 +14,7 @@ const tree: CommandTree = {
   ],
 };
 
-/** What bash offers where the last of the words is being typed. */
+/** Returns bash's completions for the last of the given words. */
 function offered(...words: readonly string[]): string[] {
   const line = ['tidelog', ...words].map((word) => `'${word}'`).join(' ');
   const script = `${completionScript('bash', tree)}
@@ -24,16 +24,16 @@ COMP_WORDS=(${line}); COMP_CWORD=${words.length}; _tidelog; printf '%s\\n' "\${C
     .filter((word) => word !== '');
 }
 
-test('bash completes nouns, their verbs, and the options of each', () => {
+test('bash completes commands, subcommands and their options', () => {
   expect(offered('')).toEqual(['consume', 'perf', '--version']);
   expect(offered('perf', '')).toEqual(['consume', 'produce']);
   expect(offered('perf', 'consume', '--')).toEqual(['--group', '--json']);
   expect(offered('consume', 'orders', '--js')).toEqual(['--json']);
-  // A value is for bash to complete: it may be the name of a file.
+  // Option values are left to bash's default completion of file names.
   expect(offered('consume', '--from', '')).toEqual([]);
 });
 
-test.each(['zsh', 'fish'] as const)('%s gets every command and option, with what it is for', (shell) => {
+test.each(['zsh', 'fish'] as const)('the %s script contains every command and option with its description', (shell) => {
   const script = completionScript(shell, tree);
   for (const part of ['perf things', 'consume things', 'throughput', "what it'\\''s for", '"tidelog perf produce"']) {
     expect(script).toContain(part);

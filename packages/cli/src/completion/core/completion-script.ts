@@ -1,4 +1,4 @@
-/** Completion for three shells, from the tree of commands: the shell knows all of it and starts nothing on Tab. */
+/** Generates static completion scripts for bash, zsh and fish, so that pressing Tab does not start a process. */
 
 export interface CommandTree {
   readonly name: string;
@@ -8,7 +8,7 @@ export interface CommandTree {
 }
 
 export interface CommandOption {
-  /** `--topic` */
+  /** The option's flag, such as `--topic`. */
   readonly name: string;
   readonly description: string;
   readonly hasValue: boolean;
@@ -16,8 +16,8 @@ export interface CommandOption {
 
 export type Shell = 'bash' | 'zsh' | 'fish';
 
-/** What may stand behind some words: those of `tidelog topics` are its verbs, or options. */
-interface Place {
+/** A command with its full path, such as `tidelog topics`. */
+interface CommandPath {
   readonly path: string;
   readonly command: CommandTree;
 }
@@ -26,38 +26,38 @@ export function completionScript(shell: Shell, tree: CommandTree): string {
   return { bash, zsh, fish }[shell](tree);
 }
 
-function placesIn(command: CommandTree, above = ''): Place[] {
+function commandPathsOf(command: CommandTree, above = ''): CommandPath[] {
   const path = above === '' ? command.name : `${above} ${command.name}`;
-  return [{ path, command }, ...command.commands.flatMap((one) => placesIn(one, path))];
+  return [{ path, command }, ...command.commands.flatMap((one) => commandPathsOf(one, path))];
 }
 
-/** The words of a line that are commands; what follows them are names and values. */
+/** Returns shell code that determines the current command path from the typed words, skipping arguments. */
 function followWords(tree: CommandTree, list: string, last: string): string {
-  const known = placesIn(tree)
+  const known = commandPathsOf(tree)
     .slice(1)
     .map(({ path }) => `"${path}"`);
   return `  for ((i = ${list === 'words' ? 2 : 1}; i < ${last}; i++)); do
-    case "$place \${${list}[i]}" in
-      ${known.join(' | ')}) place+=" \${${list}[i]}" ;;
+    case "$current \${${list}[i]}" in
+      ${known.join(' | ')}) current+=" \${${list}[i]}" ;;
     esac
   done`;
 }
 
 function bash(tree: CommandTree): string {
-  const withValue = new Set(placesIn(tree).flatMap(({ command }) => valued(command)));
-  const cases = placesIn(tree).map(({ path, command }) => {
+  const withValue = new Set(commandPathsOf(tree).flatMap(({ command }) => valued(command)));
+  const cases = commandPathsOf(tree).map(({ path, command }) => {
     const words = [...command.commands, ...command.options].map(({ name }) => name);
     return `    "${path}") found="${words.join(' ')}" ;;`;
   });
-  return `# Completion of ${tree.name} for bash. In ~/.bashrc: source <(${tree.name} completion bash)
+  return `# bash completion for ${tree.name}. Add to ~/.bashrc: source <(${tree.name} completion bash)
 _${tree.name}() {
-  local place=${tree.name} found i
-  # Behind an option that has a value bash completes names of files.
+  local current=${tree.name} found i
+  # After an option that takes a value, fall back to file name completion.
   case "\${COMP_WORDS[COMP_CWORD - 1]}" in
     ${[...withValue].join(' | ')}) return ;;
   esac
 ${followWords(tree, 'COMP_WORDS', 'COMP_CWORD')}
-  case "$place" in
+  case "$current" in
 ${cases.join('\n')}
   esac
   COMPREPLY=($(compgen -W "$found" -- "\${COMP_WORDS[COMP_CWORD]}"))
@@ -69,29 +69,29 @@ complete -o default -F _${tree.name} ${tree.name}
 function zsh(tree: CommandTree): string {
   const described = (list: readonly { readonly name: string; readonly description: string }[]): string =>
     list.map(({ name, description }) => quoted(`${name}:${description}`)).join(' ');
-  const cases = placesIn(tree).map(({ path, command }) => {
-    return `    "${path}") verbs=(${described(command.commands)}); flags=(${described(command.options)}) ;;`;
+  const cases = commandPathsOf(tree).map(({ path, command }) => {
+    return `    "${path}") subcommands=(${described(command.commands)}); flags=(${described(command.options)}) ;;`;
   });
   return `#compdef ${tree.name}
-# Completion of ${tree.name} for zsh. In ~/.zshrc, behind compinit: source <(${tree.name} completion zsh)
+# zsh completion for ${tree.name}. Add to ~/.zshrc after compinit: source <(${tree.name} completion zsh)
 _${tree.name}() {
-  local place=${tree.name} i
-  local -a verbs flags
+  local current=${tree.name} i
+  local -a subcommands flags
 ${followWords(tree, 'words', 'CURRENT')}
-  case "$place" in
+  case "$current" in
 ${cases.join('\n')}
   esac
-  (( $#verbs )) && _describe command verbs
+  (( $#subcommands )) && _describe command subcommands
   _describe -o option flags
-  (( $#verbs )) || _files
+  (( $#subcommands )) || _files
 }
 compdef _${tree.name} ${tree.name}
 `;
 }
 
 function fish(tree: CommandTree): string {
-  const places = placesIn(tree);
-  const lines = places.flatMap(({ path, command }) => {
+  const paths = commandPathsOf(tree);
+  const lines = paths.flatMap(({ path, command }) => {
     const here = `complete -c ${tree.name} -n ${quoted(`__${tree.name}_at "${path}"`)}`;
     return [
       ...command.commands.map(({ name, description }) => `${here} -f -a ${name} -d ${quoted(description)}`),
@@ -101,14 +101,14 @@ function fish(tree: CommandTree): string {
       }),
     ];
   });
-  return `# Completion of ${tree.name} for fish; it belongs into ~/.config/fish/completions/${tree.name}.fish
-set -g __${tree.name}_places ${places.map(({ path }) => `"${path}"`).join(' ')}
+  return `# fish completion for ${tree.name}. Save as ~/.config/fish/completions/${tree.name}.fish
+set -g __${tree.name}_paths ${paths.map(({ path }) => `"${path}"`).join(' ')}
 function __${tree.name}_at
-  set -l place ${tree.name}
+  set -l current ${tree.name}
   for word in (commandline -opc)[2..-1]
-    contains -- "$place $word" $__${tree.name}_places; and set place "$place $word"
+    contains -- "$current $word" $__${tree.name}_paths; and set current "$current $word"
   end
-  test "$place" = "$argv[1]"
+  test "$current" = "$argv[1]"
 end
 ${lines.join('\n')}
 `;
@@ -118,7 +118,7 @@ function valued({ options }: CommandTree): string[] {
   return options.filter(({ hasValue }) => hasValue).map(({ name }) => name);
 }
 
-/** As one word of a shell, whatever is in it. */
+/** Quotes text as a single shell word. */
 function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { layoutOf } from './layout.ts';
 
 test.each([
-  ['three brokers, when nothing else is said', undefined, undefined, 3],
-  ['as many as are asked for', 1, undefined, 1],
-  ['as many as the data was made for', undefined, 5, 5],
-  ['as many as both say', 1, 1, 1],
-])('a start has %s', (_, asked, found, brokers) => {
+  ['three brokers by default', undefined, undefined, 3],
+  ['the number given by --brokers', 1, undefined, 1],
+  ['the number of brokers in the existing data', undefined, 5, 5],
+  ['the number on which --brokers and the data agree', 1, 1, 1],
+])('the cluster starts with %s', (_, asked, found, brokers) => {
   expect(layoutOf({ asked, found })).toEqual({ kind: 'start', brokers });
 });
 
-test('one broker does not start on the data of three, where it would wait for a majority for ever', () => {
+test('starting one broker on the data of a three-broker cluster is rejected', () => {
   expect(layoutOf({ asked: 1, found: 3 })).toEqual({ kind: 'otherLayout', asked: 1, found: 3 });
 });

@@ -1,12 +1,12 @@
 /**
- * How many brokers `tidelog dev` starts. The data of a cluster belongs to as many as it was made for: with fewer, its
- * quorum has no majority and its partitions have no leaders, and more would not be part of it.
+ * Determines how many brokers `tidelog dev` starts. Existing data fixes the number: with fewer brokers the quorum may
+ * have no majority and partitions no leaders, and additional nodes would not be members of the quorum.
  */
 
 export interface LayoutQuestion {
-  /** --brokers, when it was given. */
+  /** The value of --brokers, if given. */
   readonly asked: number | undefined;
-  /** How many brokers the data was made for; undefined: there is none yet. */
+  /** The number of brokers in the existing data, or undefined if there is no data. */
   readonly found: number | undefined;
 }
 

@@ -4,7 +4,7 @@ import { planPorts } from './port-plan.ts';
 const plan = (count: number, ...taken: number[]): ReturnType<typeof planPorts> =>
   planPorts({ count, first: 9092, taken: new Set(taken) });
 
-test('three brokers are on 9092, 9094 and 9096, each with its controller behind it', () => {
+test('three brokers listen on 9092, 9094 and 9096, each with its controller on the next port', () => {
   const { brokers, passedOver } = plan(3);
   expect(brokers).toEqual([
     { kafka: 9092, controller: 9093, http: 8080, admin: 8090 },
@@ -14,7 +14,7 @@ test('three brokers are on 9092, 9094 and 9096, each with its controller behind 
   expect(passedOver).toEqual([]);
 });
 
-test('taken ports are passed over, and those of Kafka named', () => {
+test('ports in use are skipped, and skipped Kafka ports are reported', () => {
   expect(plan(2, 9092, 9094, 8080)).toEqual({
     brokers: [
       { kafka: 9093, controller: 9095, http: 8081, admin: 8090 },
@@ -24,7 +24,7 @@ test('taken ports are passed over, and those of Kafka named', () => {
   });
 });
 
-test('no port is given twice where the Kafka ports reach those of HTTP', () => {
+test('no port is assigned twice if the Kafka and HTTP ranges overlap', () => {
   const { brokers } = planPorts({ count: 2, first: 8078, taken: new Set() });
   expect(brokers.map(({ http }) => http)).toEqual([8082, 8083]);
 });

@@ -1,7 +1,7 @@
 /**
- * Which ports the brokers of `tidelog dev` get. Asked for one cluster again it gives the same ones, as long as they are
- * free: from the first port on, a broker's Kafka port and then its controller's, HTTP from 8080 and the console from
- * 8090 on. A port that is taken is passed over for the next.
+ * Assigns ports to the brokers of `tidelog dev`. The assignment is deterministic as long as the same ports are free.
+ * Each broker gets a Kafka port and a controller port counting up from the first port, an HTTP port from 8080 and a
+ * console port from 8090. Ports that are in use are skipped.
  */
 
 export interface BrokerPorts {
@@ -13,7 +13,7 @@ export interface BrokerPorts {
 
 export interface PortPlan {
   readonly brokers: readonly BrokerPorts[];
-  /** The taken ports on the way to those of Kafka, whose numbers people know by heart. */
+  /** The skipped ports in the Kafka range. They are reported because users expect the well-known port numbers. */
   readonly passedOver: readonly number[];
 }
 
@@ -40,7 +40,7 @@ export function planPorts({ count, first, taken }: PortWish): PortPlan {
       }
       onTaken?.(port);
     }
-    throw new Error(`no port from ${from} on is free`);
+    throw new Error(`no free port found from ${from} to ${highestPort}`);
   };
   const nextOfKafka = (): number => next(first, (port) => passedOver.add(port));
   const brokers = Array.from({ length: count }, () => ({ kafka: nextOfKafka(), controller: nextOfKafka() }));

@@ -1,12 +1,12 @@
 /**
- * A metadata image as a tree to walk through: what has parts is a directory, and a part that has none is a file. Bytes
- * are secrets or their salts, and are not shown; nor are the passwords and keys among the settings.
+ * Presents a metadata image as a file tree: objects and maps are directories, and other values are files. Binary values
+ * (secrets and salts) and sensitive configuration values are redacted.
  */
 import { ConfigResourceType, isSecretKey } from '@tidelog/config';
 import { resourceOfKey, type MetadataImage } from '@tidelog/metadata';
 
 export interface Place {
-  /** From the root down. */
+  /** The path segments, starting at the root. */
   readonly path: readonly string[];
   readonly value: unknown;
 }
@@ -23,7 +23,7 @@ export function rootOf(image: MetadataImage): Place {
   return { path: [], value: { ...image, configs: new Map(configs) } };
 }
 
-/** The parts of a directory by name; undefined for a file. */
+/** Returns a directory's entries by name, or undefined for a file. */
 export function partsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return undefined;
   if (Array.isArray(value)) {
@@ -38,7 +38,7 @@ function isMap(value: object): value is ReadonlyMap<unknown, unknown> {
   return 'entries' in value && typeof value.entries === 'function';
 }
 
-/** `path` as in a shell: from the root with a slash before it, else from here. Throws when there is no such place. */
+/** Resolves an absolute path, or a path relative to `from`. Throws if it does not exist. */
 export function placeAt(root: Place, from: Place, path: string): Place {
   let at = path.startsWith('/') ? root : from;
   for (const name of path.split('/')) {
@@ -52,12 +52,12 @@ export function placeAt(root: Place, from: Place, path: string): Place {
 function valueAt(root: unknown, path: readonly string[]): unknown {
   return path.reduce((value, name) => {
     const parts = partsOf(value);
-    if (parts?.has(name) !== true) throw new Error(`there is no /${path.join('/')}`);
+    if (parts?.has(name) !== true) throw new Error(`no such file or directory: /${path.join('/')}`);
     return parts.get(name);
   }, root);
 }
 
-/** What `cat` shows: plain data for JSON. */
+/** Converts a value to JSON-serializable data for `cat`. */
 export function plain(value: unknown): unknown {
   const parts = partsOf(value);
   if (parts === undefined) return Buffer.isBuffer(value) ? hidden : value;
@@ -65,7 +65,7 @@ export function plain(value: unknown): unknown {
   return Object.fromEntries(Array.from(parts, ([name, part]) => [name, plain(part)]));
 }
 
-/** Every place below this one whose name has the text in it, as paths. */
+/** Yields the path of every descendant whose name contains `text`. */
 export function* find({ path, value }: Place, text: string): Generator<string, void, undefined> {
   for (const [name, part] of partsOf(value) ?? []) {
     const place = { path: [...path, name], value: part };

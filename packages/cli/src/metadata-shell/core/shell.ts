@@ -1,14 +1,14 @@
-/** The commands of the metadata shell, which are those of Kafka's. */
+/** The commands of the metadata shell, modeled on kafka-metadata-shell. */
 import type { MetadataImage } from '@tidelog/metadata';
 import { find, partsOf, placeAt, plain, rootOf, type Place } from './image-tree.ts';
 
 export const commands = `
-  ls [path]          what is there
-  cd [path]          go there
-  cat <path>         print it as JSON, with everything below
-  find <text>        paths below here whose last part has the text in it
-  pwd                where you are
-  exit`;
+  ls [path]          list a directory
+  cd [path]          change the current directory
+  cat <path>         print a file or directory as JSON, recursively
+  find <text>        list the paths under the current directory whose name contains the text
+  pwd                print the current directory
+  exit               leave the shell`;
 
 export class MetadataShell {
   readonly #root: Place;
@@ -23,7 +23,7 @@ export class MetadataShell {
     return `/${this.#here.path.join('/')}`;
   }
 
-  /** What to print. Throws when a command, or a place, is not there. */
+  /** Runs a command and returns its output. Throws for an unknown command or path. */
   run([command = '', ...names]: readonly string[]): string {
     const place = (): Place => placeAt(this.#root, this.#here, names[0] ?? '');
     switch (command) {
@@ -43,11 +43,11 @@ export class MetadataShell {
       case 'help':
         return commands;
       default:
-        throw new Error(`there is no command ${command}; there are:${commands}`);
+        throw new Error(`unknown command ${command}. Available commands:${commands}`);
     }
   }
 
-  /** What the last word of a line may become. */
+  /** Returns the path completions for the last word of a line, in the format that readline expects. */
   complete(line: string): [string[], string] {
     const word = line.slice(line.lastIndexOf(' ') + 1);
     const above = word.slice(0, word.lastIndexOf('/') + 1);
@@ -60,7 +60,8 @@ export class MetadataShell {
   }
 
   #directory(place: Place): Place {
-    if (partsOf(place.value) === undefined) throw new Error(`/${place.path.join('/')} has nothing in it: cat shows it`);
+    if (partsOf(place.value) === undefined)
+      throw new Error(`/${place.path.join('/')} is not a directory; use cat to print it`);
     return place;
   }
 }

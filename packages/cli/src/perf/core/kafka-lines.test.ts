@@ -8,7 +8,7 @@ function tallyOf(latencies: readonly number[]): Tally {
   return tally;
 }
 
-test('the lines are those of the performance tools of Kafka', () => {
+test("the output matches the format of Kafka's performance tools", () => {
   const hundred = tallyOf(Array.from({ length: 100 }, (_, i) => i + 1));
   expect(sentLately(hundred, 3000)).toBe(
     '100 records sent, 50.0 records/sec (50.00 MB/sec), 50.5 ms avg latency, 100.0 ms max latency.',
@@ -28,6 +28,6 @@ test('the lines are those of the performance tools of Kafka', () => {
   ]);
 });
 
-test('a tally of nothing has figures too', () => {
+test('an empty measurement is formatted with zeros', () => {
   expect(sentInAll(new Tally(0), 0)).toContain('0 records sent, 0.000000 records/sec (0.00 MB/sec), 0.00 ms avg');
 });

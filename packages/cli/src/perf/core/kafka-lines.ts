@@ -1,8 +1,8 @@
-/** What Kafka's performance tools print, word for word: scripts and dashboards read it. */
+/** Formats results exactly as Kafka's performance tools do, because scripts and dashboards parse that output. */
 import type { Millis } from '@tidelog/core';
 import type { Tally } from './tally.ts';
 
-/** Of a producer, every few seconds. */
+/** Formats the producer's periodic progress line. */
 export function sentLately(window: Tally, now: Millis): string {
   const { perSecond, mbPerSecond } = window.rate(now);
   return (
@@ -11,7 +11,7 @@ export function sentLately(window: Tally, now: Millis): string {
   );
 }
 
-/** Of a producer, at its end. */
+/** Formats the producer's final summary line. */
 export function sentInAll(total: Tally, now: Millis): string {
   const { perSecond, mbPerSecond } = total.rate(now);
   const [p50 = 0, p95 = 0, p99 = 0, p999 = 0] = total.percentiles(50, 95, 99, 99.9).map(Math.round);
@@ -28,10 +28,10 @@ export const consumedHeader =
 
 export interface Reading {
   readonly total: Tally;
-  /** By the wall clock, as dates are. */
+  /** The wall-clock time at which the measurement started. */
   readonly startedAt: Date;
   readonly endedAt: Date;
-  /** How long it took until there were partitions to read. */
+  /** The time until the consumer received its partition assignment. */
   readonly rebalanceMs: Millis;
 }
 
@@ -54,7 +54,7 @@ export function consumedInAll({ total, startedAt, endedAt, rebalanceMs }: Readin
   ].join(', ');
 }
 
-/** Kafka cuts to whole milliseconds, which most of these are below. */
+/** Formats end-to-end latency. Unlike Kafka, it prints fractions, because most values are below one millisecond. */
 export function latencyInAll(total: Tally): string[] {
   const [p50 = 0, p99 = 0, p999 = 0] = total.percentiles(50, 99, 99.9);
   return [
@@ -63,7 +63,7 @@ export function latencyInAll(total: Tally): string[] {
   ];
 }
 
-/** 2026-12-24 18:00:00:000, by the clock on the wall. */
+/** Formats a date in local time, as in `2026-12-24 18:00:00:000`. */
 function timeText(date: Date): string {
   const two = (part: number): string => String(part).padStart(2, '0');
   const day = `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;

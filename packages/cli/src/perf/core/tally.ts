@@ -1,19 +1,19 @@
-/** Records counted over a time: how many, how large, and how long each of them took. */
+/** Accumulates the count, size and latency of records over a period of time. */
 import type { Millis } from '@tidelog/core';
 
 export interface Rate {
   readonly perSecond: number;
-  /** Of 2^20 bytes, which Kafka's tools call MB. */
+  /** In units of 2^20 bytes, which Kafka's tools call MB. */
   readonly mbPerSecond: number;
 }
 
-/** For programs. */
+/** The result of a measurement, as printed by --json. */
 export interface Summary {
   readonly records: number;
   readonly bytes: number;
   readonly recordsPerSecond: number;
   readonly mbPerSecond: number;
-  /** Where they were measured. */
+  /** Present only if latencies were measured. */
   readonly latencyMs?: Readonly<Record<'mean' | 'p50' | 'p95' | 'p99' | 'p999' | 'max', Millis>>;
 }
 
@@ -23,7 +23,7 @@ export class Tally {
   bytes = 0;
   #latencySum = 0;
   maxLatencyMs = 0;
-  /** How many took so long, by tenths of a millisecond. */
+  /** The number of records by latency, in tenths of a millisecond. */
   readonly #latencies = new Map<number, number>();
 
   constructor(since: Millis) {
@@ -49,7 +49,7 @@ export class Tally {
     return { perSecond: this.count / seconds, mbPerSecond: this.bytes / seconds / 2 ** 20 };
   }
 
-  /** `percentiles(50, 99)`: no longer than this took 50, and 99, of a hundred. */
+  /** Returns the latency at each given percentile. For example, `percentiles(50, 99)` returns p50 and p99. */
   percentiles(...wanted: readonly number[]): Millis[] {
     const sorted = [...this.#latencies].toSorted(([one], [other]) => one - other);
     return wanted.map((percentile) => {

@@ -7,7 +7,7 @@ const snapshot = (at: number, ends: Record<string, number>, lags: Record<string,
   groups: Object.entries(lags).map(([groupId, lag]) => ({ groupId, state: 'Stable', lag })),
 });
 
-test('the busiest topics come first, then the groups that are furthest behind, with where they are going', () => {
+test('topics are sorted by throughput, and groups by lag with their lag trend', () => {
   const before = snapshot(0, { idle: 900, busy: 100 }, { billing: 50, audit: 10 });
   const { topics, groups } = frameOf(
     before,
@@ -24,12 +24,12 @@ test('the busiest topics come first, then the groups that are furthest behind, w
   ]);
 });
 
-test('a topic that was deleted and made again has not been written to backwards', () => {
+test('a recreated topic does not show negative throughput', () => {
   const { topics } = frameOf(snapshot(0, { again: 500 }, {}), snapshot(1000, { again: 2 }, {}));
   expect(topics[0]?.recordsPerSecond).toBe(0);
 });
 
-test('the records of a partition that answers again were not written just now', () => {
+test('a partition that becomes available again does not cause a throughput spike', () => {
   const topics = [{ name: 'orders', partitions: 1, unanswered: 1, end: 0, bytes: 0 }];
   const frame = frameOf({ at: 0, topics, groups: [] }, snapshot(1000, { orders: 500 }, {}));
   expect(frame.topics).toMatchObject([{ recordsPerSecond: 0, bytesPerSecond: 0 }]);

@@ -1,7 +1,7 @@
-/** One frame of `tidelog top`: which topics are written to, and which groups fall behind. */
+/** Computes one frame of `tidelog top`: topic throughput and consumer group lag. */
 import type { Millis } from '@tidelog/core';
 
-/** What is known at one moment. */
+/** The state of all topics and groups at one point in time. */
 export interface Snapshot {
   readonly at: Millis;
   readonly topics: readonly TopicState[];
@@ -11,11 +11,11 @@ export interface Snapshot {
 export interface TopicState {
   readonly name: string;
   readonly partitions: number;
-  /** Partitions whose leader has not said where they end. */
+  /** The number of partitions whose end offset could not be fetched. */
   readonly unanswered: number;
-  /** Where the others end, added up. */
+  /** The sum of the end offsets of the other partitions. */
   readonly end: number;
-  /** Of one replica of each partition. */
+  /** The topic's size, counting one replica of each partition. */
   readonly bytes: number;
 }
 
@@ -31,7 +31,7 @@ export interface TopicRow extends TopicState {
 }
 
 export interface GroupRow extends GroupState {
-  /** Above zero it falls further behind, below it catches up. */
+  /** Positive if the lag is growing, and negative if the group is catching up. */
   readonly lagPerSecond: number;
 }
 
@@ -40,18 +40,18 @@ export interface Frame {
   readonly groups: readonly GroupRow[];
 }
 
-/** What has happened between two looks: the busiest topics first, and the groups that are furthest behind. */
+/** Computes the rates between two snapshots. Topics are sorted by throughput and groups by lag, highest first. */
 export function frameOf(before: Snapshot, now: Snapshot): Frame {
   const seconds = Math.max(1, now.at - before.at) / 1000;
   const topicsThen = new Map(before.topics.map((topic) => [topic.name, topic]));
   const groupsThen = new Map(before.groups.map((group) => [group.groupId, group]));
-  // Deleted records take bytes away, and a topic that was made anew begins again: neither is a throughput.
+  // Retention and topic recreation make the totals shrink, which must not appear as negative throughput.
   const grown = (value: number, then: number): number => Math.max(0, value - then) / seconds;
   return {
     topics: now.topics
       .map((topic) => {
         const seen = topicsThen.get(topic.name);
-        // A partition that answers again brings all its records into the sum.
+        // A partition that becomes available again adds its whole end offset to the sum, so skip this interval.
         const then = seen === undefined || seen.unanswered > topic.unanswered ? topic : seen;
         const recordsPerSecond = grown(topic.end, then.end);
         return { ...topic, recordsPerSecond, bytesPerSecond: grown(topic.bytes, then.bytes) };
