@@ -14,17 +14,17 @@ const renamed = (args: readonly string[]): string[] => args.map((one) => olderNa
  * kafka-producer-perf-test takes the cluster address as a producer property: `--producer-props bootstrap.servers=...`.
  */
 export function producerPerfArguments(args: readonly string[]): string[] {
-  const place = args.find((one) => one.startsWith('bootstrap.servers='));
+  const bootstrap = args.find((one) => one.startsWith('bootstrap.servers='));
   const others = renamed(args).filter((one) => !/^(bootstrap\.servers|client\.id)=/.test(one));
   // Drop --producer-props if none of its values remain.
   const kept = others.filter((one, i) => one !== '--producer-props' || (others[i + 1] ?? '--').includes('='));
-  return place === undefined ? kept : [...kept, '--bootstrap-server', place.slice(place.indexOf('=') + 1)];
+  return bootstrap === undefined ? kept : [...kept, '--bootstrap-server', bootstrap.slice(bootstrap.indexOf('=') + 1)];
 }
 
 /** Drops the socket, fetch size and thread options, which only tune the Java consumer. */
 export function consumerPerfArguments(args: readonly string[]): string[] {
-  const withoutMeaning = new Set(['--fetch-size', '--socket-buffer-size', '--threads', '--num-fetch-threads']);
-  return renamed(args).filter((one, i, all) => !withoutMeaning.has(one) && !withoutMeaning.has(all[i - 1] ?? ''));
+  const ignored = new Set(['--fetch-size', '--socket-buffer-size', '--threads', '--num-fetch-threads']);
+  return renamed(args).filter((one, i, all) => !ignored.has(one) && !ignored.has(all[i - 1] ?? ''));
 }
 
 /**

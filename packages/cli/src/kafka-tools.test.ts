@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withoutKafkaNames } from './kafka-tools.ts';
+import { translateKafkaTool } from './kafka-tools.ts';
 
 test.each([
   ['kafka-topics --bootstrap-server a:1 --list', 'topics list --bootstrap-server a:1'],
@@ -41,13 +41,13 @@ test.each([
     'configs alter --entity-type brokers --entity-name 1',
   ],
   ['topics list', 'topics list'],
-])('%s is translated to tidelog %s', (asked, done) => {
-  expect(withoutKafkaNames(asked.split(' ')).join(' ')).toBe(done);
+])('%s is translated to tidelog %s', (given, done) => {
+  expect(translateKafkaTool(given.split(' ')).join(' ')).toBe(done);
 });
 
 test('an unsupported tool or a missing action is an error that lists the choices', () => {
-  expect(() => withoutKafkaNames(['kafka-replica-verification', '--list'])).toThrow(
+  expect(() => translateKafkaTool(['kafka-replica-verification', '--list'])).toThrow(
     'kafka-replica-verification is not supported. Supported tools:',
   );
-  expect(() => withoutKafkaNames(['kafka-topics'])).toThrow('kafka-topics: specify one of --create,');
+  expect(() => translateKafkaTool(['kafka-topics'])).toThrow('kafka-topics: specify one of --create,');
 });

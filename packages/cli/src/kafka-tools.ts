@@ -12,22 +12,22 @@ import { consumerPerfArguments, latencyArguments, producerPerfArguments } from '
 
 interface Tool {
   /** The `tidelog` command, including the subcommand if the tool has only one action. */
-  readonly noun: string;
+  readonly command: string;
   /** Returns the complete arguments if a different `tidelog` command handles this invocation. */
-  readonly elsewhere?: (args: readonly string[]) => readonly string[] | undefined;
+  readonly redirect?: (args: readonly string[]) => readonly string[] | undefined;
   /** Translates the options, for tools where they differ. */
   readonly options?: (args: readonly string[]) => readonly string[];
   /** Maps each word or option that selects an action to its subcommand. */
-  readonly verbs?: Readonly<Record<string, string>>;
+  readonly subcommands?: Readonly<Record<string, string>>;
 }
 
 /** Maps `--name` to the subcommand `name`. */
 function options(...verbs: readonly string[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(verbs.map((verb) => [`--${verb}`, verb]));
+  return Object.fromEntries(verbs.map((subcommand) => [`--${subcommand}`, subcommand]));
 }
 
 function words(...verbs: readonly string[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(verbs.map((verb) => [verb, verb]));
+  return Object.fromEntries(verbs.map((subcommand) => [subcommand, subcommand]));
 }
 
 /** Deprecated option names that existing scripts still use. */
@@ -37,70 +37,70 @@ const olderNames: Readonly<Record<string, string>> = {
 };
 
 const tools: Readonly<Record<string, Tool>> = {
-  'kafka-acls': { noun: 'acls', verbs: { '--list': 'list', '--add': 'create', '--remove': 'delete' } },
-  'kafka-broker-api-versions': { noun: 'api-versions' },
-  'kafka-cluster': { noun: 'cluster', verbs: { 'cluster-id': 'id', unregister: 'unregister' } },
-  'kafka-configs': { noun: 'configs', verbs: options('describe', 'alter'), elsewhere: clientConfigArguments },
+  'kafka-acls': { command: 'acls', subcommands: { '--list': 'list', '--add': 'create', '--remove': 'delete' } },
+  'kafka-broker-api-versions': { command: 'api-versions' },
+  'kafka-cluster': { command: 'cluster', subcommands: { 'cluster-id': 'id', unregister: 'unregister' } },
+  'kafka-configs': { command: 'configs', subcommands: options('describe', 'alter'), redirect: clientConfigArguments },
   'kafka-consumer-groups': {
-    noun: 'groups',
-    verbs: options('list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'),
+    command: 'groups',
+    subcommands: options('list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'),
   },
-  'kafka-console-consumer': { noun: 'consume', options: consumeArguments },
-  'kafka-console-producer': { noun: 'produce', options: (args) => args.map((one) => olderNames[one] ?? one) },
-  'kafka-consumer-perf-test': { noun: 'perf consume', options: consumerPerfArguments },
+  'kafka-console-consumer': { command: 'consume', options: consumeArguments },
+  'kafka-console-producer': { command: 'produce', options: (args) => args.map((one) => olderNames[one] ?? one) },
+  'kafka-consumer-perf-test': { command: 'perf consume', options: consumerPerfArguments },
   'kafka-delegation-tokens': {
-    noun: 'tokens',
-    verbs: { '--create': 'create', '--describe': 'list', '--renew': 'renew', '--expire': 'expire' },
+    command: 'tokens',
+    subcommands: { '--create': 'create', '--describe': 'list', '--renew': 'renew', '--expire': 'expire' },
   },
-  'kafka-delete-records': { noun: 'delete-records' },
-  'kafka-dump-log': { noun: 'dump-log' },
-  'kafka-e2e-latency': { noun: 'perf latency', options: latencyArguments },
-  'kafka-features': { noun: 'features', verbs: words('describe', 'upgrade', 'downgrade', 'disable') },
-  'kafka-get-offsets': { noun: 'offsets', options: (args) => args.map((one) => olderNames[one] ?? one) },
-  'kafka-groups': { noun: 'groups', verbs: options('list') },
-  'kafka-leader-election': { noun: 'leader-election' },
+  'kafka-delete-records': { command: 'delete-records' },
+  'kafka-dump-log': { command: 'dump-log' },
+  'kafka-e2e-latency': { command: 'perf latency', options: latencyArguments },
+  'kafka-features': { command: 'features', subcommands: words('describe', 'upgrade', 'downgrade', 'disable') },
+  'kafka-get-offsets': { command: 'offsets', options: (args) => args.map((one) => olderNames[one] ?? one) },
+  'kafka-groups': { command: 'groups', subcommands: options('list') },
+  'kafka-leader-election': { command: 'leader-election' },
   'kafka-log-dirs': {
-    noun: 'log-dirs',
+    command: 'log-dirs',
     // Scripts parse the JSON document that kafka-log-dirs prints.
     options: (args) => [...args.filter((one) => one !== '--describe'), '--json'],
   },
   'kafka-metadata-quorum': {
-    noun: 'quorum',
-    verbs: words('describe', 'add-controller', 'remove-controller'),
+    command: 'quorum',
+    subcommands: words('describe', 'add-controller', 'remove-controller'),
     // Tidelog prints status and replication in one table.
     options: (args) => args.filter((one) => one !== '--status' && one !== '--replication'),
   },
-  'kafka-metadata-shell': { noun: 'metadata-shell' },
-  'kafka-producer-perf-test': { noun: 'perf produce', options: producerPerfArguments },
-  'kafka-reassign-partitions': { noun: 'reassign', verbs: options('execute', 'verify', 'cancel', 'list') },
-  'kafka-server-start': { noun: 'server' },
-  'kafka-storage': { noun: 'storage', verbs: words('format', 'info', 'random-uuid') },
+  'kafka-metadata-shell': { command: 'metadata-shell' },
+  'kafka-producer-perf-test': { command: 'perf produce', options: producerPerfArguments },
+  'kafka-reassign-partitions': { command: 'reassign', subcommands: options('execute', 'verify', 'cancel', 'list') },
+  'kafka-server-start': { command: 'server' },
+  'kafka-storage': { command: 'storage', subcommands: words('format', 'info', 'random-uuid') },
   'kafka-transactions': {
-    noun: 'transactions',
-    verbs: {
+    command: 'transactions',
+    subcommands: {
       ...words('list', 'describe', 'describe-producers', 'find-hanging', 'abort'),
       forceTerminateTransaction: 'force-terminate',
     },
     options: (args) => args.map((one) => (one === '--transactionalId' ? '--transactional-id' : one)),
   },
-  'kafka-topics': { noun: 'topics', verbs: options('create', 'list', 'describe', 'alter', 'delete') },
+  'kafka-topics': { command: 'topics', subcommands: options('create', 'list', 'describe', 'alter', 'delete') },
 };
 
 /** Translates an invocation of a Kafka tool to `tidelog` arguments. Other invocations are returned unchanged. */
-export function withoutKafkaNames(args: readonly string[]): readonly string[] {
+export function translateKafkaTool(args: readonly string[]): readonly string[] {
   const [name = '', ...given] = args;
   if (!name.startsWith('kafka-')) return args;
   const tool = tools[name];
   if (tool === undefined)
     throw new Error(`${name} is not supported. Supported tools: ${Object.keys(tools).join(', ')}`);
-  const { noun, verbs, options: translated, elsewhere } = tool;
-  const whole = elsewhere?.(given);
+  const { command, subcommands, options: translated, redirect } = tool;
+  const whole = redirect?.(given);
   if (whole !== undefined) return whole;
   const rest = given.includes('--help') ? given : (translated?.(given) ?? given);
-  if (verbs === undefined) return [...noun.split(' '), ...rest];
-  const at = rest.findIndex((argument) => Object.hasOwn(verbs, argument));
-  const verb = verbs[rest[at] ?? ''];
-  if (verb !== undefined) return [noun, verb, ...rest.toSpliced(at, 1)];
-  if (rest.includes('--help')) return [noun, '--help'];
-  throw new Error(`${name}: specify one of ${Object.keys(verbs).join(', ')}`);
+  if (subcommands === undefined) return [...command.split(' '), ...rest];
+  const at = rest.findIndex((argument) => Object.hasOwn(subcommands, argument));
+  const subcommand = subcommands[rest[at] ?? ''];
+  if (subcommand !== undefined) return [command, subcommand, ...rest.toSpliced(at, 1)];
+  if (rest.includes('--help')) return [command, '--help'];
+  throw new Error(`${name}: specify one of ${Object.keys(subcommands).join(', ')}`);
 }

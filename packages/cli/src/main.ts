@@ -3,12 +3,12 @@
  * Commands are loaded on demand, so that `tidelog server` starts without loading the others.
  */
 import type { Command } from 'commander';
-import { optionsBehindVerb } from './support/argument-order.ts';
+import { reorderCommonOptions } from './support/argument-order.ts';
 
 /** Imports a command's module and returns the function that registers the command. */
-type Noun = () => Promise<(program: Command) => void>;
+type CommandLoader = () => Promise<(program: Command) => void>;
 
-const nouns: Readonly<Record<string, Noun>> = {
+const commands: Readonly<Record<string, CommandLoader>> = {
   server: async () => (await import('./commands/server.ts')).addServer,
   dev: async () => (await import('./commands/dev.ts')).addDev,
   topics: async () => (await import('./commands/topics.ts')).addTopics,
@@ -43,17 +43,17 @@ const nouns: Readonly<Record<string, Noun>> = {
 
 async function main(typed: readonly string[]): Promise<void> {
   const isKafkaName = typed[0]?.startsWith('kafka-') === true;
-  const args = optionsBehindVerb(isKafkaName ? (await import('./kafka-tools.ts')).withoutKafkaNames(typed) : typed);
+  const args = reorderCommonOptions(isKafkaName ? (await import('./kafka-tools.ts')).translateKafkaTool(typed) : typed);
   const [{ Command }, { helpStyle }] = await Promise.all([import('commander'), import('./support/help-style.ts')]);
   const program = new Command('tidelog')
     .description('A Kafka-compatible broker and the tools to operate it.')
     .version('0.1.0')
     .showHelpAfterError('(run with --help for usage)')
     .configureHelp(helpStyle);
-  const asked = args[0] === 'help' ? args[1] : args[0];
-  const isOne = asked !== undefined && Object.hasOwn(nouns, asked) && asked !== 'completion';
-  const wanted = isOne ? [asked] : Object.keys(nouns);
-  for (const noun of wanted) (await nouns[noun]?.())?.(program);
+  const requested = args[0] === 'help' ? args[1] : args[0];
+  const isOne = requested !== undefined && Object.hasOwn(commands, requested) && requested !== 'completion';
+  const wanted = isOne ? [requested] : Object.keys(commands);
+  for (const name of wanted) (await commands[name]?.())?.(program);
   await program.parseAsync(args, { from: 'user' });
 }
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { withoutKafkaNames } from '../kafka-tools.ts';
+import { translateKafkaTool } from '../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addAcls } from './acls.ts';
 
@@ -17,7 +17,7 @@ test('ACLs are made, listed and taken out, by the options of kafka-acls too', as
     return log.mock.calls.map(([line]) => String(line)).join('\n');
   };
   const adding = ['kafka-acls', '--add', '--allow-principal', 'User:alice', '--consumer', '--topic', 'orders'];
-  await printed(...withoutKafkaNames([...adding, '--group', 'billing']));
+  await printed(...translateKafkaTool([...adding, '--group', 'billing']));
   await printed('acls', 'create', '--deny-principal', 'bob', '--topic', 'ord', '--resource-pattern-type', 'prefixed');
   await expect.poll(() => printed('acls', 'list')).toMatch(/GROUP +billing +LITERAL +User:alice +ALLOW +READ +\*/);
   const ofOrders = await printed('acls', 'list', '--topic', 'orders', '--resource-pattern-type', 'match');
@@ -28,7 +28,7 @@ test('ACLs are made, listed and taken out, by the options of kafka-acls too', as
   expect(await printed(...ofAlice)).toContain('Without --operation');
   await printed(...ofAlice, '--operation', 'Read');
   await expect.poll(() => printed('acls', 'list', '--principal', 'alice')).not.toMatch(/TOPIC +orders.+READ/);
-  await printed(...withoutKafkaNames(['kafka-acls', '--remove', '--group', 'billing', '--force']));
+  await printed(...translateKafkaTool(['kafka-acls', '--remove', '--group', 'billing', '--force']));
   await expect.poll(() => printed('acls', 'list', '--group', 'billing')).toBe('There are none.');
   const ofBob = ['acls', 'delete', '--deny-principal', 'bob', '--topic', 'orders', '--resource-pattern-type'];
   expect(await printed(...ofBob, 'any')).toContain('None matched');

@@ -10,7 +10,7 @@ import { runCommand } from '../testing/formatted-nodes.ts';
 import { addCerts } from './certs.ts';
 
 // Key generation can be very slow on a busy machine.
-const patienceMs = 600_000;
+const timeoutMs = 600_000;
 
 test(
   'certs dev creates a CA, a node certificate and client certificates, and reuses the CA',
@@ -41,7 +41,7 @@ test(
       rmSync(directory, { recursive: true });
     }
   },
-  patienceMs,
+  timeoutMs,
 );
 
 test.each(['authority', 'Node', 'server'])(

@@ -26,12 +26,12 @@ export function addCerts(program: Command): void {
       'after',
       '\nExamples:\n  tidelog certs dev\n  tidelog certs dev --user alice      # another client, signed by the same CA',
     )
-    .action(makeCertificates);
+    .action(createCertificates);
 }
 
 const organization = 'tidelog dev';
 
-async function makeCertificates(to: string, { host, user, days }: DevFlags): Promise<void> {
+async function createCertificates(to: string, { host, user, days }: DevFlags): Promise<void> {
   if (!/^[\w.-]+$/.test(user))
     throw new Error(`invalid --user "${user}": only letters, digits, "_", "." and "-" are allowed`);
   if (/^(authority|node|server)$/i.test(user)) {
@@ -61,8 +61,8 @@ async function makeCertificates(to: string, { host, user, days }: DevFlags): Pro
   }
   const client = await issueCertificate(authority, { ...common, commonName: user });
   write(`${user}.pem`, client.key, client.cert);
-  const how = 'bootstrap.servers=localhost:9093\nsecurity.protocol=SSL\n';
-  write(`${user}.properties`, how, storeProperties(directory, `${user}.pem`));
+  const connection = 'bootstrap.servers=localhost:9093\nsecurity.protocol=SSL\n';
+  write(`${user}.properties`, connection, storeProperties(directory, `${user}.pem`));
   console.log(`Wrote certificates and settings for a node and for client ${user} to ${to}. To try them, run:
 
   tidelog server ${to}/server.properties

@@ -67,13 +67,13 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   const output = new LineOutput();
   const { bootstrapServer: brokers, clientId = 'tidelog-consume', tls, sasl } = flags;
   await using kafka = new Kafka({ brokers, clientId, tls, sasl });
-  await tellOfMissing(kafka, topics, flags);
+  await checkTopicsExist(kafka, topics, flags);
   const offset = /^\d+$/.test(flags.from) ? Number(flags.from) : undefined;
   if (offset !== undefined && flags.partition.length === 0) {
     throw new Error(`--from ${offset} is an offset, which requires --partition <n>`);
   }
-  const places = topics.flatMap((topic) => flags.partition.map((one) => ({ topic, partition: Number(one) })));
-  const starts = await readOffsets(kafka.admin, offset === undefined ? [] : places, 'earliest');
+  const requested = topics.flatMap((topic) => flags.partition.map((one) => ({ topic, partition: Number(one) })));
+  const starts = await readOffsets(kafka.admin, offset === undefined ? [] : requested, 'earliest');
   const consumer = kafka.consumer({
     topics,
     group: flags.group,
@@ -91,36 +91,36 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
     isolation: flags.isolationLevel,
   });
   // As in kafka-console-consumer, -1 means no limit.
-  const most = Number(flags.maxMessages ?? -1);
-  let left = most < 0 ? Infinity : most;
+  const maxMessages = Number(flags.maxMessages ?? -1);
+  let left = maxMessages < 0 ? Infinity : maxMessages;
   if (left === 0) return;
   const stop = (): void => void consumer.close();
   process.once('SIGINT', stop).once('SIGTERM', stop);
   let isPrinting = false;
   // Time spent waiting for a slow pipe reader does not count toward the timeout.
-  const onSilence = (): void => (isPrinting ? undefined : stop());
-  const silence = flags.timeoutMs === undefined ? undefined : setTimeout(onSilence, Number(flags.timeoutMs)).unref();
+  const onIdle = (): void => (isPrinting ? undefined : stop());
+  const idleTimer = flags.timeoutMs === undefined ? undefined : setTimeout(onIdle, Number(flags.timeoutMs)).unref();
   // With --max-messages, take one record at a time so that the group commits only the records that were printed.
   for await (const { messages } of consumer.batches({ maxMessages: left === Infinity ? 500 : 1 })) {
     isPrinting = true;
     for (const message of messages) output.text(print(message));
     await output.flush({ all: true });
     isPrinting = false;
-    silence?.refresh();
+    idleTimer?.refresh();
     left -= messages.length;
     if (left <= 0) stop();
   }
-  clearTimeout(silence);
+  clearTimeout(idleTimer);
 }
 
 /** Reports an unreachable cluster or an unknown topic or partition immediately. The consumer itself would wait. */
-async function tellOfMissing({ cluster }: Kafka, topics: readonly string[], flags: ConsumeFlags): Promise<void> {
+async function checkTopicsExist({ cluster }: Kafka, topics: readonly string[], flags: ConsumeFlags): Promise<void> {
   const { exit, partition: wanted } = flags;
   await cluster.metadata.refresh(topics);
   for (const { name, partitions } of topics.flatMap((topic) => cluster.metadata.topic(topic) ?? [])) {
-    const strange = wanted.find((number) => partitions[Number(number)] === undefined);
-    if (strange === undefined) continue;
-    throw new Error(`topic ${name} has no partition ${strange}: its partitions are 0 to ${partitions.length - 1}`);
+    const unknown = wanted.find((number) => partitions[Number(number)] === undefined);
+    if (unknown === undefined) continue;
+    throw new Error(`topic ${name} has no partition ${unknown}: its partitions are 0 to ${partitions.length - 1}`);
   }
   for (const topic of topics.filter((name) => cluster.metadata.topic(name) === undefined)) {
     if (exit === true) throw new Error(`topic ${topic} does not exist; run "tidelog topics list" to see all topics`);

@@ -13,11 +13,11 @@ import type { PortPlan } from '../dev/core/port-plan.ts';
 import {
   brokerDirectory,
   findCluster,
-  makeDirectories,
-  mostBrokers,
+  createDirectories,
+  maxBrokers,
   type FoundCluster,
 } from '../dev/data-directory.ts';
-import { findPorts, passedOverLines } from '../dev/port-probe.ts';
+import { findPorts, skippedPortMessages } from '../dev/port-probe.ts';
 import { stopOnSignals } from '../dev/stop-signals.ts';
 import { collect } from '../support/common-options.ts';
 import { invocation } from '../support/invocation.ts';
@@ -38,7 +38,7 @@ export function addDev(program: Command): void {
   program
     .command('dev')
     .description('run a local development cluster (same as "npm start")')
-    .option('--brokers <n>', 'number of brokers (default: that of the existing data, or 3)', numberUpTo(mostBrokers))
+    .option('--brokers <n>', 'number of brokers (default: that of the existing data, or 3)', numberUpTo(maxBrokers))
     .option('--port <n>', 'first port to use (default: 9092, or the next free port)', numberUpTo(highestPort))
     .option('--data <directory>', 'data directory', 'data')
     .option('--ephemeral', 'store data in a temporary directory that is deleted on exit')
@@ -59,11 +59,11 @@ async function runDev(flags: DevFlags): Promise<void> {
 async function runCluster(flags: DevFlags, data: string): Promise<void> {
   const found = findCluster(data);
   if (found?.runningPort !== undefined) throw new Error(alreadyRunning(found, found.runningPort, data));
-  const layout = layoutOf({ asked: flags.brokers, found: found?.brokers });
-  if (layout.kind === 'otherLayout') throw new Error(otherLayout(layout, data));
+  const layout = layoutOf({ requested: flags.brokers, found: found?.brokers });
+  if (layout.kind === 'mismatch') throw new Error(layoutMismatch(layout, data));
   const plan = await findPorts(layout.brokers, flags.port);
-  for (const line of passedOverLines(plan)) console.log(line);
-  makeDirectories(data, layout.brokers);
+  for (const line of skippedPortMessages(plan)) console.log(line);
+  createDirectories(data, layout.brokers);
   const status = new StatusLine();
   const clusterId = found?.clusterId ?? randomUuid(createNodeWorld().random);
   const brokers = plan.brokers.map((_, i) => {
@@ -79,9 +79,9 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
   });
   const isStopping = stopOnSignals(brokers, status);
   for (const broker of brokers) {
-    void tellOfEnd(broker, (line) => {
+    void reportExit(broker, (line) => {
       if (!isStopping())
-        status.printAbove(`${line}; see its log file in ${shown(brokerDirectory(data, broker.nodeId))}`);
+        status.printAbove(`${line}; see its log file in ${displayPath(brokerDirectory(data, broker.nodeId))}`);
     });
   }
   const all = Promise.all(brokers.map(({ ended }) => ended));
@@ -124,23 +124,23 @@ Press Ctrl-C to stop the cluster.`;
 }
 
 function alreadyRunning({ bootstrap }: FoundCluster, port: number, data: string): string {
-  return `a cluster is already running in ${shown(data)}, started by ${holderText(portHolder(port))}.
+  return `a cluster is already running in ${displayPath(data)}, started by ${holderText(portHolder(port))}.
   To use it, connect to ${bootstrap}.
   To run a second cluster: ${invocation('dev', '--ephemeral')}`;
 }
 
-function otherLayout({ asked, found }: Layout & { kind: 'otherLayout' }, data: string): string {
-  return `${shown(data)} contains a cluster of ${counted(found, 'broker')}, but --brokers is ${asked}.
-  To start the existing cluster: ${invocation('dev', data === resolve('data') ? '' : `--data ${shown(data)}`)}
-  To create a new cluster: ${invocation('dev', `--brokers ${asked} --data ${shown(data)}-${asked}`)}`;
+function layoutMismatch({ requested, found }: Layout & { kind: 'mismatch' }, data: string): string {
+  return `${displayPath(data)} contains a cluster of ${counted(found, 'broker')}, but --brokers is ${requested}.
+  To start the existing cluster: ${invocation('dev', data === resolve('data') ? '' : `--data ${displayPath(data)}`)}
+  To create a new cluster: ${invocation('dev', `--brokers ${requested} --data ${displayPath(data)}-${requested}`)}`;
 }
 
-async function tellOfEnd({ nodeId, ended }: BrokerProcess, tell: (line: string) => void): Promise<void> {
+async function reportExit({ nodeId, ended }: BrokerProcess, report: (line: string) => void): Promise<void> {
   const code = await ended;
-  tell(code === null ? `Broker ${nodeId} was killed` : `Broker ${nodeId} exited with code ${code}`);
+  report(code === null ? `Broker ${nodeId} was killed` : `Broker ${nodeId} exited with code ${code}`);
 }
 
-function shown(path: string): string {
+function displayPath(path: string): string {
   const near = relative('', path);
   return near === '' || near.startsWith('..') ? path : near;
 }

@@ -14,8 +14,8 @@ test('every error in a large index is reported', async () => {
     process.exitCode = undefined;
     rmSync(directory, { recursive: true });
   });
-  let told = 0;
-  console.error = () => void told++;
+  let reported = 0;
+  console.error = () => void reported++;
   // Identical entries, and more of them than fit into the arguments of one function call.
   const entries = 600_000;
   const path = join(directory, `${'0'.repeat(20)}.index`);
@@ -23,7 +23,7 @@ test('every error in a large index is reported', async () => {
   const program = new Command();
   addDumpLog(program);
   await program.parseAsync(['dump-log', '--index-sanity-check', path], { from: 'user' });
-  expect([told, process.exitCode]).toEqual([entries - 1, 1]);
+  expect([reported, process.exitCode]).toEqual([entries - 1, 1]);
 });
 
 test('a directory without log files is an error', async () => {

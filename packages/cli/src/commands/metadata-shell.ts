@@ -29,10 +29,10 @@ async function run(command: readonly string[], files: MetadataFiles): Promise<vo
   }
   const shell = new MetadataShell(readImage(createNodeWorld().disk, silentLogger, files));
   if (command.length > 0) print(shell.run(command));
-  else await converse(shell);
+  else await runInteractive(shell);
 }
 
-async function converse(shell: MetadataShell): Promise<void> {
+async function runInteractive(shell: MetadataShell): Promise<void> {
   const lines = createInterface({
     input: process.stdin,
     output: process.stdout,

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { expect, test, vi } from 'vitest';
-import { withoutKafkaNames } from '../kafka-tools.ts';
+import { translateKafkaTool } from '../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addDeleteRecords } from './delete-records.ts';
 import { addLogDirs } from './log-dirs.ts';
@@ -36,12 +36,12 @@ test('where partitions begin and end, what is deleted from them, and what they t
   const file = join(nodes.directory, 'offsets.json');
   writeFileSync(file, '{"partitions":[{"topic":"orders","partition":0,"offset":-1}]}');
   await printed(addDeleteRecords, 'delete-records', '--offset-json-file', file);
-  const kafkaArguments = withoutKafkaNames(['kafka-get-offsets', '--topic', 'orders', '--time', '-2']);
+  const kafkaArguments = translateKafkaTool(['kafka-get-offsets', '--topic', 'orders', '--time', '-2']);
   expect(await printed(addOffsets, ...kafkaArguments)).toEqual(['orders:0:3', 'orders:1:0']);
 
   const [document] = await printed(
     addLogDirs,
-    ...withoutKafkaNames(['kafka-log-dirs', '--describe', '--topic-list', 'orders']),
+    ...translateKafkaTool(['kafka-log-dirs', '--describe', '--topic-list', 'orders']),
   );
   expect(JSON.parse(String(document))).toMatchObject({
     version: 1,

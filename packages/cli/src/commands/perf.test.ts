@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { withoutKafkaNames } from '../kafka-tools.ts';
+import { translateKafkaTool } from '../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addPerf } from './perf.ts';
 
@@ -19,18 +19,20 @@ test('what is written, read and passed on is measured, in the lines of the tools
 
   const producing = ['--topic', 'test', '--num-records', '2000', '--record-size', '50', '--throughput', '-1'];
   const properties = ['--producer-props', `bootstrap.servers=${at}`, 'acks=1', 'linger.ms=1'];
-  const [sent] = await printed(...withoutKafkaNames(['kafka-producer-perf-test', ...producing, ...properties]));
+  const [sent] = await printed(...translateKafkaTool(['kafka-producer-perf-test', ...producing, ...properties]));
   expect(sent).toMatch(/^2000 records sent, [\d.]+ records\/sec \([\d.]+ MB\/sec\), .* ms 99\.9th\.$/);
 
   const consuming = ['--topic', 'test', '--messages', '1500', '--bootstrap-server', at];
-  const [header, read] = await printed(...withoutKafkaNames(['kafka-consumer-perf-test', ...consuming]));
+  const [header, read] = await printed(...translateKafkaTool(['kafka-consumer-perf-test', ...consuming]));
   expect(header).toMatch(/^start\.time, end\.time, data\.consumed\.in\.MB/);
   expect(read?.split(', ')[4]).toBe('1500');
 
   const [summary] = await printed('perf', 'consume', 'test', '--json', '--bootstrap-server', at);
   expect(JSON.parse(summary ?? '')).toMatchObject({ records: 2000, bytes: 100_000 });
 
-  const [mean, percentiles] = await printed(...withoutKafkaNames(['kafka-e2e-latency', at, 'test', '10', 'all', '20']));
+  const [mean, percentiles] = await printed(
+    ...translateKafkaTool(['kafka-e2e-latency', at, 'test', '10', 'all', '20']),
+  );
   expect(mean).toMatch(/^Avg latency: [\d.]+ ms$/);
   expect(percentiles).toMatch(/^Percentiles: 50th = [\d.]+, 99th = [\d.]+, 99\.9th = [\d.]+$/);
 });

@@ -117,7 +117,7 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
       group: flags.group,
       from: flags.fromLatest === true ? 'latest' : 'earliest',
       records: flags.numRecords === undefined ? undefined : Number(flags.numRecords),
-      patienceMs: Number(flags.timeout),
+      idleTimeoutMs: Number(flags.timeout),
       hasHeader: flags.hideHeader !== true,
       isQuiet: flags.json === true,
     });

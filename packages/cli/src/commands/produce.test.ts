@@ -52,8 +52,8 @@ test('produces records from arguments and files, with keys and headers', async (
   expect(written).not.toHaveBeenCalled();
   const misspelt = runCommand(addConsume, 'consume', 'hello', '--exit', '--isolation-level', 'read-uncommitted', ...at);
   await expect(misspelt).rejects.toThrow('read_uncommitted');
-  const strange = runCommand(addConsume, 'consume', 'hello', '--partition', '7', '--exit', ...at);
-  await expect(strange).rejects.toThrow('topic hello has no partition 7: its partitions are 0 to 0');
+  const unknownPartition = runCommand(addConsume, 'consume', 'hello', '--partition', '7', '--exit', ...at);
+  await expect(unknownPartition).rejects.toThrow('topic hello has no partition 7: its partitions are 0 to 0');
   vi.mocked(console.log).mockClear();
   await runCommand(addTopics, 'topics', 'delete', 'hello', '--json', ...at);
   expect(JSON.parse(String(vi.mocked(console.log).mock.lastCall?.[0]))).toEqual({ done: 'Deleted topic hello.' });

@@ -60,16 +60,18 @@ export function addProduce(program: Command): void {
 }
 
 /** The input may never end, so delivery failures are printed as they occur. */
-const tell: Logger['error'] = ({ err }, text) => console.error(err instanceof Error ? `${text}: ${err.message}` : text);
-const logger: Logger = { ...silentLogger, warn: tell, error: tell };
+const printError: Logger['error'] = ({ err }, text) =>
+  console.error(err instanceof Error ? `${text}: ${err.message}` : text);
+const logger: Logger = { ...silentLogger, warn: printError, error: printError };
 
 async function produce(first: string | undefined, others: readonly string[], flags: ProduceFlags): Promise<void> {
   const topic = flags.topic ?? first;
   if (topic === undefined) throw new Error('no topic specified. Example: tidelog produce hello "hello, world"');
   const values = flags.topic === undefined || first === undefined ? others : [first, ...others];
   const { file, jsonLines, keySeparator, property, readerProperty } = flags;
-  const isOfLines = [...file, ...property, ...readerProperty].length > 0 || keySeparator !== undefined || jsonLines;
-  if (values.length > 0 && isOfLines === true) {
+  const hasLineOptions =
+    [...file, ...property, ...readerProperty].length > 0 || keySeparator !== undefined || jsonLines;
+  if (values.length > 0 && hasLineOptions === true) {
     throw new Error('value arguments cannot be combined with --file, --json-lines, --key-separator or --property');
   }
   const records = values.length > 0 ? values.map((value) => ({ value })) : input(flags);
@@ -100,8 +102,8 @@ async function sendAll(
   const deliveries = await producer.send(topic, records);
   if (json === true) return printJson(deliveries);
   for (const { partition, offset } of deliveries) {
-    const place = offset < 0 ? '' : `, offset ${offset}`;
-    console.log(`Written to ${topic}, partition ${partition}${place}.`);
+    const offsetText = offset < 0 ? '' : `, offset ${offset}`;
+    console.log(`Written to ${topic}, partition ${partition}${offsetText}.`);
   }
 }
 

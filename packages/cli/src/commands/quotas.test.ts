@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { withoutKafkaNames } from '../kafka-tools.ts';
+import { translateKafkaTool } from '../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addQuotas } from './quotas.ts';
 
@@ -17,7 +17,7 @@ test('quotas are set, listed and taken away, by the options of kafka-configs too
   expect(await printed('quotas', 'set', ...ofAlice)).toBe('The quotas of user alice are changed.');
   const ofClients = ['kafka-configs', '--alter', '--entity-type', 'users', '--entity-name', 'alice'];
   const byDefault = ['--entity-type', 'clients', '--entity-default', '--add-config', 'consumer_byte_rate=7'];
-  await printed(...withoutKafkaNames([...ofClients, ...byDefault]));
+  await printed(...translateKafkaTool([...ofClients, ...byDefault]));
   await printed('quotas', 'set', '--ip', '10.0.0.7', '--add-config', 'connection_creation_rate=5');
   await expect.poll(() => printed('quotas', 'list')).toMatch(/10\.0\.0\.7 +connection_creation_rate +5/);
   const ofUsers = await printed('quotas', 'list', '--user');

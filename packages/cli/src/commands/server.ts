@@ -69,19 +69,19 @@ export async function runServer(file: string | undefined, flags: ServerFlags): P
     clearTimeout(openLog);
     if (node.broker !== undefined) logger.info({}, kafkaStarted(node.config.nodeId));
     await logger.open();
-    tellParent('ready');
+    notifyParent('ready');
     if (!signal.aborted) await once(signal, 'abort');
     await node.stop();
   } catch (error) {
-    const told = error instanceof SettingsError ? error.withOrigins(sources) : error;
-    if (!signal.aborted || error !== signal.reason) await die(logger, told);
+    const reported = error instanceof SettingsError ? error.withOrigins(sources) : error;
+    if (!signal.aborted || error !== signal.reason) await die(logger, reported);
   }
   await logger.open();
   process.exit(0);
 }
 
 /** Sends a message to the parent process if there is an IPC channel, as with `tidelog dev`. */
-function tellParent(message: string): void {
+function notifyParent(message: string): void {
   // Ignore errors: if the parent has exited, the `disconnect` event stops this node.
   process.send?.(message, () => undefined);
 }
@@ -103,17 +103,17 @@ function stopSignal(logger: ServerLogger): AbortSignal {
 }
 
 async function die(logger: ServerLogger, error: unknown): Promise<void> {
-  const told = sentenceOf(error);
-  if (told instanceof SettingsError) {
-    for (const { key, message } of told.errors) logger.error({ key }, message);
-    for (const warning of told.warnings) logger.warn({}, warning);
-  } else logger.error({ err: told }, told.message);
+  const reported = explainError(error);
+  if (reported instanceof SettingsError) {
+    for (const { key, message } of reported.errors) logger.error({ key }, message);
+    for (const warning of reported.warnings) logger.warn({}, warning);
+  } else logger.error({ err: reported }, reported.message);
   await logger.open();
   process.exit(1);
 }
 
 /** Replaces Node's EADDRINUSE error with one that names the process that holds the port, and the fix. */
-function sentenceOf(error: unknown): Error {
+function explainError(error: unknown): Error {
   if (!(error instanceof Error)) return new Error(String(error));
   const { code, port } = error as NodeJS.ErrnoException & { readonly port?: number };
   if (code !== 'EADDRINUSE' || port === undefined) return error;

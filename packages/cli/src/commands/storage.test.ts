@@ -47,7 +47,7 @@ test.each([
   [['-f', 'kraft.version=1'], 'a new cluster begins with kraft.version 0, not 1'],
   [['-t', ''], '--cluster-id is empty'],
   [['-f', 'tide.version=1'], 'there is no feature tide.version'],
-  [['-S', 'SCRAM-SHA-1=[name=alice,password=secret]'], '--add-scram takes SCRAM-SHA-512'],
+  [['-S', 'SCRAM-SHA-1=[name=alice,password=secret]'], 'invalid --add-scram value'],
 ])('what would not be done is rejected, and nothing is formatted: %s', async (flags, message) => {
   await expect(format(...flags)).rejects.toThrow(message);
   expect(readIdentity(createNodeWorld().disk, join(directory, 'data'))).toBeUndefined();

@@ -38,13 +38,13 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
   const times = new UnreadTimes(kafka.cluster);
-  let before = await look(kafka, times);
+  let before = await takeSnapshot(kafka, times);
   if (isScreen) output.text('Loading...\r');
   await output.flush({ all: true });
   for (let shown = 0; shown < frames; shown++) {
     await sleep(Number(flags.interval), undefined, { signal: stopping.signal }).catch(() => undefined);
     if (stopping.signal.aborted) return;
-    const now = await look(kafka, times);
+    const now = await takeSnapshot(kafka, times);
     const frame = frameOf(before, now);
     before = now;
     if (flags.json === true) output.line(JSON.stringify({ at: new Date(), ...frame }));
@@ -54,23 +54,23 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   }
 }
 
-async function look(kafka: Kafka, times: UnreadTimes): Promise<Snapshot> {
+async function takeSnapshot(kafka: Kafka, times: UnreadTimes): Promise<Snapshot> {
   const [topics, groups] = await Promise.all([readTopics(kafka, ownSight), readGroups({ kafka, times }, ownSight)]);
   const partitions = topics.flatMap(({ name: topic, partitions: count }) => {
     return Array.from({ length: count }, (_, partition) => ({ topic, partition }));
   });
   const offsets = await readOffsets(kafka.admin, partitions, 'latest');
   const ends = new Map<string, number>();
-  const unanswered = new Map<string, number>();
+  const unavailable = new Map<string, number>();
   for (const { topic, partition } of partitions) {
     const end = offsets.get(`${topic}-${partition}`);
-    if (end === undefined) unanswered.set(topic, (unanswered.get(topic) ?? 0) + 1);
+    if (end === undefined) unavailable.set(topic, (unavailable.get(topic) ?? 0) + 1);
     else ends.set(topic, (ends.get(topic) ?? 0) + end);
   }
   return {
     at: performance.now(),
     topics: topics.map(({ name, partitions: count, bytes }) => {
-      return { name, partitions: count, unanswered: unanswered.get(name) ?? 0, end: ends.get(name) ?? 0, bytes };
+      return { name, partitions: count, unavailable: unavailable.get(name) ?? 0, end: ends.get(name) ?? 0, bytes };
     }),
     groups: groups.map(({ groupId, state, lag }) => ({ groupId, state, lag })),
   };
@@ -78,10 +78,10 @@ async function look(kafka: Kafka, times: UnreadTimes): Promise<Snapshot> {
 
 /** Renders the topic and group tables within `rows` lines. The groups get up to half of the lines. */
 function screen({ topics, groups }: Frame, rows: number): string {
-  const room = Math.max(2, rows - 5);
-  const groupRows = Math.min(groups.length, Math.floor(room / 2));
-  const shown = topics.slice(0, room - groupRows);
-  return `${tableText(shown, topicColumns)}\n\n${tableText(groups.slice(0, room - shown.length), groupColumns)}\n`;
+  const availableRows = Math.max(2, rows - 5);
+  const groupRows = Math.min(groups.length, Math.floor(availableRows / 2));
+  const shown = topics.slice(0, availableRows - groupRows);
+  return `${tableText(shown, topicColumns)}\n\n${tableText(groups.slice(0, availableRows - shown.length), groupColumns)}\n`;
 }
 
 const number = (value: number): string => Math.round(value).toLocaleString('en');

@@ -20,13 +20,13 @@ export interface FoundCluster {
   readonly runningPort: number | undefined;
 }
 
-export const mostBrokers = 9;
+export const maxBrokers = 9;
 
 export const brokerDirectory = (data: string, nodeId: number): string => join(data, `broker-${nodeId}`);
 
 /** Returns the cluster in a data directory, or undefined if no broker directory has been formatted. */
 export function findCluster(data: string): FoundCluster | undefined {
-  for (let nodeId = 1; nodeId <= mostBrokers; nodeId++) {
+  for (let nodeId = 1; nodeId <= maxBrokers; nodeId++) {
     const found = clusterOf(data, brokerDirectory(data, nodeId));
     if (found !== undefined) return found;
   }
@@ -52,7 +52,7 @@ function clusterOf(data: string, directory: string): FoundCluster | undefined {
 /**
  * Creates the broker directories. A new data directory gets a .gitignore, because it may be inside a user's project.
  */
-export function makeDirectories(data: string, brokers: number): void {
+export function createDirectories(data: string, brokers: number): void {
   const isNew = !existsSync(data);
   for (let nodeId = 1; nodeId <= brokers; nodeId++) mkdirSync(brokerDirectory(data, nodeId), { recursive: true });
   if (isNew) writeFileSync(join(data, '.gitignore'), '*\n');

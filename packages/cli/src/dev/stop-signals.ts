@@ -6,20 +6,20 @@ import type { StatusLine } from '../support/status-line.ts';
 import type { BrokerProcess } from './broker-process.ts';
 
 /** npm forwards the Ctrl-C that the terminal has already delivered, so signals within this time count as one. */
-const sameKeyMs = 500;
+const duplicateSignalMs = 500;
 /** If the shutdown takes longer than this, a status line is shown. */
-const worthTellingMs = 1500;
+const statusDelayMs = 1500;
 
 /** Installs the signal handlers. Returns a function that reports whether the shutdown has begun. */
 export function stopOnSignals(brokers: readonly BrokerProcess[], status: StatusLine): () => boolean {
   let stoppedAt: number | undefined;
   const stop = (): void => {
     const now = performance.now();
-    if (stoppedAt !== undefined && now - stoppedAt < sameKeyMs) return;
+    if (stoppedAt !== undefined && now - stoppedAt < duplicateSignalMs) return;
     for (const broker of brokers) broker.stop({ now: stoppedAt !== undefined });
     if (stoppedAt === undefined) {
       status.clear();
-      setTimeout(() => status.show('Shutting down. Press Ctrl-C again to force it.'), worthTellingMs).unref();
+      setTimeout(() => status.show('Shutting down. Press Ctrl-C again to force it.'), statusDelayMs).unref();
     }
     stoppedAt ??= now;
   };

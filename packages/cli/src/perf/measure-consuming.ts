@@ -1,7 +1,7 @@
 /** Measures consumer throughput. */
 import type { Kafka } from '@tidelog/client';
 import { StatusLine } from '../support/status-line.ts';
-import { consumedHeader, consumedInAll } from './core/kafka-lines.ts';
+import { consumedHeader, consumerSummaryLine } from './core/kafka-lines.ts';
 import { Tally, type Summary } from './core/tally.ts';
 import { ProgressLine } from './progress-line.ts';
 
@@ -12,13 +12,13 @@ export interface ConsumingOptions {
   /** The number of records to consume. If undefined, consumes up to the end offsets at the start of the run. */
   readonly records: number | undefined;
   /** The measurement ends if no record arrives for this long. */
-  readonly patienceMs: number;
+  readonly idleTimeoutMs: number;
   readonly hasHeader: boolean;
   readonly isQuiet: boolean;
 }
 
 export async function measureConsuming(kafka: Kafka, options: ConsumingOptions): Promise<Summary> {
-  const { topics, group, from, records, patienceMs, hasHeader, isQuiet } = options;
+  const { topics, group, from, records, idleTimeoutMs, hasHeader, isQuiet } = options;
   if (hasHeader && !isQuiet) console.log(consumedHeader);
   const status = new StatusLine();
   const progress = new ProgressLine(status, records ?? Infinity);
@@ -32,9 +32,9 @@ export async function measureConsuming(kafka: Kafka, options: ConsumingOptions):
     stopAtEnd: records === undefined,
     onAssigned: () => void (assignedAt ??= Date.now()),
   });
-  const silence = setTimeout(() => void consumer.close(), patienceMs);
+  const idleTimer = setTimeout(() => void consumer.close(), idleTimeoutMs);
   for await (const { messages } of consumer.batches()) {
-    silence.refresh();
+    idleTimer.refresh();
     for (const { key, value } of messages) {
       if (total.count === records) break;
       total.add((key?.length ?? 0) + (value?.length ?? 0));
@@ -42,14 +42,16 @@ export async function measureConsuming(kafka: Kafka, options: ConsumingOptions):
     if (!isQuiet) progress.at(total, false);
     if (total.count === records) break;
   }
-  clearTimeout(silence);
+  clearTimeout(idleTimer);
   const summary = total.summary(performance.now());
   const endedAt = new Date();
   status.clear();
   if (records !== undefined && total.count < records) {
-    console.error(`Received only ${total.count} of ${records} records: none arrived for ${patienceMs} ms (--timeout).`);
+    console.error(
+      `Received only ${total.count} of ${records} records: none arrived for ${idleTimeoutMs} ms (--timeout).`,
+    );
   }
   const rebalanceMs = (assignedAt ?? endedAt.getTime()) - startedAt.getTime();
-  if (!isQuiet) console.log(consumedInAll({ total, startedAt, endedAt, rebalanceMs }));
+  if (!isQuiet) console.log(consumerSummaryLine({ total, startedAt, endedAt, rebalanceMs }));
   return summary;
 }

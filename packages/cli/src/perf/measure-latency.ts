@@ -1,7 +1,7 @@
 /** Measures end-to-end latency from producer to consumer. Records are sent one at a time to avoid queuing delay. */
 import type { Kafka } from '@tidelog/client';
 import { StatusLine } from '../support/status-line.ts';
-import { latencyInAll } from './core/kafka-lines.ts';
+import { latencySummaryLines } from './core/kafka-lines.ts';
 import { Tally, type Summary } from './core/tally.ts';
 import { ProgressLine } from './progress-line.ts';
 
@@ -43,6 +43,6 @@ export async function measureLatency(kafka: Kafka, options: LatencyOptions): Pro
   }
   const summary = total.summary(performance.now());
   status.clear();
-  if (!isQuiet) for (const line of latencyInAll(total)) console.log(line);
+  if (!isQuiet) for (const line of latencySummaryLines(total)) console.log(line);
   return summary;
 }

@@ -1,8 +1,8 @@
 /** Measures producer throughput and the latency from send to acknowledgment. */
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop, setTimeout as sleep } from 'node:timers/promises';
 import type { Producer } from '@tidelog/client';
 import { StatusLine } from '../support/status-line.ts';
-import { sentInAll, sentLately } from './core/kafka-lines.ts';
+import { producerSummaryLine, producerProgressLine } from './core/kafka-lines.ts';
 import { Tally, type Summary } from './core/tally.ts';
 import { ProgressLine } from './progress-line.ts';
 
@@ -18,7 +18,7 @@ export interface ProducingOptions {
 }
 
 /** The number of records sent per event loop iteration, so that they can share batches. */
-const perTurn = 500;
+const recordsPerIteration = 500;
 
 export async function measureProducing(producer: Producer, options: ProducingOptions): Promise<Summary> {
   const { topic, records, throughput, value, reportingMs, isQuiet } = options;
@@ -27,42 +27,42 @@ export async function measureProducing(producer: Producer, options: ProducingOpt
   const startedAt = performance.now();
   const total = new Tally(startedAt);
   let window = new Tally(startedAt);
-  const state = { underWay: 0, failure: undefined as unknown };
+  const state = { inFlight: 0, failure: undefined as unknown };
   const onDelivered = (bytes: number, sentAt: number): void => {
     const now = performance.now();
-    state.underWay--;
+    state.inFlight--;
     total.add(bytes, now - sentAt);
     window.add(bytes, now - sentAt);
     if (isQuiet) return;
     if (now - window.since >= reportingMs) {
       status.clear();
-      console.log(sentLately(window, now));
+      console.log(producerProgressLine(window, now));
       window = new Tally(now);
     }
     progress.at(total, true);
   };
   for (let sent = 0; sent < records && state.failure === undefined;) {
     const allowed = throughput < 0 ? Infinity : ((performance.now() - startedAt) * throughput) / 1000 + 1;
-    const until = Math.min(records, sent + perTurn, Math.floor(allowed));
+    const until = Math.min(records, sent + recordsPerIteration, Math.floor(allowed));
     for (; sent < until; sent++) {
       const payload = value(sent);
       const sentAt = performance.now();
-      state.underWay++;
+      state.inFlight++;
       producer.send(topic, { value: payload }).then(
         () => onDelivered(payload.length, sentAt),
         (error: unknown) => void (state.failure ??= error),
       );
     }
     if (sent > allowed - 1) await sleep(1);
-    else await nextTurn();
+    else await yieldToEventLoop();
     await producer.ready();
   }
   await producer.flush();
   // The callbacks of the last deliveries may run after `flush` has resolved.
-  while (state.underWay > 0 && state.failure === undefined) await nextTurn();
+  while (state.inFlight > 0 && state.failure === undefined) await yieldToEventLoop();
   status.clear();
   if (state.failure !== undefined) throw state.failure;
   const endedAt = performance.now();
-  if (!isQuiet) console.log(sentInAll(total, endedAt));
+  if (!isQuiet) console.log(producerSummaryLine(total, endedAt));
   return total.summary(endedAt);
 }

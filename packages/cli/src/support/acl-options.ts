@@ -74,12 +74,12 @@ function grantsOf(flags: GrantFlags): Omit<Acl, 'patternType'>[] {
   }
   if (allowHost.length > 0 && allowPrincipal.length === 0) throw new Error('--allow-host requires --allow-principal');
   if (denyHost.length > 0 && denyPrincipal.length === 0) throw new Error('--deny-host requires --deny-principal');
-  const who = [
+  const subjects = [
     ...grantees(allowPrincipal, allowHost).map((one) => ({ ...one, permission: 'ALLOW' as const })),
     ...grantees(denyPrincipal, denyHost).map((one) => ({ ...one, permission: 'DENY' as const })),
   ];
   return permissionsOf(flags).flatMap(([resource, operation]) =>
-    who.map((one) => ({ ...one, ...resource, operation })),
+    subjects.map((one) => ({ ...one, ...resource, operation })),
   );
 }
 
@@ -107,8 +107,8 @@ function permissionsOf(flags: GrantFlags): (readonly [Resource, Operation])[] {
     const resources = resourcesOf(flags);
     if (resources.length === 0)
       throw new Error('specify a resource: --topic, --group, --cluster or --transactional-id');
-    const asked = flags.operation.length === 0 ? (['ALL'] as const) : flags.operation.map(operationOf);
-    return resources.flatMap((resource) => asked.map((operation) => [resource, operation] as const));
+    const requested = flags.operation.length === 0 ? (['ALL'] as const) : flags.operation.map(operationOf);
+    return resources.flatMap((resource) => requested.map((operation) => [resource, operation] as const));
   }
   if (flags.operation.length > 0) throw new Error('--operation cannot be combined with --producer or --consumer');
   if (topic.length === 0) throw new Error('--producer and --consumer require --topic');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { optionsBehindVerb } from './argument-order.ts';
+import { reorderCommonOptions } from './argument-order.ts';
 
 test.each([
   ['--bootstrap-server a:1 topics list', 'topics list --bootstrap-server a:1'],
@@ -15,5 +15,5 @@ test.each([
   ['topics --help', 'topics --help'],
   ['topics --bootstrap-server', 'topics --bootstrap-server'],
 ])('%s is reordered to %s', (typed, understood) => {
-  expect(optionsBehindVerb(typed.split(' '))).toEqual(understood.split(' '));
+  expect(reorderCommonOptions(typed.split(' '))).toEqual(understood.split(' '));
 });

@@ -8,7 +8,7 @@
 const withValue = new Set(['--bootstrap-server', '--command-config', '--timeout']);
 const withoutValue = new Set(['--json']);
 
-export function optionsBehindVerb(args: readonly string[]): string[] {
+export function reorderCommonOptions(args: readonly string[]): string[] {
   const kept: string[] = [];
   const moved: string[] = [];
   let at = 0;

@@ -30,10 +30,10 @@ test('an unsupported security protocol or SASL mechanism is an error, not a fall
 });
 
 test("SASL credentials are read from sasl.jaas.config, as in Kafka's tools", () => {
-  const of = (login: string) => ({
+  const of = (credentials: string) => ({
     'security.protocol': 'SASL_PLAINTEXT',
     'sasl.mechanism': 'SCRAM-SHA-512',
-    'sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule required ${login};`,
+    'sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule required ${credentials};`,
   });
   expect(read(of('username="alice" password="hush"'))).toEqual({
     sasl: { mechanism: 'SCRAM-SHA-512', username: 'alice', password: 'hush' },

@@ -19,7 +19,7 @@ export interface ClientProperties extends ClientSettings {
 }
 
 /** Security properties never cause a warning. Kafka's tools also ignore them silently on a plaintext connection. */
-const ofSecurity = /^(ssl|sasl)\./;
+const securityKeys = /^(ssl|sasl)\./;
 
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 
@@ -29,7 +29,7 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
     throw new Error(`${file}: invalid security.protocol ${protocol}: expected one of ${protocols.join(', ')}`);
   }
   const known = new Set(['security.protocol', ...Object.values(keys).flat()]);
-  const strange = [...properties.keys()].filter((key) => !known.has(key) && !ofSecurity.test(key));
+  const ignored = [...properties.keys()].filter((key) => !known.has(key) && !securityKeys.test(key));
   const first = (...names: readonly string[]): string | undefined =>
     names.map((name) => properties.get(name)).find((value) => value !== undefined);
   const wrongTime = keys.timeoutMs.find((key) => !/^\d+$/.test((properties.get(key) ?? '0').trim()));
@@ -45,7 +45,7 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
     ...(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as ClientSettings),
     ...(protocol.startsWith('SASL_') && { sasl: saslOf(properties, file) }),
     usesTls: protocol.endsWith('SSL'),
-    warnings: strange.map((key) => `${file}: ignoring unsupported property ${key}`),
+    warnings: ignored.map((key) => `${file}: ignoring unsupported property ${key}`),
   };
 }
 
@@ -60,12 +60,12 @@ const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 /** Reads the SASL mechanism from `sasl.mechanism` and the credentials from `sasl.jaas.config`. */
 function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
   const named = properties.get('sasl.mechanism') ?? 'GSSAPI';
-  if (named.toUpperCase() === 'OAUTHBEARER') return tokenLogin(properties, file);
+  if (named.toUpperCase() === 'OAUTHBEARER') return oauthOptionsOf(properties, file);
   const mechanism = mechanisms.find((one) => one === named.toUpperCase());
   if (mechanism === undefined) {
     throw new Error(`${file}: unsupported sasl.mechanism ${named}: expected ${mechanisms.join(', ')} or OAUTHBEARER`);
   }
-  const options = loginOptions(properties.get('sasl.jaas.config') ?? '', file);
+  const options = jaasOptionsOf(properties.get('sasl.jaas.config') ?? '', file);
   const username = options.get('username');
   const password = options.get('password');
   if (username !== undefined && password !== undefined) {
@@ -76,8 +76,8 @@ function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOpti
 }
 
 /** Reads the OAuth client credentials from the `sasl.oauthbearer.*` properties or the older JAAS options. */
-function tokenLogin(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
-  const options = loginOptions(properties.get('sasl.jaas.config') ?? 'OAuthBearerLoginModule required;', file);
+function oauthOptionsOf(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
+  const options = jaasOptionsOf(properties.get('sasl.jaas.config') ?? 'OAuthBearerLoginModule required;', file);
   const prefix = 'sasl.oauthbearer';
   const url = properties.get(`${prefix}.token.endpoint.url`);
   const clientId = properties.get(`${prefix}.client.credentials.client.id`) ?? options.get('clientId');
@@ -90,7 +90,7 @@ function tokenLogin(properties: ReadonlyMap<string, string>, file: string): Sasl
   throw new Error(`${file}: OAUTHBEARER requires ${needed}`);
 }
 
-function loginOptions(jaas: string, file: string): ReadonlyMap<string, string> {
+function jaasOptionsOf(jaas: string, file: string): ReadonlyMap<string, string> {
   try {
     return parseJaasConfig(jaas).options;
   } catch (error) {

@@ -1,13 +1,13 @@
 /** Customizes help output: lists a command's own options before the common ones, and hides empty defaults. */
 import { Help, type Command, type HelpConfiguration, type Option } from 'commander';
 
-const ofEveryVerb = new Set(['--bootstrap-server', '--command-config', '--timeout', '--json', '--help']);
+const commonOptions = new Set(['--bootstrap-server', '--command-config', '--timeout', '--json', '--help']);
 
 export const helpStyle: HelpConfiguration = {
   sortSubcommands: true,
   visibleOptions(command: Command): Option[] {
     const options = new Help().visibleOptions(command);
-    const isCommon = ({ long }: Option): boolean => ofEveryVerb.has(long ?? '');
+    const isCommon = ({ long }: Option): boolean => commonOptions.has(long ?? '');
     return [...options.filter((option) => !isCommon(option)), ...options.filter(isCommon)];
   },
   optionDescription(option: Option): string {

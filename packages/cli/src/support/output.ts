@@ -16,12 +16,12 @@ export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Ro
   const all = tableOf(rows, columns);
   const last = columns.at(-1);
   if (last === undefined || widthOf(all) <= width) return all;
-  const room = width - widthOf(tableOf(rows, columns.slice(0, -1))) - gap.length;
-  return room < leastRoom ? all : tableOf(rows, columns, room);
+  const available = width - widthOf(tableOf(rows, columns.slice(0, -1))) - gap.length;
+  return available < minWrapWidth ? all : tableOf(rows, columns, available);
 }
 
 const gap = '  ';
-const leastRoom = 24;
+const minWrapWidth = 24;
 
 function widthOf(text: string): number {
   return Math.max(...text.split('\n').map((line) => line.length));

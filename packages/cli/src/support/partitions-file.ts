@@ -29,8 +29,8 @@ export function readPartitionsFile(path: string, { replicas }: { readonly replic
 /** Reads a delete-records file. */
 export function readOffsetsFile(path: string): OffsetEntry[] {
   return entriesIn(path, (entry, where) => {
-    const { offset, ...place } = fieldsOf(entry, where, ['offset']);
-    if (typeof offset === 'number' && Number.isInteger(offset) && offset >= -1) return { ...place, offset };
+    const { offset, ...topicPartition } = fieldsOf(entry, where, ['offset']);
+    if (typeof offset === 'number' && Number.isInteger(offset) && offset >= -1) return { ...topicPartition, offset };
     throw new Error(`${where}: "offset" must be a non-negative integer, or -1 for the high watermark`);
   });
 }
@@ -102,8 +102,8 @@ function fieldsOf(
 ): { readonly topic: string; readonly partition: number; readonly [other: string]: unknown } {
   if (!isObject(entry)) throw new Error(`${where} must be an object`);
   const { topic, partition, ...rest } = entry;
-  const strange = Object.keys(rest).find((key) => !others.includes(key));
-  if (strange !== undefined) throw new Error(`${where}: unknown field "${strange}"`);
+  const unknown = Object.keys(rest).find((key) => !others.includes(key));
+  if (unknown !== undefined) throw new Error(`${where}: unknown field "${unknown}"`);
   if (typeof topic !== 'string' || topic === '') throw new Error(`${where}: "topic" must be a non-empty string`);
   if (!isId(partition)) throw new Error(`${where}: "partition" must be a non-negative integer`);
   return { topic, partition, ...rest };

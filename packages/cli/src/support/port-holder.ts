@@ -37,7 +37,7 @@ function holderInProc(port: number): number | undefined {
  */
 function listenersIn(table: string, port: number): string[] {
   const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
-  const rows = orNothing(() => readFileSync(table, 'utf8').split('\n').slice(1)) ?? [];
+  const rows = tryRead(() => readFileSync(table, 'utf8').split('\n').slice(1)) ?? [];
   return rows
     .map((row) => row.trim().split(/\s+/))
     .filter(([, local = '', , state]) => local.endsWith(suffix) && state === listening)
@@ -46,8 +46,8 @@ function listenersIn(table: string, port: number): string[] {
 
 function socketsOf(pid: number): string[] {
   const directory = `/proc/${pid}/fd`;
-  const targets = (orNothing(() => readdirSync(directory)) ?? []).map((fd) => {
-    return orNothing(() => readlinkSync(`${directory}/${fd}`)) ?? '';
+  const targets = (tryRead(() => readdirSync(directory)) ?? []).map((fd) => {
+    return tryRead(() => readlinkSync(`${directory}/${fd}`)) ?? '';
   });
   return targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []);
 }
@@ -61,7 +61,7 @@ function holderByLsof(port: number): number | undefined {
 function commandOf(pid: number): string {
   const words =
     process.platform === 'linux'
-      ? (orNothing(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? '').split('\0')
+      ? (tryRead(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? '').split('\0')
       : (spawnSync('ps', ['-o', 'command=', '-p', String(pid)], { encoding: 'utf8' }).stdout ?? '').trim().split(' ');
   const names = words.filter((word) => !word.startsWith('-')).map((word) => word.slice(word.lastIndexOf('/') + 1));
   const text = names.join(' ').trim();
@@ -69,7 +69,7 @@ function commandOf(pid: number): string {
 }
 
 /** Returns undefined if `read` throws. The inspected process may have exited or belong to another user. */
-function orNothing<T>(read: () => T): T | undefined {
+function tryRead<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {

@@ -1,6 +1,6 @@
 /** A progress bar on standard error. It is shown only on a terminal and only for large inputs. */
 
-const worthShowing = 32 * 1024 * 1024;
+const minBytes = 32 * 1024 * 1024;
 const redrawMs = 100;
 const width = 30;
 
@@ -13,7 +13,7 @@ export class Progress {
   constructor(title: string, total: number) {
     this.#title = title;
     this.#total = total;
-    this.#shown = process.stderr.isTTY && total >= worthShowing;
+    this.#shown = process.stderr.isTTY && total >= minBytes;
   }
 
   at(done: number): void {

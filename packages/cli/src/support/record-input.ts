@@ -44,13 +44,13 @@ export function recordOfLine(line: Buffer, format: LineFormat): PlainRecord {
   let value = line;
   let pairs: [string, string | null][] | undefined;
   if (headers !== undefined) {
-    const [before, behind] = parted(value, headers.delimiter, 'headers delimiter');
+    const [before, after] = splitAt(value, headers.delimiter, 'headers delimiter');
     pairs = isNull(before) ? [] : headersOf(before.toString('utf8'), headers, nullMarker);
-    value = behind;
+    value = after;
   }
   let key: Buffer | null = null;
   if (keySeparator !== undefined) {
-    const [before, behind] = parted(value, keySeparator, 'key separator');
+    const [before, behind] = splitAt(value, keySeparator, 'key separator');
     key = isNull(before) ? null : before;
     value = behind;
   }
@@ -90,7 +90,7 @@ function parse(line: Buffer): JsonRecord {
   try {
     const text = line.toString('utf8');
     const record = JSON.parse(text) as JsonRecord | null;
-    if (![record?.key, record?.value].some(isWrittenAgain)) return record as JsonRecord;
+    if (![record?.key, record?.value].some(needsSerializing)) return record as JsonRecord;
     const { key, value } = JSON.parse(text, numberAsWritten) as JsonRecord;
     return { ...record, key, value };
   } catch (cause) {
@@ -98,7 +98,7 @@ function parse(line: Buffer): JsonRecord {
   }
 }
 
-function isWrittenAgain(part: unknown): boolean {
+function needsSerializing(part: unknown): boolean {
   return part !== undefined && part !== null && typeof part !== 'string';
 }
 
@@ -116,7 +116,7 @@ function bytesOf(value: unknown, base64: string | undefined): string | Buffer | 
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-function parted(line: Buffer, separator: string, what: string): [Buffer, Buffer] {
+function splitAt(line: Buffer, separator: string, what: string): [Buffer, Buffer] {
   const at = line.indexOf(separator);
   if (at >= 0) return [line.subarray(0, at), line.subarray(at + Buffer.byteLength(separator))];
   throw new Error(`missing ${what} ${JSON.stringify(separator)} in line "${line.toString('utf8', 0, 80)}"`);

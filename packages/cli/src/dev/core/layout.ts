@@ -3,20 +3,21 @@
  * have no majority and partitions no leaders, and additional nodes would not be members of the quorum.
  */
 
-export interface LayoutQuestion {
+export interface LayoutInput {
   /** The value of --brokers, if given. */
-  readonly asked: number | undefined;
+  readonly requested: number | undefined;
   /** The number of brokers in the existing data, or undefined if there is no data. */
   readonly found: number | undefined;
 }
 
 export type Layout =
   | { readonly kind: 'start'; readonly brokers: number }
-  | { readonly kind: 'otherLayout'; readonly asked: number; readonly found: number };
+  | { readonly kind: 'mismatch'; readonly requested: number; readonly found: number };
 
 const defaultBrokers = 3;
 
-export function layoutOf({ asked, found }: LayoutQuestion): Layout {
-  if (asked !== undefined && found !== undefined && asked !== found) return { kind: 'otherLayout', asked, found };
-  return { kind: 'start', brokers: asked ?? found ?? defaultBrokers };
+export function layoutOf({ requested, found }: LayoutInput): Layout {
+  if (requested !== undefined && found !== undefined && requested !== found)
+    return { kind: 'mismatch', requested, found };
+  return { kind: 'start', brokers: requested ?? found ?? defaultBrokers };
 }

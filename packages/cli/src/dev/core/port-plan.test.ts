@@ -5,13 +5,13 @@ const plan = (count: number, ...taken: number[]): ReturnType<typeof planPorts> =
   planPorts({ count, first: 9092, taken: new Set(taken) });
 
 test('three brokers listen on 9092, 9094 and 9096, each with its controller on the next port', () => {
-  const { brokers, passedOver } = plan(3);
+  const { brokers, skipped } = plan(3);
   expect(brokers).toEqual([
     { kafka: 9092, controller: 9093, http: 8080, admin: 8090 },
     { kafka: 9094, controller: 9095, http: 8081, admin: 8091 },
     { kafka: 9096, controller: 9097, http: 8082, admin: 8092 },
   ]);
-  expect(passedOver).toEqual([]);
+  expect(skipped).toEqual([]);
 });
 
 test('ports in use are skipped, and skipped Kafka ports are reported', () => {
@@ -20,7 +20,7 @@ test('ports in use are skipped, and skipped Kafka ports are reported', () => {
       { kafka: 9093, controller: 9095, http: 8081, admin: 8090 },
       { kafka: 9096, controller: 9097, http: 8082, admin: 8091 },
     ],
-    passedOver: [9092, 9094],
+    skipped: [9092, 9094],
   });
 });
 

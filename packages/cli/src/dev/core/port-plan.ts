@@ -14,7 +14,7 @@ export interface BrokerPorts {
 export interface PortPlan {
   readonly brokers: readonly BrokerPorts[];
   /** The skipped ports in the Kafka range. They are reported because users expect the well-known port numbers. */
-  readonly passedOver: readonly number[];
+  readonly skipped: readonly number[];
 }
 
 export const defaultPort = 9092;
@@ -22,15 +22,15 @@ const firstHttpPort = 8080;
 const firstAdminPort = 8090;
 const highestPort = 65_535;
 
-export interface PortWish {
+export interface PortRequest {
   readonly count: number;
   readonly first: number;
   readonly taken: ReadonlySet<number>;
 }
 
-export function planPorts({ count, first, taken }: PortWish): PortPlan {
+export function planPorts({ count, first, taken }: PortRequest): PortPlan {
   const given = new Set<number>();
-  const passedOver = new Set<number>();
+  const skipped = new Set<number>();
   const next = (from: number, onTaken?: (port: number) => void): number => {
     for (let port = from; port <= highestPort; port++) {
       if (given.has(port)) continue;
@@ -42,10 +42,10 @@ export function planPorts({ count, first, taken }: PortWish): PortPlan {
     }
     throw new Error(`no free port found from ${from} to ${highestPort}`);
   };
-  const nextOfKafka = (): number => next(first, (port) => passedOver.add(port));
-  const brokers = Array.from({ length: count }, () => ({ kafka: nextOfKafka(), controller: nextOfKafka() }));
+  const nextKafkaPort = (): number => next(first, (port) => skipped.add(port));
+  const brokers = Array.from({ length: count }, () => ({ kafka: nextKafkaPort(), controller: nextKafkaPort() }));
   return {
     brokers: brokers.map((ports) => ({ ...ports, http: next(firstHttpPort), admin: next(firstAdminPort) })),
-    passedOver: [...passedOver],
+    skipped: [...skipped],
   };
 }

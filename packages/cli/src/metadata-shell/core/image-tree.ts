@@ -5,7 +5,7 @@
 import { ConfigResourceType, isSecretKey } from '@tidelog/config';
 import { resourceOfKey, type MetadataImage } from '@tidelog/metadata';
 
-export interface Place {
+export interface TreeNode {
   /** The path segments, starting at the root. */
   readonly path: readonly string[];
   readonly value: unknown;
@@ -13,7 +13,7 @@ export interface Place {
 
 const hidden = '[hidden]';
 
-export function rootOf(image: MetadataImage): Place {
+export function rootOf(image: MetadataImage): TreeNode {
   const configs = Array.from(image.configs.byResource, ([key, texts]) => {
     const { resourceType, resourceName } = resourceOfKey(key);
     const [type] = Object.entries(ConfigResourceType).find(([, code]) => code === resourceType) ?? [resourceType];
@@ -24,7 +24,7 @@ export function rootOf(image: MetadataImage): Place {
 }
 
 /** Returns a directory's entries by name, or undefined for a file. */
-export function partsOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
+export function childrenOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return undefined;
   if (Array.isArray(value)) {
     const isList = value.every((item) => typeof item !== 'object');
@@ -39,7 +39,7 @@ function isMap(value: object): value is ReadonlyMap<unknown, unknown> {
 }
 
 /** Resolves an absolute path, or a path relative to `from`. Throws if it does not exist. */
-export function placeAt(root: Place, from: Place, path: string): Place {
+export function nodeAt(root: TreeNode, from: TreeNode, path: string): TreeNode {
   let at = path.startsWith('/') ? root : from;
   for (const name of path.split('/')) {
     if (name === '' || name === '.') continue;
@@ -51,7 +51,7 @@ export function placeAt(root: Place, from: Place, path: string): Place {
 
 function valueAt(root: unknown, path: readonly string[]): unknown {
   return path.reduce((value, name) => {
-    const parts = partsOf(value);
+    const parts = childrenOf(value);
     if (parts?.has(name) !== true) throw new Error(`no such file or directory: /${path.join('/')}`);
     return parts.get(name);
   }, root);
@@ -59,17 +59,17 @@ function valueAt(root: unknown, path: readonly string[]): unknown {
 
 /** Converts a value to JSON-serializable data for `cat`. */
 export function plain(value: unknown): unknown {
-  const parts = partsOf(value);
+  const parts = childrenOf(value);
   if (parts === undefined) return Buffer.isBuffer(value) ? hidden : value;
   if (Array.isArray(value)) return value.map(plain);
   return Object.fromEntries(Array.from(parts, ([name, part]) => [name, plain(part)]));
 }
 
 /** Yields the path of every descendant whose name contains `text`. */
-export function* find({ path, value }: Place, text: string): Generator<string, void, undefined> {
-  for (const [name, part] of partsOf(value) ?? []) {
-    const place = { path: [...path, name], value: part };
-    if (name.includes(text)) yield `/${place.path.join('/')}`;
-    yield* find(place, text);
+export function* find({ path, value }: TreeNode, text: string): Generator<string, void, undefined> {
+  for (const [name, part] of childrenOf(value) ?? []) {
+    const node = { path: [...path, name], value: part };
+    if (name.includes(text)) yield `/${node.path.join('/')}`;
+    yield* find(node, text);
   }
 }

@@ -1,6 +1,6 @@
 /** The commands of the metadata shell, modeled on kafka-metadata-shell. */
 import type { MetadataImage } from '@tidelog/metadata';
-import { find, partsOf, placeAt, plain, rootOf, type Place } from './image-tree.ts';
+import { find, childrenOf, nodeAt, plain, rootOf, type TreeNode } from './image-tree.ts';
 
 export const commands = `
   ls [path]          list a directory
@@ -11,33 +11,33 @@ export const commands = `
   exit               leave the shell`;
 
 export class MetadataShell {
-  readonly #root: Place;
-  #here: Place;
+  readonly #root: TreeNode;
+  #current: TreeNode;
 
   constructor(image: MetadataImage) {
     this.#root = rootOf(image);
-    this.#here = this.#root;
+    this.#current = this.#root;
   }
 
   get path(): string {
-    return `/${this.#here.path.join('/')}`;
+    return `/${this.#current.path.join('/')}`;
   }
 
   /** Runs a command and returns its output. Throws for an unknown command or path. */
   run([command = '', ...names]: readonly string[]): string {
-    const place = (): Place => placeAt(this.#root, this.#here, names[0] ?? '');
+    const node = (): TreeNode => nodeAt(this.#root, this.#current, names[0] ?? '');
     switch (command) {
       case '':
         return '';
       case 'ls':
-        return [...(partsOf(place().value)?.keys() ?? [names[0]])].join('\n');
+        return [...(childrenOf(node().value)?.keys() ?? [names[0]])].join('\n');
       case 'cd':
-        this.#here = this.#directory(names[0] === undefined ? this.#root : place());
+        this.#current = this.#directory(names[0] === undefined ? this.#root : node());
         return '';
       case 'cat':
-        return JSON.stringify(plain(place().value), undefined, 2);
+        return JSON.stringify(plain(node().value), undefined, 2);
       case 'find':
-        return [...find(this.#here, names[0] ?? '')].join('\n');
+        return [...find(this.#current, names[0] ?? '')].join('\n');
       case 'pwd':
         return this.path;
       case 'help':
@@ -52,16 +52,16 @@ export class MetadataShell {
     const word = line.slice(line.lastIndexOf(' ') + 1);
     const above = word.slice(0, word.lastIndexOf('/') + 1);
     try {
-      const parts = partsOf(placeAt(this.#root, this.#here, above).value) ?? new Map();
+      const parts = childrenOf(nodeAt(this.#root, this.#current, above).value) ?? new Map();
       return [[...parts.keys()].map((name) => above + name).filter((path) => path.startsWith(word)), word];
     } catch {
       return [[], word];
     }
   }
 
-  #directory(place: Place): Place {
-    if (partsOf(place.value) === undefined)
-      throw new Error(`/${place.path.join('/')} is not a directory; use cat to print it`);
-    return place;
+  #directory(node: TreeNode): TreeNode {
+    if (childrenOf(node.value) === undefined)
+      throw new Error(`/${node.path.join('/')} is not a directory; use cat to print it`);
+    return node;
   }
 }

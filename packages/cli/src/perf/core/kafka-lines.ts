@@ -3,7 +3,7 @@ import type { Millis } from '@tidelog/core';
 import type { Tally } from './tally.ts';
 
 /** Formats the producer's periodic progress line. */
-export function sentLately(window: Tally, now: Millis): string {
+export function producerProgressLine(window: Tally, now: Millis): string {
   const { perSecond, mbPerSecond } = window.rate(now);
   return (
     `${window.count} records sent, ${perSecond.toFixed(1)} records/sec (${mbPerSecond.toFixed(2)} MB/sec), ` +
@@ -12,7 +12,7 @@ export function sentLately(window: Tally, now: Millis): string {
 }
 
 /** Formats the producer's final summary line. */
-export function sentInAll(total: Tally, now: Millis): string {
+export function producerSummaryLine(total: Tally, now: Millis): string {
   const { perSecond, mbPerSecond } = total.rate(now);
   const [p50 = 0, p95 = 0, p99 = 0, p999 = 0] = total.percentiles(50, 95, 99, 99.9).map(Math.round);
   return (
@@ -26,7 +26,7 @@ export const consumedHeader =
   'start.time, end.time, data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, ' +
   'rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec';
 
-export interface Reading {
+export interface ConsumerResult {
   readonly total: Tally;
   /** The wall-clock time at which the measurement started. */
   readonly startedAt: Date;
@@ -35,7 +35,7 @@ export interface Reading {
   readonly rebalanceMs: Millis;
 }
 
-export function consumedInAll({ total, startedAt, endedAt, rebalanceMs }: Reading): string {
+export function consumerSummaryLine({ total, startedAt, endedAt, rebalanceMs }: ConsumerResult): string {
   const elapsedMs = Math.max(1, endedAt.getTime() - startedAt.getTime());
   const fetchMs = Math.max(1, elapsedMs - rebalanceMs);
   const mb = total.bytes / 2 ** 20;
@@ -55,7 +55,7 @@ export function consumedInAll({ total, startedAt, endedAt, rebalanceMs }: Readin
 }
 
 /** Formats end-to-end latency. Unlike Kafka, it prints fractions, because most values are below one millisecond. */
-export function latencyInAll(total: Tally): string[] {
+export function latencySummaryLines(total: Tally): string[] {
   const [p50 = 0, p99 = 0, p999 = 0] = total.percentiles(50, 99, 99.9);
   return [
     `Avg latency: ${total.meanLatencyMs.toFixed(4)} ms`,

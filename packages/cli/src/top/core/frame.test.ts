@@ -3,7 +3,7 @@ import { frameOf, type Snapshot } from './frame.ts';
 
 const snapshot = (at: number, ends: Record<string, number>, lags: Record<string, number>): Snapshot => ({
   at,
-  topics: Object.entries(ends).map(([name, end]) => ({ name, partitions: 1, unanswered: 0, end, bytes: end * 10 })),
+  topics: Object.entries(ends).map(([name, end]) => ({ name, partitions: 1, unavailable: 0, end, bytes: end * 10 })),
   groups: Object.entries(lags).map(([groupId, lag]) => ({ groupId, state: 'Stable', lag })),
 });
 
@@ -30,7 +30,7 @@ test('a recreated topic does not show negative throughput', () => {
 });
 
 test('a partition that becomes available again does not cause a throughput spike', () => {
-  const topics = [{ name: 'orders', partitions: 1, unanswered: 1, end: 0, bytes: 0 }];
+  const topics = [{ name: 'orders', partitions: 1, unavailable: 1, end: 0, bytes: 0 }];
   const frame = frameOf({ at: 0, topics, groups: [] }, snapshot(1000, { orders: 500 }, {}));
   expect(frame.topics).toMatchObject([{ recordsPerSecond: 0, bytesPerSecond: 0 }]);
 });

@@ -12,7 +12,7 @@ export interface TopicState {
   readonly name: string;
   readonly partitions: number;
   /** The number of partitions whose end offset could not be fetched. */
-  readonly unanswered: number;
+  readonly unavailable: number;
   /** The sum of the end offsets of the other partitions. */
   readonly end: number;
   /** The topic's size, counting one replica of each partition. */
@@ -52,7 +52,7 @@ export function frameOf(before: Snapshot, now: Snapshot): Frame {
       .map((topic) => {
         const seen = topicsThen.get(topic.name);
         // A partition that becomes available again adds its whole end offset to the sum, so skip this interval.
-        const then = seen === undefined || seen.unanswered > topic.unanswered ? topic : seen;
+        const then = seen === undefined || seen.unavailable > topic.unavailable ? topic : seen;
         const recordsPerSecond = grown(topic.end, then.end);
         return { ...topic, recordsPerSecond, bytesPerSecond: grown(topic.bytes, then.bytes) };
       })
