@@ -49,8 +49,8 @@ test('a second instance reports the running cluster, and SIGKILL leaves no broke
   await expect.poll(running.output, pollOptions).toContain(`1 broker ready. Bootstrap: localhost:${port}`);
   const second = dev();
   expect(await second.ended).toBe(1);
-  expect(second.output()).toContain('a cluster runs on');
-  expect(second.output()).toContain(`its bootstrap servers are localhost:${port}`);
+  expect(second.output()).toContain('a cluster is already running in');
+  expect(second.output()).toContain(`connect to localhost:${port}`);
   running.child.kill('SIGKILL');
   await expect.poll(isFree, pollOptions).toBe(true);
 });
@@ -58,7 +58,7 @@ test('a second instance reports the running cluster, and SIGKILL leaves no broke
 test('rejects data from a different number of brokers and suggests a command', async () => {
   const other = dev('--brokers', '3');
   expect(await other.ended).toBe(1);
-  expect(other.output()).toContain('has the data of a cluster of 1 broker, which 3 cannot serve');
+  expect(other.output()).toContain('contains a cluster of 1 broker, but --brokers is 3');
   expect(other.output()).toContain(`dev --data ${data}`);
 });
 
@@ -67,14 +67,14 @@ test('rejects a requested port that is in use and names the process that holds i
   await new Promise<void>((done) => void server.listen(port, '127.0.0.1', done));
   const request = dev('--port', String(port));
   expect(await request.ended).toBe(1);
-  expect(request.output()).toContain(`port ${port} is taken by`);
+  expect(request.output()).toContain(`port ${port} is in use by`);
   expect(request.output()).toContain(`(process ${process.pid})`);
   await new Promise((done) => void server.close(done));
 });
 
 test('exits silently with code 0 on SIGTERM', async () => {
   const running = dev('--port', String(port));
-  await expect.poll(running.output, pollOptions).toContain('Ctrl-C stops it cleanly.');
+  await expect.poll(running.output, pollOptions).toContain('Press Ctrl-C to stop the cluster.');
   const printed = running.output();
   running.child.kill('SIGTERM');
   expect(await running.ended).toBe(0);
@@ -90,7 +90,7 @@ test('reports a broker that exits during startup while the others keep running',
   );
   const running = dev('--data', broken, '--brokers', '3', '--port', String(port));
   try {
-    await expect.poll(running.output, pollOptions).toContain('Broker 2 has ended with code 1; its log is in');
+    await expect.poll(running.output, pollOptions).toContain('Broker 2 exited with code 1; see its log file in');
   } finally {
     running.child.kill('SIGTERM');
     await running.ended;

@@ -109,10 +109,10 @@ describe.skipIf(!hasKafka)('dump-log on files written by Apache Kafka', () => {
     bytes[position] = (bytes[position] ?? 0) ^ 1;
     writeFileSync(corrupted, bytes);
     expect((await summaries('--deep-iteration', '--files', corrupted))[0]?.problems).toEqual([
-      'the batch of offset 0 at byte 0: wrong checksum',
+      'checksum mismatch in the batch with offset 0 at byte 0',
     ]);
     bytes[position] = (bytes[position] ?? 0) ^ 1;
     writeFileSync(corrupted, bytes.subarray(0, -1));
-    expect((await summaries('--files', corrupted))[0]?.problems[0]).toMatch(/are no whole batch/);
+    expect((await summaries('--files', corrupted))[0]?.problems[0]).toMatch(/not a complete batch/);
   });
 });

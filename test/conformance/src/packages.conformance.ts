@@ -182,7 +182,7 @@ test('npx tidelog dev runs a cluster that stops when npx does', async () => {
   const ended = new Promise((done) => void npx.once('close', done));
   let output = '';
   npx.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
-  await expect.poll(() => output, { timeout: 60_000 }).toContain('Ctrl-C stops it cleanly.');
+  await expect.poll(() => output, { timeout: 60_000 }).toContain('Press Ctrl-C to stop the cluster.');
   const address = `localhost:${port}`;
   expect(run(command('tidelog'), 'topics', 'create', 'orders', '--bootstrap-server', address)).toContain('Created');
   npx.kill('SIGTERM');
