@@ -10,9 +10,9 @@ test('the quorum says who votes, and rejects to lose a voter that it does not ha
   expect([voters.some(({ nodeId }) => nodeId === leaderId), leaderEpoch > 0]).toEqual([true, true]);
   expect(voters.find(({ nodeId }) => nodeId === leaderId)?.logEndOffset).toBeGreaterThan(0);
   const stranger = { nodeId: 9, directoryId: voters[0]?.directoryId ?? '' };
-  await expect(admin.removeRaftVoter(stranger)).rejects.toThrow('Cannot take controller 9 out of the quorum');
+  await expect(admin.removeRaftVoter(stranger)).rejects.toThrow('Cannot remove controller 9 from the quorum');
   const listeners = [{ name: 'CONTROLLER', host: '127.0.0.1', port: 1 }];
-  await expect(admin.addRaftVoter({ ...stranger, listeners })).rejects.toThrow('Cannot make controller 9 a voter');
+  await expect(admin.addRaftVoter({ ...stranger, listeners })).rejects.toThrow('Cannot add controller 9 as a voter');
 });
 
 test('features are lowered and raised, all or none', async () => {

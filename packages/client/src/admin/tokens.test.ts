@@ -37,5 +37,5 @@ test('a job logs in with a token of its owner, which others may renew, until it 
   expect(await alice.admin.expireDelegationToken(hmac)).toBeNull();
   await expect.poll(work, patiently).toBe('SASL_AUTHENTICATION_FAILED');
   await expect(bob.admin.renewDelegationToken(hmac)).rejects.toMatchObject({ code: 'DELEGATION_TOKEN_NOT_FOUND' });
-  await expect(alice.admin.createDelegationToken({ owner: 'bob' })).rejects.toThrow('write it as User:alice');
+  await expect(alice.admin.createDelegationToken({ owner: 'bob' })).rejects.toThrow('for example User:alice');
 });
