@@ -79,7 +79,7 @@ function batchOf({ recordBytes, batchBytes }: (typeof shapes)[number]): Buffer {
   return buildBatch({ records: Array.from({ length: count }, () => ({ key: null, value, timestamp })) });
 }
 
-/** Returns the append throughput of the log in MiB/s. */
+/** Returns the append throughput of the log, in MiB/s. */
 async function throughLog(log: PartitionLog, batch: Buffer, iterations: number): Promise<number> {
   const copies = copiesOf(batch, iterations);
   const from = performance.now();

@@ -1,4 +1,5 @@
 /** Measures the resident memory of an idle broker with 100 partitions, five seconds after their creation. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, createTopics, firstAcknowledgedRecord } from '@tidelog/harness';
 import type { Benchmark } from '../support/benchmark.ts';
 import { prepareBroker, tidelog, type Product } from '../support/broker-process.ts';
@@ -39,6 +40,6 @@ async function idleMebibytes(product: Product): Promise<number> {
   } finally {
     connection.close();
   }
-  await new Promise((done) => void setTimeout(done, settleMs));
+  await sleep(settleMs);
   return residentBytes(broker.pid) / (1 << 20);
 }

@@ -2,6 +2,7 @@
  * Runs Apache Kafka's perf tools with the same options against Tidelog and Apache Kafka alternately. Reports records
  * per second, as counted by the tool, and broker CPU time per record. Skipped if Java or Kafka's jars are unavailable.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
 import { prepareBroker, tidelog } from '../support/broker-process.ts';
@@ -107,7 +108,7 @@ async function createTopic(broker: NodeProcess, name: string): Promise<void> {
   const connection = connectTo(broker.port);
   await createTopics(connection, [{ name, partitions: 1 }]);
   connection.close();
-  await new Promise((done) => void setTimeout(done, 300));
+  await sleep(300);
 }
 
 async function produce(broker: NodeProcess, topic: string, { workload, jars }: Setting): Promise<Sample> {

@@ -1,4 +1,5 @@
 /** Measures startup time, memory and open files of one broker with 10,000 partitions that hold one record each. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Chunks } from '@tidelog/core';
 import { connectTo, createTopics, firstAcknowledgedRecord, type NodeProcess } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
@@ -83,7 +84,7 @@ async function writeToAll(connection: Connection, topic: { name: string; partiti
     if (performance.now() > deadline) {
       throw new Error(`produce still fails for ${open.length} partitions: ${errorName(rejected[0]?.errorCode ?? 0)}`);
     }
-    if (open.length > 0) await new Promise((done) => void setTimeout(done, 100));
+    if (open.length > 0) await sleep(100);
   }
 }
 

@@ -2,6 +2,7 @@
  * Child process that opens connections at a fixed rate and authenticates each with SCRAM. The key is derived only once,
  * so that the server's cost dominates. Receives an `AuthenticationJob` and returns the success and failure counts.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { Connection } from '@tidelog/net';
 import { ApiVersions } from '@tidelog/protocol';
@@ -53,7 +54,7 @@ async function run({ port, username, password, perSecond, seconds }: Authenticat
       const one = authenticate().finally(() => inFlight.delete(one));
       inFlight.add(one);
     }
-    await new Promise((done) => void setTimeout(done, tickMs));
+    await sleep(tickMs);
   }
   await Promise.all(inFlight);
   return { count, failed };

@@ -1,5 +1,4 @@
 /** The interface shared by classic and KIP-848 group members, which `TestGroup` uses to detect a stable group. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@tidelog/net';
 
 export interface MemberOptions {

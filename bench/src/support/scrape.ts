@@ -1,4 +1,6 @@
 /** Scrapes a Tidelog broker and returns a metric's value, summed over all labels. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
 export async function scrape(httpPort: number, name: string): Promise<number> {
   const deadline = performance.now() + 10_000;
   for (;;) {
@@ -6,7 +8,7 @@ export async function scrape(httpPort: number, name: string): Promise<number> {
     const response = await fetch(`http://127.0.0.1:${httpPort}/metrics`).catch(() => undefined);
     if (response?.ok === true) return sumOf(await response.text(), name);
     if (performance.now() > deadline) throw new Error(`no metrics endpoint on port ${httpPort} after 10 seconds`);
-    await new Promise((done) => void setTimeout(done, 50));
+    await sleep(50);
   }
 }
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WireClient } from '@tidelog/harness';
-import { ErrorCode, Metadata } from '@tidelog/protocol';
+import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { createCluster, type TestCluster } from './index.ts';
 

@@ -2,7 +2,6 @@
  * Tests `tidelog storage format` and `tidelog quorum` with a dynamic quorum. The quorum starts with one controller,
  * grows to three, and then removes the first.
  */
-import { join } from 'node:path';
 import { clusterId, ProcessCluster, tidelogCommand } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from './support/run-program.ts';

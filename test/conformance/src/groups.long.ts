@@ -3,6 +3,7 @@
  * member is killed, then the group's coordinator, and every record must still be delivered at least once. Kafka's
  * kafka-consumer-groups tool verifies the lag.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { coordinatorPartition } from '@tidelog/core';
 import type { ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -70,7 +71,7 @@ describe('consumer groups', () => {
           `${missing.length} of ${count} records were not delivered, such as ${missing[0]}\n${recentLog}`,
         );
       }
-      await new Promise((done) => void setTimeout(done, 100));
+      await sleep(100);
     }
   };
 

@@ -1,4 +1,5 @@
 /** Tests @tidelog/client against Apache Kafka: SASL authentication, creating SCRAM users, and reauthentication. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, type SaslOptions } from '@tidelog/client';
 import { describe, expect, test } from 'vitest';
 import { hasKafka } from './support/java.ts';
@@ -48,7 +49,7 @@ describe.skipIf(!hasKafka)('Apache Kafka', () => {
     const until = Date.now() + 10_000;
     for (let sent = 0; Date.now() < until; sent++) {
       await Promise.all(producers.map((producer) => producer.send('auth', { value: String(sent) })));
-      await new Promise((done) => void setTimeout(done, 50));
+      await sleep(50);
     }
     await expect(
       open({ mechanism: 'SCRAM-SHA-512', username: 'alice', password: 'wrong' })

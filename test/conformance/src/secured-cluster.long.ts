@@ -149,18 +149,9 @@ describe.skipIf(!hasKafka || typeof kcat !== 'string')('a cluster secured as Kaf
 
   test('the broker logs when a client does not trust its certificate', async () => {
     const foreign = ['-X', 'security.protocol=SASL_SSL', '-X', 'sasl.mechanisms=PLAIN', '-X', 'sasl.username=alice'];
-    const listArgs = [
-      '-b',
-      cluster.nodes[0]?.bootstrap ?? '',
-      '-L',
-      '-m',
-      '5',
-      ...foreign,
-      '-X',
-      'sasl.password=alice-secret',
-    ];
+    const listArgs = ['-b', cluster.node(1).bootstrap, '-L', '-m', '5', ...foreign, '-X', 'sasl.password=alice-secret'];
     await expect(runProgram({ program: 'kcat', args: listArgs })).rejects.toThrow(/certificate verify failed/i);
-    expect(cluster.nodes[0]?.output()).toContain("the client does not trust this node's certificate");
+    expect(cluster.node(1).output()).toContain("the client does not trust this node's certificate");
   });
 
   async function writeByKcat(mechanism: Mechanism): Promise<void> {

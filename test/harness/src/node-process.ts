@@ -85,7 +85,7 @@ export class NodeProcess implements AsyncDisposable {
   /** Starts the process without waiting for it. `maxFiles` limits its open file descriptors. */
   spawn({ maxFiles }: { readonly maxFiles?: number } = {}): void {
     const limit = maxFiles === undefined ? [] : ['bash', '-c', `ulimit -n ${maxFiles}; exec "$0" "$@"`];
-    const [program = '', ...args] = [...limit, ...this.runtime.server, this.propertiesFile];
+    const [program, ...args] = [...limit, ...this.runtime.server, this.propertiesFile];
     const output = openSync(join(this.directory, 'output.log'), 'a');
     const env = { ...process.env, CLUSTER_ID: clusterId };
     this.#child = spawn(program, args, { stdio: ['ignore', output, output], cwd: this.directory, env });

@@ -61,7 +61,7 @@ export class AttackTarget {
     const summary = `${report.rounds} rounds, p50 ${report.p50Ms} ms, p99 ${report.p99Ms} ms, max ${report.maxMs} ms`;
     const iterationMs = longestIterationMs(this.node.output(), this.#servedAt);
     console.log(
-      `canary: ${summary}; peak memory grew by ${Math.round(growth)} MiB; longest event loop iteration ${iterationMs} ms`,
+      `canary: ${summary}; peak memory grew by ${Math.round(growth)} MiB; longest iteration ${iterationMs} ms`,
     );
     const lines = suspiciousLines(this.node.output()).filter((line) => !expectedErrors.test(line));
     const unexpected = unexpectedFiles(this.node);

@@ -4,6 +4,7 @@
  *
  *    node group-member.ts kafkajs|platformatic <bootstrap> <group> <topic> <session timeout in ms>
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer, MessagesStreamModes, stringDeserializers } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
 
@@ -51,7 +52,7 @@ async function runPlatformatic(): Promise<void> {
       for await (const message of stream) process.stdout.write(`${message.value}\n`);
     } catch (error) {
       process.stderr.write(`${String(error)}\n`);
-      await new Promise((resolve) => void setTimeout(resolve, 500));
+      await sleep(500);
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Continuously produces the numbers 0, 1, 2, ... round-robin to a topic's partitions until it is stopped. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, Producer } from '@tidelog/client';
 
 export interface SteadyWriterOptions {
@@ -45,7 +46,7 @@ export class SteadyWriter {
         numbers.map((number) => ({ value: textOf(number), partition: number % partitions })),
       );
       this.count += atOnce;
-      await new Promise((done) => void setTimeout(done, pauseMs));
+      await sleep(pauseMs);
     }
   }
 }
