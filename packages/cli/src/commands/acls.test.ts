@@ -3,7 +3,7 @@ import { translateKafkaTool } from '../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addAcls } from './acls.ts';
 
-test('ACLs are made, listed and taken out, by the options of kafka-acls too', async () => {
+test('ACLs can be created, listed and deleted, also with kafka-acls options', async () => {
   await using nodes = await FormattedNodes.create(1, {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:ANONYMOUS',
@@ -29,19 +29,19 @@ test('ACLs are made, listed and taken out, by the options of kafka-acls too', as
   await printed(...ofAlice, '--operation', 'Read');
   await expect.poll(() => printed('acls', 'list', '--principal', 'alice')).not.toMatch(/TOPIC +orders.+READ/);
   await printed(...translateKafkaTool(['kafka-acls', '--remove', '--group', 'billing', '--force']));
-  await expect.poll(() => printed('acls', 'list', '--group', 'billing')).toBe('There are none.');
+  await expect.poll(() => printed('acls', 'list', '--group', 'billing')).toBe('No ACLs found.');
   const ofBob = ['acls', 'delete', '--deny-principal', 'bob', '--topic', 'orders', '--resource-pattern-type'];
-  expect(await printed(...ofBob, 'any')).toContain('None matched');
+  expect(await printed(...ofBob, 'any')).toContain('No ACLs matched');
   expect(await printed(...ofBob, 'match')).toMatch(/TOPIC +ord +PREFIXED +User:bob +DENY +ALL/);
   expect(await printed(...ofAlice, '--operation', 'Describe', '--resource-pattern-type', 'any')).toContain('DESCRIBE');
-  await expect(printed('acls', 'delete')).rejects.toThrow('say which');
+  await expect(printed('acls', 'delete')).rejects.toThrow('specify a resource');
 });
 
 test.each(['--producer', '--consumer', '--idempotent', '--allow-host=10.0.0.1', '--deny-host=10.0.0.1'])(
-  'to delete with %s and no principal does not take all entries of the topic',
+  'delete with %s but no principal is rejected instead of deleting all ACLs of the topic',
   async (option) => {
     const nowhere = ['--bootstrap-server', '127.0.0.1:1', '--timeout', '1'];
     const deleted = runCommand(addAcls, 'acls', 'delete', '--topic', 'orders', option, ...nowhere);
-    await expect(deleted).rejects.toThrow('say whose');
+    await expect(deleted).rejects.toThrow('specify --allow-principal or --deny-principal');
   },
 );

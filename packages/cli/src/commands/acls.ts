@@ -1,4 +1,4 @@
-/** `tidelog acls`: what Kafka's kafka-acls does: shows, adds and removes access control lists. */
+/** `tidelog acls`: lists, creates and deletes access control lists, like kafka-acls. */
 import type { Acl, AclFilter, Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import {
@@ -17,12 +17,12 @@ interface ListFlags extends CommonFlags, ResourceFlags {
 }
 
 export function addAcls(program: Command): void {
-  const acls = program.command('acls').description('show, add and remove access control lists: who may do what');
-  withResources(acls.command('list').description('show who may do what'))
-    .option('--principal <type:name>', 'only what this one may do (repeatable)', collect, [])
+  const acls = program.command('acls').description('list, create and delete ACLs');
+  withResources(acls.command('list').description('list ACLs'))
+    .option('--principal <type:name>', 'list only the ACLs of this principal (repeatable)', collect, [])
     .addHelpText('after', '\nExample:\n  tidelog acls list --topic orders --resource-pattern-type match')
     .action((flags: ListFlags) => list(flags));
-  withGrants(withResources(acls.command('create').description('allow or deny something')))
+  withGrants(withResources(acls.command('create').description('create ACLs that allow or deny operations')))
     .addHelpText(
       'after',
       '\nExamples:\n  tidelog acls create --allow-principal User:alice --operation Read --topic orders' +
@@ -30,9 +30,9 @@ export function addAcls(program: Command): void {
     )
     .action((flags: CommonFlags & GrantFlags) => create(flags));
   withGrants(
-    withResources(acls.command('delete').description('take entries out; of a resource all, unless you say whose')),
+    withResources(acls.command('delete').description('delete ACLs; without a principal, all ACLs of the resource')),
   )
-    .option('--force', 'as always: nothing is asked back')
+    .option('--force', 'accepted for compatibility; the command never prompts')
     .addHelpText(
       'after',
       '\nExample:\n  tidelog acls delete --allow-principal User:alice --operation Read --topic orders',
@@ -42,29 +42,34 @@ export function addAcls(program: Command): void {
 
 function withResources(command: Command): Command {
   return withCommonOptions(command)
-    .option('--topic <name>', 'a topic; * is all (repeatable)', collect, [])
-    .option('--group <name>', 'a group (repeatable)', collect, [])
-    .option('--cluster', 'the cluster as a whole')
-    .option('--transactional-id <id>', 'a transactional id (repeatable)', collect, [])
-    .option('--delegation-token <id>', 'a delegation token (repeatable)', collect, [])
-    .option('--user-principal <type:name>', 'a user, for whom others make tokens (repeatable)', collect, [])
+    .option('--topic <name>', 'topic name, or * for all topics (repeatable)', collect, [])
+    .option('--group <name>', 'consumer group ID (repeatable)', collect, [])
+    .option('--cluster', 'the cluster resource')
+    .option('--transactional-id <id>', 'transactional ID (repeatable)', collect, [])
+    .option('--delegation-token <id>', 'delegation token ID (repeatable)', collect, [])
+    .option('--user-principal <type:name>', 'user resource, for delegation token operations (repeatable)', collect, [])
     .option(
       '--resource-pattern-type <type>',
-      'how the names are meant: literal, prefixed; to look and delete also match (all that apply) and any',
+      'literal or prefixed; list and delete also accept match (all ACLs that apply to the name) and any',
       'literal',
     );
 }
 
 function withGrants(command: Command): Command {
   return command
-    .option('--allow-principal <type:name>', 'whom it is allowed, such as User:alice; User:* is everybody', collect, [])
-    .option('--deny-principal <type:name>', 'whom it is denied, whatever else allows it', collect, [])
-    .option('--allow-host <address>', 'from where it is allowed; everywhere by default', collect, [])
-    .option('--deny-host <address>', 'from where it is denied; everywhere by default', collect, [])
-    .option('--operation <name>', 'Read, Write, Describe ...; All by default (repeatable)', collect, [])
-    .option('--producer', 'all that a producer needs for --topic')
-    .option('--consumer', 'all that a consumer needs for --topic and --group')
-    .option('--idempotent', 'with --producer: also for idempotent producers of before Kafka 2.8');
+    .option(
+      '--allow-principal <type:name>',
+      'principal to allow, such as User:alice, or User:* for all users',
+      collect,
+      [],
+    )
+    .option('--deny-principal <type:name>', 'principal to deny; takes precedence over allow rules', collect, [])
+    .option('--allow-host <address>', 'client address for --allow-principal (default: all hosts)', collect, [])
+    .option('--deny-host <address>', 'client address for --deny-principal (default: all hosts)', collect, [])
+    .option('--operation <name>', 'operation, such as Read, Write or Describe (repeatable; default: All)', collect, [])
+    .option('--producer', 'the operations that a producer needs on --topic')
+    .option('--consumer', 'the operations that a consumer needs on --topic and --group')
+    .option('--idempotent', 'with --producer, add IdempotentWrite (needed before Kafka 2.8)');
 }
 
 async function list(flags: ListFlags): Promise<void> {
@@ -75,7 +80,7 @@ async function list(flags: ListFlags): Promise<void> {
   const found = await withClient(flags, ({ admin }) =>
     Promise.all(filters.map((filter) => admin.describeAcls(filter))),
   );
-  print(flags, found.flat(), 'There are none.');
+  print(flags, found.flat(), 'No ACLs found.');
 }
 
 async function create(flags: CommonFlags & GrantFlags): Promise<void> {
@@ -85,24 +90,28 @@ async function create(flags: CommonFlags & GrantFlags): Promise<void> {
 }
 
 async function remove(flags: CommonFlags & GrantFlags): Promise<void> {
-  const isOfSomebody = flags.allowPrincipal.length + flags.denyPrincipal.length > 0;
+  const hasPrincipal = flags.allowPrincipal.length + flags.denyPrincipal.length > 0;
   const { operation, allowHost, denyHost, producer, consumer, idempotent } = flags;
-  const isOfSome = [...operation, ...allowHost, ...denyHost].length > 0 || producer || consumer || idempotent;
-  if (!isOfSomebody && isOfSome === true) {
-    throw new Error('say whose: --allow-principal or --deny-principal; with a resource alone all its entries go');
+  const hasNarrowingOptions =
+    [...operation, ...allowHost, ...denyHost].length > 0 || producer || consumer || idempotent;
+  if (!hasPrincipal && hasNarrowingOptions === true) {
+    throw new Error('specify --allow-principal or --deny-principal, or give only a resource to delete all of its ACLs');
   }
-  const filters: AclFilter[] = isOfSomebody ? grantFiltersOf(flags) : filtersOf(flags);
+  const filters: AclFilter[] = hasPrincipal ? grantFiltersOf(flags) : filtersOf(flags);
   if (filters.some((filter) => Object.keys(filter).length === 0)) {
-    throw new Error('say which: --topic, --group, --cluster or --transactional-id');
+    throw new Error('specify a resource: --topic, --group, --cluster or --transactional-id');
   }
-  const gone = await withClient(flags, async ({ admin }) => {
+  const removed = await withClient(flags, async ({ admin }) => {
     const deleted: Acl[] = [];
     for (const filter of filters) deleted.push(...(await admin.deleteAcls(filter)));
     return deleted;
   });
-  const isAboutAll = isOfSomebody && flags.operation.length === 0 && flags.producer !== true && flags.consumer !== true;
-  const hint = isAboutAll ? ' Without --operation, --producer or --consumer it is about entries for All.' : '';
-  print(flags, gone, `None matched: nothing was deleted.${hint}`);
+  const matchesOnlyAll =
+    hasPrincipal && flags.operation.length === 0 && flags.producer !== true && flags.consumer !== true;
+  const hint = matchesOnlyAll
+    ? ' Without --operation, --producer or --consumer, only ACLs for the All operation match.'
+    : '';
+  print(flags, removed, `No ACLs matched, so none were deleted.${hint}`);
 }
 
 function print(flags: CommonFlags, acls: readonly Acl[], none: string): void {
@@ -119,7 +128,7 @@ function print(flags: CommonFlags, acls: readonly Acl[], none: string): void {
       { title: 'PRINCIPAL', value: ({ principal }) => principal },
       { title: 'PERMISSION', value: ({ permission }) => permission },
       { title: 'OPERATION', value: ({ operation }) => operation },
-      { title: 'FROM', value: ({ host }) => host },
+      { title: 'HOST', value: ({ host }) => host },
     ],
   );
 }

@@ -1,6 +1,7 @@
 /**
- * `tidelog api-versions`: what Kafka's kafka-broker-api-versions does: which requests each broker serves. Health checks
- * ask by it whether a broker answers, from places that cannot reach what it tells clients: that is no failure.
+ * `tidelog api-versions`: lists the API versions that each broker supports, like kafka-broker-api-versions. Health
+ * checks run it from places where the advertised addresses may be unreachable, so an unreachable broker is not an
+ * error.
  */
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
 import { apiByKey, ApiVersions, errorName, type ResponseOf } from '@tidelog/protocol';
@@ -9,22 +10,22 @@ import { noRetry } from '../support/admin.ts';
 import { withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 
-type Served = ResponseOf<typeof ApiVersions>['apiKeys'];
+type SupportedApis = ResponseOf<typeof ApiVersions>['apiKeys'];
 
 interface BrokerVersions {
   readonly brokers: readonly string[];
-  readonly apis: Served;
+  readonly apis: SupportedApis;
 }
 
 export function addApiVersions(program: Command): void {
-  withCommonOptions(program.command('api-versions').description('show which requests the brokers serve')).action(
-    (flags: CommonFlags) => withClient(flags, (kafka) => show(kafka, flags)),
-  );
+  withCommonOptions(
+    program.command('api-versions').description('list the API versions that each broker supports'),
+  ).action((flags: CommonFlags) => withClient(flags, (kafka) => show(kafka, flags)));
 }
 
 async function show(kafka: Kafka, flags: CommonFlags): Promise<void> {
   const { brokers } = await kafka.admin.describeCluster(noRetry);
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     brokers.map(async ({ nodeId: brokerId, host, port }) => {
       const request = { clientSoftwareName: 'tidelog-cli', clientSoftwareVersion: '0.1.0' };
       const broker = `${brokerId} (${host}:${port})`;
@@ -34,11 +35,11 @@ async function show(kafka: Kafka, flags: CommonFlags): Promise<void> {
         return { broker, apis: apiKeys };
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error;
-        return { broker: `${broker}, which does not answer here`, apis: [] };
+        return { broker: `${broker} (unreachable)`, apis: [] };
       }
     }),
   );
-  const alike = Map.groupBy(answers, ({ apis }) => JSON.stringify(apis));
+  const alike = Map.groupBy(responses, ({ apis }) => JSON.stringify(apis));
   const shown = Array.from(alike.values(), (same): BrokerVersions => {
     return { brokers: same.map(({ broker }) => broker), apis: same[0]?.apis ?? [] };
   });
@@ -46,7 +47,7 @@ async function show(kafka: Kafka, flags: CommonFlags): Promise<void> {
   for (const { brokers: names, apis } of shown) {
     console.log(`Brokers ${names.join(', ')}`);
     printTable(apis, [
-      { title: 'API', value: ({ apiKey }) => apiByKey(apiKey)?.name ?? 'unknown here' },
+      { title: 'API', value: ({ apiKey }) => apiByKey(apiKey)?.name ?? 'unknown' },
       { title: 'KEY', value: ({ apiKey }) => apiKey, right: true },
       { title: 'VERSIONS', value: ({ minVersion, maxVersion }) => `${minVersion} to ${maxVersion}` },
     ]);

@@ -18,7 +18,7 @@ afterEach(() => {
   process.exitCode = undefined;
 });
 
-/** What a verb prints, as one text. */
+/** Runs a command and returns everything that it printed. */
 async function run(add: Parameters<typeof runCommand>[0], ...args: readonly string[]): Promise<string> {
   printed.mockClear();
   await runCommand(add, ...args);
@@ -33,7 +33,7 @@ async function startAll(nodes: FormattedNodes, count: number): Promise<void> {
   await Promise.all(Array.from({ length: count }, (_, i) => nodes.start(i + 1)));
 }
 
-test('a drained broker leads nothing, holds nothing and gets nothing, and every record is there', async () => {
+test('draining moves all replicas off a broker, cordons it and loses no records', async () => {
   await using nodes = await FormattedNodes.create(4);
   await startAll(nodes, 4);
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
@@ -47,9 +47,9 @@ test('a drained broker leads nothing, holds nothing and gets nothing, and every 
   expect(moves.length).toBeGreaterThan(0);
   for (const { from, to } of moves) expect([from.includes(2), to.includes(2), to.length]).toEqual([true, false, 3]);
 
-  const said = await run(addBrokers, 'brokers', 'drain', '2', '--throttle', '10000000', ...at);
-  expect(said).toContain('Broker 2 holds no partitions, and gets no new ones.');
-  expect(said).toContain('tidelog cluster unregister --id 2');
+  const output = await run(addBrokers, 'brokers', 'drain', '2', '--throttle', '10000000', ...at);
+  expect(output).toContain('Broker 2 has no replicas left and is cordoned, so it will not be assigned new ones.');
+  expect(output).toContain('tidelog cluster unregister --id 2');
   await run(addTopics, 'topics', 'create', 'later', ...create, ...at);
   const { cluster } = kafka;
   const placements = async (): Promise<unknown> => {
@@ -68,20 +68,20 @@ test('a drained broker leads nothing, holds nothing and gets nothing, and every 
   ).not.toContain('throttled');
 });
 
-test('where there is no other broker for a replica nothing is touched, and the reason is said', async () => {
+test('drain fails without changes if too few brokers remain or the broker is unknown', async () => {
   await using nodes = await FormattedNodes.create(2);
   await startAll(nodes, 2);
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
   await run(addTopics, 'topics', 'create', 'orders', '--replication-factor', '2', ...at);
   await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(
-    'nothing was moved: orders-0 has 2 replicas, and too few other brokers take some: add a broker',
+    'no partitions were reassigned: orders-0 has 2 replicas, and too few other brokers take some: add a broker',
   );
   await expect(run(addBrokers, 'brokers', 'drain', '7', ...at)).rejects.toThrow(
-    'there is no broker "7"; there are 1, 2',
+    'unknown broker "7". Registered brokers: 1, 2',
   );
 });
 
-/** One broker, and everybody may do everything to the cluster but this. */
+/** Starts one broker whose ACLs allow every cluster operation except `operation`. */
 async function startDenying(nodes: FormattedNodes, operation: 'ALTER' | 'ALTER_CONFIGS'): Promise<void> {
   nodes.configure(1, {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -97,15 +97,15 @@ async function startDenying(nodes: FormattedNodes, operation: 'ALTER' | 'ALTER_C
   await expect.poll(() => kafka.admin.describeAcls()).toHaveLength(2);
 }
 
-test('a broker that could not be cordoned is not said to get no new partitions', async () => {
+test('drain warns that a broker may get new replicas if cordoning fails', async () => {
   await using nodes = await FormattedNodes.create(1);
   await startDenying(nodes, 'ALTER_CONFIGS');
   vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  const said = await run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
-  expect(said).toContain('Broker 1 holds no partitions, but may get new ones');
+  const output = await run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
+  expect(output).toContain('Broker 1 has no replicas left, but may be assigned new ones');
 });
 
-test('an unregistration that fails says that it has lifted the cordon', async () => {
+test('a failed unregister reports that the broker is no longer cordoned', async () => {
   await using nodes = await FormattedNodes.create(1);
   await startDenying(nodes, 'ALTER');
   const done = run(addCluster, 'cluster', 'unregister', '--id', '1', '--bootstrap-server', nodes.brokerAddress(1));

@@ -1,4 +1,4 @@
-/** `tidelog brokers`: shows the brokers, and empties those that are to go. */
+/** `tidelog brokers`: lists brokers, and drains them before they are decommissioned. */
 import { partitionName, type Kafka } from '@tidelog/client';
 import { counted } from '@tidelog/core';
 import { homelessReason, lookAt, planDrain, type DrainPlan, type Look } from '@tidelog/operations';
@@ -14,26 +14,25 @@ import { describeCluster, showBrokers } from './cluster.ts';
 interface DrainFlags extends CommonFlags {
   readonly dryRun?: boolean;
   readonly throttle?: string;
-  readonly patience: string;
+  readonly stallTimeout: string;
 }
 
 const examples = `
 Examples:
-  tidelog brokers drain 3 --dry-run                what would move where
-  tidelog brokers drain 3 --throttle 50000000      copies take 50 MB/s of each broker at most
-Broken off, the moves that have begun go on; the same command goes on with the rest.`;
+  tidelog brokers drain 3 --dry-run                show the planned reassignments
+  tidelog brokers drain 3 --throttle 50000000      throttle replication to 50 MB/s per broker
+
+If the command is interrupted, reassignments in progress continue. Run it again to resume the drain.`;
 
 export function addBrokers(program: Command): void {
-  const brokers = program.command('brokers').description('show the brokers of the cluster, take one out of it');
-  withCommonOptions(brokers.command('list').description('show every broker, fenced ones too')).action(
+  const brokers = program.command('brokers').description('list brokers and drain them for decommissioning');
+  withCommonOptions(brokers.command('list').description('list all registered brokers, including fenced ones')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => showBrokers(kafka, flags)),
   );
-  withCommonOptions(
-    brokers.command('drain <id...>').description('move leaderships and then replicas to the other brokers'),
-  )
-    .option('--dry-run', 'only show what would move')
-    .option('--throttle <bytes>', 'how much a broker may copy in a second', wholeNumber)
-    .option('--patience <s>', 'give up when nothing has moved for so long', wholeNumber, '300')
+  withCommonOptions(brokers.command('drain <id...>').description('move all leadership and replicas to other brokers'))
+    .option('--dry-run', 'print the planned reassignments without executing them')
+    .option('--throttle <bytes>', 'replication throttle per broker, in bytes per second', wholeNumber)
+    .option('--stall-timeout <seconds>', 'abort if there is no progress for this long', wholeNumber, '300')
     .addHelpText('after', examples)
     .action((ids: string[], flags: DrainFlags) => withClient(flags, (kafka) => drain(kafka, ids, flags)));
 }
@@ -43,20 +42,20 @@ async function drain(kafka: Kafka, texts: readonly string[], flags: DrainFlags):
   const look = await lookAt(kafka);
   const plan = planDrain({ ...look, drained, redirect: true });
   const [homeless] = plan.homeless;
-  if (homeless !== undefined) throw new Error(`nothing was moved: ${homelessReason(homeless)}`);
+  if (homeless !== undefined) throw new Error(`no partitions were reassigned: ${homelessReason(homeless)}`);
   if (flags.dryRun === true) return showPlan(plan, look, flags);
-  // So that nothing comes in while the rest goes out. Not every cluster knows how.
+  // Cordon first, so that no new replicas arrive during the drain. Not every cluster supports cordoning.
   const isCordoned = await cordonBrokers(kafka.admin, drained, true).then(
     () => true,
     (error: unknown) => {
-      console.error(`New partitions may still come to what is drained: ${String(error)}`);
+      console.error(`Warning: cordoning failed, so the drained brokers may be assigned new replicas: ${String(error)}`);
       return false;
     },
   );
   const outcome = await run(kafka, drained, flags);
   const next = outcome.left === 0 ? await nextSteps(kafka, drained, { isCordoned }) : [];
   if (flags.json === true) printJson({ brokers: [...drained], ...outcome, next });
-  else for (const line of outcome.left === 0 ? next : remains(outcome)) console.log(line);
+  else for (const line of outcome.left === 0 ? next : unfinishedSummary(outcome)) console.log(line);
   if (outcome.left > 0) process.exitCode = 1;
 }
 
@@ -67,7 +66,9 @@ async function knownBrokers(kafka: Kafka, texts: readonly string[]): Promise<Set
     .map((text) => {
       const broker = brokers.find(({ nodeId }) => String(nodeId) === text.trim());
       if (broker !== undefined) return broker.nodeId;
-      throw new Error(`there is no broker "${text}"; there are ${brokers.map(({ nodeId }) => nodeId).join(', ')}`);
+      throw new Error(
+        `unknown broker "${text}". Registered brokers: ${brokers.map(({ nodeId }) => nodeId).join(', ')}`,
+      );
     });
   return new Set(ids);
 }
@@ -76,28 +77,29 @@ async function run(kafka: Kafka, drained: ReadonlySet<number>, flags: DrainFlags
   const status = new StatusLine();
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
-  let told = '';
+  let lastReasons = '';
   const outcome = await new BrokerDrain(kafka, {
     drained,
     throttle: flags.throttle === undefined ? undefined : Number(flags.throttle),
-    patienceMs: Number(flags.patience) * 1000,
+    patienceMs: Number(flags.stallTimeout) * 1000,
     signal: stopping.signal,
     onProgress: (line) => status.show(line),
     onStuck: (reasons) => {
-      // The seconds go on; what is said again says nothing new.
+      // Ignore the elapsed seconds when comparing, so that unchanged reasons are printed only once.
       const text = reasons.join('\n').replaceAll(/\d+ s:/g, '');
-      if (text !== told && reasons.length > 0) status.printAbove(`Nothing moves:\n  ${reasons.join('\n  ')}`);
-      told = text;
+      if (text !== lastReasons && reasons.length > 0) status.printAbove(`No progress:\n  ${reasons.join('\n  ')}`);
+      lastReasons = text;
     },
   }).run();
   status.clear();
   return outcome;
 }
 
-function remains({ moved, left, reasons }: DrainOutcome): string[] {
-  const what = `${counted(left, 'partition')} still to move, ${moved} moved.`;
-  const why = reasons.length === 0 ? [] : ['Given up, as nothing moves:', ...reasons.map((reason) => `  ${reason}`)];
-  return [...why, what, 'Moves that have begun go on. Run the same command again to go on with the rest.'];
+function unfinishedSummary({ moved, left, reasons }: DrainOutcome): string[] {
+  const what = `${counted(left, 'partition')} remaining, ${moved} reassigned.`;
+  const why =
+    reasons.length === 0 ? [] : ['Aborted because there was no progress:', ...reasons.map((reason) => `  ${reason}`)];
+  return [...why, what, 'Reassignments in progress will continue. Run the same command again to resume the drain.'];
 }
 
 function showPlan({ handOvers, moves, underWay }: DrainPlan, look: Look, flags: CommonFlags): void {
@@ -107,48 +109,50 @@ function showPlan({ handOvers, moves, underWay }: DrainPlan, look: Look, flags: 
     return { topic, partition, from: before.get(partitionName(move)) ?? [], to, bytes: look.sizeOf(move) };
   });
   if (flags.json === true) return printJson({ leaderships: handOvers.length, underWay: underWay.length, moves: rows });
-  if (rows.length === 0) return console.log(`Nothing to move; ${counted(underWay.length, 'move')} under way.`);
+  if (rows.length === 0)
+    return console.log(`Nothing to reassign; ${counted(underWay.length, 'reassignment')} in progress.`);
   printTable(rows, [
     { title: 'PARTITION', value: partitionName },
     { title: 'REPLICAS', value: ({ from }) => from.join(',') },
-    { title: 'THEN', value: ({ to }) => to.join(',') },
+    { title: 'NEW REPLICAS', value: ({ to }) => to.join(',') },
     { title: 'SIZE', value: ({ bytes }) => bytesText(bytes), right: true },
   ]);
   const bytes = bytesText(rows.reduce((total, row) => total + row.bytes, 0));
   console.log(
-    `\n${counted(rows.length, 'partition')} would move, ${bytes}; ${counted(handOvers.length, 'leadership')} first.`,
+    `\nWould reassign ${counted(rows.length, 'partition')} (${bytes}), after ` +
+      `${counted(handOvers.length, 'leader change')}.`,
   );
 }
 
-/** What is left to a person. */
+/** Returns the instructions for finishing the decommissioning. */
 async function nextSteps(
   kafka: Kafka,
   drained: ReadonlySet<number>,
   { isCordoned }: { readonly isCordoned: boolean },
 ): Promise<string[]> {
-  const { voters, areFixed } = await quorumOf(kafka);
+  const { voters, isStatic } = await quorumOf(kafka);
   return Array.from(drained).flatMap((id) => {
     const directoryId = voters.get(id);
     const remove = `tidelog quorum remove-controller --controller-id ${id} --controller-directory-id ${directoryId}`;
-    const isFixed = areFixed && directoryId !== undefined;
+    const isStaticVoter = isStatic && directoryId !== undefined;
     return [
       isCordoned
-        ? `Broker ${id} holds no partitions, and gets no new ones.`
-        : `Broker ${id} holds no partitions, but may get new ones until it stops: ${cordonedKey} could not be set.`,
-      ...(isFixed ? ['It is a controller by controller.quorum.voters: without it the quorum has a member less.'] : []),
-      'Stop it, then:',
-      ...(directoryId === undefined || areFixed ? [] : [`  ${remove}`]),
+        ? `Broker ${id} has no replicas left and is cordoned, so it will not be assigned new ones.`
+        : `Broker ${id} has no replicas left, but may be assigned new ones because setting ${cordonedKey} failed.`,
+      ...(isStaticVoter ? ['It is listed in controller.quorum.voters, so stopping it takes one voter offline.'] : []),
+      'To decommission it, stop it and run:',
+      ...(directoryId === undefined || isStatic ? [] : [`  ${remove}`]),
       `  tidelog cluster unregister --id ${id}`,
-      `If it is to stay: tidelog configs alter --broker ${id} --delete-config ${cordonedKey}`,
+      `To keep it instead, run: tidelog configs alter --broker ${id} --delete-config ${cordonedKey}`,
     ];
   });
 }
 
 interface Quorum {
-  /** The directories of the voters by node. */
+  /** The directory ID of each voter, by node ID. */
   readonly voters: ReadonlyMap<number, string>;
-  /** They are those of controller.quorum.voters, until kraft.version is 1. */
-  readonly areFixed: boolean;
+  /** True for a static quorum (kraft.version 0), whose voters are set by controller.quorum.voters. */
+  readonly isStatic: boolean;
 }
 
 async function quorumOf({ admin }: Kafka): Promise<Quorum> {
@@ -156,6 +160,6 @@ async function quorumOf({ admin }: Kafka): Promise<Quorum> {
   const features = await admin.describeFeatures();
   return {
     voters: new Map(voters.map(({ nodeId, directoryId }) => [nodeId, directoryId])),
-    areFixed: (features['kraft.version']?.level ?? 0) === 0,
+    isStatic: (features['kraft.version']?.level ?? 0) === 0,
   };
 }

@@ -1,4 +1,4 @@
-/** `tidelog cluster`: what the cluster is made of. */
+/** `tidelog cluster`: prints the cluster ID and brokers, and unregisters brokers, like kafka-cluster. */
 import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import { cordonBrokers } from '../drain/cordon.ts';
@@ -7,19 +7,19 @@ import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '..
 import { printDone, printJson, printTable } from '../support/output.ts';
 
 export function addCluster(program: Command): void {
-  const cluster = program.command('cluster').description('tell about the cluster, remove a broker from it');
-  withCommonOptions(cluster.command('id').description('print the id of the cluster')).action((flags: CommonFlags) =>
+  const cluster = program.command('cluster').description('describe the cluster and unregister brokers');
+  withCommonOptions(cluster.command('id').description('print the cluster ID')).action((flags: CommonFlags) =>
     withClient(flags, async (kafka) => {
       const { clusterId } = await describeCluster(kafka);
       if (flags.json === true) printJson({ clusterId });
       else console.log(clusterId);
     }),
   );
-  withCommonOptions(cluster.command('describe').description('show the brokers')).action((flags: CommonFlags) =>
-    withClient(flags, (kafka) => showBrokers(kafka, flags)),
+  withCommonOptions(cluster.command('describe').description('print the cluster ID and list the brokers')).action(
+    (flags: CommonFlags) => withClient(flags, (kafka) => showBrokers(kafka, flags)),
   );
-  withCommonOptions(cluster.command('unregister').description('forget a broker that is gone for good'))
-    .requiredOption('--id <broker>', 'its node.id', wholeNumber)
+  withCommonOptions(cluster.command('unregister').description('unregister a broker that has been permanently removed'))
+    .requiredOption('--id <broker>', 'node ID of the broker', wholeNumber)
     .action((flags: CommonFlags & { id: string }) => withClient(flags, (kafka) => unregister(kafka, flags)));
 }
 
@@ -42,13 +42,13 @@ export async function showBrokers(kafka: Kafka, flags: CommonFlags): Promise<voi
 
 async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Promise<void> {
   const brokerId = Number(flags.id);
-  // Of a broker that was drained. Another one with this id is to get replicas.
-  // It comes first because only a registered broker can be configured.
+  // Remove the cordon left by a drain, so that a future broker with this ID can get replicas. This must happen first,
+  // because only a registered broker can be configured.
   await cordonBrokers(kafka.admin, [brokerId], false);
   await kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;
-    const lifted = `If broker ${brokerId} was drained, it is no longer cordoned and may get replicas when it runs.`;
-    const todo = `Unregister it again, or: tidelog brokers drain ${brokerId}`;
+    const lifted = `If broker ${brokerId} was drained, it is no longer cordoned and may be assigned replicas.`;
+    const todo = `Retry the command, or cordon the broker again with: tidelog brokers drain ${brokerId}`;
     throw new Error(`${error.message}\n  ${lifted}\n  ${todo}`, { cause: error });
   });
   printDone(`Broker ${brokerId} is no longer registered.`, flags);

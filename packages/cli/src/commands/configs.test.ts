@@ -5,7 +5,7 @@ import { runCommand } from '../testing/formatted-nodes.ts';
 import { addConfigs } from './configs.ts';
 import { addTopics } from './topics.ts';
 
-test('a topic is named as in all other commands, and one that is not there is told as such', async () => {
+test('configs accepts a topic as a positional argument, and an unknown topic is reported', async () => {
   await using cluster = await createCluster();
   await using kafka = new Kafka({ brokers: cluster.bootstrapBrokers });
   await kafka.admin.createTopics({ orders: {} });
@@ -15,14 +15,14 @@ test('a topic is named as in all other commands, and one that is not there is to
   await runCommand(addConfigs, 'configs', 'describe', 'orders', '--json', ...at);
   expect(log.mock.lastCall?.[0]).toContain('"retention.ms"');
   const misspelt = runCommand(addTopics, 'topics', 'describe', 'ordres', ...at);
-  await expect(misspelt).rejects.toThrow('there is no topic ordres; "tidelog topics list" names all');
+  await expect(misspelt).rejects.toThrow('topic ordres does not exist; run "tidelog topics list"');
 });
 
 test.each([
-  [['--broker', ''], 'the name is empty'],
-  [['--entity-type', 'brokers', '--entity-name', ''], 'the name is empty'],
-  [['--entity-type', 'brokers', '--entity-name', '1', '--entity-default'], 'say one'],
-])('what names one broker does not change all of them: %j', async (entity, message) => {
+  [['--broker', ''], 'the entity name is empty'],
+  [['--entity-type', 'brokers', '--entity-name', ''], 'the entity name is empty'],
+  [['--entity-type', 'brokers', '--entity-name', '1', '--entity-default'], 'specify only one'],
+])('an empty or ambiguous broker name does not alter the cluster-wide default: %j', async (entity, message) => {
   await using cluster = await createCluster();
   const change = ['--add-config', 'log.retention.ms=1', '--bootstrap-server', cluster.bootstrap];
   await expect(runCommand(addConfigs, 'configs', 'alter', ...entity, ...change)).rejects.toThrow(message);

@@ -1,4 +1,4 @@
-/** `tidelog configs`: what Kafka's kafka-configs does for topics, brokers, groups and client-metrics subscriptions. */
+/** `tidelog configs`: the equivalent of kafka-configs for topics, brokers, groups and client metrics subscriptions. */
 import type { ConfigResource, ConfigSource, Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import { noRetry } from '../support/admin.ts';
@@ -38,7 +38,7 @@ const sources: Readonly<Record<ConfigSource, string>> = {
   UNKNOWN: '',
   DYNAMIC_TOPIC_CONFIG: 'topic',
   DYNAMIC_BROKER_CONFIG: 'broker',
-  DYNAMIC_DEFAULT_BROKER_CONFIG: 'all brokers',
+  DYNAMIC_DEFAULT_BROKER_CONFIG: 'cluster default',
   STATIC_BROKER_CONFIG: 'server.properties',
   DEFAULT_CONFIG: 'default',
   DYNAMIC_BROKER_LOGGER_CONFIG: 'logger',
@@ -49,17 +49,17 @@ const sources: Readonly<Record<ConfigSource, string>> = {
 export function addConfigs(program: Command): void {
   const configs = program
     .command('configs')
-    .description('show and change the configuration of topics, brokers and groups');
-  withEntity(configs.command('describe').description('show configuration; only what was set unless --all'))
-    .option('--all', 'also what is at its default')
+    .description('describe and alter the configuration of topics, brokers and groups');
+  withEntity(configs.command('describe').description('show configuration overrides, or all settings with --all'))
+    .option('--all', 'include settings that have their default value')
     .addHelpText('after', '\nExample:\n  tidelog configs describe orders --all')
     .action((name: string | undefined, flags: EntityFlags & { all?: boolean }) => {
       const named = withTopicOf(name, flags);
       return withClient(flags, (kafka) => describe(kafka, named));
     });
-  withEntity(configs.command('alter').description('set or remove configuration'))
-    .option('--add-config <key=value,...>', 'set keys (repeatable)', collect, [])
-    .option('--delete-config <key,...>', 'remove keys, so that their defaults count (repeatable)', collect, [])
+  withEntity(configs.command('alter').description('set or delete configuration overrides'))
+    .option('--add-config <key=value,...>', 'settings to add or update (repeatable)', collect, [])
+    .option('--delete-config <key,...>', 'settings to reset to their defaults (repeatable)', collect, [])
     .addHelpText(
       'after',
       '\nExample:\n  tidelog configs alter orders --add-config retention.ms=3600000,cleanup.policy=delete',
@@ -76,14 +76,14 @@ function withTopicOf<Flags extends EntityFlags>(name: string | undefined, flags:
 
 function withEntity(command: Command): Command {
   return withCommonOptions(command)
-    .argument('[topic]', 'of this topic')
-    .option('--topic <name>', 'the same')
-    .option('--broker <id>', 'of this broker')
-    .option('--broker-logger <id>', 'how much this broker logs')
-    .option('--group <name>', 'of this group')
-    .option('--entity-type <type>', `the long way to say it: ${Object.keys(resourcesByType).join(', ')}`)
-    .option('--entity-name <name>', "the topic's or group's name, the broker's id")
-    .option('--entity-default', 'the default of all brokers');
+    .argument('[topic]', 'topic name')
+    .option('--topic <name>', 'topic name (alternative to the argument)')
+    .option('--broker <id>', 'broker ID')
+    .option('--broker-logger <id>', 'broker ID, for its log levels')
+    .option('--group <name>', 'group ID')
+    .option('--entity-type <type>', `entity type, as in kafka-configs: ${Object.keys(resourcesByType).join(', ')}`)
+    .option('--entity-name <name>', 'entity name or broker ID, with --entity-type')
+    .option('--entity-default', 'the cluster-wide default, with --entity-type brokers');
 }
 
 function resourceOf(flags: EntityFlags): ConfigResource {
@@ -95,17 +95,20 @@ function resourceOf(flags: EntityFlags): ConfigResource {
     groups: group,
   }).filter(([, name]) => name !== undefined);
   const names = [...short.map(([, name]) => name), ...(entityName === undefined ? [] : [entityName])];
-  if (names.includes('')) throw new Error('the name is empty; for all brokers say --entity-default');
-  if (names.length + Number(entityDefault === true) > 1) throw new Error('say one: a name, or --entity-default');
+  if (names.includes(''))
+    throw new Error('the entity name is empty; use --entity-default for the cluster-wide default');
+  if (names.length + Number(entityDefault === true) > 1)
+    throw new Error('specify only one entity name, or --entity-default');
   const long = entityType === undefined ? [] : [[entityType, entityDefault === true ? '' : entityName] as const];
   const [named, ...others] = [...short, ...long];
-  if (named === undefined || others.length > 0) throw new Error('say one: a topic, --broker, --group or --entity-type');
+  if (named === undefined || others.length > 0)
+    throw new Error('specify exactly one of a topic, --broker, --group or --entity-type');
   const [type, resourceName] = named;
   const toResource = resourcesByType[type];
   if (toResource === undefined) {
-    throw new Error(`--entity-type is one of ${Object.keys(resourcesByType).join(', ')}, not "${type}"`);
+    throw new Error(`invalid --entity-type "${type}": expected one of ${Object.keys(resourcesByType).join(', ')}`);
   }
-  if (resourceName === undefined) throw new Error('--entity-name says which one (or --entity-default: all brokers)');
+  if (resourceName === undefined) throw new Error('--entity-type requires --entity-name or --entity-default');
   return toResource(resourceName);
 }
 
@@ -118,12 +121,12 @@ async function describe(kafka: Kafka, flags: EntityFlags & { all?: boolean }): P
     .map(([name, entry]) => ({ name, ...entry }))
     .filter(({ source }) => flags.all === true || !isDefault(source));
   if (flags.json === true) return printJson(shown);
-  if (shown.length === 0) return console.log('Nothing was set; --all shows the defaults.');
+  if (shown.length === 0) return console.log('No overrides are set. Use --all to include the defaults.');
   printTable(shown, [
     { title: 'KEY', value: ({ name }) => name },
     { title: 'VALUE', value: ({ value, isSensitive }) => (isSensitive ? '(hidden)' : (value ?? 'null')) },
-    { title: 'FROM', value: ({ source }) => sources[source] },
-    { title: 'MEANING', value: ({ documentation }) => documentation ?? '' },
+    { title: 'SOURCE', value: ({ source }) => sources[source] },
+    { title: 'DESCRIPTION', value: ({ documentation }) => documentation ?? '' },
   ]);
 }
 
@@ -137,9 +140,9 @@ async function alter({ admin }: Kafka, flags: AlterFlags): Promise<void> {
     ...keyValues(flags.addConfig, '--add-config').map(({ name, value }) => [name, value] as const),
     ...flags.deleteConfig.flatMap((names) => names.split(',')).map((name) => [name, null] as const),
   ];
-  if (changes.length === 0) throw new Error('nothing to change: give --add-config or --delete-config');
+  if (changes.length === 0) throw new Error('nothing to change: specify --add-config or --delete-config');
   await admin.alterConfig(resourceOf(flags), uniqueKeys(changes), { viaAnyBroker: true, ...noRetry });
-  printDone('Changed.', flags);
+  printDone('Configuration updated.', flags);
 }
 
 function uniqueKeys<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {

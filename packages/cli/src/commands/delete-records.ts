@@ -1,4 +1,4 @@
-/** `tidelog delete-records`: what Kafka's kafka-delete-records does: takes the oldest records of partitions away. */
+/** `tidelog delete-records`: deletes the records before a given offset, like kafka-delete-records. */
 import { nestPartitions, partitionName, settle, type Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import { partitionsOf } from '../groups/topic-specs.ts';
@@ -13,18 +13,18 @@ interface DeleteFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog delete-records orders:0 --before 1000     partition 0 begins at offset 1000 then
-  tidelog delete-records orders --before end        all there is
+  tidelog delete-records orders:0 --before 1000     delete offsets 0 to 999 of partition 0
+  tidelog delete-records orders --before end        delete all records of the topic
   tidelog delete-records --offset-json-file file    {"partitions":[{"topic":"orders","partition":0,"offset":1000}]}`;
 
 export function addDeleteRecords(program: Command): void {
   const command = program
     .command('delete-records')
-    .description('delete the oldest records of partitions, for good')
-    .argument('[topics...]', 'orders, or orders:0,1 for some partitions');
+    .description('permanently delete the records before an offset')
+    .argument('[topics...]', 'topics or partitions, such as orders or orders:0,1');
   withCommonOptions(command)
-    .option('--before <offset>', 'what is to be the first offset, or "end" to delete all')
-    .option('--offset-json-file <file>', "an offset for each partition, as Kafka's tool takes them (-1 is the end)")
+    .option('--before <offset>', 'new log start offset, or "end" to delete all records')
+    .option('--offset-json-file <file>', 'kafka-delete-records file with an offset per partition (-1 deletes all)')
     .addHelpText('after', examples)
     .action(remove);
 }
@@ -32,7 +32,7 @@ export function addDeleteRecords(program: Command): void {
 async function remove(topics: readonly string[], flags: DeleteFlags): Promise<void> {
   const { before, offsetJsonFile: file } = flags;
   if (topics.length > 0 !== (before !== undefined) || (before === undefined) !== (file !== undefined)) {
-    throw new Error('say topics and --before <offset>, or --offset-json-file <file>');
+    throw new Error('specify either topics with --before <offset>, or --offset-json-file <file>');
   }
   await withClient(flags, async (kafka) => {
     const entries =
@@ -48,7 +48,7 @@ async function remove(topics: readonly string[], flags: DeleteFlags): Promise<vo
       return { topic, partition, begins: results[topic]?.[partition] ?? null, error };
     });
     if (flags.json === true) printJson(rows);
-    else for (const row of rows) console.log(row.error ?? `${partitionName(row)} begins at offset ${row.begins} now.`);
+    else for (const row of rows) console.log(row.error ?? `${partitionName(row)} now starts at offset ${row.begins}.`);
     if (rows.some(({ error }) => error !== null)) process.exitCode = 1;
   });
 }
@@ -56,5 +56,5 @@ async function remove(topics: readonly string[], flags: DeleteFlags): Promise<vo
 function offsetOf(text: string): number {
   if (text === 'end') return -1;
   if (/^\d+$/.test(text)) return Number(text);
-  throw new Error(`--before takes an offset, or "end"; not "${text}"`);
+  throw new Error(`invalid --before "${text}": expected an offset or "end"`);
 }

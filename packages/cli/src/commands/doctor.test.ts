@@ -23,14 +23,14 @@ async function findings(addresses: string, ...more: readonly string[]): Promise<
   return log.mock.calls.map(([line]) => String(line)).join('\n');
 }
 
-test('it follows what brokers advertise, and says what is there instead of them', async () => {
+test('doctor identifies healthy brokers, controller ports, HTTP servers and dead addresses', async () => {
   await using nodes = await FormattedNodes.create(1, {
     'offsets.topic.replication.factor': '1',
     'transaction.state.log.replication.factor': '1',
   });
   await nodes.format(1, '--standalone');
   await nodes.start(1);
-  expect(await findings(nodes.brokerAddress(1))).toMatch(/All is well with cluster \S+: 1 broker, 0 partitions/);
+  expect(await findings(nodes.brokerAddress(1))).toMatch(/No problems found in cluster \S+: 1 broker, 0 partitions/);
   expect(process.exitCode).toBe(undefined);
   expect(await findings(nodes.controllerAddress(1))).toContain('is the port of a controller, which clients do not use');
   expect(process.exitCode).toBe(1);
@@ -45,7 +45,7 @@ test('it follows what brokers advertise, and says what is there instead of them'
   mute.close();
 });
 
-test('a broker that advertises an address at which nobody answers', async () => {
+test('doctor reports an advertised address that does not resolve', async () => {
   await using nodes = await FormattedNodes.create(1);
   nodes.configure(1, { 'advertised.listeners': 'PLAINTEXT://nowhere.invalid:9092' });
   await nodes.format(1, '--standalone');
@@ -55,7 +55,7 @@ test('a broker that advertises an address at which nobody answers', async () => 
   expect(found).toContain('Set advertised.listeners of broker 1');
 });
 
-test('a cluster that asks who connects, and then knows the user or does not', async () => {
+test('doctor reports missing and invalid SASL credentials, and accepts valid ones', async () => {
   const jaas = (password: string): string =>
     `org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="${password}";`;
   await using nodes = await FormattedNodes.create(1, {
@@ -77,6 +77,6 @@ test('a cluster that asks who connects, and then knows the user or does not', as
     writeFileSync(file, [...lines, `sasl.jaas.config=${jaas(password)}`].join('\n'));
     return await findings(nodes.brokerAddress(1), '--command-config', file);
   };
-  expect(await as('hush')).toContain('All is well');
+  expect(await as('hush')).toContain('No problems found');
   expect(await as('wrong')).toContain('rejects this login');
 });

@@ -1,4 +1,6 @@
-/** `tidelog doctor`: why clients cannot use a cluster, and what to change. Exits with 1 when something is wrong. */
+/**
+ * `tidelog doctor`: diagnoses why clients cannot use a cluster and suggests fixes. Exits with 1 if it finds an error.
+ */
 import { counted } from '@tidelog/core';
 import { addressText, diagnose, type Answer, type Examination, type Diagnosis } from '@tidelog/operations';
 import type { Command } from 'commander';
@@ -7,14 +9,14 @@ import { withCommonOptions, type CommonFlags } from '../support/common-options.t
 import { printJson, printTable } from '../support/output.ts';
 
 const examples = `
-It connects as a client does: to the bootstrap servers, and from there to every address that the brokers tell clients
-to use. Run it where the client runs that does not work.
+The command connects like a client: first to the bootstrap servers, then to every address that the brokers advertise.
+Run it on the machine or in the container where the failing client runs.
 
 Example:
   tidelog doctor --bootstrap-server kafka:9092`;
 
 export function addDoctor(program: Command): void {
-  withCommonOptions(program.command('doctor').description('find out why clients cannot use the cluster'))
+  withCommonOptions(program.command('doctor').description('diagnose connectivity and cluster health problems'))
     .addHelpText('after', examples)
     .action(async (flags: CommonFlags) => {
       const examination = await examine(flags);
@@ -27,35 +29,35 @@ export function addDoctor(program: Command): void {
 
 function print({ bootstrap, brokers, clusterId, partitions }: Examination, findings: readonly Diagnosis[]): void {
   const rows = [
-    ...bootstrap.map(({ address, answer }) => ({ who: 'bootstrap', address, state: stateOf(answer) })),
+    ...bootstrap.map(({ address, answer }) => ({ node: 'bootstrap', address, state: stateOf(answer) })),
     ...brokers.map(({ id, address, answer, isFenced }) => {
-      return { who: `broker ${id}`, address, state: isFenced ? 'fenced' : stateOf(answer) };
+      return { node: `broker ${id}`, address, state: isFenced ? 'fenced' : stateOf(answer) };
     }),
   ];
   printTable(rows, [
-    { title: 'WHO', value: ({ who }) => who },
+    { title: 'NODE', value: ({ node }) => node },
     { title: 'ADDRESS', value: ({ address }) => addressText(address) },
     { title: 'STATE', value: ({ state }) => state },
   ]);
   for (const { severity, problem, remedy } of findings) {
-    console.log(`\n${severity === 'error' ? 'Wrong' : 'Look at'}: ${problem}\n  ${remedy}`);
+    console.log(`\n${severity === 'error' ? 'Error' : 'Warning'}: ${problem}\n  ${remedy}`);
   }
   if (findings.length > 0) return;
   const size = `${counted(brokers.length, 'broker')}, ${counted(partitions.all, 'partition')}`;
-  console.log(`\nAll is well with cluster ${clusterId}: ${size}.`);
+  console.log(`\nNo problems found in cluster ${clusterId}: ${size}.`);
 }
 
 const states: Readonly<Record<Answer['kind'], string>> = {
-  serves: 'answers',
+  serves: 'ok',
   unknownHost: 'unknown host',
-  rejected: 'rejects connections',
-  silent: 'does not answer',
-  controller: 'a controller',
-  http: 'speaks HTTP',
-  tls: 'speaks TLS',
-  sasl: 'asks for SASL',
-  rejectsLogin: 'rejects this login',
-  failed: 'no broker',
+  rejected: 'connection refused',
+  silent: 'no response',
+  controller: 'controller listener',
+  http: 'HTTP server',
+  tls: 'requires TLS',
+  sasl: 'requires SASL',
+  rejectsLogin: 'authentication failed',
+  failed: 'not a Kafka broker',
 };
 
 const stateOf = ({ kind }: Answer): string => states[kind];

@@ -1,6 +1,6 @@
 /**
- * `tidelog features`: what Kafka's kafka-features does: shows the levels of the cluster's features, raises and lowers
- * them. All features of one command change together, or none does.
+ * `tidelog features`: describes, upgrades and downgrades feature levels, like kafka-features. All changes of one
+ * command are applied atomically.
  */
 import type { Kafka, UpdateFeaturesOptions } from '@tidelog/client';
 import type { Command } from 'commander';
@@ -17,20 +17,20 @@ interface ChangeFlags extends CommonFlags {
 }
 
 export function addFeatures(program: Command): void {
-  const features = program.command('features').description('show, raise and lower the levels of features');
-  withCommonOptions(features.command('describe').description('show what is supported, and what is in force')).action(
+  const features = program.command('features').description('describe, upgrade and downgrade feature levels');
+  withCommonOptions(features.command('describe').description('show the supported and finalized feature levels')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => describe(kafka, flags)),
   );
-  withChangeOptions(features.command('upgrade').description('raise features'))
+  withChangeOptions(features.command('upgrade').description('upgrade feature levels'))
     .addHelpText('after', '\nExample:\n  tidelog features upgrade --release-version 4.3')
     .action((flags: ChangeFlags) => change(flags, neededLevels(flags), undefined));
-  withChangeOptions(features.command('downgrade').description('lower features'))
-    .option('--unsafe', 'also where metadata may be lost')
+  withChangeOptions(features.command('downgrade').description('downgrade feature levels'))
+    .option('--unsafe', 'allow a downgrade that may lose metadata')
     .action((flags: ChangeFlags) => change(flags, neededLevels(flags), downgradeOf(flags)));
-  withCommonOptions(features.command('disable').description('lower features to 0, which turns them off'))
-    .requiredOption('--feature <name>', 'which (repeatable)', collect, [])
-    .option('--unsafe', 'also where metadata may be lost')
-    .option('--dry-run', 'only say whether it would be done')
+  withCommonOptions(features.command('disable').description('disable features by setting their level to 0'))
+    .requiredOption('--feature <name>', 'feature to disable (repeatable)', collect, [])
+    .option('--unsafe', 'allow a downgrade that may lose metadata')
+    .option('--dry-run', 'validate the change without applying it')
     .action((flags: ChangeFlags) => {
       const levels = flags.feature.map((feature) => ({ feature, level: 0 }));
       return change(flags, levels, downgradeOf(flags));
@@ -39,16 +39,16 @@ export function addFeatures(program: Command): void {
 
 function withChangeOptions(command: Command): Command {
   return withCommonOptions(command)
-    .option('--feature <name=level>', 'which, and to what (repeatable)', collect, [])
-    .option('--release-version <release>', 'all features to the levels of that release of Kafka, such as 4.3')
-    .option('--dry-run', 'only say whether it would be done');
+    .option('--feature <name=level>', 'feature and its new level (repeatable)', collect, [])
+    .option('--release-version <release>', 'set all features to the levels of a Kafka release, such as 4.3')
+    .option('--dry-run', 'validate the change without applying it');
 }
 
 const downgradeOf = ({ unsafe }: ChangeFlags): 'safe' | 'unsafe' => (unsafe === true ? 'unsafe' : 'safe');
 
 function neededLevels(flags: ChangeFlags): FeatureLevel[] {
   const levels = wantedLevels(flags);
-  if (levels.length === 0) throw new Error('say either --feature name=level or --release-version');
+  if (levels.length === 0) throw new Error('specify --feature name=level or --release-version');
   return levels;
 }
 
@@ -63,9 +63,9 @@ async function describe(kafka: Kafka, flags: CommonFlags): Promise<void> {
     rows.toSorted((a, b) => a.feature.localeCompare(b.feature)),
     [
       { title: 'FEATURE', value: ({ feature }) => feature },
-      { title: 'LOWEST', value: ({ feature, minVersion }) => levelName(feature, minVersion) },
-      { title: 'HIGHEST', value: ({ feature, maxVersion }) => levelName(feature, maxVersion) },
-      { title: 'IN FORCE', value: ({ feature, level }) => levelName(feature, level) },
+      { title: 'MIN SUPPORTED', value: ({ feature, minVersion }) => levelName(feature, minVersion) },
+      { title: 'MAX SUPPORTED', value: ({ feature, maxVersion }) => levelName(feature, maxVersion) },
+      { title: 'FINALIZED', value: ({ feature, level }) => levelName(feature, level) },
       { title: 'EPOCH', value: () => epoch, right: true },
     ],
   );

@@ -23,25 +23,25 @@ async function run(line: string): Promise<void> {
 }
 
 test.each(['--to-datetime 1970-01-01T00:00:00+01:00', '--by-duration P99999D'])(
-  'a time before 1970 is the beginning, and not the end: %s',
+  'a time before 1970 resets to the earliest offset, not the latest: %s',
   async (where) => {
     await run(`reset-offsets early --topic orders ${where} --execute`);
     expect(await kafka.admin.committedOffsets('early')).toEqual({ orders: { 0: 0 } });
   },
 );
 
-test('an offset that is not there is not shifted from the end', async () => {
+test('--shift-by fails for a partition without a committed offset', async () => {
   const shifted = run('reset-offsets fresh --topic orders --shift-by -1 --execute');
   await expect(shifted).rejects.toThrow('orders-0: group fresh has no committed offset');
 });
 
-test('no group is moved without a word when the next one cannot be', async () => {
+test("no group's offsets are reset if the reset is invalid for another group", async () => {
   await kafka.admin.alterConsumerGroupOffsets('first', { orders: { 0: 2 } });
   await expect(run('reset-offsets first second --topic orders --shift-by -1 --execute')).rejects.toThrow('second');
   expect(await kafka.admin.committedOffsets('first')).toEqual({ orders: { 0: 2 } });
 });
 
-test('to delete offsets of no topic is no success', async () => {
+test('delete-offsets without a topic is an error', async () => {
   await kafka.admin.alterConsumerGroupOffsets('kept', { orders: 'earliest' });
-  await expect(run('delete-offsets --group kept')).rejects.toThrow('say of which topic');
+  await expect(run('delete-offsets --group kept')).rejects.toThrow('specify a topic');
 });

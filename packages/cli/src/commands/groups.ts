@@ -1,4 +1,4 @@
-/** `tidelog groups`: what Kafka's kafka-consumer-groups does, for classic groups and those of the consumer protocol. */
+/** `tidelog groups`: the equivalent of kafka-consumer-groups, for both the classic and the consumer protocol. */
 import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import { describe, type DescribeFlags } from '../groups/describe-groups.ts';
@@ -23,32 +23,38 @@ interface DeleteOffsetsFlags extends CommonFlags {
 }
 
 export function addGroups(program: Command): void {
-  const groups = program.command('groups').description('list, describe and delete groups, and move their offsets');
-  withCommonOptions(groups.command('list').description('print the names of all groups'))
-    .option('--state [states]', 'with state and type; only these states, if given (Stable,Empty)')
-    .option('--type <types>', 'only these types: classic, consumer')
+  const groups = program
+    .command('groups')
+    .description('list, describe and delete consumer groups, and reset their offsets');
+  withCommonOptions(groups.command('list').description('list consumer groups'))
+    .option('--state [states]', 'show state and type, optionally only for these states (such as Stable,Empty)')
+    .option('--type <types>', 'list only groups of these types: classic, consumer')
     .addHelpText('after', examples('groups list', 'groups list --state Empty,Dead'))
     .action((flags: ListFlags) => withClient(flags, (kafka) => list(kafka, flags)));
   addDescribe(groups);
-  withGroups(groups.command('delete').description('delete groups without members, and their offsets'))
+  withGroups(groups.command('delete').description('delete empty groups and their committed offsets'))
     .addHelpText('after', examples('groups delete billing reports'))
     .action((named: string[], flags: GroupFlags) =>
       withGroupsOf(named, flags, (kafka, names) => remove(kafka, flags, names)),
     );
   addReset(groups);
-  withCommonOptions(groups.command('delete-offsets').description('forget offsets of topics that nobody reads'))
-    .requiredOption('--group <name>', 'whose')
-    .requiredOption('--topic <name[:0,1,...]>', 'of which topic, or partitions of it (repeatable)', collect, [])
+  withCommonOptions(
+    groups
+      .command('delete-offsets')
+      .description('delete committed offsets of topics that the group no longer consumes'),
+  )
+    .requiredOption('--group <name>', 'group ID')
+    .requiredOption('--topic <name[:0,1,...]>', 'topic, optionally with partitions (repeatable)', collect, [])
     .addHelpText('after', examples('groups delete-offsets --group billing --topic orders:0,1'))
     .action((flags: DeleteOffsetsFlags) => withClient(flags, (kafka) => removeOffsets(kafka, flags)));
 }
 
 function addDescribe(groups: Command): void {
-  withGroups(groups.command('describe').description('show offsets and lag, members, or state'))
-    .option('--offsets', 'every partition: committed offset, end, lag and who reads it (this is the default)')
-    .option('--members', 'the members')
-    .option('--verbose', 'with --members: which partitions each has')
-    .option('--state', 'state, coordinator and assignor')
+  withGroups(groups.command('describe').description("show a group's offsets and consumer lag, members or state"))
+    .option('--offsets', 'show committed offset, end offset, lag and consumer per partition (default)')
+    .option('--members', "show the group's members")
+    .option('--verbose', "with --members, show each member's assigned partitions")
+    .option('--state', "show the group's state, coordinator and assignor")
     .addHelpText('after', examples('groups describe billing', 'groups describe --all-groups --state'))
     .action((named: string[], flags: DescribeFlags & GroupFlags) =>
       withGroupsOf(named, flags, (kafka, names) => describe(kafka, flags, names)),
@@ -56,18 +62,18 @@ function addDescribe(groups: Command): void {
 }
 
 function addReset(groups: Command): void {
-  withGroups(groups.command('reset-offsets').description('move the committed offsets of groups without members'))
-    .option('--topic <name[:0,1,...]>', 'a topic, or partitions of it (repeatable)', collect, [])
-    .option('--all-topics', 'every topic that the group has offsets of')
-    .option('--to-earliest', 'to the first offset')
-    .option('--to-latest', 'to the end')
-    .option('--to-current', 'to the committed offset; to the end where there is none')
-    .option('--to-offset <n>', 'to this offset, or the nearest that exists', wholeNumber)
-    .option('--shift-by <n>', 'by so many, forwards or (negative) back', wholeNumber)
-    .option('--to-datetime <time>', 'to the first record from then on: 2026-11-29T12:00:00.000, in UTC unless it says')
-    .option('--by-duration <duration>', 'to the first record from so long ago on: PT2H30M, P1D')
-    .option('--dry-run', 'only show what would be (this is the default)')
-    .option('--execute', 'do it')
+  withGroups(groups.command('reset-offsets').description('reset the committed offsets of inactive groups'))
+    .option('--topic <name[:0,1,...]>', 'topic, optionally with partitions (repeatable)', collect, [])
+    .option('--all-topics', 'all topics for which the group has committed offsets')
+    .option('--to-earliest', 'reset to the earliest offset')
+    .option('--to-latest', 'reset to the latest offset')
+    .option('--to-current', 'reset to the committed offset, or to the latest if there is none')
+    .option('--to-offset <n>', 'reset to this offset, clamped to the available range', wholeNumber)
+    .option('--shift-by <n>', 'shift the committed offset by n, which may be negative', wholeNumber)
+    .option('--to-datetime <time>', 'reset to a time, such as 2026-11-29T12:00:00.000 (UTC by default)')
+    .option('--by-duration <duration>', 'reset to an ISO 8601 duration before now, such as PT2H30M or P1D')
+    .option('--dry-run', 'print the new offsets without committing them (default)')
+    .option('--execute', 'commit the new offsets')
     .addHelpText(
       'after',
       examples(
@@ -83,9 +89,9 @@ function addReset(groups: Command): void {
 
 function withGroups(command: Command): Command {
   return withCommonOptions(command)
-    .argument('[groups...]', 'their names')
-    .option('--group <name>', 'the same (repeatable)', collect, [])
-    .option('--all-groups', 'every group');
+    .argument('[groups...]', 'group IDs')
+    .option('--group <name>', 'group ID (repeatable; alternative to the arguments)', collect, [])
+    .option('--all-groups', 'apply to all groups');
 }
 
 function examples(...lines: string[]): string {
@@ -99,7 +105,7 @@ async function withGroupsOf(
 ): Promise<void> {
   const all = flags.allGroups === true;
   const groups = [...new Set([...named, ...flags.group])];
-  if (all === groups.length > 0) throw new Error('say which groups: their names, or --all-groups');
+  if (all === groups.length > 0) throw new Error('specify either group IDs or --all-groups');
   await withClient(flags, async (kafka) => {
     await run(kafka, all ? (await kafka.admin.listGroups()).map(({ groupId }) => groupId) : groups);
   });
@@ -116,7 +122,7 @@ async function list(kafka: Kafka, flags: ListFlags): Promise<void> {
       'There are no groups.',
     );
   }
-  if (groups.length === 0) return printNone('No group is like that.');
+  if (groups.length === 0) return printNone('No groups match the filter.');
   printTable(groups, [
     { title: 'GROUP', value: ({ groupId }) => groupId },
     { title: 'TYPE', value: (group) => group.type },
@@ -130,7 +136,7 @@ async function remove(kafka: Kafka, flags: GroupFlags, names: readonly string[])
 }
 
 async function removeOffsets(kafka: Kafka, flags: DeleteOffsetsFlags): Promise<void> {
-  if (flags.topic.length === 0) throw new Error('say of which topic: --topic <name>');
+  if (flags.topic.length === 0) throw new Error('specify a topic with --topic <name>');
   const partitions = await partitionsOf(kafka, flags.topic);
   const deleted = kafka.admin.deleteConsumerGroupOffsets(flags.group, partitionsByTopic(partitions));
   await report(flags, {

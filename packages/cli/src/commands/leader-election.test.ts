@@ -11,7 +11,7 @@ afterEach(() => {
   process.exitCode = undefined;
 });
 
-test('first replicas lead again, and what was asked for by name has its line in any case', async () => {
+test('a preferred election restores the first replica, and every named partition is reported', async () => {
   await using servers = await createCluster({ brokers: 2 });
   await using kafka = new Kafka(servers.bootstrap);
   const { admin } = kafka;
@@ -26,7 +26,7 @@ test('first replicas lead again, and what was asked for by name has its line in 
   await expect.poll(() => admin.listPartitionReassignments(), { timeout: 30_000 }).toEqual({});
   expect(await elect('--all-topic-partitions')).toBe('orders-0: a leader was elected.');
   expect(await elect('--all-topic-partitions')).toBe('No partition needed an election.');
-  expect(await elect('--topic', 'orders', '--partition', '0')).toBe('orders-0: has the leader it should have.');
+  expect(await elect('--topic', 'orders', '--partition', '0')).toBe('orders-0: no election was needed.');
   expect(process.exitCode).toBeUndefined();
   expect(await elect('--topic', 'orders', '--partition', '7')).toContain('orders-7: UNKNOWN_TOPIC_OR_PARTITION');
   expect(process.exitCode).toBe(1);

@@ -1,7 +1,6 @@
 /**
- * `tidelog leader-election`: what Kafka's kafka-leader-election does. A preferred election gives partitions back to
- * their first replica; an unclean one gives a partition without a leader to a replica that may lack records, which are
- * then lost.
+ * `tidelog leader-election`: the equivalent of kafka-leader-election. A preferred election moves leadership back to the
+ * first replica. An unclean election gives an offline partition to an out-of-sync replica, which can lose records.
  */
 import {
   partitionName,
@@ -25,30 +24,34 @@ interface Flags extends CommonFlags {
 }
 
 interface Outcome {
-  /** `orders-0` */
+  /** The partition name, such as `orders-0`. */
   readonly partition: string;
   readonly isElected: boolean;
-  /** Null where a leader was elected, and where none had to be. */
+  /** Null if a leader was elected or no election was needed. */
   readonly error: string | null;
 }
 
 export function addLeaderElection(program: Command): void {
-  withCommonOptions(program.command('leader-election').description('elect leaders of partitions'))
+  withCommonOptions(program.command('leader-election').description('trigger a preferred or unclean leader election'))
     .requiredOption(
       '--election-type <preferred|unclean>',
-      'unclean: of partitions without a leader; may lose data',
+      'election type; unclean applies to partitions without a leader and may lose data',
       electionType,
     )
-    .option('--topic <name>', 'of the partition')
-    .option('--partition <n>', 'the partition of --topic')
-    .option('--all-topic-partitions', 'every partition that needs it')
-    .option('--path-to-json-file <path>', 'the partitions of a file: {"partitions":[{"topic":"orders","partition":0}]}')
+    .option('--topic <name>', 'topic name (requires --partition)')
+    .option('--partition <n>', 'partition number')
+    .option('--all-topic-partitions', 'all partitions that need an election')
+    .option(
+      '--path-to-json-file <path>',
+      'file that lists partitions: {"partitions":[{"topic":"orders","partition":0}]}',
+    )
     .action((flags: Flags) => withClient(flags, (kafka) => elect(kafka, flags)));
 }
 
 function electionType(text: string): string {
   const type = text.toLowerCase();
-  if (type !== 'preferred' && type !== 'unclean') throw new Error('--election-type takes preferred or unclean');
+  if (type !== 'preferred' && type !== 'unclean')
+    throw new Error('invalid --election-type: expected preferred or unclean');
   return type;
 }
 
@@ -67,18 +70,18 @@ async function elect(kafka: Kafka, flags: Flags): Promise<void> {
 }
 
 function lineOf({ partition, isElected, error }: Outcome): string {
-  return error ?? `${partition}: ${isElected ? 'a leader was elected' : 'has the leader it should have'}.`;
+  return error ?? `${partition}: ${isElected ? 'a leader was elected' : 'no election was needed'}.`;
 }
 
-/** Exactly one of the three ways to say which; undefined for all that need it. */
+/** Returns the partitions that the options select, or undefined for --all-topic-partitions. */
 function wantedPartitions(flags: Flags): PartitionsByTopic | undefined {
   const { topic, partition, allTopicPartitions, pathToJsonFile } = flags;
   const ways = [topic !== undefined, allTopicPartitions === true, pathToJsonFile !== undefined];
   if (ways.filter(Boolean).length !== 1) {
-    throw new Error('say which partitions: --topic with --partition, --all-topic-partitions or --path-to-json-file');
+    throw new Error('specify exactly one of --topic with --partition, --all-topic-partitions or --path-to-json-file');
   }
   if (topic !== undefined) {
-    if (partition === undefined || !/^\d+$/.test(partition)) throw new Error('--topic needs --partition <n>');
+    if (partition === undefined || !/^\d+$/.test(partition)) throw new Error('--topic requires --partition <n>');
     return { [topic]: [Number(partition)] };
   }
   if (pathToJsonFile === undefined) return undefined;

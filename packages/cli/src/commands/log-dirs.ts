@@ -1,4 +1,4 @@
-/** `tidelog log-dirs`: what Kafka's kafka-log-dirs does: how much is where on the disks of the brokers. */
+/** `tidelog log-dirs`: shows the disk usage of the brokers' log directories, like kafka-log-dirs. */
 import { partitionName, type Kafka, type LogDirDescription, type ReplicaInfo } from '@tidelog/client';
 import type { Command } from 'commander';
 import { bytesText } from '../support/bytes-text.ts';
@@ -18,20 +18,20 @@ interface Directory extends LogDirDescription {
 
 const examples = `
 Examples:
-  tidelog log-dirs                         how full each directory is
-  tidelog log-dirs orders --partitions     the size of every replica of a topic
+  tidelog log-dirs                         show the usage of each log directory
+  tidelog log-dirs orders --partitions     show the size of every replica of a topic
   tidelog log-dirs --broker-list 1,2 --json`;
 
 export function addLogDirs(program: Command): void {
   const command = program
     .command('log-dirs')
-    .description('show the log directories of the brokers, and what is in them')
-    .argument('[topics...]', 'count only these topics');
+    .description('show the disk usage of log directories and replicas')
+    .argument('[topics...]', 'include only these topics');
   withCommonOptions(command)
-    .option('--topic <name>', 'the same (repeatable)', collect, [])
-    .option('--topic-list <a,b,...>', 'the same')
-    .option('--broker-list <1,2,...>', 'ask only these brokers')
-    .option('--partitions', 'a row for every replica')
+    .option('--topic <name>', 'include only this topic (repeatable)', collect, [])
+    .option('--topic-list <a,b,...>', 'include only these topics (comma-separated)')
+    .option('--broker-list <1,2,...>', 'query only these brokers')
+    .option('--partitions', 'print one row per replica')
     .addHelpText('after', examples)
     .action((names: readonly string[], flags: LogDirsFlags) => {
       const topics = [...names, ...flags.topic, ...(flags.topicList?.split(',') ?? [])];
@@ -40,11 +40,11 @@ export function addLogDirs(program: Command): void {
 }
 
 async function show(kafka: Kafka, topics: readonly string[], flags: LogDirsFlags): Promise<void> {
-  // An unknown one is a mistake, and not an empty one.
+  // Fail for an unknown topic instead of reporting it as empty.
   await kafka.admin.describeTopics(topics);
   const brokers = flags.brokerList?.split(',').map(Number);
   if (brokers?.every(Number.isInteger) === false) {
-    throw new Error(`--broker-list takes the ids of brokers, such as 1,2; not "${flags.brokerList}"`);
+    throw new Error(`invalid --broker-list "${flags.brokerList}": expected broker IDs, such as 1,2`);
   }
   const found = Object.entries(await kafka.admin.describeLogDirs({ brokers }));
   const isShown = ({ topic }: ReplicaInfo): boolean => topics.length === 0 || topics.includes(topic);
@@ -65,7 +65,7 @@ function printDirectories(directories: readonly Directory[]): void {
     { title: 'REPLICAS', value: ({ replicas }) => replicas.length, right: true },
     { title: 'SIZE', value: (one) => bytesText(sizeOf(one)), right: true },
     { title: 'FREE', value: ({ usableBytes }) => orNone(usableBytes), right: true },
-    { title: 'OF', value: ({ totalBytes }) => orNone(totalBytes), right: true },
+    { title: 'CAPACITY', value: ({ totalBytes }) => orNone(totalBytes), right: true },
     { title: 'STATE', value: ({ error }) => error?.code ?? 'ok' },
   ]);
 }
@@ -86,7 +86,7 @@ function printReplicas(directories: readonly Directory[]): void {
   );
 }
 
-/** The document that Kafka's tool prints, which scripts read. */
+/** Returns the JSON document that kafka-log-dirs prints, for compatibility with existing scripts. */
 function kafkaJson(directories: readonly Directory[]): object {
   const brokers = Array.from(
     Map.groupBy(directories, ({ broker }) => broker),

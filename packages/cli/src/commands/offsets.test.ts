@@ -8,7 +8,7 @@ import { addDeleteRecords } from './delete-records.ts';
 import { addLogDirs } from './log-dirs.ts';
 import { addOffsets } from './offsets.ts';
 
-test('where partitions begin and end, what is deleted from them, and what they take on the disk', async () => {
+test('offsets, delete-records and log-dirs report and change the state of a topic', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);
@@ -25,14 +25,14 @@ test('where partitions begin and end, what is deleted from them, and what they t
   };
   expect(await printed(addOffsets, 'offsets')).toEqual(['orders:0:3', 'orders:1:0']);
   expect(await printed(addOffsets, 'offsets', 'orders:0', '--time', '1970-01-01T00:00:02Z')).toEqual(['orders:0:1']);
-  // A partition without a record as late as that has no offset: so does Kafka's tool print it.
+  // As in kafka-get-offsets, the offset is empty if no record is at or after the timestamp.
   expect(await printed(addOffsets, 'offsets', 'orders:0', '--time', '9000')).toEqual(['orders:0:']);
   expect(await printed(addOffsets, 'offsets', 'orders', '--partitions', '1,7')).toEqual(['orders:1:0']);
-  const strange = printed(addOffsets, 'offsets', 'orders', '--partitions', '7');
-  await expect(strange).rejects.toThrow('there is no partition 7');
+  const unknownPartition = printed(addOffsets, 'offsets', 'orders', '--partitions', '7');
+  await expect(unknownPartition).rejects.toThrow('partition 7 does not exist');
 
   const deleted = await printed(addDeleteRecords, 'delete-records', 'orders:0', '--before', '1');
-  expect(deleted).toEqual(['orders-0 begins at offset 1 now.']);
+  expect(deleted).toEqual(['orders-0 now starts at offset 1.']);
   const file = join(nodes.directory, 'offsets.json');
   writeFileSync(file, '{"partitions":[{"topic":"orders","partition":0,"offset":-1}]}');
   await printed(addDeleteRecords, 'delete-records', '--offset-json-file', file);

@@ -1,4 +1,4 @@
-/** `tidelog offsets`: what Kafka's kafka-get-offsets does: where partitions begin, end, or are at a time. */
+/** `tidelog offsets`: prints the earliest, latest or timestamp-based offsets of partitions, like kafka-get-offsets. */
 import { nestPartitions, settle, type OffsetSpec } from '@tidelog/client';
 import { dateOf } from '@tidelog/operations';
 import type { Command } from 'commander';
@@ -15,19 +15,19 @@ interface OffsetsFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog offsets orders                     where its partitions end: orders:0:1234
-  tidelog offsets orders:0 --time earliest   where partition 0 begins
-  tidelog offsets --time 2026-12-24T18:00Z   the first records from then on, of all topics`;
+  tidelog offsets orders                     latest offsets, printed as topic:partition:offset
+  tidelog offsets orders:0 --time earliest   earliest offset of partition 0
+  tidelog offsets --time 2026-12-24T18:00Z   first offsets at or after a time, for all topics`;
 
 export function addOffsets(program: Command): void {
   const command = program
     .command('offsets')
-    .description('print the offsets at which partitions end, begin, or are at a time')
-    .argument('[topics...]', 'orders, or orders:0,1 for some partitions; all topics when none is named');
+    .description('print the latest, earliest or timestamp-based offsets of partitions')
+    .argument('[topics...]', 'topics or partitions, such as orders or orders:0,1 (default: all topics)');
   withCommonOptions(command)
-    .option('--topic <name>', 'the same (repeatable)', collect, [])
-    .option('--partitions <0,1,...>', 'only these, of every topic')
-    .option('--time <when>', 'latest, earliest, max-timestamp, a date, or milliseconds since 1970', 'latest')
+    .option('--topic <name>', 'topic name (repeatable; alternative to the arguments)', collect, [])
+    .option('--partitions <0,1,...>', 'include only these partitions of each topic')
+    .option('--time <when>', 'latest, earliest, max-timestamp, a date, or a Unix timestamp in ms', 'latest')
     .addHelpText('after', examples)
     .action(show);
 }
@@ -43,14 +43,14 @@ async function show(names: readonly string[], flags: OffsetsFlags): Promise<void
     }
     const all = await partitionsOf(kafka, named);
     const partitions = all.filter(({ partition }) => wanted === undefined || wanted.includes(String(partition)));
-    if (all.length > 0 && partitions.length === 0) throw new Error(`there is no partition ${flags.partitions}`);
+    if (all.length > 0 && partitions.length === 0) throw new Error(`partition ${flags.partitions} does not exist`);
     const specs = nestPartitions(partitions, () => spec);
     const { results } = await settle(kafka.admin.listOffsets(specs, { fallBackToLatest: false, ...noRetry }));
     const rows = partitions.map((one) => ({ ...one, offset: results[one.topic]?.[one.partition] }));
     if (flags.json === true) return printJson(rows.map((row) => ({ ...row, offset: row.offset ?? null })));
     for (const { topic, partition, offset } of rows) {
-      // Without an offset a partition has no record as late as that.
-      if (offset === undefined) console.error(`${topic}:${partition} has no leader now`);
+      // A negative offset means that no record is at or after the timestamp, and is printed as empty.
+      if (offset === undefined) console.error(`${topic}:${partition} has no available leader`);
       else console.log(`${topic}:${partition}:${offset < 0 ? '' : offset}`);
     }
     if (rows.some(({ offset }) => offset === undefined)) process.exitCode = 1;
@@ -72,5 +72,5 @@ function specOf(text: string): OffsetSpec {
   if (named !== undefined) return named;
   const timestamp = /^-?\d+$/.test(text) ? Number(text) : new Date(text).getTime();
   if (timestamp >= 0) return dateOf(timestamp);
-  throw new Error(`--time takes latest, earliest, max-timestamp, a date or milliseconds; not "${text}"`);
+  throw new Error(`invalid --time "${text}": expected latest, earliest, max-timestamp, a date or a timestamp in ms`);
 }

@@ -5,7 +5,7 @@ import { addPerf } from './perf.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
-test('what is written, read and passed on is measured, in the lines of the tools of Kafka', async () => {
+test("produce, consume and latency measurements are printed in the format of Kafka's tools", async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);

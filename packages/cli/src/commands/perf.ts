@@ -1,4 +1,4 @@
-/** `tidelog perf`: how fast records are written, read, and passed on; what Kafka's performance tools measure. */
+/** `tidelog perf`: measures producer and consumer throughput and end-to-end latency, like Kafka's performance tools. */
 import { readFileSync } from 'node:fs';
 import type { Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
@@ -45,12 +45,12 @@ interface LatencyFlags extends PerfFlags {
 const examples = {
   produce: `
 Examples:
-  tidelog perf produce test                                            500,000 records of 100 bytes
-  tidelog perf produce test --record-size 1024 --throughput 10000      latency at 10,000 records a second
+  tidelog perf produce test                                            send 500,000 records of 100 bytes
+  tidelog perf produce test --record-size 1024 --throughput 10000      measure latency at 10,000 records/s
   tidelog perf produce test --producer-props acks=1 linger.ms=5 compression.type=zstd`,
   consume: `
 Examples:
-  tidelog perf consume test                                            everything there is
+  tidelog perf consume test                                            consume all existing records
   tidelog perf consume test --num-records 1000000 --group measured`,
   latency: `
 Example:
@@ -58,34 +58,34 @@ Example:
 };
 
 export function addPerf(program: Command): void {
-  const perf = program.command('perf').description('measure producing, consuming and latency');
-  withRecords(perf.command('produce').description('write records, and measure until they are acknowledged'), '500000')
-    .option('--throughput <n>', 'at most so many records a second (-1: no limit)', '-1')
-    .option('--payload-file <path>', 'take values from the lines of this file, in turn')
-    .option('--producer-props <key=value...>', "settings of the producer, in Kafka's words")
-    .option('--reporting-interval <ms>', 'print a line this often', wholeNumber, '5000')
+  const perf = program.command('perf').description('measure throughput and latency');
+  withRecords(perf.command('produce').description('measure producer throughput and latency'), '500000')
+    .option('--throughput <n>', 'maximum records per second, or -1 for no limit', '-1')
+    .option('--payload-file <path>', 'use the lines of this file as record values, in rotation')
+    .option('--producer-props <key=value...>', 'Kafka producer properties, such as acks=1 linger.ms=5')
+    .option('--reporting-interval <ms>', 'interval between progress lines', wholeNumber, '5000')
     .addHelpText('after', examples.produce)
     .action(produce);
-  withCommonOptions(perf.command('consume').description('read records as fast as they come').argument('[topics...]'))
-    .option('--topic <name>', 'a topic (repeatable)', collect, [])
-    .option('--num-records <n>', 'end after so many (default: at the end of the topics)', wholeNumber)
-    .option('--group <id>', 'as a member of a group')
-    .option('--from-latest', 'only what comes from now on')
-    .option('--hide-header', 'print only the figures')
+  withCommonOptions(perf.command('consume').description('measure consumer throughput').argument('[topics...]'))
+    .option('--topic <name>', 'topic to consume (repeatable)', collect, [])
+    .option('--num-records <n>', 'number of records to consume (default: all existing records)', wholeNumber)
+    .option('--group <id>', 'consume as a member of this group')
+    .option('--from-latest', 'start at the latest offset instead of the earliest')
+    .option('--hide-header', 'omit the header line')
     .addHelpText('after', examples.consume)
     .action(consume);
-  withRecords(perf.command('latency').description('measure from producer to consumer, a record at a time'), '1000')
-    .option('--producer-acks <acks>', 'all or 1', 'all')
+  withRecords(perf.command('latency').description('measure end-to-end latency, one record at a time'), '1000')
+    .option('--producer-acks <acks>', 'required acknowledgments: all or 1', 'all')
     .addHelpText('after', examples.latency)
     .action(latency);
 }
 
 function withRecords(command: Command, records: string): Command {
   return withCommonOptions(command)
-    .argument('[topic]', 'its name; it is made if it does not exist')
-    .option('--topic <name>', 'the same')
-    .option('--num-records <n>', 'how many', wholeNumber, records)
-    .option('--record-size <bytes>', 'how large each is', wholeNumber, '100');
+    .argument('[topic]', 'topic name; created automatically if it does not exist')
+    .option('--topic <name>', 'topic name (alternative to the argument)')
+    .option('--num-records <n>', 'number of records to send', wholeNumber, records)
+    .option('--record-size <bytes>', 'size of each record value', wholeNumber, '100');
 }
 
 async function produce(name: string | undefined, flags: ProduceFlags): Promise<void> {
@@ -107,7 +107,7 @@ async function produce(name: string | undefined, flags: ProduceFlags): Promise<v
 
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
   const topics = [...names, ...flags.topic];
-  if (topics.length === 0) throw new Error('Which topic? For example: tidelog perf consume test');
+  if (topics.length === 0) throw new Error('no topic specified. Example: tidelog perf consume test');
   await measured(flags, async (kafka) => {
     await kafka.cluster.metadata.refresh(topics);
     const missing = topics.find((topic) => kafka.cluster.metadata.topic(topic) === undefined);
@@ -127,7 +127,7 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
 async function latency(name: string | undefined, flags: LatencyFlags): Promise<void> {
   const topic = oneName('--topic', name, flags.topic);
   const { producerAcks: acks } = flags;
-  if (acks !== 'all' && acks !== '1') throw new Error(`--producer-acks takes all or 1, not "${acks}"`);
+  if (acks !== 'all' && acks !== '1') throw new Error(`invalid --producer-acks "${acks}": expected all or 1`);
   await measured(flags, async (kafka) => {
     await kafka.cluster.metadata.refresh([topic], { create: true });
     return await measureLatency(kafka, {
@@ -145,18 +145,18 @@ async function measured(flags: CommonFlags, measure: (kafka: Kafka) => Promise<S
   if (flags.json === true) printJson(summary);
 }
 
-/** Letters by chance, the same in every run; lines of a file in turn. */
+/** Returns a source of record values: the lines of --payload-file in rotation, or seeded pseudorandom letters. */
 function valuesOf({ payloadFile, recordSize }: ProduceFlags): (index: number) => Buffer {
   if (payloadFile !== undefined) {
     const lines = readFileSync(payloadFile, 'utf8')
       .split('\n')
       .filter((line) => line !== '');
-    if (lines.length === 0) throw new Error(`${payloadFile} has no lines`);
+    if (lines.length === 0) throw new Error(`payload file ${payloadFile} is empty`);
     const payloads = lines.map((line) => Buffer.from(line));
     return (index) => payloads[index % payloads.length] as Buffer;
   }
   const size = Number(recordSize);
-  // A compressor finds less in the pieces of one long text than it would in copies of one value.
+  // Use different slices of one buffer, because identical values would compress unrealistically well.
   const letters = Buffer.alloc(size + 4096);
   let state = 1;
   for (let i = 0; i < letters.length; i++) {

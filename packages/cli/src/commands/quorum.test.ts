@@ -17,7 +17,7 @@ async function untilVoters(nodes: readonly TidelogNode[], expected: readonly str
   await expect.poll(() => nodes.map(votersOf)).toEqual(nodes.map(() => expected));
 }
 
-test('nodes formatted with --initial-controllers elect; one more joins over a broker, and one leaves', async () => {
+test('initial controllers elect a leader, and voters can be added and removed through a broker', async () => {
   await using nodes = await FormattedNodes.create(4);
   const ids = [1, 2, 3].map((id) => ({ id, directoryId: randomUuid(new NodeRandom()) }));
   const list = ids.map(({ id, directoryId }) => `${id}@${nodes.controllerAddress(id)}:${directoryId}`).join(',');
@@ -40,7 +40,7 @@ test('nodes formatted with --initial-controllers elect; one more joins over a br
   await untilVoters([...first.slice(1), fourth], [...names.slice(1), joined]);
 });
 
-test('a node formatted with --standalone leads alone, and another joins by itself', async () => {
+test('a --standalone controller becomes leader, and a second controller joins automatically', async () => {
   await using nodes = await FormattedNodes.create(2, { 'controller.quorum.auto.join.enable': 'true' });
   await nodes.format(1, '--standalone');
   await nodes.format(2, '--no-initial-controllers');
@@ -53,7 +53,7 @@ test('a node formatted with --standalone leads alone, and another joins by itsel
   );
 });
 
-test('UpdateFeatures raises kraft.version, after which the voters have directory ids', async () => {
+test('upgrading kraft.version gives the voters directory IDs', async () => {
   await using nodes = await FormattedNodes.create(1);
   nodes.configure(1, { 'controller.quorum.voters': `1@${nodes.controllerAddress(1)}` });
   await nodes.format(1);

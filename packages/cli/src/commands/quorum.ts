@@ -1,4 +1,4 @@
-/** `tidelog quorum`: what Kafka's kafka-metadata-quorum does. */
+/** `tidelog quorum`: describes the controller quorum and changes its voters, like kafka-metadata-quorum. */
 import type { Kafka, QuorumInfo, RaftVoter } from '@tidelog/client';
 import { zeroUuid } from '@tidelog/core';
 import type { Command } from 'commander';
@@ -15,22 +15,22 @@ interface AddFlags extends VoterFlags {
 }
 
 export function addQuorum(program: Command): void {
-  const quorum = program.command('quorum').description('show and change the metadata quorum');
-  withCommonOptions(
-    quorum.command('describe').description('show leader, voters, observers and how far each is'),
-  ).action((flags: CommonFlags) => withClient(flags, (kafka) => describe(kafka, flags)));
-  withVoter(quorum.command('add-controller').description('make a controller a voter'))
-    .requiredOption('--endpoint <name://host:port>', 'its controller listener')
+  const quorum = program.command('quorum').description('describe the controller quorum, and add or remove voters');
+  withCommonOptions(quorum.command('describe').description('show the leader, voters, observers and their lag')).action(
+    (flags: CommonFlags) => withClient(flags, (kafka) => describe(kafka, flags)),
+  );
+  withVoter(quorum.command('add-controller').description('add a controller to the voter set'))
+    .requiredOption('--endpoint <name://host:port>', "address of the controller's listener")
     .action((flags: AddFlags) => withClient(flags, (kafka) => add(kafka, flags)));
-  withVoter(quorum.command('remove-controller').description('take a voter out of the quorum')).action(
+  withVoter(quorum.command('remove-controller').description('remove a controller from the voter set')).action(
     (flags: VoterFlags) => withClient(flags, (kafka) => remove(kafka, flags)),
   );
 }
 
 function withVoter(command: Command): Command {
   return withCommonOptions(command)
-    .requiredOption('--controller-id <id>', 'its node.id', wholeNumber)
-    .requiredOption('--controller-directory-id <uuid>', 'its directory.id, as "tidelog storage info" shows it');
+    .requiredOption('--controller-id <id>', 'node ID of the controller', wholeNumber)
+    .requiredOption('--controller-directory-id <uuid>', 'directory ID of the controller (see "tidelog storage info")');
 }
 
 async function describe(kafka: Kafka, flags: CommonFlags): Promise<void> {
@@ -57,15 +57,15 @@ function printMembers({ leaderId, voters, observers, highWatermark }: QuorumInfo
 
 async function add(kafka: Kafka, flags: AddFlags): Promise<void> {
   const match = /^([^:]+):\/\/(\[[^\]]*\]|[^:]+):(\d+)$/.exec(flags.endpoint);
-  if (match === null) throw new Error('--endpoint takes NAME://host:port');
+  if (match === null) throw new Error(`invalid --endpoint "${flags.endpoint}": expected NAME://host:port`);
   const [, name = '', host = '', port = ''] = match;
   await kafka.admin.addRaftVoter({ ...voterOf(flags), listeners: [{ name, host, port: Number(port) }] });
-  printDone(`Controller ${flags.controllerId} is a voter.`, flags);
+  printDone(`Added controller ${flags.controllerId} to the voter set.`, flags);
 }
 
 async function remove(kafka: Kafka, flags: VoterFlags): Promise<void> {
   await kafka.admin.removeRaftVoter(voterOf(flags));
-  printDone(`Controller ${flags.controllerId} is no voter any more.`, flags);
+  printDone(`Removed controller ${flags.controllerId} from the voter set.`, flags);
 }
 
 function voterOf({ controllerId, controllerDirectoryId: directoryId }: VoterFlags): RaftVoter {

@@ -3,7 +3,7 @@ import { translateKafkaTool } from '../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 import { addQuotas } from './quotas.ts';
 
-test('quotas are set, listed and taken away, by the options of kafka-configs too', async () => {
+test('quotas can be set, listed and deleted, also with kafka-configs options', async () => {
   await using nodes = await FormattedNodes.create(1);
   await nodes.format(1, '--standalone');
   await nodes.start(1);
@@ -14,7 +14,7 @@ test('quotas are set, listed and taken away, by the options of kafka-configs too
     return log.mock.calls.map(([line]) => String(line)).join('\n');
   };
   const ofAlice = ['--user', 'alice', '--add-config', 'producer_byte_rate=1024,request_percentage=12.5'];
-  expect(await printed('quotas', 'set', ...ofAlice)).toBe('The quotas of user alice are changed.');
+  expect(await printed('quotas', 'set', ...ofAlice)).toBe('Updated the quotas of user alice.');
   const ofClients = ['kafka-configs', '--alter', '--entity-type', 'users', '--entity-name', 'alice'];
   const byDefault = ['--entity-type', 'clients', '--entity-default', '--add-config', 'consumer_byte_rate=7'];
   await printed(...translateKafkaTool([...ofClients, ...byDefault]));
@@ -28,9 +28,9 @@ test('quotas are set, listed and taken away, by the options of kafka-configs too
   );
 
   await expect(printed('quotas', 'set', '--user', 'alice', '--add-config', 'bytes=1')).rejects.toThrow('bytes');
-  await expect(printed('quotas', 'set', '--add-config', 'producer_byte_rate=1')).rejects.toThrow('say whose');
+  await expect(printed('quotas', 'set', '--add-config', 'producer_byte_rate=1')).rejects.toThrow('specify an entity');
   await printed('quotas', 'set', '--user', 'alice', '--delete-config', 'producer_byte_rate');
   await expect.poll(() => printed('quotas', 'list', '--user', 'alice')).not.toContain('producer_byte_rate');
   expect(await printed('quotas', 'delete', '--user', 'alice')).toContain('(request_percentage)');
-  await expect.poll(() => printed('quotas', 'list', '--user', 'alice')).toBe('There are none.');
+  await expect.poll(() => printed('quotas', 'list', '--user', 'alice')).toBe('No quotas found.');
 });

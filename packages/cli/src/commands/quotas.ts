@@ -1,4 +1,4 @@
-/** `tidelog quotas`: what Kafka's kafka-configs does for users, clients and ips. */
+/** `tidelog quotas`: manages the quotas of users, client IDs and IP addresses, like kafka-configs. */
 import type { EntityQuotas, QuotaEntity, QuotaFilter, QuotaKey } from '@tidelog/client';
 import type { Command } from 'commander';
 import { collect, keyValues, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -19,12 +19,12 @@ interface SetFlags extends EntityFlags {
 }
 
 const keys = `
-Quotas, for each broker on its own:
-  producer_byte_rate        bytes a second that may be written
-  consumer_byte_rate        bytes a second that may be read
-  request_percentage        share of the broker's time, in percent
-  controller_mutation_rate  partitions a second that may be made or deleted, in the whole cluster
-  connection_creation_rate  connections a second, of --ip
+Quota keys (enforced per broker unless noted):
+  producer_byte_rate        produce throughput, in bytes per second
+  consumer_byte_rate        fetch throughput, in bytes per second
+  request_percentage        share of the broker's request processing time, in percent
+  controller_mutation_rate  partitions created or deleted per second, cluster-wide
+  connection_creation_rate  new connections per second (--ip only)
 `;
 
 const examples = `
@@ -36,28 +36,28 @@ Examples:
 export function addQuotas(program: Command): void {
   const quotas = program
     .command('quotas')
-    .description('how much users, clients and addresses may have of each broker')
+    .description('manage quotas for users, client IDs and IP addresses')
     .addHelpText('after', keys + examples);
-  withEntity(quotas.command('list').description('show quotas: all, or those of whom you name'), 'optional')
-    .addHelpText('after', '\nWithout a name, --user, --client and --ip stand for everybody who has quotas.')
+  withEntity(quotas.command('list').description('list all quotas, or those of the given entities'), 'optional')
+    .addHelpText('after', '\nWithout a value, --user, --client and --ip match all entities of that type.')
     .action(list);
-  withEntity(quotas.command('set').description('set or remove quotas; others stay as they are'), 'required')
+  withEntity(quotas.command('set').description('set or remove individual quotas of an entity'), 'required')
     .option('--add-config <key=value,...>', 'quotas to set (repeatable)', collect, [])
-    .option('--delete-config <key,...>', 'quotas to take away (repeatable)', collect, [])
+    .option('--delete-config <key,...>', 'quotas to remove (repeatable)', collect, [])
     .addHelpText('after', keys + examples)
     .action(set);
-  withEntity(quotas.command('delete').description('take all quotas away'), 'required').action(remove);
+  withEntity(quotas.command('delete').description('delete all quotas of an entity'), 'required').action(remove);
 }
 
 function withEntity(command: Command, name: 'optional' | 'required'): Command {
   const shown = (what: string): string => (name === 'optional' ? `[${what}]` : `<${what}>`);
   return withCommonOptions(command)
-    .option(`--user ${shown('name')}`, 'of a user; with --client: of the user when he comes with that client id')
-    .option(`--client ${shown('id')}`, 'of a client id')
-    .option(`--ip ${shown('address')}`, 'of an address')
-    .option('--user-defaults', 'of each user who has none of his own')
-    .option('--client-defaults', 'of each client id that has none of its own')
-    .option('--ip-defaults', 'of each address that has none of its own');
+    .option(`--user ${shown('name')}`, 'user name; with --client, that user and client ID combined')
+    .option(`--client ${shown('id')}`, 'client ID')
+    .option(`--ip ${shown('address')}`, 'client IP address')
+    .option('--user-defaults', 'the default for users without their own quota')
+    .option('--client-defaults', 'the default for client IDs without their own quota')
+    .option('--ip-defaults', 'the default for IP addresses without their own quota');
 }
 
 function filterOf(flags: EntityFlags): QuotaFilter {
@@ -66,7 +66,7 @@ function filterOf(flags: EntityFlags): QuotaFilter {
     given: string | true | undefined,
     isDefault = false,
   ): string | null | true | undefined => {
-    if (given !== undefined && isDefault) throw new Error(`say one: --${name} or --${name}-defaults`);
+    if (given !== undefined && isDefault) throw new Error(`--${name} and --${name}-defaults cannot be combined`);
     return isDefault ? null : given;
   };
   return {
@@ -79,13 +79,13 @@ function filterOf(flags: EntityFlags): QuotaFilter {
 function entityOf(flags: EntityFlags): QuotaEntity {
   const entity = filterOf(flags) as QuotaEntity;
   if (Object.values(entity).some((name) => name !== undefined)) return entity;
-  throw new Error('say whose: --user, --client, --ip, or one of --user-defaults, --client-defaults, --ip-defaults');
+  throw new Error('specify an entity: --user, --client, --ip, --user-defaults, --client-defaults or --ip-defaults');
 }
 
 async function list(flags: EntityFlags): Promise<void> {
   const found = await withClient(flags, (kafka) => kafka.admin.describeClientQuotas(filterOf(flags)));
   if (flags.json === true) return printJson(found);
-  if (found.length === 0) return console.log('There are none.');
+  if (found.length === 0) return console.log('No quotas found.');
   const shown = (name: string | null | undefined): string => (name === null ? '(default)' : (name ?? ''));
   const order = ({ entity }: EntityQuotas): string => [entity.ip, entity.user, entity.clientId].map(shown).join(' ');
   const rows = found
@@ -104,33 +104,35 @@ async function set(flags: SetFlags): Promise<void> {
   const entity = entityOf(flags);
   const changes: Record<string, number | null> = {};
   for (const { name, value } of keyValues(flags.addConfig, '--add-config')) {
-    if (value.trim() === '' || !Number.isFinite(Number(value))) throw new Error(`${name} is a number, not "${value}"`);
+    if (value.trim() === '' || !Number.isFinite(Number(value)))
+      throw new Error(`invalid value "${value}" for ${name}: expected a number`);
     changes[name] = Number(value);
   }
   for (const key of flags.deleteConfig.flatMap((text) => text.split(','))) changes[key.trim()] = null;
-  if (Object.keys(changes).length === 0) throw new Error('say what: --add-config or --delete-config');
-  // A key that does not exist is the cluster's to reject: it may be newer than this command.
+  if (Object.keys(changes).length === 0) throw new Error('nothing to change: specify --add-config or --delete-config');
+  // Leave key validation to the cluster, which may be newer than this CLI.
   await withClient(flags, (kafka) => kafka.admin.alterClientQuotas(entity, changes));
-  printDone(`The quotas of ${describe(entity)} are changed.`, flags);
+  printDone(`Updated the quotas of ${describe(entity)}.`, flags);
 }
 
 async function remove(flags: EntityFlags): Promise<void> {
   const entity = entityOf(flags);
-  const gone = await withClient(flags, async ({ admin }) => {
+  const deleted = await withClient(flags, async ({ admin }) => {
     const [found] = await admin.describeClientQuotas(entity);
-    const keysOfIt = Object.keys(found?.quotas ?? {}) as QuotaKey[];
-    if (keysOfIt.length > 0)
-      await admin.alterClientQuotas(entity, Object.fromEntries(keysOfIt.map((key) => [key, null])));
-    return keysOfIt;
+    const quotaKeys = Object.keys(found?.quotas ?? {}) as QuotaKey[];
+    if (quotaKeys.length > 0)
+      await admin.alterClientQuotas(entity, Object.fromEntries(quotaKeys.map((key) => [key, null])));
+    return quotaKeys;
   });
-  const text = gone.length === 0 ? 'has no quotas: nothing was deleted' : `has no quotas any more (${gone.join(', ')})`;
-  printDone(`${describe(entity)} ${text}.`, flags);
+  const name = describe(entity);
+  if (deleted.length === 0) printDone(`No quotas are set for ${name}.`, flags);
+  else printDone(`Deleted the quotas of ${name} (${deleted.join(', ')}).`, flags);
 }
 
 function describe({ user, clientId, ip }: QuotaEntity): string {
   const named = (what: string, name: string | null | undefined): string[] => {
     if (name === undefined) return [];
-    return [name === null ? `each ${what} without its own` : `${what} ${name}`];
+    return [name === null ? `the default ${what}` : `${what} ${name}`];
   };
   return [...named('user', user), ...named('client', clientId), ...named('address', ip)].join(', ');
 }

@@ -16,44 +16,44 @@ afterEach(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test('the moves of a file begin, each that cannot has its reason, and verify says when they are done', async () => {
+test('execute starts valid reassignments and reports invalid ones, and verify shows completion', async () => {
   await using servers = await createCluster({ brokers: 2 });
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { assignment: [[1], [1]] } });
-  const run = async (verb: string, replicas: readonly (readonly number[])[]): Promise<string> => {
+  const run = async (subcommand: string, replicas: readonly (readonly number[])[]): Promise<string> => {
     printed = [];
     const file = join(directory, 'moves.json');
     const partitions = replicas.map((of, partition) => ({ topic: 'orders', partition, replicas: of }));
     writeFileSync(file, JSON.stringify({ version: 1, partitions }));
     const at = ['--reassignment-json-file', file, '--bootstrap-server', servers.bootstrap];
-    await runCommand(addReassign, 'reassign', verb, ...at);
+    await runCommand(addReassign, 'reassign', subcommand, ...at);
     return printed.join('\n');
   };
-  const said = await run('execute', [[2], [99]]);
-  expect(said).toContain('"partitions":[{"topic":"orders","partition":0,"replicas":[1]}');
-  expect(said).toContain('orders-0 is being moved.');
-  expect(said).toContain('Cannot reassign partition orders-1: INVALID_REPLICA_ASSIGNMENT');
+  const output = await run('execute', [[2], [99]]);
+  expect(output).toContain('"partitions":[{"topic":"orders","partition":0,"replicas":[1]}');
+  expect(output).toContain('orders-0: reassignment started.');
+  expect(output).toContain('Cannot reassign partition orders-1: INVALID_REPLICA_ASSIGNMENT');
   expect(process.exitCode).toBe(1);
   await expect.poll(() => run('verify', [[2]]), { timeout: 30_000 }).toBe('orders-0: complete');
   expect(await run('verify', [[2], [2]])).toContain('orders-1: replicas are 1');
   expect(await run('cancel', [[2]])).toContain('orders-0: NO_REASSIGNMENT_IN_PROGRESS');
 });
 
-test('generate rejects an unknown topic, and counts only the replicas that a move leads to', async () => {
+test('generate rejects an unknown topic and uses the target replicas of an ongoing reassignment', async () => {
   await using servers = await createCluster({ brokers: 3 });
-  const away = servers.controllerId === 3 ? 2 : 3;
+  const offline = servers.controllerId === 3 ? 2 : 3;
   const at = `${servers.bootstrapBrokers[0]}`;
-  await servers.stop(away);
+  await servers.stop(offline);
   await using kafka = new Kafka(at);
   await kafka.admin.createTopics({ orders: { assignment: [[1]] } });
-  await kafka.admin.alterPartitionReassignments({ orders: { 0: [away] } });
+  await kafka.admin.alterPartitionReassignments({ orders: { 0: [offline] } });
   const replicas = async () => (await kafka.admin.describeTopics(['orders']))['orders']?.partitions[0]?.replicas;
   await expect.poll(replicas, { timeout: 30_000 }).toHaveLength(2);
-  const flags = ['--broker-list', `1,${5 - away}`, '--json', '--bootstrap-server', at];
+  const flags = ['--broker-list', `1,${5 - offline}`, '--json', '--bootstrap-server', at];
   printed = [];
   await runCommand(addReassign, 'reassign', 'generate', '--topic', 'orders', ...flags);
   expect(JSON.parse(printed.join('')).proposed).toEqual([{ topic: 'orders', partition: 0, replicas: [1] }]);
   await expect(runCommand(addReassign, 'reassign', 'generate', '--topic', 'orders,odrers', ...flags)).rejects.toThrow(
-    'there is no topic odrers',
+    'topic odrers does not exist',
   );
 });

@@ -1,6 +1,6 @@
 /**
- * `tidelog reassign`: what Kafka's kafka-reassign-partitions does, with its file. `execute` prints the assignment as it
- * was, in the same format, so that a move can be undone.
+ * `tidelog reassign`: the equivalent of kafka-reassign-partitions, with the same file format. `execute` prints the
+ * previous assignment in that format, so that it can be used to roll back.
  */
 import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
 import { balancedAssignment } from '@tidelog/operations';
@@ -28,51 +28,55 @@ interface ExecuteFlags extends FileFlags {
 }
 
 export function addReassign(program: Command): void {
-  const reassign = program.command('reassign').description('move partitions to other replicas');
-  withCommonOptions(reassign.command('generate').description('propose how to spread topics over brokers'))
-    .requiredOption('--broker-list <id,...>', 'over which brokers')
-    .option('--topic <name,...>', 'which topics (repeatable)', collect, [])
-    .option('--topics-to-move-json-file <path>', 'which topics, as a file: {"topics":[{"topic":"orders"}],"version":1}')
-    .option('--disable-rack-aware', 'spread as if every broker were in a rack of its own')
+  const reassign = program.command('reassign').description('reassign partition replicas between brokers');
+  withCommonOptions(reassign.command('generate').description('propose a balanced assignment of topics to brokers'))
+    .requiredOption('--broker-list <id,...>', 'IDs of the target brokers')
+    .option('--topic <name,...>', 'topics to reassign (repeatable)', collect, [])
+    .option('--topics-to-move-json-file <path>', 'file that lists topics: {"topics":[{"topic":"orders"}],"version":1}')
+    .option('--disable-rack-aware', 'ignore racks when placing replicas')
     .addHelpText('after', '\nExample:\n  tidelog reassign generate --topic orders --broker-list 1,2,3')
     .action((flags: GenerateFlags) => withClient(flags, (kafka) => generate(kafka, flags)));
-  withFile(reassign.command('execute').description('start the moves of a file'))
-    .option('--additional', 'also while other moves are going on')
-    .option('--disallow-replication-factor-change', 'reject moves that change the number of replicas')
+  withFile(reassign.command('execute').description('start the reassignments in a file'))
+    .option('--additional', 'start even if other reassignments are in progress')
+    .option('--disallow-replication-factor-change', 'reject reassignments that change the replication factor')
     .addHelpText(
       'after',
-      '\nThe file: {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}',
+      '\nFile format: {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}',
     )
     .action((flags: ExecuteFlags) => withClient(flags, (kafka) => execute(kafka, flags)));
   withFile(
-    reassign.command('verify').description('tell how far the moves of a file are; exit code 1 when not done'),
+    reassign.command('verify').description('check the reassignments in a file; exits with 1 if any is incomplete'),
   ).action((flags: FileFlags) => withClient(flags, (kafka) => verify(kafka, flags)));
-  withFile(reassign.command('cancel').description('call off the moves of a file')).action((flags: FileFlags) =>
+  withFile(reassign.command('cancel').description('cancel the reassignments in a file')).action((flags: FileFlags) =>
     withClient(flags, (kafka) => cancel(kafka, flags)),
   );
-  withCommonOptions(reassign.command('list').description('list the moves that are going on')).action(
+  withCommonOptions(reassign.command('list').description('list the reassignments in progress')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => list(kafka, flags)),
   );
 }
 
 function withFile(command: Command): Command {
-  return withCommonOptions(command).requiredOption('--reassignment-json-file <path>', "Kafka's reassignment file");
+  return withCommonOptions(command).requiredOption(
+    '--reassignment-json-file <path>',
+    "reassignment file, in Kafka's format",
+  );
 }
 
-/** In the words of Kafka's tool, whose output scripts cut in two. */
+/** Prints the current and proposed assignments with the headings of Kafka's tool, which scripts split on. */
 async function generate(kafka: Kafka, flags: GenerateFlags): Promise<void> {
   const { topic, topicsToMoveJsonFile: file } = flags;
   const topics = [...topic.flatMap((names) => names.split(',')), ...(file === undefined ? [] : readTopicsFile(file))];
-  if (topics.length === 0) throw new Error('say which topics: --topic or --topics-to-move-json-file');
+  if (topics.length === 0) throw new Error('specify topics with --topic or --topics-to-move-json-file');
   const { brokers } = await kafka.admin.describeCluster(noRetry);
   const chosen = flags.brokerList.split(',').map((id) => {
     const broker = brokers.find(({ nodeId }) => String(nodeId) === id.trim());
-    if (broker === undefined) throw new Error(`--broker-list: there is no broker ${id}, or it does not serve now`);
+    if (broker === undefined) throw new Error(`--broker-list: broker ${id} is unknown or offline`);
     return { id: broker.nodeId, rack: flags.disableRackAware === true ? null : broker.rack };
   });
   const current = await assignmentOf(kafka, topics);
   const unknown = topics.find((name) => !current.some((entry) => entry.topic === name));
-  if (unknown !== undefined) throw new Error(`there is no topic ${unknown}, or you may not describe it`);
+  if (unknown !== undefined)
+    throw new Error(`topic ${unknown} does not exist, or you are not authorized to describe it`);
   const proposed = balancedAssignment(current, chosen);
   if (flags.json === true) return printJson({ current, proposed });
   console.log(`Current partition replica assignment\n${JSON.stringify({ version: 1, partitions: current })}\n`);
@@ -83,23 +87,25 @@ async function execute(kafka: Kafka, flags: ExecuteFlags): Promise<void> {
   const entries = readPartitionsFile(flags.reassignmentJsonFile, { replicas: true });
   const others = await listReassignments(kafka.admin);
   if (others.size > 0 && flags.additional !== true) {
-    throw new Error(`${others.size} partitions are being moved already: wait, cancel them, or add --additional`);
+    throw new Error(
+      `${others.size} partitions are already being reassigned: wait for them, cancel them, or use --additional`,
+    );
   }
   const before = await currentAssignment(kafka, entries);
   if (flags.json !== true) {
-    console.log('The assignment as it is; keep it to be able to go back:');
+    console.log('Current assignment (save it to roll back):');
     console.log(`${JSON.stringify({ version: 1, partitions: before })}\n`);
   }
   const mayResize = flags.disallowReplicationFactorChange !== true;
   const rejected = await alterReplicas(kafka.admin, entries, { mayResize });
-  report(flags, 'is being moved', { entries, rejected, before });
+  report(flags, 'reassignment started', { entries, rejected, before });
 }
 
 async function cancel(kafka: Kafka, flags: FileFlags): Promise<void> {
   const entries = readPartitionsFile(flags.reassignmentJsonFile, { replicas: false });
   const none = entries.map((entry) => ({ ...entry, replicas: null }));
   const rejected = await alterReplicas(kafka.admin, none, { mayResize: true });
-  report(flags, 'stays where it was', { entries, rejected });
+  report(flags, 'reassignment canceled', { entries, rejected });
 }
 
 interface Outcome {
@@ -113,7 +119,7 @@ function report(flags: CommonFlags, done: string, { entries, rejected, before }:
     return { topic, partition, error: rejected[`${topic}-${partition}`]?.message ?? null };
   });
   if (flags.json === true) printJson({ results, before });
-  else for (const { topic, partition, error } of results) console.log(error ?? `${topic}-${partition} ${done}.`);
+  else for (const { topic, partition, error } of results) console.log(error ?? `${topic}-${partition}: ${done}.`);
   if (results.some(({ error }) => error !== null)) process.exitCode = 1;
 }
 
@@ -136,7 +142,7 @@ async function verify(kafka: Kafka, flags: FileFlags): Promise<void> {
 async function list(kafka: Kafka, flags: CommonFlags): Promise<void> {
   const rows = [...(await listReassignments(kafka.admin))].map(([name, partition]) => ({ name, ...partition }));
   if (flags.json === true) return printJson(rows);
-  if (rows.length === 0) return console.log('No partition is being moved.');
+  if (rows.length === 0) return console.log('No reassignments are in progress.');
   printTable(rows, [
     { title: 'PARTITION', value: ({ name }) => name },
     { title: 'REPLICAS', value: ({ replicas }) => replicas.join(',') },
@@ -145,14 +151,14 @@ async function list(kafka: Kafka, flags: CommonFlags): Promise<void> {
   ]);
 }
 
-/** The replicas that the partitions have now; without those that do not exist. */
+/** Returns the current replicas of the given partitions. Partitions that do not exist are omitted. */
 async function currentAssignment(kafka: Kafka, entries: readonly PartitionEntry[]): Promise<PartitionEntry[]> {
   const wanted = new Set(entries.map(({ topic, partition }) => `${topic}-${partition}`));
   const all = await assignmentOf(kafka, [...byTopic(entries).keys()]);
   return all.filter(({ topic, partition }) => wanted.has(`${topic}-${partition}`));
 }
 
-/** A partition that is being moved has its old and its new replicas for a while: only the new ones count. */
+/** Returns the replicas of all partitions of the topics. For an ongoing reassignment, returns the target replicas. */
 async function assignmentOf(kafka: Kafka, topics: readonly string[]): Promise<PartitionEntry[]> {
   const moves = await listReassignments(kafka.admin);
   const { results } = await settle(kafka.admin.describeTopics(topics, noRetry));

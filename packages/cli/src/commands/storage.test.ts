@@ -37,23 +37,23 @@ async function format(...flags: string[]): Promise<string | undefined> {
   return readIdentity(createNodeWorld().disk, join(directory, 'data'))?.clusterId;
 }
 
-test('levels that a cluster begins with anyway may be asked for', async () => {
+test('format accepts feature levels that equal the defaults of a new cluster', async () => {
   expect(await format('--release-version', '4.3', '--ignore-formatted')).toBe('cluster');
   expect(await format('-g', '-f', 'kraft.version=0', '-f', 'group.version=1')).toBe('cluster');
 });
 
 test.each([
-  [['-r', '4.0'], 'a new cluster begins with metadata.version 30, not 25'],
-  [['-f', 'kraft.version=1'], 'a new cluster begins with kraft.version 0, not 1'],
+  [['-r', '4.0'], 'a new cluster always starts with metadata.version 30, not 25'],
+  [['-f', 'kraft.version=1'], 'a new cluster always starts with kraft.version 0, not 1'],
   [['-t', ''], '--cluster-id is empty'],
-  [['-f', 'tide.version=1'], 'there is no feature tide.version'],
+  [['-f', 'tide.version=1'], 'unknown feature tide.version'],
   [['-S', 'SCRAM-SHA-1=[name=alice,password=secret]'], 'invalid --add-scram value'],
-])('what would not be done is rejected, and nothing is formatted: %s', async (flags, message) => {
+])('format rejects unsupported options and formats nothing: %s', async (flags, message) => {
   await expect(format(...flags)).rejects.toThrow(message);
   expect(readIdentity(createNodeWorld().disk, join(directory, 'data'))).toBeUndefined();
 });
 
-test('the users of a format that failed are not those of the next', async () => {
+test('SCRAM users from a failed format are not carried over to the next one', async () => {
   const user = ['--add-scram', 'SCRAM-SHA-256=[name=alice,password=secret]'];
   await expect(format('--standalone', ...user)).rejects.toThrow('controller.quorum.voters defines a static quorum');
   await format();

@@ -1,4 +1,4 @@
-/** `tidelog storage`: what Kafka's kafka-storage does: ids, formatting, what is formatted. */
+/** `tidelog storage`: generates IDs, and formats and inspects log directories, like kafka-storage. */
 import { readFileSync } from 'node:fs';
 import { collectProperties, parseVoters, SettingsError } from '@tidelog/config';
 import { createNodeWorld, randomUuid } from '@tidelog/core';
@@ -20,7 +20,7 @@ interface FormatFlags {
   readonly clusterId: string;
   readonly ignoreFormatted?: boolean;
   readonly standalone?: boolean;
-  /** false: --no-initial-controllers. */
+  /** False if --no-initial-controllers is given. */
   readonly initialControllers?: string | false;
   readonly feature: string[];
   readonly releaseVersion?: string;
@@ -28,25 +28,25 @@ interface FormatFlags {
 }
 
 export function addStorage(program: Command): void {
-  const storage = program.command('storage').description('format log directories and tell what they belong to');
+  const storage = program.command('storage').description('format and inspect log directories');
   storage
     .command('random-uuid')
-    .description('print a new id for a cluster or a directory')
+    .description('generate a cluster ID or directory ID')
     .action(() => console.log(randomUuid(createNodeWorld().random)));
   storage
     .command('format')
-    .description('write meta.properties into every log directory, and who the first voters of a dynamic quorum are')
-    .requiredOption('-c, --config <file>', 'server.properties')
-    .requiredOption('-t, --cluster-id <id>', 'the cluster, as printed by "tidelog storage random-uuid"')
-    .option('-g, --ignore-formatted', 'leave directories that are formatted already')
-    .option('-s, --standalone', 'a dynamic quorum that begins with this controller as its only voter')
-    .option('-I, --initial-controllers <list>', 'a dynamic quorum that begins with id@host:port:directoryId[,...]')
-    .option('-N, --no-initial-controllers', 'a controller that joins a dynamic quorum')
-    .option('-f, --feature <name=level>', 'a level that the cluster has to begin with (repeatable)', collect, [])
-    .option('-r, --release-version <release>', 'the release of Kafka whose levels the cluster has to begin with')
+    .description("format a node's log directories and set the initial voters of a dynamic quorum")
+    .requiredOption('-c, --config <file>', "the node's server.properties file")
+    .requiredOption('-t, --cluster-id <id>', 'cluster ID, from "tidelog storage random-uuid"')
+    .option('-g, --ignore-formatted', 'skip directories that are already formatted')
+    .option('-s, --standalone', 'create a dynamic quorum with this controller as its only voter')
+    .option('-I, --initial-controllers <list>', 'create a dynamic quorum with voters id@host:port:directoryId[,...]')
+    .option('-N, --no-initial-controllers', 'format a controller that will join an existing dynamic quorum')
+    .option('-f, --feature <name=level>', 'require this initial feature level (repeatable)', collect, [])
+    .option('-r, --release-version <release>', 'require the initial feature levels of this Kafka release')
     .option(
       '-S, --add-scram <user>',
-      'a user that the cluster begins with: SCRAM-SHA-512=[name=alice,password=...] (repeatable)',
+      'initial SCRAM user: SCRAM-SHA-512=[name=alice,password=...] (repeatable)',
       collect,
       [],
     )
@@ -54,30 +54,31 @@ export function addStorage(program: Command): void {
     .action(format);
   storage
     .command('info')
-    .description('show what the log directories belong to')
-    .requiredOption('-c, --config <file>', 'server.properties')
-    .option('--json', 'print JSON')
+    .description('show the cluster ID, node ID and directory ID of each log directory')
+    .requiredOption('-c, --config <file>', "the node's server.properties file")
+    .option('--json', 'print the output as JSON')
     .action(info);
 }
 
 async function format(flags: FormatFlags): Promise<void> {
-  if (flags.clusterId.trim() === '') throw new Error('--cluster-id is empty; "tidelog storage random-uuid" makes one');
+  if (flags.clusterId.trim() === '')
+    throw new Error('--cluster-id is empty; generate one with "tidelog storage random-uuid"');
   const world = createNodeWorld();
   const config = readConfig(flags.config);
   const { nodeId, logDirs, metadataLogDir } = config;
-  const initialVoters = firstVotersOf(flags, config);
+  const initialVoters = initialVotersOf(flags, config);
   const users = await Promise.all(flags.addScram.map((text) => parseBootstrapUser(text, () => world.random.bytes(20))));
-  checkFirstLevels(wantedLevels(flags), { 'kraft.version': config.quorum.kind === 'static' ? 0 : 1 });
+  checkInitialLevels(wantedLevels(flags), { 'kraft.version': config.quorum.kind === 'static' ? 0 : 1 });
   const directories = [...new Set([...logDirs, metadataLogDir])];
   const isFormatted = (path: string): boolean => readIdentity(world.disk, path) !== undefined;
   const formatted = directories.filter(isFormatted);
   if (formatted.length > 0 && flags.ignoreFormatted !== true) {
-    throw new Error(`${formatted.join(', ')} is formatted already: use --ignore-formatted to leave it as it is`);
+    throw new Error(`already formatted: ${formatted.join(', ')}. Use --ignore-formatted to skip formatted directories`);
   }
   if (formatted.length === 0) writeBootstrapUsers(world.disk, metadataLogDir, users);
   const { identities, failed } = await formatNode({ world, config, clusterId: flags.clusterId, initialVoters }).finally(
     () => {
-      // The users come first, so that no node has an identity without them. Alone they would go to the next attempt.
+      // Users are written first so that a formatted node always has them. Remove them if formatting failed.
       if (users.length > 0 && !directories.some(isFormatted)) removeBootstrapUsers(world.disk, metadataLogDir);
     },
   );
@@ -87,27 +88,28 @@ async function format(flags: FormatFlags): Promise<void> {
   }
 }
 
-/** A cluster begins with the highest levels. What asks for others must not be taken for done. */
-function checkFirstLevels(wanted: readonly FeatureLevel[], own: Readonly<Record<string, number>>): void {
+/** Rejects requested levels that differ from the initial ones, because a new cluster cannot start with other levels. */
+function checkInitialLevels(wanted: readonly FeatureLevel[], own: Readonly<Record<string, number>>): void {
   for (const { feature, level } of wanted) {
     const supported = supportedFeatures.find(({ name }) => name === feature);
-    if (supported === undefined) throw new Error(`there is no feature ${feature}`);
+    if (supported === undefined) throw new Error(`unknown feature ${feature}`);
     const first = own[feature] ?? supported.maxSupportedVersion;
     if (level === first) continue;
     throw new Error(
-      `a new cluster begins with ${feature} ${first}, not ${level}: ` +
-        'change it when the cluster runs, with "tidelog features"',
+      `a new cluster always starts with ${feature} ${first}, not ${level}: change the level with "tidelog ` +
+        'features" once the cluster is running',
     );
   }
 }
 
-function firstVotersOf({ standalone, initialControllers }: FormatFlags, config: NodeConfig): InitialVoters {
+function initialVotersOf({ standalone, initialControllers }: FormatFlags, config: NodeConfig): InitialVoters {
   const given = [standalone === true, initialControllers !== undefined].filter(Boolean).length;
-  if (given > 1) throw new Error('give one of --standalone, --initial-controllers and --no-initial-controllers');
+  if (given > 1)
+    throw new Error('specify only one of --standalone, --initial-controllers and --no-initial-controllers');
   if (given === 0 && config.isController && config.quorum.kind === 'bootstrap') {
     throw new Error(
-      'the quorum is dynamic (controller.quorum.voters is not set): give --standalone or --initial-controllers for ' +
-        'its first voters, --no-initial-controllers for a controller that joins',
+      'controller.quorum.voters is not set, so the quorum is dynamic: specify --standalone or ' +
+        '--initial-controllers to create it, or --no-initial-controllers to join an existing one',
     );
   }
   if (standalone === true) return { kind: 'standalone' };

@@ -7,7 +7,7 @@ import { addUsers } from './users.ts';
 
 const module = 'org.apache.kafka.common.security.scram.ScramLoginModule required';
 
-test('a job logs in with the token of a user, until somebody ends it', async () => {
+test('a client can authenticate with a delegation token until the token is expired', async () => {
   await using nodes = await FormattedNodes.create(1, {
     'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
     'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
@@ -20,10 +20,10 @@ test('a job logs in with the token of a user, until somebody ends it', async () 
   await nodes.start(1);
 
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  const run = async (login: string, add: typeof addTokens, ...args: readonly string[]): Promise<string> => {
+  const run = async (credentials: string, add: typeof addTokens, ...args: readonly string[]): Promise<string> => {
     log.mockClear();
     const file = join(nodes.directory, 'client.properties');
-    const jaas = `sasl.jaas.config=${module} ${login};`;
+    const jaas = `sasl.jaas.config=${module} ${credentials};`;
     writeFileSync(file, ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=SCRAM-SHA-512', jaas].join('\n'));
     await runCommand(add, ...args, '--bootstrap-server', nodes.brokerAddress(1), '--command-config', file);
     return log.mock.calls.map(([line]) => String(line)).join('\n');
@@ -34,8 +34,8 @@ test('a job logs in with the token of a user, until somebody ends it', async () 
   }
   const [alice, bob] = ['username="alice" password="x"', 'username="bob" password="x"'];
 
-  const made = await run(alice, addTokens, 'tokens', 'create', '--renewer-principal', 'User:bob', '--json');
-  const [{ tokenId, hmac, owner }] = JSON.parse(made) as [{ tokenId: string; hmac: string; owner: string }];
+  const created = await run(alice, addTokens, 'tokens', 'create', '--renewer-principal', 'User:bob', '--json');
+  const [{ tokenId, hmac, owner }] = JSON.parse(created) as [{ tokenId: string; hmac: string; owner: string }];
   expect(owner).toBe('User:alice');
   const job = `username="${tokenId}" password="${hmac}" tokenauth="true"`;
   expect(await run(job, addUsers, 'users', 'list')).toContain('alice');
@@ -46,6 +46,6 @@ test('a job logs in with the token of a user, until somebody ends it', async () 
   await expect(run(admin, addTokens, 'tokens', 'expire', hmac)).rejects.toThrow(
     'Let its owner or one of its renewers do it',
   );
-  expect(await run(alice, addTokens, 'tokens', 'expire', '--hmac', hmac)).toBe('The token is gone.');
+  expect(await run(alice, addTokens, 'tokens', 'expire', '--hmac', hmac)).toBe('The token has been expired.');
   await expect(run(job, addUsers, 'users', 'list')).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED' });
 });

@@ -1,4 +1,4 @@
-/** `tidelog tokens`: delegation tokens, with the options of kafka-delegation-tokens. */
+/** `tidelog tokens`: manages delegation tokens, with the options of kafka-delegation-tokens. */
 import type { DelegationToken } from '@tidelog/client';
 import type { Command } from 'commander';
 import { principalOf } from '../support/acl-options.ts';
@@ -32,47 +32,55 @@ Examples:
   tidelog tokens renew 'd2hhdGV2ZXI=' --command-config scheduler.properties
   tidelog tokens expire 'd2hhdGV2ZXI=' --command-config alice.properties
 
-Who has a token logs in by SCRAM as its owner: sasl.jaas.config=
+To authenticate as a token's owner, use a SCRAM mechanism and set sasl.jaas.config to:
   org.apache.kafka.common.security.scram.ScramLoginModule required username="<id>" password="<hmac>" tokenauth="true";`;
 
 export function addTokens(program: Command): void {
   const tokens = program
     .command('tokens')
-    .description('delegation tokens: logins for a time, for jobs that must not know a password')
+    .description('manage delegation tokens (temporary SASL credentials)')
     .addHelpText('after', examples);
-  withCommonOptions(tokens.command('create').description('issue one, for yourself or for somebody else'))
-    .option('--owner-principal <type:name>', 'as whom its holder acts; needs CreateTokens on that user')
-    .option('--renewer-principal <type:name>', 'who else may renew and end it (repeatable)', collect, [])
+  withCommonOptions(tokens.command('create').description('create a token for yourself or another user'))
+    .option('--owner-principal <type:name>', 'owner of the token; requires CreateTokens permission on that user')
+    .option(
+      '--renewer-principal <type:name>',
+      'additional principal that may renew and expire the token (repeatable)',
+      collect,
+      [],
+    )
     .option(
       '--max-life-time-period <ms>',
-      'until when it can be renewed; -1 is as long as the cluster allows',
+      "maximum lifetime including renewals; -1 uses the cluster's limit",
       wholeNumber,
       '-1',
     )
     .action(create);
-  withCommonOptions(tokens.command('list').description('show your tokens, and those that you may see'))
-    .option('--owner-principal <type:name>', 'only those of this one (repeatable)', collect, [])
+  withCommonOptions(tokens.command('list').description('list the tokens that you are authorized to describe'))
+    .option('--owner-principal <type:name>', 'list only the tokens of this owner (repeatable)', collect, [])
     .action(list);
-  withHmac(tokens.command('renew').description('let a token live longer'))
-    .option('--renew-time-period <ms>', 'from now on; -1 is as long as the cluster allows', wholeNumber, '-1')
+  withHmac(tokens.command('renew').description('extend the expiry time of a token'))
+    .option('--renew-time-period <ms>', "time from now until expiry; -1 uses the cluster's limit", wholeNumber, '-1')
     .action(async (alone: string | undefined, flags: ChangeFlags & { readonly renewTimePeriod: string }) => {
       const hmac = oneName('--hmac', alone, flags.hmac);
       const period = periodOf(flags.renewTimePeriod);
       const end = await withClient(flags, (kafka) => kafka.admin.renewDelegationToken(hmac, period));
       printDone(`The token is valid until ${end.toISOString()}.`, flags);
     });
-  withHmac(tokens.command('expire').description('end the life of a token'))
-    .option('--expiry-time-period <ms>', 'from now on; -1 is at once', wholeNumber, '-1')
+  withHmac(tokens.command('expire').description('expire a token'))
+    .option('--expiry-time-period <ms>', 'time from now until expiry; -1 expires it immediately', wholeNumber, '-1')
     .action(async (alone: string | undefined, flags: ChangeFlags & { readonly expiryTimePeriod: string }) => {
       const hmac = oneName('--hmac', alone, flags.hmac);
       const period = periodOf(flags.expiryTimePeriod);
       const end = await withClient(flags, (kafka) => kafka.admin.expireDelegationToken(hmac, period));
-      printDone(end === null ? 'The token is gone.' : `The token ends at ${end.toISOString()}.`, flags);
+      printDone(end === null ? 'The token has been expired.' : `The token expires at ${end.toISOString()}.`, flags);
     });
 }
 
 function withHmac(command: Command): Command {
-  return withCommonOptions(command.argument('[hmac]')).option('--hmac <text>', 'of the token, as create prints it');
+  return withCommonOptions(command.argument('[hmac]')).option(
+    '--hmac <text>',
+    'HMAC of the token, as printed by "tokens create"',
+  );
 }
 
 const periodOf = (text: string) => ({ periodMs: Number(text) });
@@ -93,7 +101,7 @@ async function list(flags: ListFlags): Promise<void> {
 
 function print(flags: CommonFlags, tokens: readonly DelegationToken[]): void {
   if (flags.json === true) return printJson(tokens);
-  if (tokens.length === 0) return console.log('There are none that you may see.');
+  if (tokens.length === 0) return console.log('No tokens found that you are authorized to describe.');
   printTable(tokens, [
     { title: 'ID', value: ({ tokenId }) => tokenId },
     { title: 'HMAC', value: ({ hmac }) => hmac },

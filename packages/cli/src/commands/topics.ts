@@ -1,4 +1,4 @@
-/** `tidelog topics`: what Kafka's kafka-topics does. */
+/** `tidelog topics`: creates, lists, describes, alters and deletes topics, like kafka-topics. */
 import { KafkaError, settle, type Kafka, type TopicDescription } from '@tidelog/client';
 import { Option, type Command } from 'commander';
 import { noRetry } from '../support/admin.ts';
@@ -32,12 +32,14 @@ interface DescribeFlags extends TopicFlags {
 type Partition = TopicDescription['partitions'][number];
 
 export function addTopics(program: Command): void {
-  const topics = program.command('topics').description('create, list, describe, enlarge and delete topics');
+  const topics = program.command('topics').description('create, list, describe, alter and delete topics');
   withTopic(topics.command('create').description('create a topic'))
-    .addOption(countOption('--partitions <n>', 'how many', 'num.partitions'))
-    .addOption(countOption('--replication-factor <n>', 'how many replicas', 'default.replication.factor'))
+    .addOption(countOption('--partitions <n>', 'number of partitions', 'num.partitions'))
+    .addOption(
+      countOption('--replication-factor <n>', 'number of replicas per partition', 'default.replication.factor'),
+    )
     .option('--config <key=value,...>', 'topic configuration (repeatable)', collect, [])
-    .option('--if-not-exists', 'do nothing when the topic exists')
+    .option('--if-not-exists', 'succeed if the topic already exists')
     .addHelpText(
       'after',
       '\nExample:\n  tidelog topics create orders --partitions 12 --config cleanup.policy=compact,retention.ms=-1',
@@ -46,22 +48,22 @@ export function addTopics(program: Command): void {
       const topic = oneName('--topic', name, flags.topic);
       return withClient(flags, (kafka) => create(kafka, topic, flags));
     });
-  withCommonOptions(topics.command('list').description('print the names of all topics')).action((flags: CommonFlags) =>
+  withCommonOptions(topics.command('list').description('list all topics')).action((flags: CommonFlags) =>
     withClient(flags, (kafka) => list(kafka, flags)),
   );
-  withTopic(topics.command('describe').description('show leaders, replicas and configuration of one topic, or of all'))
-    .option('--under-replicated-partitions', 'only partitions with fewer in-sync replicas than replicas')
-    .option('--unavailable-partitions', 'only partitions without a leader')
+  withTopic(topics.command('describe').description('show the leaders, replicas and configuration of one or all topics'))
+    .option('--under-replicated-partitions', 'show only under-replicated partitions')
+    .option('--unavailable-partitions', 'show only partitions without a leader')
     .action((name: string | undefined, flags: DescribeFlags) => {
       const isOne = name !== undefined || flags.topic !== undefined;
       const topic = isOne ? oneName('--topic', name, flags.topic) : undefined;
       return withClient(flags, (kafka) => describe(kafka, topic, flags));
     });
   withTopic(topics.command('alter').description('add partitions to a topic'))
-    .requiredOption('--partitions <n>', 'how many it shall have in all', wholeNumber)
+    .requiredOption('--partitions <n>', 'new total number of partitions', wholeNumber)
     .action((name: string | undefined, flags: TopicFlags & { partitions: string }) => {
       const topic = oneName('--topic', name, flags.topic);
-      return withClient(flags, (kafka) => enlarge(kafka, topic, flags));
+      return withClient(flags, (kafka) => addPartitions(kafka, topic, flags));
     });
   withTopic(topics.command('delete').description('delete a topic and all its data')).action(
     (name: string | undefined, flags: TopicFlags) => {
@@ -72,10 +74,12 @@ export function addTopics(program: Command): void {
 }
 
 function withTopic(command: Command): Command {
-  return withCommonOptions(command).argument('[topic]', 'its name').option('--topic <name>', 'the same');
+  return withCommonOptions(command)
+    .argument('[topic]', 'topic name')
+    .option('--topic <name>', 'topic name (alternative to the argument)');
 }
 
-/** A number that the cluster's own configuration gives when it is not said. */
+/** Creates a numeric option that defaults to -1, which makes the cluster use its setting `key`. */
 function countOption(flags: string, description: string, key: string): Option {
   return new Option(flags, description).argParser(wholeNumber).default('-1', `the cluster's ${key}`);
 }
@@ -88,7 +92,7 @@ async function create({ admin }: Kafka, name: string, flags: CreateFlags): Promi
   if (created === undefined) {
     const [error] = Object.values(failures);
     if (error?.code !== 'TOPIC_ALREADY_EXISTS' || flags.ifNotExists !== true) throw error;
-    if (flags.json === true) printDone(`Topic ${name} exists already.`, flags);
+    if (flags.json === true) printDone(`Topic ${name} already exists.`, flags);
     return;
   }
   const { topicId, partitions: numPartitions, replicationFactor } = created;
@@ -118,10 +122,11 @@ async function describe(kafka: Kafka, topicName: string | undefined, flags: Desc
   }));
   if (flags.json === true) return printJson(shown);
   const found = shown.filter(({ partitions }) => partitions.length > 0);
-  if (found.length === 0) return printNone(shown.length === 0 ? 'There are no topics.' : 'No partition is like that.');
+  if (found.length === 0)
+    return printNone(shown.length === 0 ? 'There are no topics.' : 'No partitions match the filter.');
   for (const { name, topicId, configs: set, partitions } of found) {
     const texts = Object.entries(set).map(([key, value]) => `${key}=${value}`);
-    console.log(`\n${name}   id ${topicId}   ${texts.length > 0 ? texts.join(', ') : 'no configuration of its own'}`);
+    console.log(`\n${name}   id ${topicId}   ${texts.length > 0 ? texts.join(', ') : 'no config overrides'}`);
     printPartitions(partitions);
   }
 }
@@ -144,7 +149,7 @@ async function describeAll({ admin }: Kafka, name: string | undefined): Promise<
     return Object.values(await admin.describeTopicPartitions(name === undefined ? [] : [name], noRetry));
   } catch (error) {
     if (!(error instanceof KafkaError) || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
-    throw new Error(`there is no topic ${name}; "tidelog topics list" names all`, { cause: error });
+    throw new Error(`topic ${name} does not exist; run "tidelog topics list" to see all topics`, { cause: error });
   }
 }
 
@@ -164,10 +169,10 @@ async function configsOf(
   );
 }
 
-async function enlarge(kafka: Kafka, name: string, flags: TopicFlags & { partitions: string }): Promise<void> {
+async function addPartitions(kafka: Kafka, name: string, flags: TopicFlags & { partitions: string }): Promise<void> {
   const count = Number(flags.partitions);
   await kafka.admin.createPartitions({ [name]: count });
-  printDone(`${name} has ${count} partitions.`, flags);
+  printDone(`Topic ${name} now has ${count} partitions.`, flags);
 }
 
 async function remove(kafka: Kafka, name: string, flags: TopicFlags): Promise<void> {

@@ -11,8 +11,8 @@ let printed: string[] = [];
 beforeEach(() => void vi.spyOn(console, 'log').mockImplementation((line: string) => void printed.push(line)));
 afterEach(() => void vi.restoreAllMocks());
 
-test('a transaction that no coordinator will end is found and ended, and others are left to theirs', async () => {
-  // Without the verification any client may begin a transaction that nobody will end, as clients did before KIP-890.
+test('a hanging transaction is found and aborted, and a live one requires force-terminate', async () => {
+  // Without verification, a client can start a transaction that no coordinator knows, as was possible before KIP-890.
   const alone = { 'offsets.topic.replication.factor': '1', 'transaction.state.log.replication.factor': '1' };
   const unverified = { 'transaction.partition.verification.enable': 'false' };
   await using nodes = await FormattedNodes.create(1, { ...alone, ...unverified });
@@ -37,14 +37,14 @@ test('a transaction that no coordinator will end is found and ended, and others 
 
   expect(await run('describe-producers', 'orders', '--partition', '1')).toMatch(/orders +1 +4711 +3 .* 1\s*$/m);
   expect(await run('find-hanging')).toContain('tidelog transactions abort orders --partition 1 --start-offset 1');
-  expect(await run('find-hanging', '--max-transaction-timeout', '21')).toBe('No transaction hangs.');
+  expect(await run('find-hanging', '--max-transaction-timeout', '21')).toBe('No hanging transactions found.');
   const abort = ['abort', 'orders', '--partition', '1', '--start-offset'];
-  expect(await run(...abort, '1')).toBe('What producer 4711 had open in orders-1 is aborted.');
-  await expect(run(...abort, '1')).rejects.toThrow('no open transaction begins at offset 1 of orders-1');
+  expect(await run(...abort, '1')).toBe('Aborted the open transaction of producer 4711 in orders-1.');
+  await expect(run(...abort, '1')).rejects.toThrow('no open transaction starts at offset 1 of orders-1');
 
   const alive = kafka.producer({ transactionalId: 'alive' }).transaction(async (transaction) => {
     const { offset } = await transaction.send('orders', { value: 'after', partition: 1 });
-    expect(await run('find-hanging', '--max-transaction-timeout', '0')).toBe('No transaction hangs.');
+    expect(await run('find-hanging', '--max-transaction-timeout', '0')).toBe('No hanging transactions found.');
     await expect(run(...abort, String(offset))).rejects.toThrow('tidelog transactions force-terminate alive');
     await expect(run('force-terminate', 'alvie')).rejects.toThrow('TRANSACTIONAL_ID_NOT_FOUND');
     await run('force-terminate', 'alive');
@@ -59,7 +59,7 @@ test('a transaction that no coordinator will end is found and ended, and others 
   await expect(run('list', '--transactional-id-pattern', '(')).rejects.toThrow('INVALID_REGULAR_EXPRESSION');
 });
 
-test('a transaction whose coordinator is away is not aborted in one of its partitions', async () => {
+test("abort fails if the transaction's coordinator is unavailable", async () => {
   const settings = { 'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1 };
   await using cluster = await createCluster({ brokers: 3, settings });
   await using kafka = new Kafka(cluster.bootstrap);
@@ -74,8 +74,8 @@ test('a transaction whose coordinator is away is not aborted in one of its parti
     await cluster.stop(coordinator);
     await expect.poll(async () => (await watcher.admin.describeCluster()).brokers).toHaveLength(2);
     const abort = ['transactions', 'abort', 'orders', '--partition', '0', '--start-offset', '0'];
-    const said = await runCommand(addTransactions, ...abort, ...at).then(() => printed.at(-1), String);
+    const output = await runCommand(addTransactions, ...abort, ...at).then(() => printed.at(-1), String);
     await cluster.restart(coordinator);
-    expect(said).toContain('has no leader');
+    expect(output).toContain('has no leader');
   });
 });

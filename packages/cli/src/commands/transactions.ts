@@ -1,4 +1,4 @@
-/** `tidelog transactions`: what Kafka's kafka-transactions does: who has one open, for how long, and how to end it. */
+/** `tidelog transactions`: inspects and aborts transactions, like kafka-transactions. */
 import type { Kafka } from '@tidelog/client';
 import type { Command } from 'commander';
 import { oneName, wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -33,15 +33,17 @@ interface NameFlags extends CommonFlags {
   readonly transactionalId?: string;
 }
 
-const idOption = ['--transactional-id <id>', 'the transactional id'] as const;
+const idOption = ['--transactional-id <id>', 'transactional ID (alternative to the argument)'] as const;
 
 export function addTransactions(program: Command): void {
-  const noun = program.command('transactions').description('see and end transactions');
-  withCommonOptions(noun.command('list').description('list transactional ids and what they are doing'))
-    .option('--duration-filter <ms>', 'only transactions that are open for longer', wholeNumber)
-    .option('--transactional-id-pattern <pattern>', 'only ids that this regular expression matches as a whole')
+  const transactions = program.command('transactions').description('inspect and abort transactions');
+  withCommonOptions(transactions.command('list').description('list transactional IDs and their states'))
+    .option('--duration-filter <ms>', 'list only transactions that have been open for longer than this', wholeNumber)
+    .option('--transactional-id-pattern <pattern>', 'list only IDs that fully match this regular expression')
     .action((flags: ListFlags) => withClient(flags, (kafka) => list(kafka, flags)));
-  withCommonOptions(noun.command('describe').description('show a transaction and its partitions').argument('[id]'))
+  withCommonOptions(
+    transactions.command('describe').description('show the state and partitions of a transaction').argument('[id]'),
+  )
     .option(...idOption)
     .action((id: string | undefined, flags: NameFlags) => {
       return withClient(flags, (kafka) =>
@@ -49,7 +51,10 @@ export function addTransactions(program: Command): void {
       );
     });
   withCommonOptions(
-    noun.command('force-terminate').description('abort what a producer has open, and fence it').argument('[id]'),
+    transactions
+      .command('force-terminate')
+      .description("abort a producer's open transaction and fence it")
+      .argument('[id]'),
   )
     .option(...idOption)
     .addHelpText('after', '\nExample:\n  tidelog transactions force-terminate billing-3')
@@ -58,24 +63,39 @@ export function addTransactions(program: Command): void {
         terminate(kafka, oneName('--transactional-id', id, flags.transactionalId), flags),
       );
     });
-  addPartitionVerbs(noun);
+  addPartitionCommands(transactions);
 }
 
-/** What partitions know of transactions, which is more than their coordinators do when one hangs. */
-function addPartitionVerbs(noun: Command): void {
-  withPartition(noun.command('describe-producers').description('show who has written to a partition, and what is open'))
-    .option('--broker-id <id>', 'what this replica knows, instead of the leader', wholeNumber)
+/** Adds the subcommands that query partitions. A hanging transaction is visible there but not on its coordinator. */
+function addPartitionCommands(transactions: Command): void {
+  withPartition(
+    transactions
+      .command('describe-producers')
+      .description('show the active producers of a partition and their open transactions'),
+  )
+    .option('--broker-id <id>', 'query this replica instead of the leader', wholeNumber)
     .action((topic: string | undefined, flags: PartitionFlags) => {
       return withClient(flags, (kafka) => describeProducers(kafka, oneName('--topic', topic, flags.topic), flags));
     });
-  withPartition(noun.command('find-hanging').description('find open transactions that no coordinator will end'))
-    .option('--broker-id <id>', 'only partitions with a replica on this broker', wholeNumber)
-    .option('--max-transaction-timeout <minutes>', 'only those that are silent for longer', wholeNumber, '15')
+  withPartition(
+    transactions.command('find-hanging').description('find open transactions that no coordinator will complete'),
+  )
+    .option('--broker-id <id>', 'search only partitions with a replica on this broker', wholeNumber)
+    .option(
+      '--max-transaction-timeout <minutes>',
+      'report only transactions that have been idle for longer than this',
+      wholeNumber,
+      '15',
+    )
     .action((topic: string | undefined, flags: HangingFlags) => {
       return withClient(flags, (kafka) => findHanging(kafka, topic ?? flags.topic, flags));
     });
-  withPartition(noun.command('abort').description('end a hanging transaction in a partition, as if it was aborted'))
-    .requiredOption('--start-offset <offset>', 'where it begins, as find-hanging says', wholeNumber)
+  withPartition(transactions.command('abort').description('abort a hanging transaction in one partition'))
+    .requiredOption(
+      '--start-offset <offset>',
+      'first offset of the transaction, as reported by find-hanging',
+      wholeNumber,
+    )
     .addHelpText('after', '\nExample:\n  tidelog transactions abort orders --partition 3 --start-offset 18403')
     .action((topic: string | undefined, flags: AbortFlags) => {
       return withClient(flags, (kafka) => abort(kafka, oneName('--topic', topic, flags.topic), flags));
@@ -84,8 +104,8 @@ function addPartitionVerbs(noun: Command): void {
 
 function withPartition(command: Command): Command {
   return withCommonOptions(command.argument('[topic]'))
-    .option('--topic <name>', 'the topic')
-    .option('--partition <n>', 'one of its partitions', wholeNumber);
+    .option('--topic <name>', 'topic name (alternative to the argument)')
+    .option('--partition <n>', 'partition number', wholeNumber);
 }
 
 async function list(kafka: Kafka, flags: ListFlags): Promise<void> {
@@ -105,7 +125,7 @@ async function describe(kafka: Kafka, transactionalId: string, flags: NameFlags)
   const { [transactionalId]: found } = await kafka.admin.describeTransactions([transactionalId]);
   if (found === undefined || flags.json === true) return printJson(found ?? null);
   const { state, producerId, producerEpoch, startedAt, partitions } = found;
-  const begun = startedAt === null ? '' : `, begun ${startedAt.toISOString()}`;
+  const begun = startedAt === null ? '' : `, started ${startedAt.toISOString()}`;
   console.log(`${transactionalId}: ${state}${begun}, producer ${producerId} epoch ${producerEpoch}`);
   const topics = Object.entries(partitions);
   if (topics.length === 0) return;
@@ -116,10 +136,10 @@ async function describe(kafka: Kafka, transactionalId: string, flags: NameFlags)
 }
 
 async function terminate(kafka: Kafka, transactionalId: string, flags: CommonFlags): Promise<void> {
-  // An id that is misspelt would be made, and fenced with success.
+  // Check that the ID exists. Fencing a misspelled ID would create it and appear to succeed.
   await kafka.admin.describeTransactions([transactionalId]);
   await kafka.admin.fenceProducers([transactionalId]);
-  printDone(`What ${transactionalId} had open is aborted; its producer cannot go on.`, flags);
+  printDone(`Aborted any open transaction of ${transactionalId} and fenced its producer.`, flags);
 }
 
 async function describeProducers(kafka: Kafka, topic: string, flags: PartitionFlags): Promise<void> {
@@ -127,40 +147,42 @@ async function describeProducers(kafka: Kafka, topic: string, flags: PartitionFl
 }
 
 async function findHanging(kafka: Kafka, topic: string | undefined, flags: HangingFlags): Promise<void> {
-  if (flags.partition !== undefined && topic === undefined) throw new Error('--partition needs a topic');
-  const silentForMs = Number(flags.maxTransactionTimeout) * 60_000;
+  if (flags.partition !== undefined && topic === undefined) throw new Error('--partition requires a topic');
+  const idleMs = Number(flags.maxTransactionTimeout) * 60_000;
   const all = await producersOf(kafka, wantedOf(topic, flags));
-  const isSilent = (writtenAt: Date | null): boolean => Date.now() - (writtenAt?.getTime() ?? 0) >= silentForMs;
-  const open = all.filter((one) => one.openSinceOffset !== null && isSilent(one.lastWrittenAt));
+  const isIdle = (writtenAt: Date | null): boolean => Date.now() - (writtenAt?.getTime() ?? 0) >= idleMs;
+  const open = all.filter((one) => one.openSinceOffset !== null && isIdle(one.lastWrittenAt));
   const known = await transactionsOf(
     kafka,
     open.map(({ producerId }) => producerId),
   );
   const hanging = hangingAmong(open, known);
-  if (hanging.length === 0 && flags.json !== true) return console.log('No transaction hangs.');
+  if (hanging.length === 0 && flags.json !== true) return console.log('No hanging transactions found.');
   printProducers(hanging, flags);
   const [first] = hanging;
   if (first === undefined || flags.json === true) return;
   const { topic: name, partition, openSinceOffset: start } = first;
-  console.log(`\nTo end one: tidelog transactions abort ${name} --partition ${partition} --start-offset ${start}`);
+  console.log(
+    `\nTo abort the first one: tidelog transactions abort ${name} --partition ${partition} --start-offset ${start}`,
+  );
 }
 
 async function abort(kafka: Kafka, topic: string, flags: AbortFlags): Promise<void> {
-  if (flags.partition === undefined) throw new Error('say which partition: --partition <n>');
+  if (flags.partition === undefined) throw new Error('specify a partition with --partition <n>');
   const start = Number(flags.startOffset);
   const producers = await producersOf(kafka, wantedOf(topic, flags));
   const found = producers.find((one) => one.openSinceOffset === start);
   if (found === undefined)
-    throw new Error(`no open transaction begins at offset ${start} of ${topic}-${flags.partition}`);
+    throw new Error(`no open transaction starts at offset ${start} of ${topic}-${flags.partition}`);
   const { producerId, partition } = found;
   const known = await transactionsOf(kafka, [producerId]);
   if (hangingAmong([found], known).length === 0) {
     const [id = ''] = Object.keys(known);
-    const todo = `tidelog transactions force-terminate ${id} ends it everywhere`;
-    throw new Error(`this transaction does not hang: its coordinator will end it; ${todo}`);
+    const todo = `to abort it in all partitions, run "tidelog transactions force-terminate ${id}"`;
+    throw new Error(`the transaction is not hanging, because its coordinator still tracks it; ${todo}`);
   }
   await kafka.admin.abortTransaction(found);
-  printDone(`What producer ${producerId} had open in ${topic}-${partition} is aborted.`, flags);
+  printDone(`Aborted the open transaction of producer ${producerId} in ${topic}-${partition}.`, flags);
 }
 
 function wantedOf(topic: string | undefined, { partition, brokerId }: PartitionFlags) {
@@ -179,6 +201,6 @@ function printProducers(producers: readonly PartitionProducer[], { json }: Commo
     { title: 'COORDINATOR EPOCH', value: ({ coordinatorEpoch }) => orNone(coordinatorEpoch), right: true },
     { title: 'LAST SEQUENCE', value: ({ lastSequence }) => orNone(lastSequence), right: true },
     { title: 'LAST WRITTEN', value: ({ lastWrittenAt }) => lastWrittenAt?.toISOString() ?? '' },
-    { title: 'OPEN SINCE OFFSET', value: ({ openSinceOffset }) => openSinceOffset ?? '', right: true },
+    { title: 'TRANSACTION START OFFSET', value: ({ openSinceOffset }) => openSinceOffset ?? '', right: true },
   ]);
 }

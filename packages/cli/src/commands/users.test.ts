@@ -6,7 +6,7 @@ import { addUsers } from './users.ts';
 
 const module = 'org.apache.kafka.common.security.scram.ScramLoginModule required';
 
-test('an operator who has logged in makes users, sees them, and takes them away', async () => {
+test('an authenticated operator can create, list, update and delete SCRAM users', async () => {
   await using nodes = await FormattedNodes.create(1, {
     'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
     'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
@@ -29,11 +29,13 @@ test('an operator who has logged in makes users, sees them, and takes them away'
     return log.mock.calls.map(([line]) => String(line)).join('\n');
   };
   expect(await run('first', 'a,b=c', 'list')).toContain('first');
-  expect(await run('admin', 'hush', 'set', 'alice', '--password', 'first')).toBe('alice can log in by SCRAM-SHA-512.');
+  expect(await run('admin', 'hush', 'set', 'alice', '--password', 'first')).toBe(
+    'Set the password of alice for SCRAM-SHA-512.',
+  );
   expect(await run('alice', 'first', 'list', '--json')).toContain('"user": "alice"');
   const both = ['--mechanism', 'SCRAM-SHA-256', '--mechanism', 'SCRAM-SHA-512', 'alice'];
   expect(await run('admin', 'hush', 'set', '--password', 'second', ...both)).toBe(
-    'alice can log in by SCRAM-SHA-256 and SCRAM-SHA-512.',
+    'Set the password of alice for SCRAM-SHA-256 and SCRAM-SHA-512.',
   );
   await expect(run('alice', 'first', 'list')).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED' });
   await run('admin', 'hush', 'delete', 'alice');

@@ -1,4 +1,4 @@
-/** `tidelog users`: who can log in by SCRAM, as kafka-configs has it under `--entity-type users`. */
+/** `tidelog users`: manages SCRAM credentials, like `kafka-configs --entity-type users`. */
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import type { NewScramCredential } from '@tidelog/client';
@@ -16,38 +16,39 @@ interface SetFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog users set alice                                asks for the password
-  tidelog users set alice < password.txt                 for scripts: nobody sees it among the processes
+  tidelog users set alice                                prompt for the password
+  tidelog users set alice < password.txt                 keep the password out of the process list
   tidelog users delete alice --command-config admin.properties`;
 
 export function addUsers(program: Command): void {
   const users = program
     .command('users')
-    .description('users who log in by SCRAM, and their passwords')
+    .description('manage SCRAM users and their passwords')
     .addHelpText('after', examples);
-  withCommonOptions(users.command('list').description('show who can log in')).action(list);
-  withCommonOptions(users.command('set').description('make a user, or give one another password').argument('<user>'))
-    .option('--password <text>', 'else the first line of standard input')
-    .option('--mechanism <name>', 'what the password is for: SCRAM-SHA-512, if you do not say (repeatable)', mechanisms)
-    .option('--iterations <n>', 'what each guess costs, 4096 to 16384', wholeNumber, '4096')
+  withCommonOptions(users.command('list').description('list SCRAM users')).action(list);
+  withCommonOptions(users.command('set').description("create a user or change a user's password").argument('<user>'))
+    .option('--password <text>', 'password (default: the first line of standard input)')
+    .option('--mechanism <name>', 'SCRAM-SHA-256 or SCRAM-SHA-512 (repeatable; default: SCRAM-SHA-512)', mechanisms)
+    .option('--iterations <n>', 'SCRAM iteration count, from 4096 to 16384', wholeNumber, '4096')
     .action(set);
   withCommonOptions(
-    users.command('delete').description('take all SCRAM passwords of a user').argument('<user>'),
+    users.command('delete').description('delete all SCRAM credentials of a user').argument('<user>'),
   ).action(async (user: string, flags: CommonFlags) => {
     await withClient(flags, (kafka) => kafka.admin.alterUserScramCredentials({ [user]: null }));
-    printDone(`${user} cannot log in by SCRAM any more. Connections that are open stay open.`, flags);
+    printDone(`Deleted the SCRAM credentials of ${user}. Existing connections stay open.`, flags);
   });
 }
 
 function mechanisms(name: string, others: readonly Mechanism[] = []): readonly Mechanism[] {
   if (name === 'SCRAM-SHA-256' || name === 'SCRAM-SHA-512') return [...others, name];
-  throw new InvalidArgumentError('It is SCRAM-SHA-256 or SCRAM-SHA-512.');
+  throw new InvalidArgumentError('Expected SCRAM-SHA-256 or SCRAM-SHA-512.');
 }
 
 async function list(flags: CommonFlags): Promise<void> {
   const users = await withClient(flags, (kafka) => kafka.admin.describeUserScramCredentials());
   if (flags.json === true) return printJson(users);
-  if (users.length === 0) return console.log("There are none, but for those in the nodes' own settings.");
+  if (users.length === 0)
+    return console.log("No SCRAM users found. Users defined in the nodes' static configuration are not listed.");
   printTable(users, [
     { title: 'USER', value: ({ user }) => user },
     { title: 'MECHANISMS', value: ({ credentials }) => credentials.map(({ mechanism }) => mechanism).join(', ') },
@@ -56,16 +57,16 @@ async function list(flags: CommonFlags): Promise<void> {
 
 async function set(user: string, options: SetFlags): Promise<void> {
   const { password, mechanism = ['SCRAM-SHA-512'], iterations, ...flags } = options;
-  const wanted = { password: password ?? (await askPassword(user)), iterations: Number(iterations) };
-  if (wanted.password === '') throw new Error('an empty password protects nothing');
+  const wanted = { password: password ?? (await promptForPassword(user)), iterations: Number(iterations) };
+  if (wanted.password === '') throw new Error('the password must not be empty');
   await withClient(flags, async (kafka) => {
     for (const one of mechanism) await kafka.admin.alterUserScramCredentials({ [user]: { ...wanted, mechanism: one } });
   });
-  printDone(`${user} can log in by ${mechanism.join(' and ')}.`, flags);
+  printDone(`Set the password of ${user} for ${mechanism.join(' and ')}.`, flags);
 }
 
-/** A line of standard input. At a terminal nobody sees it. */
-async function askPassword(user: string): Promise<string> {
+/** Reads one line from standard input, without echoing it on a terminal. */
+async function promptForPassword(user: string): Promise<string> {
   const isTerminal = process.stdin.isTTY;
   if (isTerminal) process.stderr.write(`Password for ${user}: `);
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });

@@ -1,6 +1,6 @@
 /**
- * One broker of `tidelog dev`, a process of its own. It says over the channel between the two when it serves, and stops
- * by itself when that channel breaks: however this process ends, no broker is left behind.
+ * The child process of one `tidelog dev` broker. It reports readiness over an IPC channel and shuts down when that
+ * channel closes, so no broker outlives the parent.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createWriteStream, writeFileSync } from 'node:fs';
@@ -13,24 +13,24 @@ import { brokerDirectory } from './data-directory.ts';
 
 export interface BrokerStart {
   readonly nodeId: number;
-  /** Of all brokers, this one among them. */
+  /** The ports of all brokers, including this one. */
   readonly ports: readonly BrokerPorts[];
   readonly data: string;
   readonly clusterId: string;
-  /** `key=value` each. */
+  /** Each item has the form `key=value`. */
   readonly overrides: readonly string[];
-  /** A line for people: a warning or an error of the broker. */
+  /** Receives the broker's warnings and errors as readable text. */
   readonly onLine: (line: string) => void;
 }
 
-/** These brokers stop together: there is nobody to hand leaderships to, and no controller to wait for. */
+/** All brokers stop at once, so a controlled shutdown would have no broker to move leadership to and no controller. */
 const togetherSettings = ['controlled.shutdown.enable=false'];
 
 export class BrokerProcess {
   readonly nodeId: number;
-  /** Its exit code; null when a signal ended it. */
+  /** Resolves with the exit code, or null if the process was killed by a signal. */
   readonly ended: Promise<number | null>;
-  /** Resolves when the broker serves, never when it ends before that. */
+  /** Resolves when the broker is ready. Never settles if the process exits first. */
   readonly ready: Promise<void>;
   readonly #child: ChildProcess;
   #isStopping = false;
@@ -41,7 +41,7 @@ export class BrokerProcess {
     const directory = brokerDirectory(data, nodeId);
     const file = join(directory, 'server.properties');
     writeFileSync(file, settingsOf(start, directory));
-    // Each option is one word, which is left out where a process is named by what it was started as (port-holder.ts).
+    // Use the `--option=value` form, which port-holder.ts omits when it displays a process's command line.
     const flags = [...togetherSettings, ...overrides].map((override) => `--override=${override}`);
     const args = [...process.execArgv, process.argv[1] ?? '', 'server', file, `--cluster-id=${clusterId}`, ...flags];
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit', 'ipc'], env: environment() });
@@ -55,13 +55,16 @@ export class BrokerProcess {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** In good order; `now`: as a power failure would. */
+  /** Shuts the broker down gracefully, or kills it if `now` is true. */
   stop({ now }: { readonly now: boolean }): void {
     this.#isStopping = true;
     this.#child.kill(now ? 'SIGKILL' : 'SIGTERM');
   }
 
-  /** Everything goes to the file, warnings and errors to the reader too. Brokers that stop together miss each other. */
+  /**
+   * Writes the log to a file and passes errors and warnings to `onLine`. Warnings during shutdown are expected, because
+   * the other brokers stop too, and are not passed on.
+   */
   #readLog(file: string, onLine: (line: string) => void): void {
     const { stdout } = this.#child;
     if (stdout === null) return;
@@ -74,7 +77,7 @@ export class BrokerProcess {
   }
 }
 
-/** Without the variables that are settings of a server: they are meant for another one, or for clients. */
+/** Returns the environment without `KAFKA_*` variables, which are meant for other servers or for clients. */
 function environment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('KAFKA_')));
 }

@@ -15,12 +15,12 @@ async function parse(...args: readonly string[]): Promise<unknown> {
   return (await command.parseAsync(args, { from: 'user' })).opts();
 }
 
-test('a number that is none is rejected before anything is sent', async () => {
+test('a non-numeric value for a numeric option is rejected before any request is sent', async () => {
   expect(await parse('--timeout', '100')).toMatchObject({ timeout: '100' });
-  await expect(parse('--timeout', 'soon')).rejects.toThrow("argument 'soon' is invalid. It must be a whole number.");
+  await expect(parse('--timeout', 'soon')).rejects.toThrow("argument 'soon' is invalid. Expected a whole number.");
 });
 
-test('what the command line says wins over the file of --command-config', async () => {
+test('command-line options take precedence over the --command-config file', async () => {
   const file = join(directory, 'client.properties');
   writeFileSync(file, 'bootstrap.servers=file:1\nrequest.timeout.ms=7\n');
   expect(await parse('--command-config', file)).toMatchObject({ bootstrapServer: 'file:1', timeout: '7' });
@@ -45,22 +45,24 @@ test.each([
       ['d', ''],
     ],
   ],
-])('%s is understood', (text, pairs) => {
+])('%s is parsed into key-value pairs', (text, pairs) => {
   expect(keyValues([text], '--config').map(({ name, value }) => [name, value])).toEqual(pairs);
 });
 
-test('a text without a key is rejected', () => {
-  expect(() => keyValues(['compact'], '--config')).toThrow('--config takes key=value, not "compact"');
+test('a value without a key is rejected', () => {
+  expect(() => keyValues(['compact'], '--config')).toThrow('invalid --config "compact": expected key=value');
 });
 
-test('a name stands alone or behind its option', () => {
+test('a name can be given as an argument or with its option', () => {
   expect(oneName('--topic', 'orders', undefined)).toBe('orders');
   expect(oneName('--topic', undefined, 'orders')).toBe('orders');
-  expect(() => oneName('--topic', 'a', 'b')).toThrow('say one name: "a" or --topic "b"');
-  expect(() => oneName('--topic', undefined, undefined)).toThrow('say which: a name, or --topic <name>');
+  expect(() => oneName('--topic', 'a', 'b')).toThrow('conflicting values: argument "a" and --topic "b"');
+  expect(() => oneName('--topic', undefined, undefined)).toThrow(
+    'missing argument: specify it directly or with --topic <value>',
+  );
 });
 
-test('at a terminal a verb is not begun where no broker answers; in a script it is, and may wait for one', async () => {
+test('an unreachable cluster fails immediately on a terminal, but not in a script', async () => {
   const { isTTY } = process.stderr;
   onTestFinished(() => void (process.stderr.isTTY = isTTY));
   const run = (): Promise<string> =>

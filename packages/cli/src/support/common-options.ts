@@ -1,4 +1,4 @@
-/** Options that every verb which talks to a cluster has. */
+/** The options shared by all commands that connect to a cluster. */
 import { readFileSync } from 'node:fs';
 import type { Kafka, KafkaOptions, SaslOptions } from '@tidelog/client';
 import { InvalidArgumentError, Option, type Command } from 'commander';
@@ -10,7 +10,7 @@ export interface CommonFlags {
   readonly timeout: string;
   readonly json?: boolean;
   readonly clientId?: string;
-  /** From the file of --command-config. */
+  /** Read from the --command-config file. */
   readonly sasl?: SaslOptions;
   readonly tls?: KafkaOptions['tls'];
 }
@@ -18,17 +18,17 @@ export interface CommonFlags {
 export function withCommonOptions(command: Command): Command {
   return command
     .addOption(
-      new Option('--bootstrap-server <host:port,...>', 'where the cluster is')
+      new Option('--bootstrap-server <host:port,...>', 'brokers to connect to')
         .env('KAFKA_BOOTSTRAP_SERVERS')
         .default('localhost:9092'),
     )
-    .option('--command-config <file>', "client properties, as Kafka's tools take them")
-    .option('--timeout <ms>', 'how long to wait for an answer', wholeNumber, '30000')
-    .option('--json', 'print JSON')
+    .option('--command-config <file>', "client properties file, as for Kafka's tools")
+    .option('--timeout <ms>', 'request timeout', wholeNumber, '30000')
+    .option('--json', 'print the output as JSON')
     .hook('preAction', readCommandConfig);
 }
 
-/** The command line wins over the file, the file over the environment and the defaults. */
+/** Applies the --command-config file. It overrides the environment and defaults, but not command-line options. */
 async function readCommandConfig(command: Command): Promise<void> {
   const { commandConfig: file } = command.opts<{ readonly commandConfig?: string }>();
   if (file === undefined) return;
@@ -51,8 +51,8 @@ async function readCommandConfig(command: Command): Promise<void> {
 }
 
 /**
- * Runs a verb with a connection that is closed at its end. At a terminal it says at once that no broker answers; a
- * script may have started its cluster just now, and most verbs wait for that, as Kafka's tools do.
+ * Runs a command with a client and closes the client afterward. On a terminal, an unreachable cluster fails
+ * immediately. A script may have just started its cluster, so there most commands wait for it, as Kafka's tools do.
  */
 export async function withClient<T>(flags: CommonFlags, run: (kafka: Kafka) => Promise<T>): Promise<T> {
   const { bootstrapServer: brokers, timeout, clientId, tls, sasl } = flags;
@@ -61,35 +61,35 @@ export async function withClient<T>(flags: CommonFlags, run: (kafka: Kafka) => P
   return await run(kafka);
 }
 
-/** For options that are numbers: rejects what is none before anything is done. */
+/** Validates an integer option and returns it unchanged. */
 export function wholeNumber(text: string): string {
-  if (!/^[+-]?\d+$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
+  if (!/^[+-]?\d+$/.test(text)) throw new InvalidArgumentError('Expected a whole number.');
   return text;
 }
 
-/** For options that may be repeated. */
+/** Accumulates the values of a repeatable option. */
 export function collect(value: string, all: readonly string[]): string[] {
   return [...all, value];
 }
 
-/** A name that may stand alone or behind its option: `topics create orders`, `topics create --topic orders`. */
+/** Returns a name given as an argument or as an option: `topics create orders` or `topics create --topic orders`. */
 export function oneName(option: string, alone: string | undefined, named: string | undefined): string {
   if (alone !== undefined && named !== undefined && alone !== named) {
-    throw new Error(`say one name: "${alone}" or ${option} "${named}"`);
+    throw new Error(`conflicting values: argument "${alone}" and ${option} "${named}"`);
   }
   const name = named ?? alone;
-  if (name === undefined) throw new Error(`say which: a name, or ${option} <name>`);
+  if (name === undefined) throw new Error(`missing argument: specify it directly or with ${option} <value>`);
   return name;
 }
 
 /**
- * `key=value` texts as pairs. One text may have several, `a=1,b=2`: a comma ends a value only where another key
- * follows, so that `cleanup.policy=compact,delete` is one. Brackets hold what would be misread, as for Kafka's tools.
+ * Parses lists such as `a=1,b=2` into pairs. A comma ends a value only if another key follows, so
+ * `cleanup.policy=compact,delete` is one pair. As in Kafka's tools, square brackets quote an ambiguous value.
  */
 export function keyValues(texts: readonly string[], option: string): { name: string; value: string }[] {
   return texts.flatMap(splitPairs).map((text) => {
     const at = text.indexOf('=');
-    if (at <= 0) throw new Error(`${option} takes key=value, not "${text}"`);
+    if (at <= 0) throw new Error(`invalid ${option} "${text}": expected key=value`);
     const value = text.slice(at + 1);
     return { name: text.slice(0, at).trim(), value: /^\[.*\]$/.test(value) ? value.slice(1, -1) : value };
   });
