@@ -41,7 +41,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 test('formatting a dynamic quorum controller requires a choice of initial voters', async () => {
   const properties = cluster.node(1).propertiesFile;
   const withoutFlag = tidelog('storage', 'format', '-c', properties, '-t', clusterId, '--ignore-formatted');
-  await expect(withoutFlag).rejects.toThrow('give --standalone or --initial-controllers');
+  await expect(withoutFlag).rejects.toThrow('specify --standalone or --initial-controllers');
 });
 
 test('controllers can be added to the quorum, and the leader can be removed', async () => {

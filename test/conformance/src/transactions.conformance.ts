@@ -79,7 +79,7 @@ test.skipIf(!hasKafka)('kafkajs records and offsets become visible on commit and
   expect(await tidelog('transactions', 'list')).toMatch(/kafkajs .* CompleteAbort/);
   const open = await producer.transaction();
   await open.send({ topic: 'out', messages: [{ value: 'open', partition: 0 }] });
-  expect(await tidelog('transactions', 'describe', 'kafkajs')).toMatch(/Ongoing, begun .*\n.*\n *out +0/);
+  expect(await tidelog('transactions', 'describe', 'kafkajs')).toMatch(/Ongoing, started .*\n.*\n *out +0/);
   const terminate = ['forceTerminateTransaction', '--transactionalId', 'kafkajs'];
   await runProgram(java('org.apache.kafka.tools.TransactionsCommand', ...at, ...terminate));
   await expect(open.commit()).rejects.toThrow();
