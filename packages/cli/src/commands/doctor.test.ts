@@ -32,15 +32,15 @@ test('doctor identifies healthy brokers, controller ports, HTTP servers and dead
   await nodes.start(1);
   expect(await findings(nodes.brokerAddress(1))).toMatch(/No problems found in cluster \S+: 1 broker, 0 partitions/);
   expect(process.exitCode).toBe(undefined);
-  expect(await findings(nodes.controllerAddress(1))).toContain('is the port of a controller, which clients do not use');
+  expect(await findings(nodes.controllerAddress(1))).toContain('is a controller listener, not a client listener');
   expect(process.exitCode).toBe(1);
 
   const web = createHttpServer((_, response) => void response.end('hello'));
   const mute = createServer();
   const found = await findings(`127.0.0.1:${await portOf(web)},127.0.0.1:${await portOf(mute)},127.0.0.1:1`);
-  expect(found).toContain('speaks HTTP, not Kafka');
-  expect(found).toContain('does not answer: a firewall may drop what is sent there, or the process hangs');
-  expect(found).toContain('Nothing listens at 127.0.0.1:1.');
+  expect(found).toContain('serves HTTP, not the Kafka protocol');
+  expect(found).toContain('does not respond: a firewall may be dropping packets, or the process is stalled');
+  expect(found).toContain('Connection refused at 127.0.0.1:1.');
   web.close();
   mute.close();
 });
@@ -51,7 +51,7 @@ test('doctor reports an advertised address that does not resolve', async () => {
   await nodes.format(1, '--standalone');
   await nodes.start(1);
   const found = await findings(nodes.brokerAddress(1));
-  expect(found).toContain('Broker 1 tells clients to connect to nowhere.invalid:9092, which is no name');
+  expect(found).toContain('Broker 1 advertises nowhere.invalid:9092, which cannot be resolved');
   expect(found).toContain('Set advertised.listeners of broker 1');
 });
 
@@ -70,7 +70,7 @@ test('doctor reports missing and invalid SASL credentials, and accepts valid one
   await nodes.format(1, '--standalone');
   await nodes.start(1);
   const found = await findings(nodes.brokerAddress(1));
-  expect(found).toContain('wants to know who connects (SASL: SCRAM-SHA-512)');
+  expect(found).toContain('requires SASL authentication (SCRAM-SHA-512)');
   const file = join(nodes.directory, 'client.properties');
   const as = async (password: string): Promise<string> => {
     const lines = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=SCRAM-SHA-512'];
@@ -78,5 +78,5 @@ test('doctor reports missing and invalid SASL credentials, and accepts valid one
     return await findings(nodes.brokerAddress(1), '--command-config', file);
   };
   expect(await as('hush')).toContain('No problems found');
-  expect(await as('wrong')).toContain('rejects this login');
+  expect(await as('wrong')).toContain('rejected the credentials');
 });

@@ -1,4 +1,4 @@
-/** Finds out what is at an address: first whether anybody listens, then whether it is a broker that answers. */
+/** Probes an address: first whether it accepts TCP connections, then whether a Kafka broker responds there. */
 import { connect, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
@@ -22,11 +22,11 @@ export interface AddressReport {
   readonly settings?: ReadonlyMap<string, string>;
 }
 
-/** A healthy broker answers within milliseconds, one on another continent within one second. */
+/** The time limit for each probe. Even a broker on another continent responds within one second. */
 const patienceMs = 5000;
 const brokers = 4;
 
-/** `brokerId`: whose address it should be, to tell whether it is. */
+/** Probes an address. If `brokerId` is given, also checks that the responding broker has that ID. */
 export async function askAddress(address: Address, flags: CommonFlags, brokerId?: number): Promise<AddressReport> {
   const timeoutMs = Math.min(patienceMs, Number(flags.timeout));
   const unreachable = await listens(address, timeoutMs);
@@ -52,7 +52,7 @@ async function askBroker(kafka: Kafka, brokerId: number | undefined): Promise<Ad
   }
   const answer = { kind: 'serves', clusterId: described.clusterId } as const;
   if (brokerId === undefined) return { answer, described };
-  // Only a broker itself describes its configuration: another one rejects to.
+  // A broker describes only its own configuration and rejects other broker IDs, which reveals its identity.
   const resources = [{ resourceType: brokers, resourceName: String(brokerId), configurationKeys: null }];
   const { results } = await kafka.cluster.requestOnce(routeTo.anyBroker, DescribeConfigs, { resources });
   const { errorCode, configs = [] } = results[0] ?? {};
@@ -61,7 +61,7 @@ async function askBroker(kafka: Kafka, brokerId: number | undefined): Promise<Ad
   return { answer, described, isItself, settings };
 }
 
-/** Undefined when somebody does. */
+/** Returns the reason why a TCP connection fails, or undefined if it succeeds. */
 async function listens(address: Address, timeoutMs: number): Promise<Answer | undefined> {
   const { error, socket } = await open(() => connect(address), 'connect', timeoutMs);
   socket.destroy();
@@ -80,7 +80,7 @@ async function listens(address: Address, timeoutMs: number): Promise<Answer | un
   }
 }
 
-/** What speaks there, if it is no broker that serves whoever comes in plaintext. */
+/** Identifies the protocol at an address after a Kafka request to it has failed. */
 async function otherLanguage(
   kafka: Kafka,
   address: Address,
@@ -96,7 +96,7 @@ async function otherLanguage(
   const options = { ...address, rejectUnauthorized: false };
   const secure = await open(() => connectWithTls(options), 'secureConnect', timeoutMs);
   secure.socket.destroy();
-  // A server that wants a certificate of ours says so in TLS.
+  // A TLS server that requires a client certificate responds with a TLS alert.
   if (secure.error === undefined || secure.error.includes('ALERT')) return { kind: 'tls' };
   return { kind: 'failed', message: error.message };
 }
@@ -116,7 +116,7 @@ async function speaksHttp(address: Address, timeoutMs: number): Promise<boolean>
 
 interface Opened {
   readonly socket: Socket;
-  /** Its code, or the message where it has none. */
+  /** The error code, the message of an error without a code, or undefined if the connection succeeded. */
   readonly error: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Goes the way that a client goes: bootstrap servers, what they say of the cluster, every address that they name. */
+/** Connects as a client does: to the bootstrap servers first, and then to every broker's advertised address. */
 import { parseBrokers, type Topic } from '@tidelog/client';
 import { addressText, type Examination, type PartitionCounts } from '@tidelog/operations';
 import { withClient, type CommonFlags } from '../support/common-options.ts';

@@ -1,6 +1,6 @@
 /**
- * Empties brokers: leaderships first, so that clients leave them at once, then replica after replica. What is left to
- * do is read off the cluster, again and again: whoever breaks it off can go on later.
+ * Drains brokers. It transfers leadership first, so that clients leave the brokers immediately, and then reassigns the
+ * replicas. Each round derives the remaining work from the cluster's state, so an interrupted drain can be resumed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/client';
@@ -21,25 +21,25 @@ import { removeThrottles, setThrottleRate, throttleReassignments } from './throt
 
 export interface DrainOptions {
   readonly drained: ReadonlySet<number>;
-  /** Bytes a second that a broker may send to new replicas, and receive. */
+  /** The replication throttle of each broker in bytes per second, or undefined for no throttle. */
   readonly throttle: number | undefined;
-  /** Gives up when nothing has moved for so long. */
+  /** The drain stops after this many milliseconds without progress. */
   readonly patienceMs: number;
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
-  /** Nothing has moved for a while; empty when it gets on again. */
+  /** Receives the reasons why the drain is stalled, or an empty list while it makes progress. */
   readonly onStuck: (reasons: readonly string[]) => void;
 }
 
 export interface DrainOutcome {
-  /** Partitions that have left the brokers. */
+  /** The number of partitions that have been moved off the brokers. */
   readonly moved: number;
   readonly left: number;
-  /** Why no more could be done; empty also when it was broken off. */
+  /** The reasons why the drain stalled. Empty if it completed or was interrupted. */
   readonly reasons: readonly string[];
 }
 
-/** More would only share the same disks and links. */
+/** Limits concurrent reassignments. More would only compete for the same disks and network links. */
 const movesAtOnce = 50;
 const pauseMs = 1000;
 
@@ -73,18 +73,21 @@ export class BrokerDrain {
       const reasons = this.#reasons(stand);
       onStuck(reasons);
       if (reasons.length > 0 && stand.silentMs > patienceMs) return { moved, left, reasons };
-      // A cluster with very many partitions is not looked at all the time.
+      // Poll less often if reading the cluster's state is slow, as it is with many partitions.
       const pause = Math.max(pauseMs, 5 * (performance.now() - startedAt));
       await sleep(pause, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return { moved, left, reasons: [] };
     }
   }
 
-  /** Each partition once: where its election fails the leadership goes with the replica. */
+  /**
+   * Tries to transfer each partition's leadership once. If the election fails, the reassignment moves the leadership
+   * later.
+   */
   async #handOver({ handOvers }: DrainPlan): Promise<boolean> {
     const due = handOvers.filter((partition) => !this.#handedOver.has(partitionName(partition)));
     if (due.length === 0) return false;
-    this.#options.onProgress(`moving the leadership of ${counted(due.length, 'partition')}`);
+    this.#options.onProgress(`transferring the leadership of ${counted(due.length, 'partition')}`);
     for (const partition of due) this.#handedOver.add(partitionName(partition));
     await this.#alter(due);
     await this.#elect(due);
@@ -94,7 +97,7 @@ export class BrokerDrain {
   async #begin({ moves, underWay }: DrainPlan, look: Look): Promise<void> {
     const { throttle } = this.#options;
     const next = moves.slice(0, Math.max(0, movesAtOnce - underWay.length));
-    // With each batch: another drain that has ended in between may have taken the rate away.
+    // Set the rate for every batch, because another drain may have finished and removed it in the meantime.
     if (throttle !== undefined && (!this.#hasBegun || next.length > 0))
       await setThrottleRate(this.#kafka.admin, throttle);
     this.#hasBegun = true;
@@ -106,7 +109,10 @@ export class BrokerDrain {
     await this.#alter(next);
   }
 
-  /** Never to another number of replicas: by metadata that is old a move would seem to be one short. */
+  /**
+   * Starts reassignments. It forbids replication factor changes, because stale metadata could yield one replica too
+   * few.
+   */
   async #alter(assignments: readonly Assignment[]): Promise<void> {
     const rejected = await alterReplicas(this.#kafka.admin, assignments, { mayResize: false });
     this.#rejections = Object.values(rejected).map(({ message }) => message);
@@ -116,14 +122,14 @@ export class BrokerDrain {
     await settle(this.#kafka.admin.electLeaders('preferred', { partitions: partitionsByTopic(assignments) }));
   }
 
-  /** Tells how far it is; gives the reasons once nothing has moved for a while. */
+  /** Reports the progress, and returns the reasons for a stall once there has been no progress for a while. */
   #reasons({ moved, left, bytes, silentMs, reasons }: DrainStand): readonly string[] {
     const all = counted(moved + left, 'partition');
-    this.#options.onProgress(`${moved} of ${all} moved, ${bytesText(bytes)} to go`);
+    this.#options.onProgress(`${moved} of ${all} moved, ${bytesText(bytes)} remaining`);
     return silentMs < silenceMs ? [] : [...this.#rejections.slice(0, 3), ...reasons];
   }
 
-  /** Leaderships are spread as the new replicas are. */
+  /** Elects the preferred leaders of the moved partitions and removes the throttles. */
   async #finish({ partitions }: Look): Promise<void> {
     const { drained } = this.#options;
     const waiting = partitions.filter((one) => this.#progress.hasSeen(one) && one.leaderId !== one.replicas[0]);

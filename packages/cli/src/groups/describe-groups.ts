@@ -1,4 +1,4 @@
-/** `tidelog groups describe`: offsets with their lag, members, or state, a row each over all groups asked for. */
+/** `tidelog groups describe`: prints the offsets and lag, the members, or the state of consumer groups. */
 import {
   topicPartitions,
   type ConsumerGroupDescription,
@@ -42,11 +42,11 @@ interface StateRow extends Omit<ConsumerGroupDescription, 'members'> {
 
 export async function describe(kafka: Kafka, flags: DescribeFlags, names: readonly string[]): Promise<void> {
   const ways = [flags.offsets, flags.members, flags.state].filter((way) => way === true);
-  if (ways.length > 1) throw new Error('choose one of --offsets, --members and --state');
+  if (ways.length > 1) throw new Error('specify only one of --offsets, --members and --state');
   const described = await kafka.admin.describeConsumerGroups(names);
   const groups = names.flatMap((name) => described[name] ?? []);
   if (flags.state === true) return await showState(kafka, groups, flags);
-  // A table without rows, or with dashes for members, would leave it open whether nobody is there or nobody answered.
+  // Without this note, an empty table could also mean that the coordinator did not respond.
   for (const { groupId, members } of groups) {
     if (members.length === 0) console.error(`Consumer group '${groupId}' has no active members.`);
   }
@@ -106,7 +106,7 @@ function printMembers(groups: readonly ConsumerGroupDescription[], flags: Descri
   ]);
 }
 
-/** As `orders:0,1;payments:3`. */
+/** Formats an assignment as `orders:0,1;payments:3`, or returns null if it is empty. */
 function assignmentText(assignment: readonly TopicPartition[]): string | null {
   const byTopic = Map.groupBy(assignment, ({ topic }) => topic);
   const texts = [...byTopic].map(([topic, of]) => `${topic}:${of.map(({ partition }) => partition).join(',')}`);

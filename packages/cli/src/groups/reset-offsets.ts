@@ -1,6 +1,6 @@
 /**
- * `tidelog groups reset-offsets`: works out where each partition's offset would go, shows it, and with --execute
- * commits it as somebody who is no member, which a coordinator allows only while the group has none.
+ * `tidelog groups reset-offsets`: computes and prints the new offset of each partition, and commits it with --execute.
+ * The coordinator accepts these commits only while the group has no members.
  */
 import { partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
@@ -27,14 +27,14 @@ export interface ResetFlags extends CommonFlags {
 interface ResetRow extends TopicPartition {
   readonly group: string;
   readonly newOffset: number;
-  /** Why the coordinator rejected it; undefined when it was not asked. */
+  /** The reason why the commit failed, null if it succeeded, or undefined in a dry run. */
   readonly error: string | null | undefined;
 }
 
 export async function reset(kafka: Kafka, flags: ResetFlags, names: readonly string[]): Promise<void> {
   const target = targetOf(flags, Date.now());
-  if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('say which: --topic or --all-topics');
-  if (flags.execute === true && flags.dryRun === true) throw new Error('choose one of --execute and --dry-run');
+  if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('specify either --topic or --all-topics');
+  if (flags.execute === true && flags.dryRun === true) throw new Error('specify only one of --execute and --dry-run');
   const partitions = flags.allTopics === true ? undefined : await partitionsOf(kafka, flags.topic);
   // Plan all groups first, so that an invalid reset is rejected before any offset is committed.
   const plans = await planOffsetReset(kafka.admin, { groupIds: names, target, partitions });
@@ -50,7 +50,7 @@ export async function reset(kafka: Kafka, flags: ResetFlags, names: readonly str
   if (rows.some(({ error }) => typeof error === 'string')) process.exitCode = 1;
 }
 
-/** Exactly one way to say where to. */
+/** Returns the reset target that the options select. Throws unless they select exactly one. */
 export function targetOf(flags: Partial<ResetFlags>, now: number): ResetTarget {
   const ways: ResetTarget[] = [];
   if (flags.toEarliest === true) ways.push({ kind: 'earliest' });
@@ -63,7 +63,7 @@ export function targetOf(flags: Partial<ResetFlags>, now: number): ResetTarget {
   const [way] = ways;
   if (way === undefined || ways.length > 1) {
     const all = '--to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, --by-duration';
-    throw new Error(`say where to, in exactly one way: ${all}`);
+    throw new Error(`specify exactly one of ${all}`);
   }
   return way;
 }
@@ -77,5 +77,5 @@ function print(rows: readonly ResetRow[], flags: ResetFlags): void {
     { title: 'NEW-OFFSET', value: (row) => row.newOffset, right: true },
     ...(flags.execute === true ? [{ title: 'RESULT', value: ({ error }: ResetRow) => error ?? 'done' }] : []),
   ]);
-  if (flags.execute !== true) console.log('\nNothing was changed. Add --execute to do it.');
+  if (flags.execute !== true) console.log('\nDry run: no offsets were changed. Add --execute to commit them.');
 }

@@ -1,20 +1,23 @@
-/** Topics as Kafka's group tool takes them: `orders` is all of its partitions, `orders:0,2` two of them. */
+/**
+ * Parses topic arguments as `kafka-consumer-groups` does: `orders` means all partitions, `orders:0,2` only those two.
+ */
 import type { Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 
 export interface TopicSpec {
   readonly topic: string;
-  /** Undefined: all. */
+  /** The selected partitions, or undefined for all partitions. */
   readonly partitions: readonly number[] | undefined;
 }
 
 export function topicSpec(text: string): TopicSpec {
   const match = /^([A-Za-z0-9._-]+)(?::(\d+(?:,\d+)*))?$/.exec(text);
-  if (match === null) throw new Error(`--topic takes a name, or name:0,1,... for some partitions; not "${text}"`);
+  if (match === null)
+    throw new Error(`invalid --topic "${text}": expected <name> or <name>:<partition>,<partition>,...`);
   return { topic: match[1] ?? '', partitions: match[2]?.split(',').map(Number) };
 }
 
-/** The partitions that the texts name; throws for what does not exist. */
+/** Expands topic arguments to a list of partitions. Throws if a topic or partition does not exist. */
 export async function partitionsOf({ cluster }: Kafka, texts: readonly string[]): Promise<TopicPartition[]> {
   const specs = texts.map(topicSpec);
   await cluster.metadata.refresh(specs.map(({ topic }) => topic));
@@ -24,7 +27,7 @@ export async function partitionsOf({ cluster }: Kafka, texts: readonly string[])
     const there = known.partitions.map(({ partition }) => partition);
     const strange = partitions?.find((partition) => !there.includes(partition));
     if (strange !== undefined)
-      throw new Error(`topic ${topic} has the partitions 0 to ${there.length - 1}, not ${strange}`);
+      throw new Error(`partition ${strange} of topic ${topic} does not exist: expected 0 to ${there.length - 1}`);
     return (partitions ?? there).map((partition) => ({ topic, partition }));
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Transactions as partitions see them (KIP-664). One hangs when it is open in a partition and its coordinator does not
- * know of that any more: nobody will write the marker, and readers of committed data wait there for ever.
+ * Finds hanging transactions (KIP-664). A transaction hangs if it is open in a partition but unknown to its
+ * coordinator. No marker will ever be written, so it blocks `read_committed` consumers of that partition indefinitely.
  */
 import {
   flattenPartitions,
@@ -13,10 +13,10 @@ import {
 import type { TopicPartition } from '@tidelog/core';
 
 export interface PartitionsWanted {
-  /** Without one: every topic. */
+  /** The topic to inspect, or undefined for all topics. */
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;
-  /** What this replica knows; without one the leaders are asked. */
+  /** The broker whose replicas to query, or undefined to query the leaders. */
   readonly brokerId?: number | undefined;
 }
 
@@ -26,14 +26,14 @@ export type PartitionProducer = TopicPartition & ProducerState;
 
 const stateTopic = '__transaction_state';
 
-/** The producers that partitions remember. */
+/** Returns the producer state of the selected partitions. */
 export async function producersOf(kafka: Kafka, wanted: PartitionsWanted): Promise<PartitionProducer[]> {
   const { brokerId } = wanted;
   const found = await kafka.admin.describeProducers(await partitionsOf(kafka.admin, wanted), { brokerId });
   return flattenPartitions(found).flatMap(({ value, ...partition }) => value.map((one) => ({ ...partition, ...one })));
 }
 
-/** What the coordinators know of the transactions of these producers, and will end, by transactional id. */
+/** Returns the transactions that the coordinators have for these producer IDs, by transactional ID. */
 export async function transactionsOf(kafka: Kafka, producerIds: readonly number[]): Promise<KnownTransactions> {
   if (producerIds.length === 0) return {};
   await checkCoordinators(kafka);
@@ -41,15 +41,18 @@ export async function transactionsOf(kafka: Kafka, producerIds: readonly number[
   return await kafka.admin.describeTransactions(listed.map(({ transactionalId }) => transactionalId));
 }
 
-/** A coordinator that is away lists nothing, and may yet commit what would seem to hang. */
+/**
+ * Throws if a transaction coordinator is offline. Its transactions would appear to hang, although it may still commit
+ * them.
+ */
 async function checkCoordinators({ cluster: { metadata } }: Kafka): Promise<void> {
   await metadata.refresh([stateTopic]);
   const away = metadata.topic(stateTopic)?.partitions.find(({ leaderId }) => leaderId < 0);
   if (away === undefined) return;
-  throw new Error(`whether a transaction hangs cannot be told while ${stateTopic}-${away.partition} has no leader`);
+  throw new Error(`cannot detect hanging transactions while ${stateTopic}-${away.partition} has no leader`);
 }
 
-/** Of what is open in partitions, that which no coordinator will end. */
+/** Returns the producers that have an open transaction which no coordinator knows about. */
 export function hangingAmong(producers: readonly PartitionProducer[], known: KnownTransactions): PartitionProducer[] {
   const awaited = new Set(
     Object.values(known).flatMap(({ producerId, partitions: topics }) =>
@@ -75,7 +78,9 @@ async function partitionsOf(admin: Kafka['admin'], wanted: PartitionsWanted): Pr
   const isAsked = ({ leaderId }: { readonly leaderId: number }): boolean => brokerId !== undefined || leaderId >= 0;
   const leaderless = places.filter((place) => !isAsked(place)).map((place) => `${place.topic}-${place.partition}`);
   if (leaderless.length > 0) {
-    console.error(`without a leader, and not asked (--broker-id asks another replica): ${leaderless.join(', ')}`);
+    console.error(
+      `skipping partitions without a leader (use --broker-id to query another replica): ${leaderless.join(', ')}`,
+    );
   }
   return partitionsByTopic(places.filter(isAsked));
 }

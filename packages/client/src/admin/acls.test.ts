@@ -7,17 +7,17 @@ import { Kafka, type NewAcl } from '../index.ts';
 
 const settings = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  // Whoever comes over plaintext is User:ANONYMOUS: all is allowed to it until an ACL is about a resource.
+  // Plaintext clients are User:ANONYMOUS. This setting gives them access to every resource that has no ACL.
   'allow.everyone.if.no.acl.found': true,
 };
 
-test('a client is rejected what an ACL gives to another one, and allowed when there is one for it', async () => {
+test('a client is denied access to a topic with ACLs until an ACL allows its principal', async () => {
   await using servers = await createCluster({ settings });
   await using kafka = new Kafka(servers.bootstrap);
   const { admin } = kafka;
   await admin.createTopics({ orders: {}, other: {} });
   const producer = kafka.producer({ deliveryTimeoutMs: 5000 });
-  await producer.send('orders', { value: 'allowed to everybody' });
+  await producer.send('orders', { value: 'allowed without ACLs' });
   const acl: NewAcl = { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: 'ord' };
   await admin.createAcls([{ ...acl, patternType: 'PREFIXED' }]);
   const rejected = (): Promise<unknown> => producer.send('orders', { value: 'x' }).catch(({ code }) => code);
@@ -37,7 +37,7 @@ test('a client is rejected what an ACL gives to another one, and allowed when th
   });
 });
 
-test('a cluster without an authorizer says so', async () => {
+test('ACL operations fail with SECURITY_DISABLED on a cluster without an authorizer', async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka(servers.bootstrap);
   await expect(kafka.admin.describeAcls()).rejects.toMatchObject({ code: 'SECURITY_DISABLED' });
@@ -45,11 +45,11 @@ test('a cluster without an authorizer says so', async () => {
   await expect(kafka.admin.createAcls([acl])).rejects.toMatchObject({ code: 'SECURITY_DISABLED' });
 });
 
-test('an entry that matches and cannot be deleted is a failure', async () => {
+test('deleteAcls fails if the broker cannot delete a matching ACL', async () => {
   const entry = { resourceType: 2, resourceName: 'orders', patternType: 3, host: '*', operation: 3, permissionType: 3 };
   const failure = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
   const matchingAcls = [{ ...entry, principal: 'User:bob', ...failure }];
-  // Only a broker with an authorizer that keeps its entries elsewhere answers so: this listener stands for one.
+  // This listener imitates a broker whose authorizer has external storage. Only such a broker returns this error.
   const reject = handler(DeleteAcls, [1, 3], () => ({
     filterResults: [{ errorCode: 0, errorMessage: null, matchingAcls }],
   }));

@@ -4,7 +4,7 @@ import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 3 });
 
-test('topics are made, described, enlarged and deleted; each has its own result', async () => {
+test('the admin creates, describes, adds partitions to and deletes topics, with a result per topic', async () => {
   const { admin } = shared.kafka;
   const made = await admin.createTopics({
     orders: { partitions: 3, config: { 'cleanup.policy': 'compact' } },
@@ -40,11 +40,11 @@ test('topics are made, described, enlarged and deleted; each has its own result'
   await expect(admin.deleteTopics(['placed'])).rejects.toThrow('Cannot delete topic placed: UNKNOWN_TOPIC');
 });
 
-test('configuration is read and changed key by key', async () => {
+test('alterConfig changes individual keys and describeConfig returns them', async () => {
   const { admin } = shared.kafka;
   await admin.createTopics({ configured: { config: { 'retention.ms': 1000 } } });
   await admin.alterConfig({ topic: 'configured' }, { 'segment.bytes': 1_048_576, 'retention.ms': null });
-  // Brokers of Apache Kafka hear of it a moment later.
+  // Apache Kafka's brokers apply the change shortly after the response.
   await expect
     .poll(() => admin.describeConfig({ topic: 'configured' }), { timeout: 30_000 })
     .toMatchObject({
@@ -61,7 +61,7 @@ test('configuration is read and changed key by key', async () => {
   });
 });
 
-test('offsets are found, records deleted, and a group moved', async () => {
+test('the admin lists offsets, alters and deletes the offsets of a group, and deletes records', async () => {
   const { admin } = shared.kafka;
   await admin.createTopics({ read: { partitions: 2 } });
   const records = ['a', 'b', 'c'].map((value, i) => ({ value, partition: 0, timestamp: 1000 * (i + 1) }));
@@ -92,7 +92,7 @@ test('offsets are found, records deleted, and a group moved', async () => {
   expect(await admin.listOffsets({ read: 'earliest' })).toEqual({ read: { 0: 2, 1: 0 } });
 });
 
-test('a static member that went away without a word is taken out of its group', async () => {
+test('removeMembersFromConsumerGroup removes a static member that closed without leaving', async () => {
   const { admin } = shared.kafka;
   await admin.createTopics({ watched: {} });
   await shared.kafka.producer().send('watched', { value: 'a' });
@@ -108,7 +108,7 @@ test('a static member that went away without a word is taken out of its group', 
   expect(await admin.describeGroup('watchers')).toMatchObject({ state: 'Empty', members: [] });
 });
 
-test('the cluster says who is in it', async () => {
+test('describeCluster returns the cluster ID and all brokers', async () => {
   const { clusterId, brokers } = await shared.kafka.admin.describeCluster();
   expect(clusterId).toBe(shared.servers.clusterId);
   expect(brokers.map(({ nodeId }) => nodeId).toSorted((one, other) => one - other)).toEqual([1, 2, 3]);

@@ -3,7 +3,7 @@ import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 3 });
 
-test('the quorum says who votes, and rejects to lose a voter that it does not have', async () => {
+test('describeMetadataQuorum lists the voters, and invalid voter changes are rejected', async () => {
   const { admin } = shared.kafka;
   const { leaderId, leaderEpoch, voters } = await admin.describeMetadataQuorum();
   expect(new Set(voters.map(({ nodeId }) => nodeId))).toEqual(new Set([1, 2, 3]));
@@ -15,7 +15,7 @@ test('the quorum says who votes, and rejects to lose a voter that it does not ha
   await expect(admin.addRaftVoter({ ...stranger, listeners })).rejects.toThrow('Cannot add controller 9 as a voter');
 });
 
-test('features are lowered and raised, all or none', async () => {
+test('updateFeatures downgrades and upgrades feature levels atomically', async () => {
   const { admin } = shared.kafka;
   const feature = 'transaction.version';
   const before = (await admin.describeFeatures())[feature];
@@ -30,7 +30,7 @@ test('features are lowered and raised, all or none', async () => {
   await expect.poll(level).toBe(2);
 });
 
-test('a broker that is gone for good is forgotten', async () => {
+test('unregisterBroker removes the registration of a stopped broker', async () => {
   const { admin } = shared.kafka;
   shared.servers.kill(3);
   await admin.unregisterBroker(3);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { RequestEvent } from '../cluster/request-event.ts';
 import { Kafka } from '../kafka.ts';
 
-test('a broker that has not read the metadata yet is not taken for one whose features are off', async () => {
+test('describeFeatures waits until a starting broker has loaded the finalized features', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   for (const id of [1, 2, 3]) cluster.kill(id);
   const first = cluster.restart(1);

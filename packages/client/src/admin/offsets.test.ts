@@ -6,7 +6,7 @@ import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster();
 
-test('a record that is written while its time is looked for is not skipped', async () => {
+test('listOffsets by time does not skip a record that is appended during the lookup', async () => {
   await shared.kafka.admin.createTopics({ racing: { partitions: 1 } });
   const producer = shared.kafka.producer();
   await producer.send('racing', { value: 'early', timestamp: 1000 });
@@ -14,7 +14,7 @@ test('a record that is written while its time is looked for is not skipped', asy
   let written: Promise<void> | undefined;
   const holdUpAndWrite = async (): Promise<void> => {
     for (const socket of sockets) socket.cork();
-    await producer.send('racing', { value: 'between two questions', timestamp: 3000 });
+    await producer.send('racing', { value: 'between the two requests', timestamp: 3000 });
     for (const socket of sockets) socket.uncork();
   };
   await using slow = new Kafka({
@@ -31,7 +31,7 @@ test('a record that is written while its time is looked for is not skipped', asy
   expect(await slow.admin.listOffsets({ racing: new Date(-1) })).toEqual({ racing: { 0: 0 } });
 });
 
-test('a topic or group named __proto__ has results and failures like any other', async () => {
+test('a topic or group named __proto__ gets results and failures like any other name', async () => {
   const { admin } = shared.kafka;
   const name = '__proto__';
   await expect(admin.deleteConsumerGroups([name])).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });

@@ -3,7 +3,7 @@ import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster({ brokers: 3 });
 
-test('a partition moves to other brokers, where its log is then, and leads where it should', async () => {
+test('a reassignment moves the log to the new brokers and a preferred election moves the leader', async () => {
   const { admin } = shared.kafka;
   await admin.createTopics({ moved: { assignment: [[1, 2]] } });
   await shared.kafka.producer().send('moved', { value: 'x'.repeat(1000) });
@@ -27,7 +27,7 @@ test('a partition moves to other brokers, where its log is then, and leads where
   expect(await admin.electLeaders('preferred', { partitions: { moved: [0] } })).toEqual([]);
 });
 
-test('each partition that cannot be moved or led has its own error', async () => {
+test('failed reassignments and elections report an error for each partition', async () => {
   const { admin } = shared.kafka;
   await admin.createTopics({ stays: { partitions: 2 } });
   await expect(admin.alterPartitionReassignments({ stays: { 0: [1, 99], 1: null } })).rejects.toMatchObject({

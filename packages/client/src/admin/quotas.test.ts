@@ -2,15 +2,15 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';
 
-/** How long something takes at the least, however quick the machine is. */
+/** Returns the elapsed time of an operation in seconds. */
 async function secondsOf(run: () => Promise<unknown>): Promise<number> {
   const before = performance.now();
   await run();
   return (performance.now() - before) / 1000;
 }
 
-test('clients are held to their quotas, and lose nothing by it', async () => {
-  // Kafka's measure is an average over all windows, in which a short burst of the test would not show.
+test('clients that exceed their quotas are throttled but lose no records or requests', async () => {
+  // Rates are averaged over all windows, so use few windows to make the test's short bursts exceed the quota.
   const settings = { 'controller.quota.window.num': 1, 'quota.window.num': 2 };
   await using cluster = await createCluster({ brokers: 1, settings });
   const clients = ['writer', 'reader', 'maker'].map((clientId) => new Kafka({ brokers: cluster.bootstrap, clientId }));
@@ -41,7 +41,7 @@ test('clients are held to their quotas, and lose nothing by it', async () => {
   await Promise.all(clients.map((client) => client.close()));
 });
 
-test('topics that a quota lets pass do not fail because others of the same call have to wait', async () => {
+test('a controller mutation quota retries only the throttled topics of a request', async () => {
   await using cluster = await createCluster({ brokers: 1, settings: { 'controller.quota.window.num': 1 } });
   await using kafka = new Kafka({ brokers: cluster.bootstrap, clientId: 'maker' });
   const { admin } = kafka;

@@ -10,11 +10,11 @@ const settings = {
   'sasl.mechanism.inter.broker.protocol': 'PLAIN',
   'listener.name.plaintext.plain.sasl.jaas.config': `${modules}.plain.PlainLoginModule required ${users};`,
   'listener.name.plaintext.scram-sha-512.sasl.jaas.config': `${modules}.scram.ScramLoginModule required;`,
-  'delegation.token.secret.key': 'of the cluster',
+  'delegation.token.secret.key': 'cluster secret',
 };
 const patiently = { timeout: 30_000 };
 
-test('a job logs in with a token of its owner, which others may renew, until it ends', async () => {
+test('a delegation token authenticates a client and can be renewed until it is expired', async () => {
   await using servers = await createCluster({ settings });
   const login = (sasl: KafkaOptions['sasl']): Kafka =>
     new Kafka({ brokers: servers.bootstrap, sasl, timeoutMs: 20_000 });
@@ -30,7 +30,7 @@ test('a job logs in with a token of its owner, which others may renew, until it 
     await using job = login(asJob);
     return await job.admin.createDelegationToken().catch(({ code }) => code);
   };
-  // Brokers of Apache Kafka hear of a token, and of its end, a moment later.
+  // Apache Kafka's brokers learn of a created or expired token shortly after the response.
   await expect.poll(work, patiently).toBe('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED');
   expect(await bob.admin.describeDelegationToken({ owners: ['User:alice'] })).toEqual([token]);
   expect((await bob.admin.renewDelegationToken(hmac, { periodMs: 60_000 })).getTime()).toBeGreaterThan(Date.now());

@@ -4,7 +4,7 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Kafka, routeTo } from '../index.ts';
 
-test('an open transaction is seen at its coordinator and in its partition, and ends with its producer', async () => {
+test('the admin lists and describes an open transaction, and fenceProducers aborts it', async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka(servers.bootstrap);
   const { admin } = kafka;
@@ -28,8 +28,8 @@ test('an open transaction is seen at its coordinator and in its partition, and e
   });
 });
 
-test('a transaction that no coordinator knows is aborted in its partition', async () => {
-  // Without the verification any client may begin a transaction that nobody will end, as clients did before KIP-890.
+test('abortTransaction aborts a hanging transaction in its partition', async () => {
+  // Disabling verification lets a client leave a hanging transaction, as was possible before KIP-890.
   await using servers = await createCluster({ settings: { 'transaction.partition.verification.enable': false } });
   await using kafka = new Kafka(servers.bootstrap);
   const { admin } = kafka;
@@ -44,7 +44,7 @@ test('a transaction that no coordinator knows is aborted in its partition', asyn
 
   const hanging = async () => (await admin.describeProducers({ orders: [0] }))['orders']?.[0]?.[0];
   const found = await hanging();
-  if (found === undefined) throw new Error('no producer');
+  if (found === undefined) throw new Error('the partition has no producer state');
   expect(found).toMatchObject({ producerId: 4711, openSinceOffset: 0 });
   await admin.abortTransaction({ topic: 'orders', partition: 0, ...found });
   expect((await hanging())?.openSinceOffset ?? null).toBeNull();

@@ -1,6 +1,6 @@
 /**
- * What it takes to use each route of the admin API: without an ACL, with one that allows, with one that denies, and
- * with a prefix, for who has sent the token and for who has not. A route that is not in the table fails.
+ * Tests the authorization of every admin API route: with no ACL, an allow ACL, a deny ACL and a prefixed ACL, both for
+ * the token's principal and for anonymous requests. A route that is missing from the table fails the test.
  */
 import { Kafka } from '@tidelog/client';
 import { randomUuid, SeededRandom, silentLogger } from '@tidelog/core';
@@ -21,12 +21,12 @@ interface Route {
   readonly route: string;
   readonly url: string;
   readonly body?: object;
-  /** Default: POST with a body, else GET. */
+  /** Defaults to POST if there is a body, and to GET otherwise. */
   readonly method?: 'PATCH' | 'DELETE';
   readonly needs: Need;
-  /** A list leaves out what may not be seen. */
+  /** True if the route filters out unauthorized items instead of responding with 403. */
   readonly isList?: boolean;
-  /** With the permission; the route of a group that does not exist says so. */
+  /** The expected status for an authorized request. Defaults to 200. */
   readonly status?: number;
 }
 
@@ -62,7 +62,7 @@ const table: readonly Route[] = [
   { route: 'POST /topics', url: '/topics', body: { name: 'orders' }, needs: ['CREATE', 'TOPIC'], status: 409 },
   { route: 'GET /topics/:topic', url: '/topics/orders', needs: ['DESCRIBE', 'TOPIC'] },
   { route: 'GET /groups/:group/history', url: '/groups/orders/history', needs: ['DESCRIBE', 'GROUP'] },
-  // Of what is not there nothing can be deleted, so that the others find theirs.
+  // Delete a topic that does not exist, so that the other cases keep theirs.
   {
     route: 'DELETE /topics/:topic',
     url: '/topics/ordinary',
@@ -86,7 +86,7 @@ const table: readonly Route[] = [
     needs: ['ALTER_CONFIGS', 'TOPIC'],
   },
   { route: 'GET /topics/:topic/records', url: '/topics/orders/records', needs: ['READ', 'TOPIC'] },
-  // Its answer would have no end: of a topic that does not exist there is one.
+  // Use a topic that does not exist, because the stream of an existing topic never ends.
   { route: 'GET /topics/:topic/live', url: '/topics/ordinary/live', needs: ['READ', 'TOPIC'], status: 404 },
   {
     route: 'POST /topics/:topic/records',
@@ -126,7 +126,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** The API for a principal that has these ACLs, and what it serves. */
+/** Starts the API for a principal with these ACLs. Also returns the list of its routes. */
 async function start(
   principal: string,
   acls: readonly (readonly ['ALLOW' | 'DENY', 'LITERAL' | 'PREFIXED', Need])[],
@@ -195,11 +195,11 @@ test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, stat
   expect(await ask(['ALLOW', 'LITERAL', needs], ['DENY', 'PREFIXED', needs])).toEqual(rejected);
   const seen = isList === true ? expect.stringContaining('"orders"') : expect.any(String);
   expect(await ask(['ALLOW', 'PREFIXED', needs])).toEqual([status, seen]);
-  // Of a topic that is named in full, the one that does not exist is not among the allowed ones.
+  // The 404 cases use another resource name, which only the prefixed ACL matches.
   if (status !== 404) expect(await ask(['ALLOW', 'LITERAL', needs])).toEqual([status, seen]);
 });
 
-test('of what happened everybody sees what is about their topics, groups or cluster', async () => {
+test('a principal sees only the events about resources that it may describe', async () => {
   const seen = async (...needs: readonly Need[]): Promise<readonly string[]> => {
     const acls = needs.map((need) => ['ALLOW', 'LITERAL', need] as const);
     const { app } = await start('User:alice', acls);
@@ -213,7 +213,7 @@ test('of what happened everybody sees what is about their topics, groups or clus
 });
 
 test.each(['TOPIC', 'GROUP', 'CLUSTER'] as const)(
-  'changed settings are told to who may see settings: %s',
+  'the details of a configuration event require DESCRIBE_CONFIGS on the %s',
   async (on) => {
     const subject = { TOPIC: { topic: 'orders' }, GROUP: { group: 'orders' }, CLUSTER: {} }[on];
     const details = [`${on}.key: 1 \u2192 2`];
@@ -231,7 +231,7 @@ test.each(['TOPIC', 'GROUP', 'CLUSTER'] as const)(
   },
 );
 
-test('the traffic is that of the topics which the principal may describe', async () => {
+test('throughput includes only the topics that the principal may describe', async () => {
   await kafka.admin.createTopics({ ordnance: {}, wages: {} });
   const need = ['DESCRIBE', 'TOPIC'] as const;
   const { app } = await start('User:alice', [
@@ -240,7 +240,7 @@ test('the traffic is that of the topics which the principal may describe', async
   ]);
   const producer = kafka.producer();
   const read = async (): Promise<TrafficView> => (await app.inject('/traffic')).json<TrafficView>();
-  // The first look is what later ones are compared with. The allowed topic is written last, so it is seen last.
+  // Wait for the baseline sample. The allowed topic is written last, so the others are sampled once it appears.
   await expect.poll(async () => (await read()).times).not.toEqual([]);
   for (const topic of ['orders', 'wages', 'ordnance']) await producer.send(topic, { value: 'x' });
   const seen = async (): Promise<string[]> => (await read()).topics.map(({ name }) => name);
@@ -249,7 +249,7 @@ test('the traffic is that of the topics which the principal may describe', async
   await app.close();
 });
 
-test('a live view ends when its reader may not read the topic any more', async () => {
+test('a live stream ends when its principal loses READ permission on the topic', async () => {
   const { app, revoke } = await start('User:alice', [['ALLOW', 'LITERAL', ['READ', 'TOPIC']]]);
   const { body } = await fetch(`${await app.listen({ host: '127.0.0.1', port: 0 })}/topics/orders/live`);
   revoke();
@@ -265,9 +265,9 @@ test('a live view ends when its reader may not read the topic any more', async (
   expect(text).toContain('TOPIC_AUTHORIZATION_FAILED');
 });
 
-test('every route is in the table', async () => {
+test('the authorization table covers every route', async () => {
   const { app, served } = await start('User:admin', []);
-  // Events have a test of their own, and so has the traffic.
+  // These two routes have their own tests above.
   const known = new Set([...table.map(({ route }) => route), 'GET /events', 'GET /traffic']);
   expect(served.filter((route) => !route.startsWith('HEAD') && !known.has(route))).toEqual([]);
   await app.close();

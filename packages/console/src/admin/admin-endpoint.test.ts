@@ -54,7 +54,7 @@ async function get<T>(path: string): Promise<T> {
   return body as T;
 }
 
-test('a topic is made, written, read, and seen in the cluster', async () => {
+test('the API creates a topic, produces and reads records, and describes the cluster', async () => {
   const made = await post('/topics', { name: 'orders', partitions: 2, configs: { 'retention.ms': '60000' } });
   expect(made).toMatchObject({ status: 201, body: { name: 'orders', partitions: 2, replicationFactor: 1 } });
   const first = await post('/topics/orders/records', { key: 'k', value: '<b>one</b>', headers: { trace: 'a' } });
@@ -75,7 +75,7 @@ test('a topic is made, written, read, and seen in the cluster', async () => {
   expect(view.brokers).toMatchObject([{ nodeId: 1, state: 'up' }]);
 });
 
-test('a partition that lacks a copy is seen, and who is away', async () => {
+test('the cluster view reports under-replicated partitions and the broker that is down', async () => {
   await using larger = await createCluster({ brokers: 3 });
   const own = await openAdmin(options, larger.bootstrap);
   await using kafka = new Kafka(larger.bootstrap);
@@ -90,7 +90,7 @@ test('a partition that lacks a copy is seen, and who is away', async () => {
   await own?.close();
 });
 
-test('a page of records begins where it was asked to, and ends in time whatever is behind it', async () => {
+test('a page of records starts at the requested offset and respects the limit', async () => {
   await post('/topics', { name: 'many', partitions: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   const producer = kafka.producer();
@@ -105,7 +105,7 @@ test('a page of records begins where it was asked to, and ends in time whatever 
   expect(await offsets('partition=0&offset=5000')).toEqual([]);
 });
 
-test('binary and long values come as what they are, and cut', async () => {
+test('binary values are returned as base64 and long values are truncated', async () => {
   await post('/topics', { name: 'binary', partitions: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   const producer = kafka.producer();
@@ -116,7 +116,7 @@ test('binary and long values come as what they are, and cut', async () => {
   expect(records[1]?.value).toEqual({ size: 200_001, text: `x${'é'.repeat(32_767)}` });
 });
 
-test('the live view has what is written while it is open, and goes on where its reader was', async () => {
+test('the live stream delivers new records and resumes from Last-Event-ID', async () => {
   await post('/topics', { name: 'live', partitions: 1 });
   await post('/topics/live/records', { value: 'before' });
   const first = await openLive('live');
@@ -132,7 +132,7 @@ test('the live view has what is written while it is open, and goes on where its 
   second.close();
 });
 
-test('a live reader that is slower than the writers goes on with the newest records', async () => {
+test('a live stream that lags far behind skips to the newest records', async () => {
   await post('/topics', { name: 'busy', partitions: 1 });
   await using kafka = new Kafka(cluster.bootstrap);
   const producer = kafka.producer();
@@ -145,7 +145,7 @@ test('a live reader that is slower than the writers goes on with the newest reco
   live.close();
 });
 
-/** The events of a topic, one after the other. */
+/** Opens a topic's live stream and returns a reader for its server-sent events. */
 async function openLive(path: string, lastId = '') {
   const end = new AbortController();
   const address = `http://127.0.0.1:${admin.port}/api/topics/${path.replace(/\?|$/, '/live$&')}`;
@@ -164,7 +164,7 @@ async function openLive(path: string, lastId = '') {
   return { next, seen, close: () => end.abort() };
 }
 
-test('groups are shown with what they are behind', async () => {
+test('the API reports the lag of a group, resets its offsets and deletes it', async () => {
   await post('/topics', { name: 'read', partitions: 1 });
   for (const value of ['a', 'b', 'c']) await post('/topics/read/records', { value });
   await using kafka = new Kafka(cluster.bootstrap);
@@ -187,12 +187,12 @@ test('groups are shown with what they are behind', async () => {
       memberId: member?.memberId,
     },
   ]);
-  // For as long as the first record has been there that it has not read.
+  // The time lag is the age of the first unconsumed record.
   const { records } = await get<RecordPage>('/topics/read/records?offset=1&limit=1');
   expect(Math.abs(Date.now() - (records[0]?.timestamp ?? 0) - (group.lagMs ?? 0))).toBeLessThan(60_000);
   expect(group.lagMs).toBeGreaterThan(0);
   const told = async () => (await get<EventPage>('/events?kind=group')).events.map(({ title }) => title);
-  await expect.poll(told, { timeout: 60_000 }).toContain('Group billing shared its partitions among one member');
+  await expect.poll(told, { timeout: 60_000 }).toContain('Group billing rebalanced with 1 member');
   const moving = await post('/groups/billing/offsets', { to: 'earliest', dryRun: false });
   expect(moving).toMatchObject({ status: 409, body: { title: 'NON_EMPTY_GROUP' } });
   await consumer.close();
@@ -211,7 +211,7 @@ test('groups are shown with what they are behind', async () => {
   expect(await call('/groups/billing')).toMatchObject({ status: 404 });
 });
 
-test('a reset that does not say where to moves nothing, and a topic that is named twice moves once', async () => {
+test('an offset reset rejects a missing or null value and ignores a duplicate topic', async () => {
   await post('/topics', { name: 'twice', partitions: 1 });
   for (const to of ['offset', 'time', 'shift']) {
     const answer = await post('/groups/unsure/offsets', { topics: ['twice'], to, dryRun: true });
@@ -225,11 +225,11 @@ test('a reset that does not say where to moves nothing, and a topic that is name
   expect(twice).toMatchObject({ status: 200, body: [{ topic: 'twice', partition: 0 }] });
 });
 
-test('what is no id of a broker is rejected at once', async () => {
+test('a non-numeric broker ID is rejected with INVALID_REQUEST', async () => {
   expect(await call('/brokers/first/configs')).toMatchObject({ status: 400, body: { title: 'INVALID_REQUEST' } });
 });
 
-test('of many live views that are opened together only so many stay', async () => {
+test('concurrent live streams beyond the limit are rejected with status 503', async () => {
   await post('/topics', { name: 'popular', partitions: 1 });
   const closing = new AbortController();
   const opened = Array.from({ length: 22 }, async () => {
@@ -238,14 +238,14 @@ test('of many live views that are opened together only so many stay', async () =
   const statuses = await Promise.all(opened);
   closing.abort();
   expect(statuses.filter((status) => status === 503)).toHaveLength(2);
-  // Their places are free again.
+  // Closed streams no longer count toward the limit.
   const status = async (): Promise<number> => {
     return (await fetch(`http://127.0.0.1:${admin.port}/api/topics/popular/live`, { method: 'HEAD' })).status;
   };
   await expect.poll(status).toBe(200);
 });
 
-test('records are found by key and by what they contain, wherever they are', async () => {
+test('a record search by key or text covers all partitions', async () => {
   await post('/topics', { name: 'search', partitions: 2 });
   await using kafka = new Kafka(cluster.bootstrap);
   const producer = kafka.producer();
@@ -261,7 +261,7 @@ test('records are found by key and by what they contain, wherever they are', asy
   expect(since).toMatchObject({ records: [], isAll: true });
 });
 
-test('a topic is changed, enlarged and deleted', async () => {
+test('the API alters the configuration of a topic, adds partitions and deletes it', async () => {
   await post('/topics', { name: 'changing', partitions: 1 });
   const patch = (body: unknown) => {
     const headers = { 'content-type': 'application/json' };
@@ -285,12 +285,12 @@ test('a topic is changed, enlarged and deleted', async () => {
   expect(await call('/topics/changing')).toMatchObject({ status: 404 });
 });
 
-test('the quorum and the disks are shown', async () => {
+test('the API describes the metadata quorum and the log directories', async () => {
   expect(await get('/quorum')).toMatchObject({ leaderId: 1, members: [{ nodeId: 1, role: 'leader', behind: 0 }] });
   expect(await get('/log-dirs')).toMatchObject([{ nodeId: 1, bytes: expect.any(Number) }]);
 });
 
-test('answers are what the OpenAPI document says of them', async () => {
+test('responses match their schemas in the OpenAPI document', async () => {
   await post('/topics', { name: 'described', partitions: 1 });
   await post('/topics/described/records', { value: 'x' });
   const { paths } = await get<{ paths: Record<string, { get: OpenApiOperation }> }>('/openapi.json');
@@ -303,7 +303,7 @@ test('answers are what the OpenAPI document says of them', async () => {
   }
 });
 
-test('a rejection says what happened and what to do', async () => {
+test('error responses have an HTTP status, an error code and an explanation', async () => {
   expect(await call('/topics/none')).toMatchObject({
     status: 404,
     body: { title: 'UNKNOWN_TOPIC_OR_PARTITION', detail: expect.stringContaining('Create the topic first') },
@@ -317,7 +317,7 @@ test('a rejection says what happened and what to do', async () => {
   expect(await call('/nothing')).toMatchObject({ status: 404, body: { title: 'NOT_FOUND' } });
 });
 
-test('what a page of another site can send writes nothing', async () => {
+test('cross-site requests cannot create a topic', async () => {
   const body = JSON.stringify({ name: 'stolen' });
   expect((await call('/topics', { method: 'POST', body, headers: { 'content-type': 'text/plain' } })).status).toBe(415);
   const headers = { 'content-type': 'application/json', origin: 'http://evil.example' };
@@ -325,12 +325,12 @@ test('what a page of another site can send writes nothing', async () => {
   expect((await call('/topics/stolen')).status).toBe(404);
 });
 
-test('beyond this machine there is no console without a token', async () => {
+test('the console requires admin.token on a non-loopback address and checks it on every request', async () => {
   const everywhere = { ...options, listener: { host: '', port: 0 } };
   expect(await openAdmin(everywhere, cluster.bootstrap)).toBeUndefined();
   const guarded = await open('secret');
   expect((await call('/cluster', {}, guarded)).status).toBe(401);
-  // The router reads `%61` as `a`.
+  // The router decodes `%61` to `a`, so this URL must not bypass the token check.
   expect((await fetch(`http://127.0.0.1:${guarded.port}/%61pi/cluster`)).status).toBe(401);
   expect((await call('/cluster', { headers: { authorization: 'Bearer secret' } }, guarded)).status).toBe(200);
   await guarded.close();

@@ -1,7 +1,7 @@
 /**
- * The console and the admin API behind it, on listeners of their own (`admin.listeners`). Both are a client of the
- * cluster like any other, so every broker shows the same. Opened once the broker serves; what is missing or taken then
- * is told in the log and stops no broker.
+ * Serves the web console and the admin API on `admin.listeners`. They access the cluster as an ordinary client, so
+ * every broker's console shows the same data. The endpoint opens once the broker is serving. If it cannot open, the
+ * broker logs the reason and keeps running.
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Kafka } from '@tidelog/client';
@@ -21,14 +21,14 @@ export interface AdminOptions {
   readonly listener: HttpListener | undefined;
   /** admin.token */
   readonly token: string | undefined;
-  /** Who the authorizer takes those for that use the API. */
+  /** The principal that admin API requests are authorized as, and the authorizer to use. */
   readonly identity: AdminIdentity;
-  /** What happened in the cluster. */
+  /** Recent cluster events. */
   readonly history: EventHistory;
   readonly findings: () => readonly Finding[];
-  /** Brokers that are to hold nothing. */
+  /** Returns the IDs of the brokers that are being drained or have been drained. */
   readonly drained: () => ReadonlySet<number>;
-  /** How to reach the broker. */
+  /** The TLS and SASL settings for connecting to the broker. */
   readonly security: ConnectionSecurity;
 }
 
@@ -37,23 +37,29 @@ export interface AdminEndpoint {
   close(): Promise<void>;
 }
 
-/** `bootstrap`: where this broker can be reached by itself. */
+/**
+ * Opens the endpoint, or returns undefined if it is disabled or cannot open. `bootstrap` is this broker's own address.
+ */
 export async function openAdmin(options: AdminOptions, bootstrap: string): Promise<AdminEndpoint | undefined> {
   const { listener, logger, token } = options;
   if (listener === undefined) return undefined;
   const { host, port } = listener;
   if (token === undefined && !isLoopback(host)) {
-    const todo = 'set admin.token, or admin.listeners to http://127.0.0.1:8090';
+    const todo = 'Set admin.token, or set admin.listeners to http://127.0.0.1:8090';
     logger.error(
       { host },
-      `no console: whoever reaches ${host || 'this machine'} could write and read all topics: ${todo}`,
+      `console disabled: any client that can reach ${host || 'this machine'} could read and write all topics. ` +
+        `${todo}`,
     );
     return undefined;
   }
   try {
     return await open(options, listener, bootstrap);
   } catch (error) {
-    logger.warn({ err: error }, `no console on ${host}:${port}: is the port taken? Set admin.listeners to another one`);
+    logger.warn(
+      { err: error },
+      `cannot start the console on ${host}:${port}; if the port is in use, change admin.listeners`,
+    );
     return undefined;
   }
 }
@@ -74,9 +80,9 @@ async function open(
     forceCloseConnections: true,
     ...httpsOptions(listener),
     bodyLimit: 2 * 1024 * 1024,
-    // As long as the longest names of topics and groups that anybody has.
+    // Allows long topic names and group IDs in paths.
     routerOptions: { maxParamLength: 1024 },
-    // What a request has and the API does not know is a mistake to be told, not to be left out.
+    // Reject unknown request fields instead of silently dropping them.
     ajv: { customOptions: { removeAdditional: false, allowUnionTypes: true } },
   });
   const client = { clientId: 'tidelog-console', timeoutMs: 10_000 };
@@ -87,7 +93,7 @@ async function open(
     return sendProblem(reply, problemOf(error, logger));
   });
   app.setNotFoundHandler(({ url }, reply) => {
-    return sendProblem(reply, { title: 'NOT_FOUND', status: 404, detail: `There is nothing at ${url}` });
+    return sendProblem(reply, { title: 'NOT_FOUND', status: 404, detail: `No route matches ${url}` });
   });
   addPage(app);
   await app.register(
@@ -122,7 +128,10 @@ function addHeaders(app: FastifyInstance): void {
   });
 }
 
-/** All routes of `api`: the address as it was sent says nothing, since one route can be written in many ways. */
+/**
+ * Adds the origin and token checks to all routes of `api`. Matching URLs instead would be unsafe, because one route has
+ * many encodings.
+ */
 function protect(api: FastifyInstance, token: string | undefined): void {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   const expected = token === undefined ? undefined : digest(token);

@@ -1,4 +1,4 @@
-/** The cluster in one answer: who is there, and whether every partition is well. */
+/** Builds the cluster overview: the brokers, and the offline and under-replicated partitions. */
 import type { Kafka, Partition, Topic } from '@tidelog/client';
 import {
   isOffline,

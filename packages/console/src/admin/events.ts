@@ -1,4 +1,4 @@
-/** The timeline: what the metadata log says and what the coordinators wrote, as far as somebody may see it. */
+/** Merges metadata events and group events into one timeline, restricted to what the viewer is authorized to see. */
 import type { ClusterEvent, EventChoice, EventPage } from '../api/events.ts';
 import type { EventHistory } from '../events/event-history.ts';
 import type { GroupEvents } from './group-events.ts';
@@ -17,7 +17,7 @@ export function readEvents({ history, groupEvents }: Timeline, choice: EventChoi
     const words = `${event.title} ${event.reason ?? ''} ${event.details.join(' ')}`;
     return words.toLowerCase().includes(wanted);
   };
-  // What is hidden is not searched either: a search would tell it letter by letter.
+  // Apply authorization before the text search, or searches would reveal hidden text one letter at a time.
   const shown = [...history.events, ...groupEvents.read()].flatMap((event) => viewer.shown(event) ?? []);
   const found = shown.filter(fits).toSorted((a, b) => b.time - a.time);
   return { events: found.slice(0, limit), more: Math.max(0, found.length - limit), since: history.since };

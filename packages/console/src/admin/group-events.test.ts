@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { damageFirstSegment } from '../testing/damage.ts';
 import { GroupEvents } from './group-events.ts';
 
-test('a search by time that fails once does not hide the rebalances of the last hour', async () => {
+test('rebalances of the last hour are reported even if the offset lookup by time fails', async () => {
   await using servers = await createCluster({ settings: { 'offsets.topic.num.partitions': 1 } });
   await using writer = new Kafka(servers.bootstrap);
   await writer.producer().send('orders', { value: 'a' });
@@ -21,7 +21,7 @@ test('a search by time that fails once does not hide the rebalances of the last 
     brokers: servers.bootstrap,
     requestListener: {
       onCompleted: ({ api }) => {
-        // The disk reads well again when the search and the question for the end are answered.
+        // Repair the segment after two ListOffsets responses, so that the lookup by time fails and the fetch succeeds.
         if (api.name === ListOffsets.name && ++answers === 2) writeFileSync(segment, sound, { flag: 'r+' });
       },
     },

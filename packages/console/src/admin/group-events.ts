@@ -1,6 +1,6 @@
 /**
- * Rebalances of all groups, as their coordinators write them to __consumer_offsets: the last hour once somebody asks,
- * and then what comes, until nobody has asked for a while.
+ * Derives rebalance events from the records that the group coordinators write to `__consumer_offsets`. The first
+ * request starts a consumer one hour back. The consumer stops after 15 minutes without requests.
  */
 import { partitionName, type Consumer, type Kafka } from '@tidelog/client';
 import { decodeGroupRecord } from '@tidelog/coordinator';
@@ -12,7 +12,7 @@ import { followRecords } from './records.ts';
 
 const topic = '__consumer_offsets';
 const lookBackMs = 3_600_000;
-/** Of a partition: most of what is in it are offsets. */
+/** Limits the initial read of each partition, most of whose records are offset commits. */
 const mostLookedBack = 20_000;
 const mostEvents = 2000;
 const patienceMs = 900_000;
@@ -21,7 +21,7 @@ export class GroupEvents {
   readonly #kafka: Kafka;
   readonly #rebalances = new Rebalances();
   readonly #events: ClusterEvent[] = [];
-  /** Where to go on, by partition. */
+  /** The next offset to read, by partition. */
   readonly #next = new Map<number, number>();
   #consumer: Promise<Consumer> | undefined;
   #patience: Timer | undefined;
@@ -30,12 +30,12 @@ export class GroupEvents {
     this.#kafka = kafka;
   }
 
-  /** The oldest first; what is being looked for is there the next time. */
+  /** Returns the events read so far, oldest first, and starts the background consumer if it is not running. */
   read(): readonly ClusterEvent[] {
     this.#patience?.cancel();
     this.#patience = this.#kafka.cluster.world.timers.after(patienceMs, () => void this.close());
     this.#consumer ??= this.#follow();
-    // Without groups there is no such topic yet.
+    // Retry on the next call. The topic does not exist until the first group is created.
     this.#consumer.catch(() => (this.#consumer = undefined));
     return this.#events;
   }
@@ -60,13 +60,13 @@ export class GroupEvents {
     const starts = new Map(
       all.map((one) => {
         const end = ends.get(partitionName(one)) ?? 0;
-        // A search that has failed does not say that nothing is so young: then only the number of records limits.
+        // If the lookup by time failed, only the record limit determines the start offset.
         const first = Math.max(since.get(partitionName(one)) ?? 0, end - mostLookedBack);
         return [one.partition, this.#next.get(one.partition) ?? first];
       }),
     );
     const consumer = followRecords(this.#kafka, topic, starts);
-    // Whoever asks next goes on behind what could not be read.
+    // After an error, the next request starts a new consumer after the record that could not be decoded.
     this.#read(consumer).catch(() => this.close());
     return consumer;
   }

@@ -1,4 +1,4 @@
-/** Consumer groups and their offsets. */
+/** Admin API routes for consumer groups and their offsets. */
 import { KafkaError } from '@tidelog/client';
 import { readGroup, readGroups } from '@tidelog/operations';
 import { GroupHistory, GroupSummary, GroupView, MovedOffset, OffsetReset } from '@tidelog/operations/views';
@@ -15,22 +15,30 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   const { kafka, traffic, viewerOf } = context;
   app.get(
     '/groups',
-    describe({ summary: 'All groups, the slowest first', needs: 'nothing', gives: Type.Array(GroupSummary) }),
+    describe({ summary: 'List consumer groups, highest lag first', needs: 'nothing', gives: Type.Array(GroupSummary) }),
     (request) => readGroups(context, viewerOf(request)),
   );
   app.get<OfGroup>(
     '/groups/:group',
-    describe({ summary: 'Who reads, and how far', needs: 'DESCRIBE GROUP', gives: GroupView }),
+    describe({
+      summary: 'Describe a consumer group with its members, offsets and lag',
+      needs: 'DESCRIBE GROUP',
+      gives: GroupView,
+    }),
     (request) => readGroup(context, request.params.group, viewerOf(request)),
   );
   app.get<OfGroup>(
     '/groups/:group/history',
-    describe({ summary: 'How far behind it was while somebody looked', needs: 'DESCRIBE GROUP', gives: GroupHistory }),
+    describe({
+      summary: 'Get the recent lag history of a consumer group',
+      needs: 'DESCRIBE GROUP',
+      gives: GroupHistory,
+    }),
     (request) => traffic.groupHistory(request.params.group, viewerOf(request)),
   );
   app.delete<OfGroup>(
     '/groups/:group',
-    describe({ summary: 'Forgets a group that has no members', needs: 'DELETE GROUP', gives: nothingBack }),
+    describe({ summary: 'Delete a consumer group that has no members', needs: 'DELETE GROUP', gives: nothingBack }),
     async ({ params }) => {
       await kafka.admin.deleteConsumerGroups([params.group]);
       return {};
@@ -40,7 +48,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
     '/groups/:group/offsets',
     {
       ...describe({
-        summary: 'Moves the offsets of a group, or tells where they would go',
+        summary: 'Reset the offsets of a consumer group, or preview the reset',
         needs: 'READ GROUP',
         body: OffsetReset,
         gives: Type.Array(MovedOffset),
@@ -54,9 +62,12 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   );
 }
 
-/** Validation would take null for 0 or false: for the first offset, or for the real thing instead of a dry run. */
+/**
+ * Rejects null fields. Schema validation would coerce them to 0 or false, which would select offset 0 or disable the
+ * dry run.
+ */
 async function rejectNull({ body }: FastifyRequest): Promise<void> {
   const [name] = Object.entries(body ?? {}).find(([, value]) => value === null) ?? [];
   if (name !== undefined)
-    throw new KafkaError('INVALID_REQUEST', `"${name}" is null: give it a value, or leave it out`);
+    throw new KafkaError('INVALID_REQUEST', `"${name}" must not be null: set a value or omit the field`);
 }

@@ -1,13 +1,13 @@
 /**
- * A topic as it is written, by server-sent events, for as long as the reader stays:
+ * Streams a topic's new records as server-sent events until the client disconnects:
  *
- *   start      from now on it is followed
- *   message    a record
- *   skipped    so many were left out: a reader that is slower than the writers goes on with the newest
- *   problem    why it ends
+ *    start      the stream has started
+ *    message    one record
+ *    skipped    the number of records skipped because the client was too slow
+ *    problem    the error that ends the stream
  *
- * Their ids say how far each partition was read, so a reader that comes back with the last one misses nothing. No more
- * is read from the log than the socket takes.
+ * Event IDs contain the position in each partition, so a client that reconnects with Last-Event-ID misses nothing. The
+ * log is read no faster than the socket accepts data.
  */
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -23,20 +23,23 @@ import { filterOf, followRecords } from './records.ts';
 
 export interface LiveWanted extends LiveChoice {
   readonly topic: string;
-  /** The id of the last event that the reader had. */
+  /** The Last-Event-ID header of a reconnecting client, or an empty string. */
   readonly lastId: string;
-  /** Why the reader may not go on: the topic is read as the node, which no change of ACLs stops. */
+  /**
+   * Rechecks the client's authorization. The broker reads the topic as itself, so an ACL change would not otherwise end
+   * the stream.
+   */
   readonly rejection: () => Problem | undefined;
 }
 
-/** Each may have a few megabytes in memory. */
+/** Limits concurrent streams, each of which can buffer several megabytes. */
 const mostReaders = 20;
-/** So that a reader knows that the broker lives, and the broker that the reader does. */
+/** The heartbeat interval, which lets both the client and the broker detect a dead connection. */
 const beatMs = 10_000;
-/** Who is further behind in a partition reads on from its newest records. */
+/** A stream that lags by more than this many records in a partition skips to the newest records. */
 const mostBehind = 2000;
 const newestRecords = 100;
-/** More than that nobody looks at, and the broker has better things to do. */
+/** Limits the records per millisecond. A person cannot read more, and the limit protects the broker. */
 const mostPerMs = 2;
 const pieceLength = 256 * 1024;
 
@@ -50,7 +53,9 @@ export class LiveRecords {
 
   async send(wanted: LiveWanted, reply: FastifyReply): Promise<FastifyReply> {
     if (this.#readers >= mostReaders) {
-      const detail = `${mostReaders} live views are open at this broker: close one, or use another broker's console`;
+      const detail =
+        `This broker already serves the maximum of ${mostReaders} live streams: close one, or use another ` +
+        "broker's console";
       return sendProblem(reply, { title: 'TOO_MANY_READERS', status: 503, detail });
     }
     const { raw } = reply;
@@ -114,7 +119,7 @@ async function* eventsOf(consumer: Consumer, wanted: LiveWanted, places: Map<num
   }
 }
 
-/** Where to go on for whoever is too far behind; undefined where that is not so. */
+/** Returns the offset to skip to if the stream lags too far behind in a partition, and undefined otherwise. */
 function newestOf(consumer: Consumer, partition: number): number | undefined {
   const { processed = 0, lag = 0 } = consumer.lag().find((one) => one.partition === partition) ?? {};
   return lag > mostBehind ? processed + lag - newestRecords : undefined;
@@ -132,7 +137,7 @@ function* piecesOf(messages: readonly Message[], lastId: string | undefined): Ge
 }
 
 function eventText(kind: 'start' | 'message' | 'skipped' | 'problem', data: unknown, id?: string): string {
-  // That is what an event is when it does not say it.
+  // `message` is the default event type, so it needs no `event` line.
   const name = kind === 'message' ? '' : `event: ${kind}\n`;
   return `${name}${id === undefined ? '' : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`;
 }

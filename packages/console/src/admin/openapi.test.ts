@@ -11,8 +11,8 @@ interface Described {
   readonly paths?: Readonly<Record<string, Readonly<Record<string, object>>>>;
 }
 
-test('the document has every route, with what it does, takes and gives', async () => {
-  // Nobody is asked for a description.
+test('the OpenAPI document has a summary and responses for every route', async () => {
+  // Generating the document sends no requests, so the address is never used.
   await using kafka = new Kafka('localhost:1');
   const app = fastify({ ajv: { customOptions: { allowUnionTypes: true } } });
   const served: string[] = [];

@@ -1,12 +1,13 @@
-/** The OpenAPI document, made from the routes that are added after this, at `/api/openapi.json`. */
+/** Serves the OpenAPI document at `/api/openapi.json`. It covers the routes that are registered afterwards. */
 import swagger from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { describe } from './route.ts';
 
 const description =
-  'What the console does, for programs. Writes take the header `content-type: application/json`; where `admin.token` ' +
-  'is set, everything takes `authorization: Bearer <token>`. What is rejected comes as a problem (RFC 9457).';
+  'The HTTP API behind the web console. Write requests require `content-type: application/json`. If ' +
+  '`admin.token` is set, all requests require `authorization: Bearer <token>`. Errors are returned as ' +
+  'problem details (RFC 9457).';
 
 export async function addOpenApi(api: FastifyInstance): Promise<void> {
   await api.register(swagger, {
@@ -17,6 +18,6 @@ export async function addOpenApi(api: FastifyInstance): Promise<void> {
       security: [{}, { token: [] }],
     },
   });
-  const words = { summary: 'This document', needs: 'nothing', gives: Type.Object({}) } as const;
+  const words = { summary: 'Get this OpenAPI document', needs: 'nothing', gives: Type.Object({}) } as const;
   api.get('/openapi.json', describe(words), () => api.swagger());
 }

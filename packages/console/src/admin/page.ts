@@ -1,4 +1,4 @@
-/** The console's page: a handful of files that the build has put beside the program, kept in memory once read. */
+/** Serves the console's static files, which are read into memory at startup. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,9 +12,10 @@ const types: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-const notBuilt = 'The console is not built: npm run build. The API is there, for example /api/cluster.';
+const notBuilt =
+  'The web console has not been built: run "npm run build". The admin API is available, for example at /api/cluster.';
 
-/** Beside the bundled command, or where a checkout that runs from its source has it. */
+/** Finds the built files, either next to the bundled command or in the `dist` directory of a source checkout. */
 function directoryOfPage(): string | undefined {
   const places = ['console', '../../dist/page'].map((place) => fileURLToPath(new URL(place, import.meta.url)));
   return places.find((place) => existsSync(join(place, 'index.html')));
@@ -31,7 +32,7 @@ export function addPage(app: FastifyInstance): void {
     const zipped = gzipSync(bytes);
     const isEntry = name === 'index.html';
     app.get(isEntry ? '/' : `/${name}`, (request, reply) => {
-      // All names but the entry's carry a hash of what is in the file.
+      // All file names except index.html contain a content hash, so browsers can cache them indefinitely.
       const age = isEntry ? 'no-cache' : 'public, max-age=31536000, immutable';
       const type = types[extname(name)] ?? 'application/octet-stream';
       reply.headers({ 'content-type': type, 'cache-control': age, vary: 'accept-encoding' });

@@ -1,4 +1,4 @@
-/** Every answer that is no success says what happened and what to do (RFC 9457). */
+/** Converts errors to problem details responses (RFC 9457). */
 import { KafkaError, type KafkaErrorCode } from '@tidelog/client';
 import type { Logger } from '@tidelog/core';
 import type { FastifyError, FastifyReply } from 'fastify';
@@ -25,6 +25,6 @@ export function problemOf(error: FastifyError | KafkaError, logger: Logger): Pro
   }
   const { statusCode, code, message } = error;
   if (statusCode !== undefined && statusCode < 500) return { title: code, status: statusCode, detail: message };
-  logger.error({ err: error }, 'the admin API could not answer');
-  return { title: 'INTERNAL', status: 500, detail: 'That is a defect: the log of the broker has the reason' };
+  logger.error({ err: error }, 'admin API request failed');
+  return { title: 'INTERNAL', status: 500, detail: 'Internal error. See the broker log for details' };
 }

@@ -1,4 +1,4 @@
-/** Records: read, followed and written. */
+/** Admin API routes that read, stream and produce records. */
 import { topicNow } from '@tidelog/operations';
 import type { FastifyInstance } from 'fastify';
 import { LiveChoice, NewRecord, RecordChoice, RecordPage, RecordView, WrittenRecord } from '../api/records.ts';
@@ -13,14 +13,19 @@ interface OfTopic {
 export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
   app.get<OfTopic & { Querystring: RecordChoice }>(
     '/topics/:topic/records',
-    describe({ summary: 'Records of a topic', needs: 'READ TOPIC', query: RecordChoice, gives: RecordPage }),
+    describe({
+      summary: 'Read or search the records of a topic',
+      needs: 'READ TOPIC',
+      query: RecordChoice,
+      gives: RecordPage,
+    }),
     ({ params, query }) => readRecords(kafka, { ...query, ...params }),
   );
   const live = new LiveRecords(kafka);
   app.get<OfTopic & { Querystring: LiveChoice }>(
     '/topics/:topic/live',
     describe({
-      summary: 'Records as they are written, by server-sent events, for as long as somebody reads',
+      summary: 'Stream the new records of a topic as server-sent events',
       needs: 'READ TOPIC',
       query: LiveChoice,
       gives: RecordView,
@@ -34,7 +39,7 @@ export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: Admin
   const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
   app.post<OfTopic & { Body: NewRecord }>(
     '/topics/:topic/records',
-    describe({ summary: 'Writes a record', needs: 'WRITE TOPIC', body: NewRecord, gives: WrittenRecord, status: 201 }),
+    describe({ summary: 'Produce a record', needs: 'WRITE TOPIC', body: NewRecord, gives: WrittenRecord, status: 201 }),
     async ({ params, body }, reply) => {
       await topicNow(kafka.cluster, params.topic);
       const { partition, offset } = await producer.send(params.topic, body);

@@ -1,11 +1,11 @@
-/** A record as it is shown: text where it is text, else its bytes; a long key or value is cut. */
+/** Converts a record for display: text stays text, binary data becomes base64, and long payloads are truncated. */
 import { isUtf8 } from 'node:buffer';
 import type { Message } from '@tidelog/client';
 import type { Payload, RecordView } from '../api/records.ts';
 
-/** What is shown of a key, value or header. */
+/** The maximum number of bytes returned of a key, value or header. */
 const shownBytes = 64 * 1024;
-/** Nobody writes these in a text, and many a binary format has them where its bytes happen to be UTF-8. */
+/** These characters are rare in text, but common in binary formats whose bytes happen to be valid UTF-8. */
 // oxlint-disable-next-line no-control-regex
 const controlCharacters = /[\u0000-\u0008\u000e-\u001f]/;
 
@@ -18,7 +18,7 @@ function payloadOf(bytes: Buffer | null): Payload | null {
   if (bytes === null) return null;
   const size = bytes.length;
   const start = bytes.subarray(0, shownBytes);
-  // A cut may go through a character, which is at most four bytes long.
+  // Truncation can split a UTF-8 character, which is up to four bytes long.
   const mostCut = size > shownBytes ? 3 : 0;
   for (let cut = 0; cut <= mostCut; cut++) {
     const bytesOfText = start.subarray(0, start.length - cut);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { damageFirstSegment } from '../testing/damage.ts';
 import { readRecords } from './records.ts';
 
-test('a page from a time on is empty only when the leader says that no record is so late', async () => {
+test('reading from a time returns an empty page if no record is that recent, and fails if the lookup fails', async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.producer().send(
@@ -21,7 +21,7 @@ test('a page from a time on is empty only when the leader says that no record is
   await expect(countFrom(2000)).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE', retriable: true });
 });
 
-test('a page does not say that it has all while a partition has no leader', async () => {
+test('a page is marked incomplete while a partition has no leader', async () => {
   await using servers = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 3, replicationFactor: 1 } });

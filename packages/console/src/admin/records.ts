@@ -1,6 +1,6 @@
 /**
- * Records for people to look at: a bounded number from a place on or the newest, all or those that fit, and a live view
- * that goes on. They are read as any consumer reads them, without a group.
+ * Reads records for the console with an ordinary consumer that has no group. It returns a bounded page of the newest
+ * records or of those from a given offset or time, optionally filtered, or follows the topic for the live stream.
  */
 import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
 import { dateOf, readOffsets, topicNow } from '@tidelog/operations';
@@ -11,11 +11,11 @@ export interface RecordsWanted extends RecordChoice {
   readonly topic: string;
 }
 
-/** A page is full when its records have so many bytes, however few they are. */
+/** The byte limit of a page, which applies regardless of the number of records. */
 const pageBytes = 8 * 1024 * 1024;
-/** Over all partitions, of which only the newest records are shown. */
+/** The maximum number of records that an unfiltered request reads, across all partitions. */
 const mostRecords = 2000;
-/** How far a search goes, over all partitions. */
+/** The maximum number of records that a search scans, across all partitions. */
 const mostSearched = 50_000;
 const mostBytesSearched = 128 * 1024 * 1024;
 const patienceMs = 10_000;
@@ -35,7 +35,7 @@ export async function readRecords(kafka: Kafka, wanted: RecordsWanted): Promise<
   return { records: sorted.slice(0, limit), searched, isAll };
 }
 
-/** What is written from now on, until the consumer is closed. */
+/** Returns a consumer that reads from the given offsets until it is closed. */
 export function followRecords(kafka: Kafka, topic: string, starts: ReadonlyMap<number, number>): Consumer {
   return readFrom(kafka, topic, starts, { stopAtEnd: false });
 }
@@ -66,7 +66,7 @@ async function search(kafka: Kafka, { topic, due, fits, limit, isNewest }: Searc
   await using consumer = readFrom(kafka, topic, new Map(due.map((one) => [one.partition, one.from])), {
     stopAtEnd: true,
   });
-  // What is there by then is shown; the rest waits for a leader.
+  // On timeout, return the records found so far. The remaining partitions may have no leader.
   const patience = setTimeout(() => {
     isCutShort = true;
     void consumer.close();
@@ -84,7 +84,7 @@ async function search(kafka: Kafka, { topic, due, fits, limit, isNewest }: Searc
       shownBytes += size;
       ofPartition.push(recordView(message));
       if (ofPartition.length <= limit) continue;
-      // Of the newest the first one goes, of the others there are enough.
+      // When reading the newest records, drop the oldest one. Otherwise this partition has enough records.
       if (isNewest) ofPartition.shift();
       else left.set(partition, 0);
     }
@@ -114,9 +114,9 @@ interface Range {
   readonly partition: number;
   readonly from: number;
   readonly end: number;
-  /** How many are looked at. */
+  /** The maximum number of records to scan in the partition. */
   readonly count: number;
-  /** Nothing is left out of what was asked for. */
+  /** True if the scan covers all records that the request selects in the partition. */
   readonly isWhole: boolean;
 }
 
@@ -135,11 +135,11 @@ async function rangesOf(kafka: Kafka, wanted: RecordsWanted, isSearch: boolean):
   const count = isSearch ? share(mostSearched) : Math.min(limit, share(mostRecords));
   return named.map((one) => {
     const [start, end] = [starts.get(partitionName(one)), ends.get(partitionName(one))];
-    // Without a leader: the other partitions are shown.
+    // Skip a partition without a leader, so that the others can still be shown.
     if (start === undefined || end === undefined) return { ...one, from: 0, end: 0, count: 0, isWhole: false };
     const found = offset ?? (atTime === undefined ? start : atTime.get(partitionName(one)));
     if (found === undefined) {
-      const text = `The leader of ${partitionName(one)} could not search it by time: try again, or begin at an offset`;
+      const text = `The offset lookup by time failed for ${partitionName(one)}: retry, or start from an offset instead`;
       throw new KafkaError('LEADER_NOT_AVAILABLE', text, { retriable: true });
     }
     const from = Math.min(end, Math.max(start, startsAtEnd(wanted) ? end - count : found));

@@ -6,7 +6,7 @@ import { damageFirstSegment } from '../testing/damage.ts';
 import { resetOffsets } from './reset-offsets.ts';
 import { Viewer } from './viewer.ts';
 
-test('a reset to a time goes to the end only when the leader says that no record is so late', async () => {
+test('a reset to a time gives the end offset if no record is that recent, and fails if the lookup fails', async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.producer().send(

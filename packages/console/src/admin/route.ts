@@ -1,6 +1,6 @@
 /**
- * What a route says of itself: what it does, for the OpenAPI document, and what it takes to be allowed, for the hook
- * that runs before it. One that says nothing is rejected when the API opens.
+ * Declares a route's metadata: its OpenAPI description and the permission that the authorization hook checks.
+ * Registering a route without it fails at startup.
  */
 import type { Drains, Finding, GroupReader } from '@tidelog/operations';
 import type { RouteShorthandOptions } from 'fastify';
@@ -13,17 +13,17 @@ import type { Need, Viewer } from './viewer.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Lists need nothing: they leave out what may not be seen. */
+    /** The required permission. List routes use `nothing` because they filter out unauthorized items instead. */
     readonly needs?: Need | 'nothing';
   }
 }
 
-/** What routes work with. */
+/** The dependencies of the route handlers. */
 export interface AdminContext extends GroupReader {
   readonly traffic: Traffic;
   readonly history: EventHistory;
   readonly findings: () => readonly Finding[];
-  /** Brokers that are to hold nothing. */
+  /** Returns the IDs of the brokers that are being drained or have been drained. */
   readonly drained: () => ReadonlySet<number>;
   readonly drains: Drains;
   readonly groupEvents: GroupEvents;
@@ -32,14 +32,14 @@ export interface AdminContext extends GroupReader {
 
 export interface RouteWords {
   readonly summary: string;
-  /** `DESCRIBE TOPIC` */
+  /** The required operation and resource type, such as `DESCRIBE TOPIC`. */
   readonly needs: `${Need['operation']} ${Need['on']}` | 'nothing';
   readonly body?: TSchema;
   readonly query?: TSchema;
-  /** What comes back, and as what status. */
+  /** The schema of a successful response. */
   readonly gives: TSchema;
   readonly status?: number;
-  /** Of what comes back, where it is not JSON. */
+  /** The content type of the response, if it is not JSON. */
   readonly contentType?: string;
 }
 

@@ -1,4 +1,4 @@
-/** What is at which address under `/api`, by subject, and the hook that asks who may. */
+/** Registers all routes under `/api`, and the hook that authorizes each request. */
 import { KafkaError, type Kafka } from '@tidelog/client';
 import { Drains, readDirectories, UnreadTimes, type Finding } from '@tidelog/operations';
 import {
@@ -34,7 +34,7 @@ export interface RoutesOptions {
   readonly history: EventHistory;
   readonly findings: () => readonly Finding[];
   readonly drained: () => ReadonlySet<number>;
-  /** Between two looks at the traffic; a few seconds when not given. */
+  /** The interval between throughput samples. Defaults to 5 seconds. */
   readonly trafficIntervalMs?: number;
 }
 
@@ -50,10 +50,11 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     traffic.close();
     await groupEvents.close();
   });
-  // Answers are made of the types that their schemas have.
+  // Responses already have their schemas' types, so plain JSON serialization is sufficient.
   app.setSerializerCompiler(() => (answer) => JSON.stringify(answer));
   app.addHook('onRoute', ({ method, url, config }) => {
-    if (config?.needs === undefined) throw new Error(`${String(method)} ${url} does not say what it needs`);
+    if (config?.needs === undefined)
+      throw new Error(`${String(method)} ${url} does not declare its required permission`);
   });
   app.addHook('preHandler', (request, reply, done) => {
     const { needs = 'nothing' } = request.routeOptions.config;
@@ -75,7 +76,7 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
   app.get(
     '/cluster',
     describe({
-      summary: 'Brokers, and whether all partitions are well',
+      summary: 'Describe the cluster with its brokers and partition health',
       needs: 'DESCRIBE CLUSTER',
       gives: ClusterView,
     }),
@@ -83,29 +84,29 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
   );
   app.get<{ Querystring: EventChoice }>(
     '/events',
-    describe({ summary: 'What happened, and why', needs: 'nothing', query: EventChoice, gives: EventPage }),
+    describe({ summary: 'List recent cluster events', needs: 'nothing', query: EventChoice, gives: EventPage }),
     (request) => readEvents(context, request.query, viewerOf(request)),
   );
   app.get(
     '/traffic',
-    describe({ summary: 'What was written while somebody looked', needs: 'nothing', gives: TrafficView }),
+    describe({ summary: 'Get recent produce and consume throughput', needs: 'nothing', gives: TrafficView }),
     (request) => traffic.read(viewerOf(request)),
   );
   app.get(
     '/quorum',
-    describe({ summary: 'Who leads the metadata quorum', needs: 'DESCRIBE CLUSTER', gives: QuorumView }),
+    describe({ summary: 'Describe the metadata quorum', needs: 'DESCRIBE CLUSTER', gives: QuorumView }),
     () => readQuorum(admin),
   );
   const directories = Type.Array(LogDirectory);
   app.get(
     '/log-dirs',
-    describe({ summary: 'The log directories of all brokers', needs: 'DESCRIBE CLUSTER', gives: directories }),
+    describe({ summary: 'Describe the log directories of all brokers', needs: 'DESCRIBE CLUSTER', gives: directories }),
     () => readDirectories(admin),
   );
   app.get(
     '/drains',
     describe({
-      summary: 'Brokers that are being emptied, and how far they are',
+      summary: 'Get the progress of broker drains',
       needs: 'DESCRIBE CLUSTER',
       gives: Type.Array(DrainView),
     }),
@@ -114,13 +115,13 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
   const configs = Type.Array(ConfigView);
   app.get<{ Params: { broker: string } }>(
     '/brokers/:broker/configs',
-    describe({ summary: 'The settings of a broker', needs: 'DESCRIBE_CONFIGS CLUSTER', gives: configs }),
+    describe({ summary: 'Describe the configuration of a broker', needs: 'DESCRIBE_CONFIGS CLUSTER', gives: configs }),
     ({ params }) => readConfigs(admin, { broker: brokerId(params.broker) }),
   );
   app.patch<{ Params: { broker: string }; Body: ConfigChanges }>(
     '/brokers/:broker/configs',
     describe({
-      summary: 'Changes settings of a broker while it runs',
+      summary: 'Alter the dynamic configuration of a broker',
       needs: 'ALTER_CONFIGS CLUSTER',
       body: ConfigChanges,
       gives: configs,
@@ -135,5 +136,5 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
 
 function brokerId(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
-  throw new KafkaError('INVALID_REQUEST', `"${text}" is no id of a broker, which is a number`);
+  throw new KafkaError('INVALID_REQUEST', `Invalid broker ID "${text}": expected a number`);
 }

@@ -1,4 +1,4 @@
-/** Topics and their settings. */
+/** Admin API routes for topics and their configuration. */
 import { readTopic, readTopics, topicNow } from '@tidelog/operations';
 import {
   ConfigChanges,
@@ -21,12 +21,12 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   const { cluster, admin } = kafka;
   app.get(
     '/topics',
-    describe({ summary: 'All topics', needs: 'nothing', gives: Type.Array(TopicSummary) }),
+    describe({ summary: 'List topics', needs: 'nothing', gives: Type.Array(TopicSummary) }),
     (request) => readTopics(kafka, viewerOf(request)),
   );
   app.post<{ Body: NewTopic }>(
     '/topics',
-    describe({ summary: 'Makes a topic', needs: 'CREATE TOPIC', body: NewTopic, gives: TopicView, status: 201 }),
+    describe({ summary: 'Create a topic', needs: 'CREATE TOPIC', body: NewTopic, gives: TopicView, status: 201 }),
     async ({ body }, reply) => {
       const { name, configs: config, ...counts } = body;
       await admin.createTopics({ [name]: { ...counts, config } });
@@ -35,12 +35,12 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   );
   app.get<OfTopic>(
     '/topics/:topic',
-    describe({ summary: 'A topic with its partitions', needs: 'DESCRIBE TOPIC', gives: TopicView }),
+    describe({ summary: 'Describe a topic and its partitions', needs: 'DESCRIBE TOPIC', gives: TopicView }),
     ({ params }) => readTopic(kafka, params.topic),
   );
   app.delete<OfTopic>(
     '/topics/:topic',
-    describe({ summary: 'Deletes a topic with all its records', needs: 'DELETE TOPIC', gives: nothingBack }),
+    describe({ summary: 'Delete a topic and all its records', needs: 'DELETE TOPIC', gives: nothingBack }),
     async ({ params }) => {
       await admin.deleteTopics([params.topic]);
       return {};
@@ -48,7 +48,7 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   );
   app.post<OfTopic & { Body: PartitionCount }>(
     '/topics/:topic/partitions',
-    describe({ summary: 'Adds partitions', needs: 'ALTER TOPIC', body: PartitionCount, gives: TopicView }),
+    describe({ summary: 'Add partitions to a topic', needs: 'ALTER TOPIC', body: PartitionCount, gives: TopicView }),
     async ({ params, body }) => {
       await admin.createPartitions({ [params.topic]: body.count });
       return await readTopic(kafka, params.topic);
@@ -57,13 +57,13 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   const configs = Type.Array(ConfigView);
   app.get<OfTopic>(
     '/topics/:topic/configs',
-    describe({ summary: 'The settings of a topic', needs: 'DESCRIBE_CONFIGS TOPIC', gives: configs }),
+    describe({ summary: 'Describe the configuration of a topic', needs: 'DESCRIBE_CONFIGS TOPIC', gives: configs }),
     ({ params }) => readConfigs(admin, params),
   );
   app.patch<OfTopic & { Body: ConfigChanges }>(
     '/topics/:topic/configs',
     describe({
-      summary: 'Changes settings of a topic',
+      summary: 'Alter the configuration of a topic',
       needs: 'ALTER_CONFIGS TOPIC',
       body: ConfigChanges,
       gives: configs,

@@ -4,7 +4,7 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Traffic } from './traffic.ts';
 
-test('what is written while somebody looks is told by topic, and only of topics that they may see', async () => {
+test('produce throughput is reported by topic, only for topics that the viewer may describe', async () => {
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ busy: {}, hidden: {}, idle: {} });
@@ -21,7 +21,7 @@ test('what is written while somebody looks is told by topic, and only of topics 
   traffic.close();
 });
 
-test('what groups read is told too, with how far behind they were', async () => {
+test('consume throughput and lag history are derived from committed offsets', async () => {
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ read: {} });

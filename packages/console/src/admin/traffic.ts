@@ -1,6 +1,6 @@
 /**
- * How much is written and read, from where the logs end, how large they are and what groups commit, every few seconds
- * for as long as somebody looks and a while longer. Nobody who never opens the console pays for it.
+ * Estimates produce and consume throughput by sampling end offsets, log sizes and committed offsets every few seconds.
+ * Sampling starts with the first request and stops some time after the last, so an unused console costs nothing.
  */
 import { partitionName, type Cluster } from '@tidelog/client';
 import type { Timer, TopicPartition } from '@tidelog/core';
@@ -18,21 +18,24 @@ import { GroupLooks } from './core/group-looks.ts';
 
 const usualIntervalMs = 5000;
 const shownLooks = 180;
-/** With very many partitions a look takes a while, and the brokers have more to do. */
+/**
+ * The pause after a sample is at least this multiple of its duration, which limits the load on clusters with many
+ * partitions.
+ */
 const restFactor = 20;
-/** Where the answer came late because a broker was away, the next one will not. */
+/** Caps the pause, because a sample may also be slow only because a broker was briefly unavailable. */
 const mostRestMs = 15_000;
-/** Of a single topic. */
+/** The number of samples returned for each topic. */
 const shownOfTopic = 60;
 
 interface Look {
   readonly time: number;
-  /** Where each partition ended, by name. */
+  /** The end offset of each partition, by partition name. */
   readonly ends: ReadonlyMap<string, number>;
   readonly sizes: ReadonlyMap<string, number>;
 }
 
-/** A second. */
+/** Throughput per second. */
 interface Rate {
   records: number;
   bytes: number;
@@ -41,12 +44,12 @@ interface Rate {
 }
 
 const noRate: Readonly<Rate> = { records: 0, bytes: 0, recordsRead: 0, bytesRead: 0 };
-/** Groups commit every five seconds, which would be seen as peaks. */
+/** The consume rate is averaged over this many samples, because consumers commit only every five seconds by default. */
 const looksPerRead = 3;
 
 interface Rates {
   readonly time: number;
-  /** Of the topics that were written to or read. */
+  /** The rates of the topics that were produced to or consumed from. */
   readonly topics: ReadonlyMap<string, Rate>;
 }
 
@@ -107,7 +110,7 @@ export class Traffic {
     this.#isClosed = true;
   }
 
-  /** From now on, until nobody has asked for a while. */
+  /** Starts sampling, or extends it if it is already running. */
   #lookOn(): void {
     this.#askedAt = Date.now();
     if (this.#isLooking) return;
@@ -115,7 +118,7 @@ export class Traffic {
     void this.#goOn();
   }
 
-  /** What cannot be asked now is a gap. */
+  /** Takes a sample and schedules the next one. A failed sample leaves a gap in the history. */
   async #goOn(): Promise<void> {
     const startedAt = performance.now();
     await this.#look().catch(() => undefined);
@@ -123,7 +126,7 @@ export class Traffic {
     const restMs = Math.max(this.#intervalMs, Math.min(mostRestMs, restFactor * tookMs));
     this.#timer = undefined;
     if (this.#isClosed) return;
-    // What nobody asks for while all of it is replaced is not looked at any more.
+    // Keep sampling until no request has arrived for the length of the whole history.
     if (Date.now() - this.#askedAt < shownLooks * this.#intervalMs) {
       this.#timer = this.#cluster.world.timers.after(restMs, () => void this.#goOn());
       return;
@@ -135,7 +138,7 @@ export class Traffic {
   }
 
   async #look(): Promise<void> {
-    // Without them it is still known what is written.
+    // Produce throughput can still be measured if the groups cannot be read.
     const groups = await readGroups(this.#reader, ownSight).catch(() => []);
     const { admin } = this.#reader.kafka;
     await this.#cluster.metadata.refreshAll();
@@ -178,7 +181,7 @@ export class Traffic {
     if (this.#rates.length > shownLooks) this.#rates.shift();
   }
 
-  /** The mean size of the records that a topic has, in bytes. */
+  /** Returns the mean record size in bytes, by topic. */
   async #recordSizes(partitions: readonly TopicPartition[], { ends, sizes }: Look): Promise<Map<string, number>> {
     const starts = await readOffsets(this.#reader.kafka.admin, partitions, 'earliest');
     const sumOf = (all: readonly TopicPartition[], valueOf: (name: string) => number): number =>
@@ -202,7 +205,9 @@ function smooth(values: readonly number[]): readonly number[] {
   });
 }
 
-/** A partition that was not there before, or not asked, has grown by nothing; one that was cleaned too. */
+/**
+ * Returns a partition's increase between two samples. It is 0 if a sample lacks the partition or the value decreased.
+ */
 function growth(before: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>, name: string): number {
   const end = now.get(name) ?? 0;
   return Math.max(0, end - (before.get(name) ?? end));

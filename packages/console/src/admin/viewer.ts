@@ -1,6 +1,6 @@
 /**
- * Who looks at the console, and what they may. The broker asks the cluster on their behalf, as the node that it is; so
- * what they may do is decided here first, by the authorizer that decides for every client.
+ * Authorizes admin API requests. The broker sends the resulting Kafka requests with its own credentials, so the console
+ * first checks the user's permissions with the same authorizer that applies to clients.
  */
 import {
   clusterResource,
@@ -15,11 +15,13 @@ import type { Problem } from '../api/problem.ts';
 
 export interface AdminIdentity {
   readonly authorizer: Authorizer;
-  /** `User:alice` */
+  /** The principal, such as `User:alice`. */
   readonly principal: string;
 }
 
-/** What a route of the API does, and to what: the topic or group that its address or its body names, or the cluster. */
+/**
+ * The permission that a route requires: an operation on the cluster, or on the topic or group that the request names.
+ */
 export interface Need {
   readonly operation: Operation;
   readonly on: 'TOPIC' | 'GROUP' | 'CLUSTER';
@@ -38,7 +40,10 @@ export class Viewer implements Sight {
     return this.may('DESCRIBE', { type, name });
   }
 
-  /** The event as far as it may be seen. What names no topic or group is about the cluster. */
+  /**
+   * Returns the event without unauthorized details, or undefined if it is hidden. An event with no topic or group
+   * concerns the cluster.
+   */
   shown(event: ClusterEvent): ClusterEvent | undefined {
     const { topic, group, kind } = event;
     const other: Resource = group === undefined ? clusterResource : { type: 'GROUP', name: group };
@@ -51,7 +56,7 @@ export class Viewer implements Sight {
     return this.#authorizer.authorize(this.#context, operation, resource, 'filter');
   }
 
-  /** Why a request is rejected; undefined when it is not. */
+  /** Returns a 403 problem if the principal lacks the permission, and undefined otherwise. */
   reject({ operation, on }: Need, name = ''): Problem | undefined {
     const resource: Resource = on === 'CLUSTER' ? clusterResource : { type: on, name };
     const countsOnCluster = operation === 'CREATE' || (operation === 'DELETE' && on === 'TOPIC');
@@ -60,7 +65,7 @@ export class Viewer implements Sight {
     const option = on === 'CLUSTER' ? '--cluster' : `--${on.toLowerCase()} ${name}`;
     const { principal } = this.#context;
     const todo = `tidelog acls create --allow-principal ${principal} --operation ${operation} ${option}`;
-    const detail = `The console is ${principal} here, which is not allowed to do that. To allow it: ${todo}`;
+    const detail = `The console's principal ${principal} is not authorized for this operation. To allow it, run: ${todo}`;
     return { title: `${on}_AUTHORIZATION_FAILED`, status: 403, detail };
   }
 }

@@ -1,35 +1,37 @@
-/** What happened, and why. */
+/** The admin API's schemas for cluster events. */
 import { count, oneOf, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
 
 export const eventKinds = ['broker', 'leader', 'replica', 'group', 'topic', 'config', 'controller'] as const;
 
 export const ClusterEvent = Type.Object({
-  id: Type.String({ description: 'The same on every broker' }),
-  time: time('When it was decided'),
+  id: Type.String({ description: 'The event ID, which is the same on every broker' }),
+  time: time('The time of the event'),
   kind: oneOf(eventKinds),
   tone: oneOf(['good', 'warn', 'bad', 'quiet']),
-  title: Type.String({ description: 'What happened' }),
-  reason: Type.Optional(Type.String({ description: 'Why, and what to do where something is to be done' })),
+  title: Type.String({ description: 'A summary of the event' }),
+  reason: Type.Optional(
+    Type.String({ description: 'The cause of the event, and the recommended action if there is one' }),
+  ),
   topic: Type.Optional(Type.String()),
   group: Type.Optional(Type.String()),
   nodeId: Type.Optional(Type.Integer()),
-  details: Type.Array(Type.String(), { description: 'The partitions or keys that are meant, the first of them' }),
+  details: Type.Array(Type.String(), { description: 'The affected partitions or configuration keys, up to 20' }),
 });
 export type ClusterEvent = Shape<typeof ClusterEvent>;
 
 export const EventChoice = Type.Object({
-  from: Type.Optional(time('The earliest time')),
-  to: Type.Optional(time('The latest time')),
+  from: Type.Optional(time('Return only events at or after this time')),
+  to: Type.Optional(time('Return only events at or before this time')),
   kind: Type.Optional(oneOf(eventKinds)),
-  text: Type.Optional(Type.String({ description: 'Only events that contain this' })),
+  text: Type.Optional(Type.String({ description: 'Return only events that contain this text, ignoring case' })),
   limit: Type.Integer({ minimum: 1, maximum: 1000, default: 100 }),
 });
 export type EventChoice = Shape<typeof EventChoice>;
 
 export const EventPage = Type.Object({
-  events: Type.Array(ClusterEvent, { description: 'The newest first' }),
-  since: time('What is older is forgotten'),
-  more: count('Events that fit and are not shown'),
+  events: Type.Array(ClusterEvent, { description: 'The events, newest first' }),
+  since: time('The start of the retained history'),
+  more: count('The number of matching events beyond the limit'),
 });
 export type EventPage = Shape<typeof EventPage>;

@@ -3,10 +3,10 @@ import { Type } from 'typebox';
 
 export const Problem = Type.Object(
   {
-    title: Type.String({ description: "Kafka's name of the error, or one of the API's own" }),
+    title: Type.String({ description: 'The Kafka error code or an error code of the admin API' }),
     status: Type.Integer(),
-    detail: Type.String({ description: 'What happened, and what to do' }),
+    detail: Type.String({ description: 'An explanation of the error and how to fix it' }),
   },
-  { description: 'Every answer that is not a success (RFC 9457)' },
+  { description: 'An error response in the problem details format (RFC 9457)' },
 );
 export type Problem = Shape<typeof Problem>;

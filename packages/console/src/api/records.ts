@@ -1,11 +1,11 @@
-/** Records: chosen, shown as what they are, and written. */
+/** The admin API's schemas for reading and producing records. */
 import { count, oneOf, orNull, textOrNull, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
 
-const size = count('Of the whole, in bytes');
+const size = count('The size in bytes before truncation');
 
 const Payload = Type.Union([Type.Object({ size, text: Type.String() }), Type.Object({ size, base64: Type.String() })], {
-  description: 'Text where the bytes are UTF-8, else base64; of a long one the beginning',
+  description: 'Text if the bytes are valid UTF-8, otherwise base64. Long payloads are truncated',
 });
 export type Payload = Shape<typeof Payload>;
 
@@ -18,14 +18,16 @@ export const RecordView = Type.Object(
     value: orNull(Payload),
     headers: Type.Array(Type.Tuple([Type.String(), orNull(Payload)])),
   },
-  { description: 'Also what an event of the live view has' },
+  { description: 'A record, also used as the data of live stream events' },
 );
 export type RecordView = Shape<typeof RecordView>;
 
 const filter = {
-  partition: Type.Optional(count('All of them when left out')),
-  key: Type.Optional(Type.String({ description: 'Only records with this key' })),
-  text: Type.Optional(Type.String({ description: 'Only records that contain this, whatever its case' })),
+  partition: Type.Optional(count('The partition to read. Defaults to all partitions')),
+  key: Type.Optional(Type.String({ description: 'Return only records with exactly this key' })),
+  text: Type.Optional(
+    Type.String({ description: 'Return only records whose key, value or headers contain this text, ignoring case' }),
+  ),
 };
 
 export const LiveChoice = Type.Object(filter);
@@ -33,19 +35,19 @@ export type LiveChoice = Shape<typeof LiveChoice>;
 
 export const RecordChoice = Type.Object({
   ...filter,
-  from: Type.Optional(oneOf(['newest', 'oldest'], 'Where to begin unless offset or time says it')),
-  offset: Type.Optional(count('The first offset')),
-  time: Type.Optional(time('The earliest time')),
+  from: Type.Optional(oneOf(['newest', 'oldest'], 'Where to start if neither offset nor time is given')),
+  offset: Type.Optional(count('The offset to start from')),
+  time: Type.Optional(time('The timestamp to start from')),
   limit: Type.Integer({ minimum: 1, maximum: 500, default: 50 }),
 });
 export type RecordChoice = Shape<typeof RecordChoice>;
 
 export const RecordPage = Type.Object({
   records: Type.Array(RecordView, {
-    description: 'The newest first; from an offset, a time or the oldest on: in order',
+    description: 'Newest first by default. Oldest first when starting from an offset, a time or the oldest record',
   }),
-  searched: count('How many records were looked at'),
-  isAll: Type.Boolean({ description: 'Nothing that fits was left out' }),
+  searched: count('The number of records scanned'),
+  isAll: Type.Boolean({ description: 'True if the page contains all matching records' }),
 });
 export type RecordPage = Shape<typeof RecordPage>;
 
@@ -53,7 +55,7 @@ export const NewRecord = Type.Object(
   {
     key: Type.Optional(textOrNull()),
     value: textOrNull(),
-    partition: Type.Optional(count('Chosen by the key when left out')),
+    partition: Type.Optional(count('The partition to produce to. By default the partitioner chooses it from the key')),
     headers: Type.Optional(Type.Record(Type.String(), Type.String())),
   },
   { additionalProperties: false },

@@ -1,6 +1,6 @@
-/** Numbers, sizes and times as people read them; the exact value belongs into a title beside it. */
+/** Formats numbers, sizes and times for display. Callers should show the exact value in a tooltip. */
 
-/** Made once: that takes longer than to write a thousand numbers. */
+/** Created once, because constructing a formatter takes longer than formatting a thousand numbers. */
 const numbers = new Intl.NumberFormat('en-US');
 const clock = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const units = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
@@ -19,19 +19,19 @@ export function countText(value: number): string {
   return numbers.format(value);
 }
 
-/** `countOf(1, 'broker')` is "1 broker", with 2 it is "2 brokers". */
+/** Formats a count with its noun, such as "1 broker" or "2 brokers". */
 export function countOf(value: number, noun: string): string {
   return `${countText(value)} ${noun}${value === 1 ? '' : 's'}`;
 }
 
 export function agoText(time: number, now: number): string {
   const ms = now - time;
-  // Clocks of two machines differ by a little.
+  // Tolerate a few seconds of clock skew between the browser and the broker.
   if (ms < -5000) return 'in the future';
   return ms < 5000 ? 'just now' : `${durationText(ms)} ago`;
 }
 
-/** `1.4 h` would be exact and says less than `1 h`. */
+/** Formats a duration, rounded down to its largest whole unit, such as `1 h`. */
 export function durationText(ms: number): string {
   const seconds = ms / 1000;
   if (seconds < 1) return 'under 1 s';
@@ -41,12 +41,12 @@ export function durationText(ms: number): string {
   return countOf(Math.floor(seconds / 86_400), 'day');
 }
 
-/** For a second: `0`, `0.4`, `12`, `3,400`. */
+/** Formats a per-second rate, such as `0`, `0.4`, `12` or `3,400`. */
 export function rateText(value: number): string {
   return value === 0 || value >= 9.5 ? countText(Math.round(value)) : value.toFixed(1);
 }
 
-/** `14:03:07`, with the day only where it is not today. */
+/** Formats a time as `14:03:07`, preceded by the date unless it is today. */
 export function clockText(time: Date, now: Date): string {
   const text = clock.format(time);
   return time.toDateString() === now.toDateString() ? text : `${time.toLocaleDateString('sv')} ${text}`;

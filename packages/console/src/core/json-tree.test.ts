@@ -3,7 +3,7 @@ import { jsonTree } from './json-tree.ts';
 
 const text = (value: string): { size: number; text: string } => ({ size: value.length, text: value });
 
-test('a tree has all that the text has, and long numbers stay what they were', () => {
+test('jsonTree preserves nested values and the exact digits of large numbers', () => {
   expect(jsonTree(text('{"id":12345678901234567890,"tags":["a",null]}'))).toEqual({
     kind: 'object',
     entries: [
@@ -22,7 +22,7 @@ test('a tree has all that the text has, and long numbers stay what they were', (
   });
 });
 
-test('what only looks like JSON is none', () => {
-  expect(jsonTree(text('{"cut off'))).toBeUndefined();
+test('jsonTree returns undefined for truncated JSON and for scalars', () => {
+  expect(jsonTree(text('{"truncated'))).toBeUndefined();
   expect(jsonTree(text('42'))).toBeUndefined();
 });

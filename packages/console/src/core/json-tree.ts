@@ -1,4 +1,4 @@
-/** JSON as a tree to be opened and closed, with numbers as they were written. */
+/** Parses JSON into a tree for the collapsible view, keeping the source text of numbers. */
 import type { Payload } from '../api/records.ts';
 
 export type JsonTree =
@@ -13,7 +13,7 @@ interface Source {
   readonly source?: string;
 }
 
-/** Stands for a number, which JavaScript would round. */
+/** The source text of a number, which parsing to a JavaScript number could round. */
 class Written {
   readonly text: string;
 
@@ -22,7 +22,7 @@ class Written {
   }
 }
 
-/** Undefined where the text is no object or list. */
+/** Returns undefined unless the payload is a JSON object or array. */
 export function jsonTree(payload: Payload): JsonTree | undefined {
   if (!('text' in payload) || !/^\s*[[{]/.test(payload.text)) return undefined;
   try {

@@ -7,7 +7,7 @@ function recordsOf(offsets: readonly number[], length: number): readonly RecordV
   return offsets.map((offset) => ({ partition: 0, offset, timestamp: 0, key: null, value, headers: [] }));
 }
 
-test('the oldest go when there are too many, or when they are too large', () => {
+test('newestOf drops the oldest records when the count or size limit is exceeded', () => {
   const offsets = Array.from({ length: 600 }, (_, i) => 600 - i);
   expect(newestOf(recordsOf([601], 1), recordsOf(offsets, 1)).map(({ offset }) => offset)).toEqual([
     601,

@@ -1,10 +1,10 @@
-/** What stays on the page of what comes live: the newest records, as many as somebody reads and memory has room for. */
+/** Limits the records that the live view keeps, by count and by memory. */
 import type { Payload, RecordView } from '../api/records.ts';
 
 const mostRecords = 500;
 const mostCharacters = 16_000_000;
 
-/** Both with the newest first. */
+/** Merges new records with the displayed ones and applies the limits. Both lists and the result are newest first. */
 export function newestOf(fresh: readonly RecordView[], old: readonly RecordView[]): readonly RecordView[] {
   const kept: RecordView[] = [];
   let characters = 0;

@@ -3,17 +3,17 @@ import { bestForm, hexText, lineOf } from './payload-text.ts';
 
 const text = (value: string): { size: number; text: string } => ({ size: value.length, text: value });
 
-test('JSON is shown as a tree', () => {
+test('a JSON object is displayed as JSON', () => {
   expect(bestForm(text('{"id":1}'))).toBe('json');
 });
 
-test('what only looks like JSON is text', () => {
-  expect(bestForm(text('{"cut off'))).toBe('text');
+test('truncated JSON and scalars are displayed as text', () => {
+  expect(bestForm(text('{"truncated'))).toBe('text');
   expect(bestForm(text('42'))).toBe('text');
   expect(lineOf(text('two\n  lines'))).toBe('two lines');
 });
 
-test('binary is shown as bytes', () => {
+test('binary data is displayed as a hex dump', () => {
   const payload = { size: 3, base64: btoa('\u0000A\u00ff') };
   expect(bestForm(payload)).toBe('hex');
   expect(lineOf(payload)).toBe('00 41 ff');

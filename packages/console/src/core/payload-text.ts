@@ -1,16 +1,16 @@
-/** Keys and values in the three ways in which people want to see them. */
+/** Formats record keys and values as JSON, text or a hex dump. */
 import type { Payload } from '../api/records.ts';
 import { jsonTree } from './json-tree.ts';
 
 export type Form = 'json' | 'text' | 'hex';
 
-/** The form that shows most of it. */
+/** Returns the most informative format for a payload. */
 export function bestForm(payload: Payload | null): Form {
   if (payload === null || 'base64' in payload) return 'hex';
   return jsonTree(payload) === undefined ? 'text' : 'json';
 }
 
-/** In one line, for a table. */
+/** Returns a one-line preview for the records table. */
 export function lineOf(payload: Payload | null): string {
   if (payload === null) return '';
   if ('text' in payload) return payload.text.slice(0, 300).replace(/\s+/g, ' ');
@@ -18,7 +18,7 @@ export function lineOf(payload: Payload | null): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ');
 }
 
-/** Sixteen bytes a line: where they are, what they are, and what they would be as text. */
+/** Returns a hex dump with 16 bytes per line: the offset, the bytes in hex, and the bytes as ASCII. */
 export function hexText(payload: Payload): string {
   const bytes = bytesOf(payload);
   const lines: string[] = [];

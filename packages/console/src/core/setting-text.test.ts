@@ -9,6 +9,6 @@ test.each([
   ['min.insync.replicas', '2', undefined],
   ['cleanup.policy', 'delete', undefined],
   ['linger.ms', '5', undefined],
-])('%s=%s is %s', (name, value, text) => {
+])('settingText describes %s=%s as %s', (name, value, text) => {
   expect(settingText(name, value)).toBe(text);
 });

@@ -1,7 +1,7 @@
-/** What a number means: `7 days` for 604800000 under `retention.ms`. Undefined where it says enough itself. */
+/** Describes a configuration value in readable units, such as `7 days` for `retention.ms=604800000`. */
 import { bytesText, durationText } from './format.ts';
 
-/** As large as Kafka's numbers can be; it means that there is none. */
+/** Java's `Long.MAX_VALUE`, which Kafka uses to mean "no limit". */
 const longMax = '9223372036854775807';
 
 export function settingText(name: string, value: string | null): string | undefined {

@@ -2,6 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { shellWord } from './shell-word.ts';
 
-test.each(['orders', 'my group', '$(touch x)', "it's; ls", '', '-`x`\\'])('a shell takes %j for one word', (text) => {
-  expect(execFileSync('sh', ['-c', `printf %s ${shellWord(text)}`], { encoding: 'utf8' })).toBe(text);
-});
+test.each(['orders', 'my group', '$(touch x)', "it's; ls", '', '-`x`\\'])(
+  'shellWord quotes %j as a single shell argument',
+  (text) => {
+    expect(execFileSync('sh', ['-c', `printf %s ${shellWord(text)}`], { encoding: 'utf8' })).toBe(text);
+  },
+);

@@ -1,4 +1,4 @@
-/** A name as a shell takes it for one word, whatever is in it: names of groups are up to their clients. */
+/** Quotes text as a single shell argument. Clients choose group IDs, so they can contain any character. */
 export function shellWord(text: string): string {
   return /^[\w.,:=@%+/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

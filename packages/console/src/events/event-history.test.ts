@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { EventHistory } from './event-history.ts';
 
-test('a leader of the quorum is told once an epoch, however often it is lost and found', () => {
+test('the history records one controller event per epoch, even if the leader is lost and found again', () => {
   const history = new EventHistory();
   for (const [leaderId, epoch] of [
     [1, 1],
@@ -13,10 +13,13 @@ test('a leader of the quorum is told once an epoch, however often it is lost and
   ] as const) {
     history.onController({ leaderId, epoch }, 0);
   }
-  expect(history.events.map(({ title }) => title)).toEqual(['Node 1 leads the quorum', 'Node 2 leads the quorum']);
+  expect(history.events.map(({ title }) => title)).toEqual([
+    'Node 1 is the active controller',
+    'Node 2 is the active controller',
+  ]);
 });
 
-test('the oldest events are forgotten, and since when is told', () => {
+test('the history drops the oldest events and advances its start time', () => {
   const history = new EventHistory();
   for (let time = 1; time <= 20_000; time++) history.onController({ leaderId: 1, epoch: time }, time);
   expect(history.events.length).toBeLessThanOrEqual(5000);

@@ -1,6 +1,6 @@
 /**
- * What happened in the cluster lately, as the metadata log has it, so that every node tells the same: from the newest
- * snapshot of the metadata on, and no more than a few thousand events.
+ * Keeps up to a few thousand recent cluster events. They are derived from the metadata log since its latest snapshot,
+ * so every node reports the same events.
  */
 import type { Millis } from '@tidelog/core';
 import type { MetadataChange } from '@tidelog/metadata';
@@ -10,13 +10,13 @@ import { metadataEvents } from './core/metadata-events.ts';
 const mostEvents = 5000;
 
 export class EventHistory {
-  /** The oldest first. */
+  /** The events, oldest first. */
   readonly #events: ClusterEvent[] = [];
   readonly #changedAt = new Map<number, Millis>();
   #since = 0;
   #quorumEpoch = 0;
 
-  /** What is older is forgotten, or was never here. */
+  /** The start of the history. Older events were dropped or never recorded. */
   get since(): Millis {
     return this.#since;
   }
@@ -25,7 +25,9 @@ export class EventHistory {
     return this.#events;
   }
 
-  /** When a broker came or went; undefined for one that has been as it is since before the history. */
+  /**
+   * Returns the time at which a broker was last fenced or unfenced, or undefined if that was before the history starts.
+   */
   changedAt(nodeId: number): Millis | undefined {
     return this.#changedAt.get(nodeId);
   }
@@ -39,21 +41,25 @@ export class EventHistory {
     for (const event of metadataEvents(change)) this.add(event);
   }
 
-  /** Told by the quorum as it happens: who led before the start is not known. */
+  /**
+   * Records a change of the active controller. Raft reports it live, so changes before this node started are missing.
+   */
   onController({ leaderId, epoch }: { readonly leaderId: number; readonly epoch: number }, time: Millis): void {
-    // A leader that was not heard of for a moment is the same one.
+    // Ignore a leader that was only briefly unreachable and still has the same epoch.
     if (leaderId < 0 || epoch <= this.#quorumEpoch) return;
     this.#quorumEpoch = epoch;
     const isFirst = epoch === 1;
-    const reason = isFirst ? 'It is the first one.' : `The one before was silent or gave it up: epoch ${epoch} begins.`;
-    const words = { title: `Node ${leaderId} leads the quorum`, reason, nodeId: leaderId, details: [] };
+    const reason = isFirst
+      ? 'It won the first election.'
+      : `The previous controller resigned or became unreachable. The new epoch is ${epoch}.`;
+    const words = { title: `Node ${leaderId} is the active controller`, reason, nodeId: leaderId, details: [] };
     this.add({ id: `quorum-${epoch}`, time, kind: 'controller', tone: 'quiet', ...words });
   }
 
   add(event: ClusterEvent): void {
     this.#events.push(event);
     if (this.#events.length <= mostEvents) return;
-    // Not one by one: the rest has to move up each time.
+    // Drop events in bulk, because each removal shifts the whole array.
     this.#events.splice(0, mostEvents / 10);
     this.#since = this.#events[0]?.time ?? this.#since;
   }

@@ -1,4 +1,4 @@
-/** The admin API for tests: on any free port of this machine, open to everybody, and with nothing to report. */
+/** Admin API options for tests: a free loopback port, no token, no ACLs and no findings. */
 import { createNodeWorld, silentLogger } from '@tidelog/core';
 import { allowAll } from '@tidelog/security';
 import type { AdminOptions } from '../admin/admin-endpoint.ts';

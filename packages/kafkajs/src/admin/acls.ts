@@ -1,4 +1,4 @@
-/** The admin client's access control lists, by kafkajs's numbers, which are the protocol's. */
+/** kafkajs's ACL methods. They use kafkajs's numeric constants, which equal the protocol's codes. */
 import { ErrorCode, type Acl as ClientAcl, type AclFilter as ClientAclFilter } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
 import { protocolError } from '../explain.ts';
@@ -68,7 +68,7 @@ export function aclAdmin(open: OpenClient): AclAdmin {
       for (const one of acl) {
         checkNumbers(one);
         const isText = [one.principal, one.host, one.resourceName].every((text) => typeof text === 'string');
-        requireThat(isText, 'Invalid ACL array: principal, host and resourceName have to be strings');
+        requireThat(isText, 'Invalid ACL array: principal, host and resourceName must be strings');
       }
       const { admin } = await open();
       await withProtocolErrors(admin.createAcls(acl.map((one) => toClientFilter(one) as ClientAcl)));

@@ -1,4 +1,7 @@
-/** kafkajs's admin client: what it can do stands beside this file, by what it is about. */
+/**
+ * kafkajs's admin client, built on the `Admin` of `@tidelog/client`. The other files here implement its methods by
+ * subject.
+ */
 import { Events, type Listen } from '../events.ts';
 import { explaining } from '../explain.ts';
 import { Link } from '../link.ts';

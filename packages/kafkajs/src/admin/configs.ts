@@ -1,4 +1,4 @@
-/** The admin client's configuration of topics and brokers. */
+/** kafkajs's methods for topic and broker configuration. */
 import { configSources, ErrorCode, type ConfigEntry, type ConfigResource } from '@tidelog/client';
 import { requireList, requireNumberOf, requireThat } from '../check.ts';
 import { protocolError } from '../explain.ts';
@@ -55,7 +55,7 @@ export interface ConfigAdmin {
     resources: ResourceConfigQuery[];
     includeSynonyms?: boolean;
   }): Promise<DescribeConfigResponse>;
-  /** Replaces the configuration: what is not named is back at its default. */
+  /** Replaces the dynamic configuration of each resource. Keys that are not listed revert to their defaults. */
   alterConfigs(request: { validateOnly?: boolean; resources: IResourceConfig[] }): Promise<AlteredConfigs>;
 }
 

@@ -1,4 +1,4 @@
-/** Groups as kafkajs describes them: what members say to each other stays bytes (see AssignerProtocol). */
+/** kafkajs's group methods. Member metadata and assignments are returned as bytes, which `AssignerProtocol` decodes. */
 import { DeleteGroups, settle, type Kafka } from '@tidelog/client';
 import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors.ts';
 import { explained, failureOf } from '../explain.ts';

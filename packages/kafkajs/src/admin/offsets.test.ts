@@ -6,7 +6,7 @@ let servers: TestCluster;
 beforeAll(async () => void (servers = await createCluster({ brokers: 1 })));
 afterAll(async () => await servers[Symbol.asyncDispose]());
 
-test('deleteTopicRecords deletes nothing where a partition is missing, and says what was rejected', async () => {
+test('deleteTopicRecords deletes nothing if a partition is missing, and reports failed partitions', async () => {
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
   const topic = 'deleted';
@@ -36,7 +36,7 @@ test('deleteTopicRecords deletes nothing where a partition is missing, and says 
   await admin.disconnect();
 });
 
-test('fetchOffsets gives a group that has committed nothing a place at the end, when asked to', async () => {
+test('fetchOffsets with resolveOffsets commits the end offset for a group without offsets', async () => {
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
   const [topic, groupId] = ['resolved', 'resolved'];

@@ -1,4 +1,4 @@
-/** The admin client's offsets: of partitions, and of groups. */
+/** kafkajs's methods for log offsets and committed offsets. */
 import { KafkaError, partitionName, settle, type Kafka, type OffsetSpec } from '@tidelog/client';
 import { requireList, requireName, requireThat } from '../check.ts';
 import {
@@ -25,14 +25,17 @@ export interface GroupOffsets {
 export interface OffsetAdmin {
   fetchTopicOffsets(topic: string): Promise<(SeekEntry & { high: string; low: string })[]>;
   fetchTopicOffsetsByTimestamp(topic: string, timestamp?: number | string): Promise<SeekEntry[]>;
-  /** -1 where the group has committed nothing; with `resolveOffsets` it is moved to the end of the partition there. */
+  /**
+   * Returns a group's committed offsets, with -1 where there is none. With `resolveOffsets`, it first commits the end
+   * offset for those partitions.
+   */
   fetchOffsets(request: { groupId: string; topics?: string[]; resolveOffsets?: boolean }): Promise<GroupOffsets[]>;
   setOffsets(request: { groupId: string; topic: string; partitions: SeekEntry[] }): Promise<void>;
   resetOffsets(request: { groupId: string; topic: string; earliest?: boolean }): Promise<void>;
   deleteTopicRecords(request: { topic: string; partitions: SeekEntry[] }): Promise<void>;
 }
 
-/** Names of places where an offset is expected. */
+/** The special offsets that kafkajs accepts for the start and the end of a partition. */
 const earliest = -2;
 const latest = -1;
 
@@ -48,7 +51,7 @@ export function offsetAdmin(open: OpenClient): OffsetAdmin {
     },
     async fetchTopicOffsetsByTimestamp(topic, timestamp) {
       requireName('topic', topic);
-      // Programs pass on the timestamp of a message, which is text.
+      // Applications often pass a message's timestamp, which kafkajs provides as a string.
       const at = timestamp === undefined ? 'latest' : new Date(Number(timestamp));
       return Array.from(await offsetsAt(await open(), topic, at), ([partition, offset]) => {
         return { partition, offset: String(offset) };
@@ -129,14 +132,16 @@ async function moveOffsets(kafka: Kafka, { groupId, topic, partitions }: Move): 
   }
 }
 
-/** Of one partition without a leader nothing can be deleted: then nothing is. */
+/** Deletes records. If any of the partitions has no leader, it deletes nothing. */
 async function deleteRecords(kafka: Kafka, topic: string, partitions: readonly SeekEntry[]): Promise<void> {
   const { admin, cluster } = kafka;
   const known = await explaining(() => cluster.topicMetadata(topic));
   const hasLeader = ({ partition }: SeekEntry): boolean => (known.partitions[partition]?.leaderId ?? -1) >= 0;
   const leaderless = partitions.filter((one) => !hasLeader(one));
   if (leaderless.length > 0) {
-    const error = new KafkaJSBrokerNotFound(`No broker leads this partition of ${topic}`, { retriable: false });
+    const error = new KafkaJSBrokerNotFound(`Cannot find the leader for this partition of ${topic}`, {
+      retriable: false,
+    });
     throw new KafkaJSDeleteTopicRecordsError({ partitions: leaderless.map((one) => ({ ...one, error })) });
   }
   const before = partitions.map(({ partition, offset }) => {

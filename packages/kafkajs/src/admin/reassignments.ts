@@ -1,4 +1,4 @@
-/** The admin client's reassignments: which brokers have the replicas of a partition. */
+/** kafkajs's methods for partition reassignments. */
 import { nestPartitions, partitionName, settle } from '@tidelog/client';
 import { requireList, requireThat, requireTopics } from '../check.ts';
 import type { TopicPartitions } from '../consumer/paused-partitions.ts';
@@ -50,7 +50,7 @@ export function reassignmentAdmin(open: OpenClient): ReassignmentAdmin {
         const failure = failures[partitionName({ topic, partition })];
         return failure ? [new KafkaJSAlterPartitionReassignmentsError(failureOf(failure), topic, partition)] : [];
       });
-      if (errors.length > 0) throw new KafkaJSAggregateError('some partitions could not be moved', errors);
+      if (errors.length > 0) throw new KafkaJSAggregateError('Cannot reassign some partitions', errors);
     },
     async listPartitionReassignments({ topics, timeout: timeoutMs }) {
       if (topics) requireTopics('topics', topics);

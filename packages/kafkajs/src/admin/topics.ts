@@ -1,4 +1,4 @@
-/** The admin client's topics. */
+/** kafkajs's methods for topics. */
 import { ItemsFailedError, type Kafka, type Topic } from '@tidelog/client';
 import { requireList, requireName, requireThat, requireTopics } from '../check.ts';
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from '../errors.ts';
@@ -45,7 +45,7 @@ export interface CreatePartitionsRequest {
 
 export interface TopicAdmin {
   listTopics(): Promise<string[]>;
-  /** False when all of them exist already. */
+  /** Creates topics. Returns `false` instead of throwing if the only error is that topics already exist. */
   createTopics(request: CreateTopicsRequest): Promise<boolean>;
   deleteTopics(request: { topics: string[]; timeout?: number }): Promise<void>;
   createPartitions(request: CreatePartitionsRequest): Promise<boolean>;
@@ -69,7 +69,7 @@ export function topicAdmin(open: OpenClient): TopicAdmin {
     },
     async createPartitions(request) {
       requireTopics('topic partitions', request.topicPartitions);
-      requireThat(request.topicPartitions.length > 0, 'no topic was named that is to have more partitions');
+      requireThat(request.topicPartitions.length > 0, 'Empty topic partitions array');
       return await createPartitions(await open(), request);
     },
     async fetchTopicMetadata({ topics: names } = { topics: [] }) {
@@ -105,14 +105,16 @@ async function createTopics({ admin, cluster }: Kafka, request: CreateTopicsRequ
       return new KafkaJSCreateTopicError(failureOf(failure), topic);
     });
     if (errors.every(({ type }) => type === 'TOPIC_ALREADY_EXISTS')) return false;
-    throw new KafkaJSAggregateError('some topics could not be created', errors);
+    throw new KafkaJSAggregateError('Cannot create some topics', errors);
   }
   const names = topics.map(({ topic }) => topic);
   if (waitForLeaders && validateOnly !== true) await explaining(() => untilLed(cluster, names, timeoutMs));
   return true;
 }
 
-/** They exist, whatever a broker says that has not heard of them yet. */
+/**
+ * Waits until all partitions of newly created topics have leaders. It retries if a broker does not know a topic yet.
+ */
 async function untilLed(cluster: Kafka['cluster'], names: string[], timeoutMs: number | undefined): Promise<void> {
   const patience = cluster.retryDeadline({ timeoutMs });
   const isLed = (name: string): boolean => {
@@ -122,8 +124,7 @@ async function untilLed(cluster: Kafka['cluster'], names: string[], timeoutMs: n
     await cluster.metadata.refresh(names);
     if (names.every(isLed)) return;
     patience.recordFailure(undefined);
-    if (!(await patience.backOff()))
-      throw new KafkaJSTimeout('the new topics have no leaders yet, and the time to wait for them is over');
+    if (!(await patience.backOff())) throw new KafkaJSTimeout('Timed out waiting for the new topics to get leaders');
   }
 }
 

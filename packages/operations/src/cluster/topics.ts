@@ -1,4 +1,4 @@
-/** Topics as the API shows and makes them. */
+/** Builds the views of topics, with their partition health, offsets and sizes. */
 import { brokerError, partitionName, type Cluster, type Kafka, type Partition, type Topic } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode } from '@tidelog/protocol';
@@ -16,15 +16,18 @@ export async function readTopics({ admin, cluster }: Kafka, viewer: Sight): Prom
     .toSorted((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name < b.name ? -1 : 1));
 }
 
-/** As it is now, without waiting for one that may come. Rejects when there is none. */
+/** Returns a topic's current metadata. Throws immediately if the topic is unknown, without waiting for it to appear. */
 export async function topicNow(cluster: Cluster, name: string): Promise<Topic> {
   await cluster.metadata.refresh([name]);
   const topic = cluster.metadata.topic(name);
   if (topic !== undefined) return topic;
-  throw brokerError(`No topic ${name}`, cluster.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  throw brokerError(
+    `Cannot describe topic ${name}`,
+    cluster.metadata.image.errorOf(name) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  );
 }
 
-/** Rejects when there is no such topic. */
+/** @throws {KafkaError} `UNKNOWN_TOPIC_OR_PARTITION` if the topic does not exist. */
 export async function readTopic({ admin, cluster }: Kafka, name: string): Promise<TopicView> {
   const topic = await topicNow(cluster, name);
   const all = partitionsOfTopic(topic);
@@ -59,7 +62,7 @@ function summaryOf({ name, isInternal, partitions }: Topic, disks: ReadonlyMap<n
   };
 }
 
-/** Of the largest replica: the others may have just been started. */
+/** Returns the size of the partition's largest replica, because other replicas may still be catching up. */
 function bytesOf(topic: string, { partition, replicas }: Partition, disks: ReadonlyMap<number, BrokerDisk>): number {
   const name = partitionName({ topic, partition });
   return Math.max(0, ...replicas.map((nodeId) => disks.get(nodeId)?.sizes.get(name) ?? 0));

@@ -1,31 +1,31 @@
 /**
- * For how long the first record that a group has not read has been there, by the time that the record itself has. Each
- * is read once and remembered: what is at an offset does not change.
+ * Caches the timestamp of the first record that a group has not consumed, which gives the group's lag in time. The
+ * record at an offset never changes, so each timestamp is fetched only once.
  */
 import { partitionName, routeTo, type Cluster } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { ErrorCode, Fetch, readBatchHeader } from '@tidelog/protocol';
 
 export interface RecordPosition extends TopicPartition {
-  /** The next offset to be read. */
+  /** The offset of the next record that the group will consume. */
   readonly offset: number;
 }
 
 const mostRemembered = 10_000;
-/** Of one look; the next one goes on where it stopped. */
+/** The maximum number of fetches per call. The next call fetches the remaining timestamps. */
 const mostRead = 300;
 const atOnce = 16;
 
 export class UnreadTimes {
   readonly #cluster: Cluster;
-  /** By partition and offset, those that were asked for last at the end. */
+  /** Timestamps by partition and offset, in insertion order. */
   readonly #times = new Map<string, number>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
-  /** Undefined where nobody has looked yet, or nobody leads the partition. */
+  /** Returns the cached timestamp, or undefined if it has not been fetched successfully. */
   of(place: RecordPosition): number | undefined {
     return this.#times.get(keyOf(place));
   }
@@ -49,7 +49,8 @@ export class UnreadTimes {
     const leader = image.leaderOf(topic, partition);
     const topicId = image.topics.get(topic)?.topicId;
     if (leader === undefined || topicId === undefined) return;
-    // One byte is less than any batch has, and so brings the first one.
+    // The broker always returns the first batch even if it exceeds the limit, so a limit of 1 byte fetches exactly one
+    // batch.
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: 1 }];
     const request = { maxWaitMs: 0, minBytes: 0, maxBytes: 1, topics: [{ topic, topicId, partitions }] };
     const answer = await this.#cluster.requestOnce(routeTo.broker(leader.nodeId), Fetch, request, {

@@ -1,9 +1,11 @@
 /** Restricts a listing to the topics and groups that its reader is authorized to describe. */
 
-/** What belongs into a list that is shown. */
+/** Decides which topics and groups a listing includes. */
 export interface Sight {
   sees(type: 'TOPIC' | 'GROUP', name: string): boolean;
 }
 
-/** Of a program that asks the cluster as who it is: it is shown no more than it may see. */
+/**
+ * No filtering. Use it when the client has the user's own credentials, so that the brokers already filter the results.
+ */
 export const ownSight: Sight = { sees: () => true };

@@ -3,7 +3,7 @@ import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Drains } from './drains.ts';
 
-test('whoever looks sees how far a broker is emptied, though another process does it', async () => {
+test('Drains reports the progress of reassignments that another process started', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
   const { admin } = kafka;

@@ -1,6 +1,6 @@
 /**
- * The brokers that are being emptied, as the console shows them. Whoever empties one (`tidelog brokers drain`) is
- * another process, perhaps on another machine: what there is to say is read off the cluster.
+ * Reports the progress of broker drains for the console. `tidelog brokers drain` runs in another process, possibly on
+ * another machine, so the progress is derived from the cluster's state.
  */
 import type { Kafka } from '@tidelog/client';
 import type { MetadataImage } from '@tidelog/metadata';
@@ -9,7 +9,7 @@ import { planDrain } from './core/drain-plan.ts';
 import { DrainProgress, silenceMs, type DrainStand } from './core/drain-progress.ts';
 import { lookAt } from './look.ts';
 
-/** Those that are to get no replicas in any of their directories: that is the first thing a drain does. */
+/** Returns the brokers whose log directories are all cordoned, which is the first step of a drain. */
 export function drainedIn({ cluster, configs }: MetadataImage): ReadonlySet<number> {
   const isDrained = (id: number): boolean => configs.broker(id).get('cordoned.log.dirs') === '*';
   return new Set([...cluster.brokers.keys()].filter(isDrained));
@@ -17,7 +17,7 @@ export function drainedIn({ cluster, configs }: MetadataImage): ReadonlySet<numb
 
 export class Drains {
   readonly #kafka: Kafka;
-  /** By broker, from when it was first looked at. */
+  /** The progress of each drained broker since this console first observed it. */
   #progress = new Map<number, DrainProgress>();
 
   constructor(kafka: Kafka) {
@@ -29,7 +29,7 @@ export class Drains {
     if (drained.size === 0) return [];
     const look = await lookAt(this.#kafka);
     return Array.from(this.#progress, ([nodeId, progress]) => {
-      // Where others are emptied as well, none of it goes to them: they are cordoned.
+      // Other drained brokers are cordoned, so the plan places no replicas on them.
       const plan = planDrain({ ...look, drained: new Set([nodeId]), redirect: false });
       const stand = progress.observe(plan, look, performance.now());
       const { moved, left, underWay, bytes } = stand;
@@ -41,6 +41,6 @@ export class Drains {
 function reasonsOf(nodeId: number, { left, underWay, silentMs, reasons }: DrainStand): string[] {
   const isAlone = reasons.length === 0 && left > 0 && underWay === 0 && silentMs >= silenceMs;
   return isAlone
-    ? [`nobody moves them: tidelog brokers drain ${nodeId} begins that, or goes on with it`]
+    ? [`no reassignment is in progress: run "tidelog brokers drain ${nodeId}" to start or resume the drain`]
     : [...reasons];
 }

@@ -1,4 +1,4 @@
-/** The cluster as a drain sees it: who has which replicas, which moves go on, and how far the copies are. */
+/** Reads the cluster state that a drain needs: replica assignments, reassignments in progress and log sizes. */
 import { partitionName, type Kafka } from '@tidelog/client';
 import { readLogDirs } from '../cluster/log-dirs.ts';
 import type { DrainBroker, PartitionState } from './core/drain-plan.ts';
@@ -10,7 +10,8 @@ export interface Look extends DrainLook {
 }
 
 export async function lookAt({ admin, cluster }: Kafka): Promise<Look> {
-  // Before the metadata: a move that ends in between is seen as one that goes on, and not as one to begin.
+  // Read the reassignments before the metadata. One that completes in between then appears as in progress, not as still
+  // to be started.
   const moves = await admin.listPartitionReassignments();
   await cluster.metadata.refreshAll();
   const { image } = cluster.metadata;

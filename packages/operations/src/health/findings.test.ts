@@ -11,7 +11,7 @@ function broker(id: number, endpoints: Readonly<Record<string, string>>): Broker
   return { id, epoch: 1, incarnationId: '', endpoints: new Map(list), features: [], rack: null, ...state };
 }
 
-test('addresses are compared listener by listener, and that of the brokers alone is theirs', () => {
+test('duplicate addresses are detected per listener, ignoring a dedicated inter-broker listener', () => {
   const found = (...brokers: readonly BrokerImage[]): readonly string[] => {
     let all: PersistentMap<number, BrokerImage> = PersistentMap.empty();
     for (const one of brokers) all = all.set(one.id, one);

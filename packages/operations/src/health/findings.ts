@@ -1,13 +1,15 @@
-/** What people should look at though the cluster serves: told by `/readyz` and by the console. */
+/** Warnings about a cluster that is still serving. `/readyz` and the console report them. */
 import { addressFindings, type ClusterImage } from '@tidelog/metadata';
 import type { Finding } from '../views/cluster.ts';
 
-/** As far as the metadata shows it, so every node finds the same. */
+/**
+ * Returns the problems with advertised addresses. They are derived from the metadata, so every node reports the same.
+ */
 export function findingsIn(cluster: ClusterImage, interBrokerListenerName: string): readonly Finding[] {
   const byListener = new Map<string, { nodeId: number; host: string; port: number }[]>();
   for (const { id: nodeId, endpoints } of cluster.aliveBrokers()) {
     for (const { name, host, port } of endpoints.values()) {
-      // Where brokers have a listener of their own, no client is sent there.
+      // Clients never use a dedicated inter-broker listener.
       if (name === interBrokerListenerName && endpoints.size > 1) continue;
       const addresses = byListener.get(name) ?? [];
       byListener.set(name, [...addresses, { nodeId, host, port }]);
@@ -16,10 +18,10 @@ export function findingsIn(cluster: ClusterImage, interBrokerListenerName: strin
   return [...byListener.values()].flatMap(addressFindings);
 }
 
-/** Of a broker that has less free than log.min.free.space says. */
+/** Returns the finding for a broker whose free disk space is below `log.min.free.space`. */
 export function nearlyFull(nodeId: number): Finding {
   return {
-    problem: `The disk of broker ${nodeId} is nearly full (log.min.free.space): it takes no more records of producers.`,
-    remedy: 'Delete records or topics, or lower their retention: then it goes on by itself.',
+    problem: `The disk of broker ${nodeId} is nearly full (log.min.free.space), so the broker rejects produce requests.`,
+    remedy: 'Delete records or topics, or lower their retention. The broker resumes automatically.',
   };
 }

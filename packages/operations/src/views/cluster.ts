@@ -1,10 +1,12 @@
-/** The cluster as a whole: brokers, their disks, the quorum, and what is written. */
+/** Schemas of the cluster-wide views: brokers, log directories, drains, the metadata quorum and throughput. */
 import { Type } from 'typebox';
 import { count, oneOf, orNull, time, type Shape } from './shape.ts';
 
 const PartitionList = Type.Object({
   count: count(),
-  topics: Type.Array(Type.Object({ name: Type.String(), count: count() }), { description: 'Where most of them are' }),
+  topics: Type.Array(Type.Object({ name: Type.String(), count: count() }), {
+    description: 'The topics with the most affected partitions',
+  }),
 });
 export type PartitionList = Shape<typeof PartitionList>;
 
@@ -14,19 +16,23 @@ const BrokerView = Type.Object({
   port: Type.Integer(),
   rack: orNull(Type.String()),
   state: oneOf(['up', 'down']),
-  since: Type.Optional(time('When it came or went, as far as this broker remembers')),
-  isDrained: Type.Boolean({ description: 'It is being emptied, or was: it gets no new partitions' }),
-  leaders: count('Partitions that it leads'),
-  replicas: count('Partitions that it has a copy of'),
-  bytes: Type.Optional(count('Of its logs; not there while it does not answer')),
+  since: Type.Optional(time('The last change of state, if it is within the event history')),
+  isDrained: Type.Boolean({
+    description: 'True if the broker is being drained or has been drained, and gets no new replicas',
+  }),
+  leaders: count('The number of partitions that the broker leads'),
+  replicas: count('The number of replicas on the broker'),
+  bytes: Type.Optional(count("The total size of the broker's logs in bytes. Absent if the broker does not respond")),
   disk: Type.Optional(
     Type.Object(
       {
         totalBytes: count(),
         usableBytes: count(),
-        isNearlyFull: Type.Boolean({ description: 'It takes no more records of producers (log.min.free.space)' }),
+        isNearlyFull: Type.Boolean({
+          description: 'True if free space is below log.min.free.space, so that produce requests are rejected',
+        }),
       },
-      { description: 'The fullest disk of its log directories' },
+      { description: "The fullest volume of the broker's log directories" },
     ),
   ),
 });
@@ -34,39 +40,45 @@ export type BrokerView = Shape<typeof BrokerView>;
 
 export const DrainView = Type.Object({
   nodeId: Type.Integer(),
-  left: count('Partitions that it still has'),
-  moved: count('Partitions that have left it since somebody looks'),
-  underWay: count('Of those that are left: moves that go on'),
-  bytes: count('To be copied'),
-  reasons: Type.Array(Type.String(), { description: 'Why nothing moves; empty while all goes well' }),
+  left: count('The number of partitions still on the broker'),
+  moved: count('The number of partitions moved since the console first observed the drain'),
+  underWay: count('The number of reassignments in progress'),
+  bytes: count('The number of bytes that remain to be replicated'),
+  reasons: Type.Array(Type.String(), {
+    description: 'The reasons why the drain is stalled. Empty while it makes progress',
+  }),
 });
 export type DrainView = Shape<typeof DrainView>;
 
-const Finding = Type.Object({ problem: Type.String(), remedy: Type.String({ description: 'What to do' }) });
+const Finding = Type.Object({ problem: Type.String(), remedy: Type.String({ description: 'The recommended fix' }) });
 export type Finding = Shape<typeof Finding>;
 
 export const ClusterView = Type.Object({
   clusterId: Type.String(),
-  controllerId: Type.Integer({ description: 'The active controller; -1 while there is none' }),
+  controllerId: Type.Integer({ description: 'The node ID of the active controller, or -1 if there is none' }),
   brokers: Type.Array(BrokerView),
   topics: count(),
   partitions: count(),
-  offline: Type.Intersect([PartitionList], { description: 'Without a leader: neither read nor written' }),
-  underReplicated: Type.Intersect([PartitionList], { description: 'With fewer replicas in sync than they have' }),
-  findings: Type.Array(Finding, { description: 'What to look at though the cluster serves' }),
+  offline: Type.Intersect([PartitionList], {
+    description: 'Partitions without a leader, which cannot be read or written',
+  }),
+  underReplicated: Type.Intersect([PartitionList], {
+    description: 'Partitions whose ISR is smaller than their replica set',
+  }),
+  findings: Type.Array(Finding, { description: 'Warnings about configuration and disk space' }),
 });
 export type ClusterView = Shape<typeof ClusterView>;
 
 export const LogDirectory = Type.Object({
   nodeId: Type.Integer(),
   path: Type.String(),
-  error: Type.Optional(Type.String({ description: 'Why it is offline' })),
+  error: Type.Optional(Type.String({ description: 'The error code, if the directory is offline' })),
   partitions: count(),
-  bytes: count('Of the logs in it'),
-  totalBytes: Type.Optional(count('Of its disk')),
-  usableBytes: Type.Optional(count('Of its disk')),
+  bytes: count('The total size of the logs in the directory, in bytes'),
+  totalBytes: Type.Optional(count("The size of the directory's volume in bytes")),
+  usableBytes: Type.Optional(count("The free space on the directory's volume in bytes")),
   largest: Type.Array(Type.Object({ topic: Type.String(), partition: count(), bytes: count() }), {
-    description: 'The largest logs in it',
+    description: 'The largest logs in the directory',
   }),
 });
 export type LogDirectory = Shape<typeof LogDirectory>;
@@ -74,16 +86,16 @@ export type LogDirectory = Shape<typeof LogDirectory>;
 const QuorumMember = Type.Object({
   nodeId: Type.Integer(),
   role: oneOf(['leader', 'voter', 'observer']),
-  endOffset: Type.Integer({ description: 'Where its copy of the metadata log ends; -1 while nobody knows' }),
-  behind: Type.Optional(count('Records between its end and that of the leader')),
-  lastFetch: Type.Optional(time('When it last asked the leader for more')),
-  lastCaughtUp: Type.Optional(time('When it last had everything')),
+  endOffset: Type.Integer({ description: "The node's metadata log end offset, or -1 if it is unknown" }),
+  behind: Type.Optional(count('The number of records by which the node lags behind the leader')),
+  lastFetch: Type.Optional(time("The time of the node's last fetch from the leader")),
+  lastCaughtUp: Type.Optional(time('The last time at which the node was caught up with the leader')),
 });
 export type QuorumMember = Shape<typeof QuorumMember>;
 
 const RejectedVote = Type.Object({
-  time: time('When it was rejected for the last time'),
-  candidate: Type.Integer({ description: 'The node that asked to be elected' }),
+  time: time('The time of the most recent rejection'),
+  candidate: Type.Integer({ description: 'The node that requested the vote' }),
   voter: Type.Integer(),
   epoch: count(),
   reason: Type.String(),
@@ -91,27 +103,33 @@ const RejectedVote = Type.Object({
 export type RejectedVote = Shape<typeof RejectedVote>;
 
 export const QuorumView = Type.Object({
-  leaderId: Type.Integer({ description: '-1 while nobody leads' }),
+  leaderId: Type.Integer({ description: 'The node ID of the quorum leader, or -1 if there is none' }),
   epoch: count(),
-  highWatermark: Type.Integer({ description: 'What a majority has' }),
+  highWatermark: Type.Integer({
+    description: 'The offset up to which a majority of voters has replicated the metadata log',
+  }),
   members: Type.Array(QuorumMember),
-  rejectedVotes: Type.Array(RejectedVote, { description: 'As the leader knows them, the newest first' }),
+  rejectedVotes: Type.Array(RejectedVote, { description: 'Rejected vote requests known to the leader, newest first' }),
 });
 export type QuorumView = Shape<typeof QuorumView>;
 
 const TopicTraffic = Type.Object({
   name: Type.String(),
-  recent: Type.Array(Type.Number(), { description: 'Records a second, one value an interval, the newest last' }),
+  recent: Type.Array(Type.Number(), { description: 'Records produced per second in each sample, oldest first' }),
 });
 export type TopicTraffic = Shape<typeof TopicTraffic>;
 
 export const TrafficView = Type.Object({
-  intervalMs: count('Between two looks'),
-  times: Type.Array(Type.Number(), { description: 'When it was looked, in milliseconds since 1970' }),
-  records: Type.Array(Type.Number(), { description: 'Written a second, over all topics' }),
-  bytes: Type.Array(Type.Number(), { description: 'Written a second, of one copy' }),
-  recordsRead: Type.Array(Type.Number(), { description: 'Read a second by groups, as they commit it' }),
-  bytesRead: Type.Array(Type.Number(), { description: 'The same in bytes, by the mean size of the records' }),
-  topics: Type.Array(TopicTraffic, { description: 'Those that are written to' }),
+  intervalMs: count('The interval between samples in milliseconds'),
+  times: Type.Array(Type.Number(), { description: 'The time of each sample, in milliseconds since the Unix epoch' }),
+  records: Type.Array(Type.Number(), { description: 'Records produced per second to all topics' }),
+  bytes: Type.Array(Type.Number(), { description: 'Bytes produced per second, excluding replication' }),
+  recordsRead: Type.Array(Type.Number(), {
+    description: 'Records consumed per second, derived from the committed offsets of all groups',
+  }),
+  bytesRead: Type.Array(Type.Number(), {
+    description: 'Bytes consumed per second, estimated from the mean record size',
+  }),
+  topics: Type.Array(TopicTraffic, { description: 'The topics that were produced to recently' }),
 });
 export type TrafficView = Shape<typeof TrafficView>;

@@ -1,13 +1,13 @@
-/** Consumer groups: who reads, and how far behind. */
+/** Schemas of the consumer group views: members, offsets, lag and offset resets. */
 import { Type } from 'typebox';
 import { count, oneOf, orNull, time, type Shape } from './shape.ts';
 
 const behind = {
-  lag: count('Records between what is committed and the end'),
-  lagMs: Type.Optional(count('For how long the first record that was not read has been there')),
+  lag: count('The consumer lag: the number of records between the committed offset and the end offset'),
+  lagMs: Type.Optional(count('The age of the oldest unconsumed record in milliseconds')),
 };
 
-const committed = count('Committed offsets, added up over the partitions');
+const committed = count('The sum of the committed offsets of all partitions');
 const summary = {
   groupId: Type.String(),
   type: Type.String(),
@@ -19,9 +19,9 @@ export const GroupSummary = Type.Object(summary);
 export type GroupSummary = Shape<typeof GroupSummary>;
 
 export const GroupHistory = Type.Object({
-  times: Type.Array(Type.Number(), { description: 'When it was looked, in milliseconds since 1970' }),
-  lag: Type.Array(count(), { description: 'Records it was behind' }),
-  lagMs: Type.Array(count(), { description: 'The same in time' }),
+  times: Type.Array(Type.Number(), { description: 'The time of each sample, in milliseconds since the Unix epoch' }),
+  lag: Type.Array(count(), { description: 'The consumer lag in records at each sample' }),
+  lagMs: Type.Array(count(), { description: 'The consumer lag in milliseconds at each sample' }),
 });
 export type GroupHistory = Shape<typeof GroupHistory>;
 
@@ -36,11 +36,11 @@ export type GroupMemberView = Shape<typeof GroupMemberView>;
 const GroupOffset = Type.Object({
   topic: Type.String(),
   partition: count(),
-  committed: Type.Optional(count('Not there before the first commit')),
+  committed: Type.Optional(count('The committed offset. Absent before the first commit')),
   end: Type.Optional(count()),
   lag: Type.Optional(behind.lag),
   lagMs: behind.lagMs,
-  memberId: Type.Optional(Type.String({ description: 'Who reads it now' })),
+  memberId: Type.Optional(Type.String({ description: 'The member that the partition is assigned to' })),
 });
 export type GroupOffset = Shape<typeof GroupOffset>;
 
@@ -54,12 +54,20 @@ export type GroupView = Shape<typeof GroupView>;
 
 export const OffsetReset = Type.Object(
   {
-    topics: Type.Optional(Type.Array(Type.String(), { description: 'All that the group has read when left out' })),
+    topics: Type.Optional(
+      Type.Array(Type.String(), { description: 'The topics to reset. Defaults to all topics with committed offsets' }),
+    ),
     to: oneOf(['earliest', 'latest', 'offset', 'time', 'shift']),
-    offset: Type.Optional(count('With to=offset')),
-    time: Type.Optional(time('With to=time: the first record from then on')),
-    shift: Type.Optional(Type.Integer({ description: 'With to=shift: by how many records; back when negative' })),
-    dryRun: Type.Boolean({ description: 'Only tells what would be' }),
+    offset: Type.Optional(count('The new offset. Required with to=offset')),
+    time: Type.Optional(time('Required with to=time: reset to the first record at or after this time')),
+    shift: Type.Optional(
+      Type.Integer({
+        description:
+          'Required with to=shift: the number of records to move forward, or back if negative. Every partition must ' +
+          'have a committed offset',
+      }),
+    ),
+    dryRun: Type.Boolean({ description: 'If true, returns the new offsets without committing them' }),
   },
   { additionalProperties: false },
 );

@@ -1,21 +1,21 @@
 /**
- * The admin API is described once, as JSON Schemas: its OpenAPI document is made from them, requests are checked by
- * them, and their types are what the brokers and the page work with.
+ * Helpers for the admin API's JSON Schemas. The schemas are the single source of the OpenAPI document, of request
+ * validation, and of the TypeScript types that the broker and the web console use.
  */
 import { Type, type Static, type TSchema } from 'typebox';
 
-/** The type of what a schema describes. Nothing in it is changed, and what may be left out may be undefined. */
+/** The deeply readonly type of a schema. Optional properties may also be undefined. */
 export type Shape<S extends TSchema> = Fixed<Static<S>>;
 
 type Fixed<T> = T extends object ? { readonly [K in keyof T]: Fixed<T[K]> | MaybeMissing<T, K> } : T;
 
-/** An index signature (`string extends K`) has only values that are there. */
+/** Adds `undefined` for an optional property, but not for an index signature (`string extends K`). */
 type MaybeMissing<T, K extends keyof T> = string extends K ? never : object extends Pick<T, K> ? undefined : never;
 
 export const orNull = <S extends TSchema>(schema: S, options: { description?: string } = {}) =>
   Type.Union([schema, Type.Null()], options);
 
-/** In a request, where `orNull` would have null taken for an empty text. */
+/** A nullable string for requests. With `orNull`, validation would coerce null to an empty string. */
 export const textOrNull = (description?: string) =>
   Type.Unsafe<string | null>({ type: ['string', 'null'], ...(description !== undefined && { description }) });
 
@@ -25,4 +25,5 @@ export const oneOf = <const T extends readonly string[]>(values: T, description?
 export const count = (description?: string) =>
   Type.Integer({ minimum: 0, ...(description !== undefined && { description }) });
 
-export const time = (description: string) => Type.Number({ description: `${description}, in milliseconds since 1970` });
+export const time = (description: string) =>
+  Type.Number({ description: `${description}, in milliseconds since the Unix epoch` });

@@ -1,4 +1,4 @@
-/** Topics, their partitions and their settings. */
+/** Schemas of the topic views: topics, partitions and configuration. */
 import { Type } from 'typebox';
 import { count, oneOf, orNull, textOrNull, type Shape } from './shape.ts';
 
@@ -7,22 +7,22 @@ const summary = {
   isInternal: Type.Boolean(),
   partitions: count(),
   replicationFactor: count(),
-  offline: count('Partitions without a leader'),
-  underReplicated: count('Partitions with fewer replicas in sync than they have'),
-  bytes: count('Of one replica of each partition'),
+  offline: count('The number of partitions without a leader'),
+  underReplicated: count('The number of partitions whose ISR is smaller than their replica set'),
+  bytes: count('The size of the topic in bytes, counting one replica of each partition'),
 };
 export const TopicSummary = Type.Object(summary);
 export type TopicSummary = Shape<typeof TopicSummary>;
 
 const PartitionView = Type.Object({
   partition: count(),
-  leaderId: Type.Integer({ description: '-1: none' }),
+  leaderId: Type.Integer({ description: "The leader's broker ID, or -1 if there is none" }),
   leaderEpoch: Type.Integer(),
   replicas: Type.Array(Type.Integer()),
   inSyncReplicas: Type.Array(Type.Integer()),
-  startOffset: Type.Optional(count('Not there while nobody leads the partition')),
+  startOffset: Type.Optional(count('The log start offset. Absent while the partition has no leader')),
   endOffset: Type.Optional(count()),
-  bytes: count('Of its largest replica'),
+  bytes: count('The size of the largest replica in bytes'),
 });
 export type PartitionView = Shape<typeof PartitionView>;
 
@@ -40,29 +40,34 @@ export const NewTopic = Type.Object(
     replicationFactor: Type.Optional(Type.Integer({ minimum: 1 })),
     configs: Type.Optional(Type.Record(Type.String(), Type.String())),
   },
-  { additionalProperties: false, description: "What is left out is as the cluster's own configuration has it" },
+  { additionalProperties: false, description: "Omitted fields use the cluster's defaults" },
 );
 export type NewTopic = Shape<typeof NewTopic>;
 
 export const PartitionCount = Type.Object(
-  { count: Type.Integer({ minimum: 1, description: 'How many there shall be in all' }) },
+  { count: Type.Integer({ minimum: 1, description: 'The new total number of partitions' }) },
   { additionalProperties: false },
 );
 export type PartitionCount = Shape<typeof PartitionCount>;
 
 export const ConfigView = Type.Object({
   name: Type.String(),
-  value: orNull(Type.String(), { description: 'Null where it is a secret' }),
+  value: orNull(Type.String(), { description: 'The effective value, or null if it is sensitive or not set' }),
   type: Type.String(),
-  source: oneOf(['here', 'broker', 'cluster', 'file', 'default'], 'Where the value is from'),
-  inherited: orNull(Type.String(), { description: 'What it would be if it were not set here' }),
-  isReadOnly: Type.Boolean({ description: 'It takes a restart' }),
+  source: oneOf(
+    ['here', 'broker', 'cluster', 'file', 'default'],
+    'The source of the value. "here" means an override on this topic or broker',
+  ),
+  inherited: orNull(Type.String(), {
+    description: 'The value that applies without an override on this topic or broker',
+  }),
+  isReadOnly: Type.Boolean({ description: 'True if changing the key requires a broker restart' }),
   isSensitive: Type.Boolean(),
   documentation: Type.String(),
 });
 export type ConfigView = Shape<typeof ConfigView>;
 
 export const ConfigChanges = Type.Record(Type.String(), textOrNull(), {
-  description: 'New values by key; null is back to what it would be without',
+  description: 'The new values by configuration key. Null removes the override',
 });
 export type ConfigChanges = Shape<typeof ConfigChanges>;

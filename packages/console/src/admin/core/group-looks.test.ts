@@ -6,7 +6,7 @@ const group = (groupId: string, ...topics: readonly (readonly [string, number, n
   return { groupId, topics: topics.map(([name, committed, lag]) => ({ name, committed, lag, lagMs: lag * 10 })) };
 };
 
-test('what groups read between two looks is added up by topic, and nobody reads backwards', () => {
+test('add sums the records consumed between samples by topic and ignores offsets that move back', () => {
   const looks = new GroupLooks(10);
   expect(looks.add(1, [group('a', ['t', 100, 5]), group('b', ['t', 50, 0])])).toEqual(new Map());
   const second = [group('a', ['t', 110, 7], ['u', 9, 1]), group('b', ['t', 20, 30]), group('c', ['t', 3, 0])];
@@ -16,7 +16,7 @@ test('what groups read between two looks is added up by topic, and nobody reads 
   expect(looks.of('c', everything).times).toEqual([2]);
 });
 
-test('old looks are forgotten, sooner with very many groups', () => {
+test('old samples are dropped, and sooner when there are many groups', () => {
   const looks = new GroupLooks(3);
   for (let time = 1; time <= 5; time++) looks.add(time, [group('a', ['t', time, 0])]);
   expect(looks.of('a', everything).times).toEqual([3, 4, 5]);

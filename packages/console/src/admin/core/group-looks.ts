@@ -1,6 +1,6 @@
 /**
- * How far groups were at each look of late, for plots of what they are behind and for how much they read. The oldest
- * looks are forgotten, sooner where there are very many groups.
+ * Keeps recent samples of consumer group offsets and lag, for the lag charts and the consume rate. It drops the oldest
+ * samples, and keeps fewer of them when there are many groups.
  */
 import type { Millis } from '@tidelog/core';
 import type { Sight } from '@tidelog/operations';
@@ -14,7 +14,7 @@ interface Look {
   readonly size: number;
 }
 
-/** One for each topic of each group. */
+/** Limits the total size of all samples. Each group, and each topic of a group, counts as one entry. */
 const mostEntries = 100_000;
 
 export class GroupLooks {
@@ -25,14 +25,15 @@ export class GroupLooks {
     this.#most = mostLooks;
   }
 
-  /** Returns how many records of each topic were read since the last look, by all groups together. */
+  /** Adds a sample. Returns the number of records that all groups have consumed since the previous sample, by topic. */
   add(time: Millis, summaries: readonly Pick<GroupSummary, 'groupId' | 'topics'>[]): ReadonlyMap<string, number> {
     const before = this.#looks.at(-1);
     const read = new Map<string, number>();
     for (const { groupId, topics } of summaries) {
       const known = before?.groups.get(groupId) ?? [];
       for (const { name, committed } of topics) {
-        // A group that was moved back has read nothing; one that has just appeared did so at some time.
+        // Count nothing for an offset that moved back, or for a new group, which has no previous offset to compare
+        // with.
         const since = Math.max(0, committed - (known.find((one) => one.name === name)?.committed ?? committed));
         if (since > 0) read.set(name, (read.get(name) ?? 0) + since);
       }
@@ -51,7 +52,7 @@ export class GroupLooks {
     this.#looks = [];
   }
 
-  /** Of the topics that somebody may see. */
+  /** Returns a group's lag history, counting only the topics that the viewer may describe. */
   of(groupId: string, viewer: Sight): GroupHistory {
     const seen = this.#looks.flatMap(({ time, groups }) => {
       const topics = groups.get(groupId)?.filter(({ name }) => viewer.sees('TOPIC', name));

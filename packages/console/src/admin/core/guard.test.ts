@@ -8,18 +8,21 @@ function judged(request: Partial<AdminRequest>, isToken?: (text: string) => bool
   return rejectionOf(whole, isToken)?.title ?? 'allowed';
 }
 
-test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost'])('%s is this machine', (host) => {
-  expect(judged({ host })).toBe('allowed');
-  expect(judged({ host, origin: `http://${host}`, site: 'same-origin' })).toBe('allowed');
-});
+test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost'])(
+  'requests for the loopback host %s are allowed',
+  (host) => {
+    expect(judged({ host })).toBe('allowed');
+    expect(judged({ host, origin: `http://${host}`, site: 'same-origin' })).toBe('allowed');
+  },
+);
 
-test('a name that somebody has pointed at 127.0.0.1 is rejected: pages of its owner could read the answers', () => {
+test('requests for other host names are rejected without a token, which prevents DNS rebinding', () => {
   expect(judged({ host: 'evil.example:8090' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: '127.0.0.1.evil.example' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: undefined })).toBe('UNKNOWN_HOST');
 });
 
-test('pages of other sites, and of other ports, are rejected whatever they know', () => {
+test('requests from another site or port are rejected even with a valid token', () => {
   expect(judged({ origin: 'http://evil.example' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'null' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'http://localhost:3000' })).toBe('OTHER_ORIGIN');
@@ -27,7 +30,7 @@ test('pages of other sites, and of other ports, are rejected whatever they know'
   expect(judged({ origin: 'http://evil.example', token: 'secret' }, isToken)).toBe('OTHER_ORIGIN');
 });
 
-test('with a token any name will do, and nothing goes without it', () => {
+test('when a token is configured, any host name is allowed and the token is required', () => {
   expect(judged({ host: 'kafka.example', token: 'secret' }, isToken)).toBe('allowed');
   expect(judged({ token: 'wrong' }, isToken)).toBe('TOKEN_REQUIRED');
   expect(judged({}, isToken)).toBe('TOKEN_REQUIRED');

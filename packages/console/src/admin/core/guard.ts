@@ -1,8 +1,8 @@
 /**
- * Who may use the admin API. A browser lends its user's reach to every page that it shows: another site's page can send
- * requests to localhost, and can make its own name mean 127.0.0.1. So a request has to be for a name of this machine
- * unless it carries the token, must not come from another site, and writes are JSON, which such a page cannot send
- * without being asked about first.
+ * Protects the admin API from other websites. Any page in the user's browser can send requests to localhost (CSRF), or
+ * resolve its own name to 127.0.0.1 (DNS rebinding). Therefore a request must carry the token or have a loopback Host
+ * header, and it must not come from another origin. Writes must also be JSON, which another site cannot send without a
+ * CORS preflight.
  */
 
 import { isLoopback } from '@tidelog/core';
@@ -10,9 +10,9 @@ import { isLoopback } from '@tidelog/core';
 export interface AdminRequest {
   readonly host: string | undefined;
   readonly origin: string | undefined;
-  /** Sec-Fetch-Site: what the browser says about who asks. */
+  /** The Sec-Fetch-Site header, in which the browser states where the request comes from. */
   readonly site: string | undefined;
-  /** Of `Authorization: Bearer`. */
+  /** The token from the `Authorization: Bearer` header. */
   readonly token: string | undefined;
 }
 
@@ -22,29 +22,34 @@ export interface Rejection {
   readonly detail: string;
 }
 
-/** `isToken`: undefined where none is configured. */
+/**
+ * Returns the reason for rejecting a request, or undefined if it is allowed. `isToken` is undefined if `admin.token` is
+ * not set.
+ */
 export function rejectionOf(
   { host = '', origin, site, token }: AdminRequest,
   isToken: ((text: string) => boolean) | undefined,
 ): Rejection | undefined {
-  if (origin !== undefined && hostOf(origin) !== host) return foreign(`the page ${origin}`);
-  if (site === 'cross-site' || site === 'same-site') return foreign('another page');
+  if (origin !== undefined && hostOf(origin) !== host) return foreign(`origin ${origin}`);
+  if (site === 'cross-site' || site === 'same-site') return foreign('another site');
   if (isToken === undefined) return isLoopback(nameOf(host)) ? undefined : unknownName(host);
   if (token !== undefined && isToken(token)) return undefined;
   const detail =
     token === undefined
-      ? 'Send the token that admin.token has, as "Authorization: Bearer ..."'
-      : 'This is not the token that admin.token has';
+      ? 'Authentication required: send the value of admin.token in the header "Authorization: Bearer <token>"'
+      : 'The token does not match admin.token';
   return { status: 401, title: 'TOKEN_REQUIRED', detail };
 }
 
 function foreign(who: string): Rejection {
-  const detail = `The request comes from ${who}, not from this console. Behind a proxy: let it pass on the Host header`;
+  const detail =
+    `Cross-origin request from ${who} rejected. If the console is behind a proxy, configure it to forward the ` +
+    'Host header';
   return { status: 403, title: 'OTHER_ORIGIN', detail };
 }
 
 function unknownName(host: string): Rejection {
-  const detail = `Without a token the console is there under localhost only, not under "${host}": set admin.token`;
+  const detail = `Host "${host}" is not allowed: without a token, the console is only available on localhost. Set admin.token`;
   return { status: 403, title: 'UNKNOWN_HOST', detail };
 }
 
@@ -52,7 +57,7 @@ function hostOf(origin: string): string {
   return origin.replace(/^https?:\/\//, '');
 }
 
-/** Without the port, and the brackets of an IPv6 address. */
+/** Strips the port, and the brackets of an IPv6 address, from a Host header. */
 function nameOf(host: string): string {
   return host.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
 }

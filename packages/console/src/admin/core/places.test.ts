@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { placesIn, placesText } from './places.ts';
 
-test('places are found again in their text, and nothing else is', () => {
+test('positions round-trip through an event ID, and malformed entries are ignored', () => {
   const places = new Map([
     [0, 12],
     [11, 0],

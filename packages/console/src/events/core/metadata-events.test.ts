@@ -22,7 +22,7 @@ function partition(partitionId: number, replicas: readonly number[]): AnyMetadat
   return newPartition({ topicId, partitionId, replicas });
 }
 
-/** What the records are told as, and the image behind them. */
+/** Applies records to an image, and returns the new image and the resulting events. */
 function tell(image: MetadataImage, ...records: readonly AnyMetadataRecord[]) {
   const delta = new MetadataDelta(image);
   for (const record of records) delta.replay(record);
@@ -41,43 +41,43 @@ const fence = (brokerId: number): AnyMetadataRecord => {
   return { type: 'brokerRegistrationChange', brokerId, brokerEpoch: 1, fenced: true };
 };
 
-test('brokers that begin to serve and a topic that is made are told', () => {
+test('unfenced brokers and a new topic produce events', () => {
   expect(start.events.map(({ title }) => title)).toEqual([
-    'Broker 1 serves',
-    'Broker 2 serves',
-    'Broker 3 serves',
-    'Topic orders was made, with 3 partitions',
+    'Broker 1 is online',
+    'Broker 2 is online',
+    'Broker 3 is online',
+    'Topic orders was created with 3 partitions',
   ]);
   expect(start.events[0]).toMatchObject({ id: '0-0', time: 5000, kind: 'broker', nodeId: 1 });
 });
 
-test('a broker that is lost is one event, and what it led is another, each with the reason', () => {
+test('a fenced broker produces a broker event, a leader event and an ISR event, each with a reason', () => {
   const changes = [0, 1, 2].map((partitionId): AnyMetadataRecord => {
     return { type: 'partitionChange', topicId, partitionId, isr: [2], leader: 2 };
   });
   const { events, image } = tell(start.image, fence(1), ...changes);
   expect(events.map(({ title, reason, tone }) => [title, tone, reason])).toEqual([
-    ['Broker 1 is away', 'bad', expect.stringContaining('heard nothing')],
-    ['3 partitions of orders got another leader', 'quiet', 'Broker 1 is away.'],
-    ['3 partitions of orders lost broker 1 from the replicas in sync', 'bad', 'Broker 1 is away.'],
+    ['Broker 1 is down', 'bad', expect.stringContaining('no heartbeat')],
+    ['3 partitions of orders changed leader', 'quiet', 'Broker 1 is down.'],
+    ['3 partitions of orders removed broker 1 from the ISR', 'bad', 'Broker 1 is down.'],
   ]);
   expect(events[1]?.details).toEqual(['orders-0: 1 \u2192 2', 'orders-1: 1 \u2192 2', 'orders-2: 1 \u2192 2']);
   const lost = tell(image, fence(2), { type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
   expect(lost.events[1]).toMatchObject({
-    title: 'One partition of orders can be neither read nor written',
-    reason: expect.stringContaining('start broker 2 again'),
+    title: '1 partition of orders went offline',
+    reason: expect.stringContaining('restart broker 2'),
   });
 });
 
-test('a setting is told with what it was, a secret is not', () => {
+test('a configuration event shows the old and new values but hides sensitive ones', () => {
   const set = (resourceType: number, resourceName: string, name: string, value: string): AnyMetadataRecord => {
     return { type: 'config', resourceType, resourceName, name, value };
   };
   const changes = [set(2, 'orders', 'retention.ms', '1000'), set(4, '1', 'ssl.keystore.password', 'secret')];
   const { events } = tell(start.image, ...changes, set(4, '1', 'made.up', 'secret'));
   expect(events.map(({ title, details }) => [title, details])).toEqual([
-    ['Settings of topic orders were changed', ['retention.ms: not set \u2192 1000']],
-    ['Settings of broker 1 were changed', ['ssl.keystore.password (hidden)', 'made.up (hidden)']],
+    ['Configuration of topic orders changed', ['retention.ms: not set \u2192 1000']],
+    ['Configuration of broker 1 changed', ['ssl.keystore.password (hidden)', 'made.up (hidden)']],
   ]);
   expect(JSON.stringify(events)).not.toContain('secret"');
 });

@@ -1,6 +1,6 @@
 /**
- * What happened between two images of the metadata, told for people: one event for all partitions that the same thing
- * happened to, with the reason as far as the metadata has it.
+ * Derives human-readable events from a metadata delta. Partitions with the same change share one event, which includes
+ * the cause if the metadata shows it.
  */
 import { ConfigResourceType, isSecretKey, type ConfigTexts } from '@tidelog/config';
 import {
@@ -16,7 +16,7 @@ import type { ClusterEvent } from '../../api/events.ts';
 
 type Event = Omit<ClusterEvent, 'id' | 'time'>;
 
-/** Of an event about thousands of partitions these many are named. */
+/** The maximum number of partitions or keys that one event lists. */
 const shownDetails = 20;
 
 export function metadataEvents(change: MetadataChange): ClusterEvent[] {
@@ -43,19 +43,24 @@ function brokerEvent(
   now: BrokerImage | undefined,
 ): BrokerEvent | undefined {
   const broker = `Broker ${nodeId}`;
-  if (now === undefined) return { tone: 'quiet', title: `${broker} was taken out of the cluster` };
+  if (now === undefined) return { tone: 'quiet', title: `${broker} was unregistered` };
   const served = before !== undefined && !before.fenced;
-  if (!served && !now.fenced) return { tone: 'good', title: `${broker} serves` };
+  if (!served && !now.fenced) return { tone: 'good', title: `${broker} is online` };
   if (served && now.fenced) {
-    if (before.inControlledShutdown) return { tone: 'quiet', title: `${broker} stopped`, reason: 'In good order.' };
+    if (before.inControlledShutdown)
+      return { tone: 'quiet', title: `${broker} stopped`, reason: 'It completed a controlled shutdown.' };
     const restarted = before.incarnationId !== now.incarnationId;
     const reason = restarted
-      ? 'It was started again, and serves once it has caught up with the metadata.'
-      : 'The controller heard nothing from it: it was killed, hangs, or cannot be reached.';
-    return { tone: 'bad', title: `${broker} is away`, reason };
+      ? 'It restarted and will be unfenced once it has caught up with the metadata log.'
+      : 'The controller received no heartbeat and fenced it. The broker has crashed, is stalled or is unreachable.';
+    return { tone: 'bad', title: `${broker} is down`, reason };
   }
   if (now.inControlledShutdown && before?.inControlledShutdown === false && served) {
-    return { tone: 'quiet', title: `${broker} is being stopped`, reason: 'Others lead its partitions first.' };
+    return {
+      tone: 'quiet',
+      title: `${broker} is shutting down`,
+      reason: 'The controller is moving its leaderships to other brokers.',
+    };
   }
   return undefined;
 }
@@ -68,7 +73,7 @@ function* topicEvents({ delta }: MetadataChange): Generator<Event> {
     const added = [...partitionChanges.keys()].filter((index) => base?.partitions.get(index) === undefined).length;
     if (added === 0) continue;
     const partitions = `${added} ${added === 1 ? 'partition' : 'partitions'}`;
-    const title = isNew ? `Topic ${name} was made, with ${partitions}` : `Topic ${name} has ${partitions} more`;
+    const title = isNew ? `Topic ${name} was created with ${partitions}` : `Added ${partitions} to topic ${name}`;
     yield { kind: 'topic', tone: 'quiet', title, topic: name, details: [] };
   }
 }
@@ -78,7 +83,7 @@ interface Moved {
   readonly detail: string;
 }
 
-/** By title and reason: what happened to many partitions at once is told once. */
+/** Groups partition changes by description, so that the same change to many partitions yields one event. */
 class PartitionGroups {
   readonly #groups = new Map<string, { readonly event: Omit<Event, 'details' | 'title'>; readonly moved: Moved[] }>();
 
@@ -92,7 +97,7 @@ class PartitionGroups {
     for (const [what, { event, moved }] of this.#groups) {
       const topics = new Set(moved.map(({ topic }) => topic));
       const [topic] = topics;
-      const partitions = moved.length === 1 ? 'One partition' : `${moved.length} partitions`;
+      const partitions = moved.length === 1 ? '1 partition' : `${moved.length} partitions`;
       const title = `${partitions}${topics.size === 1 ? ` of ${topic}` : ''} ${what}`;
       const details = moved.slice(0, shownDetails).map(({ detail }) => detail);
       yield { ...event, title, details, ...(topics.size === 1 && { topic }) };
@@ -128,31 +133,33 @@ function addLeader(
 ) {
   const detail = `${partition}: ${nameOf(before.leader)} \u2192 ${nameOf(now.leader)}`;
   if (now.leader < 0) {
-    const reason = `No replica that has all records serves: start broker ${before.isr.join(' or ')} again.`;
-    return groups.add('can be neither read nor written', { kind: 'leader', tone: 'bad', reason }, { topic, detail });
+    const reason = `No in-sync replica is available: restart broker ${before.isr.join(' or ')}.`;
+    return groups.add('went offline', { kind: 'leader', tone: 'bad', reason }, { topic, detail });
   }
   if (now.leaderRecoveryState === LeaderRecoveryState.RECOVERING) {
-    const reason = 'No replica in sync was there, and unclean.leader.election.enable lets another one lead.';
+    const reason =
+      'No in-sync replica was available, so an unclean leader election chose an out-of-sync replica ' +
+      '(unclean.leader.election.enable).';
     return groups.add('may have lost records', { kind: 'leader', tone: 'bad', reason }, { topic, detail });
   }
   const reason = whyAnotherLeads(change, before, now);
-  groups.add('got another leader', { kind: 'leader', tone: 'quiet', reason }, { topic, detail });
+  groups.add('changed leader', { kind: 'leader', tone: 'quiet', reason }, { topic, detail });
 }
 
 function whyAnotherLeads({ image }: MetadataChange, before: PartitionImage, now: PartitionImage): string {
-  if (before.leader < 0) return `Broker ${now.leader} is back, and has all records.`;
+  if (before.leader < 0) return `Broker ${now.leader} is back online and has all committed records.`;
   const away = whyAway(image, before.leader);
   if (away !== undefined) return away;
-  if (now.leader === now.replicas[0]) return 'It is the first of their replicas, which leads when it can.';
-  if (!now.replicas.includes(before.leader)) return `Broker ${before.leader} has no copy any more.`;
-  return `Broker ${before.leader} gave it up, or somebody asked for it.`;
+  if (now.leader === now.replicas[0]) return 'Leadership returned to the preferred replica.';
+  if (!now.replicas.includes(before.leader)) return `Broker ${before.leader} is no longer a replica.`;
+  return `Broker ${before.leader} resigned, or an operator requested an election.`;
 }
 
-/** Undefined while it serves. */
+/** Returns the reason why a broker is unavailable, or undefined if it is online. */
 function whyAway({ cluster }: MetadataImage, nodeId: number): string | undefined {
   const broker = cluster.broker(nodeId);
-  if (broker?.inControlledShutdown === true) return `Broker ${nodeId} is being stopped.`;
-  return broker === undefined || broker.fenced ? `Broker ${nodeId} is away.` : undefined;
+  if (broker?.inControlledShutdown === true) return `Broker ${nodeId} is shutting down.`;
+  return broker === undefined || broker.fenced ? `Broker ${nodeId} is down.` : undefined;
 }
 
 function addReplicas(groups: PartitionGroups, { image }: MetadataChange, one: PartitionChange): void {
@@ -161,23 +168,19 @@ function addReplicas(groups: PartitionGroups, { image }: MetadataChange, one: Pa
   for (const nodeId of before.isr) {
     if (now.isr.includes(nodeId)) continue;
     if (!now.replicas.includes(nodeId)) continue;
-    const slow = 'It has not kept up for replica.lag.time.max.ms, or its disk failed: its log says which.';
+    const slow = 'The replica lagged for longer than replica.lag.time.max.ms, or its disk failed. See the broker log.';
     const reason = whyAway(image, nodeId) ?? slow;
     const tone = now.isr.length < 2 && now.replicas.length > 1 ? 'bad' : 'warn';
-    groups.add(
-      `lost broker ${nodeId} from the replicas in sync`,
-      { kind: 'replica', tone, reason, nodeId },
-      { topic, detail },
-    );
+    groups.add(`removed broker ${nodeId} from the ISR`, { kind: 'replica', tone, reason, nodeId }, { topic, detail });
   }
   for (const nodeId of now.isr) {
     if (before.isr.includes(nodeId)) continue;
-    const event = { kind: 'replica', tone: 'good', reason: 'It has copied what it had missed.', nodeId } as const;
-    groups.add(`got broker ${nodeId} back in sync`, event, { topic, detail });
+    const event = { kind: 'replica', tone: 'good', reason: 'The replica caught up with the leader.', nodeId } as const;
+    groups.add(`added broker ${nodeId} to the ISR`, event, { topic, detail });
   }
   if (before.addingReplicas.length === 0 && now.addingReplicas.length > 0) {
     const moving = `${partition}: to broker ${now.addingReplicas.join(', ')}`;
-    groups.add('started to move', { kind: 'replica', tone: 'quiet' }, { topic, detail: moving });
+    groups.add('started a reassignment', { kind: 'replica', tone: 'quiet' }, { topic, detail: moving });
   }
 }
 
@@ -188,14 +191,14 @@ function* configEvents({ delta }: MetadataChange): Generator<Event> {
     const before = delta.image.configs.byResource.get(key);
     const { resourceType, resourceName } = resourceOfKey(key);
     const isTopic = resourceType === ConfigResourceType.TOPIC;
-    // A topic that is made or deleted takes its settings along.
+    // Creating or deleting a topic also changes its configuration, which needs no separate event.
     if (isTopic && (isNewTopic(delta, resourceName) || (now === undefined && isDeleted(delta, resourceName)))) continue;
     const details = differences(resourceType, before, now);
     if (details.length === 0) continue;
     const whose =
       { [ConfigResourceType.TOPIC]: 'topic', [ConfigResourceType.GROUP]: 'group' }[resourceType] ?? 'broker';
     const named = resourceName === '' ? 'all brokers' : `${whose} ${resourceName}`;
-    const title = `Settings of ${named} were changed`;
+    const title = `Configuration of ${named} changed`;
     const subject = isTopic ? { topic: resourceName } : whose === 'group' ? { group: resourceName } : {};
     yield { kind: 'config', tone: 'quiet', title, details, ...subject };
   }

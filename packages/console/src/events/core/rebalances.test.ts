@@ -20,25 +20,25 @@ const shared = (epoch: number): GroupRecord => ({
   value: { epoch, timestamp: 0 },
 });
 
-test('a classic group tells at each generation who came and went', () => {
+test('each generation of a classic group produces an event with the members that joined and left', () => {
   const rebalances = new Rebalances();
   const texts = [classic(1, ['a']), classic(2, ['a', 'b', 'c']), classic(2, ['a']), classic(3, []), classic(4, [])]
     .map((record) => rebalances.onRecord(record))
     .map((event) => event && `${event.title}: ${event.reason}`);
   expect(texts).toEqual([
-    'Group billing shared its partitions among one member: a joined.',
-    'Group billing shared its partitions among 3 members: b and 1 more joined.',
+    'Group billing rebalanced with 1 member: a joined.',
+    'Group billing rebalanced with 3 members: b and 1 more joined.',
     undefined,
-    'Nobody reads in group billing any more: a and 2 more left.',
-    expect.stringContaining('The members are the same'),
+    'Group billing is empty: a and 2 more left.',
+    expect.stringContaining('Membership is unchanged'),
   ]);
 });
 
-test('a group of the newer protocol tells it when the assignment is made', () => {
+test('a consumer protocol group produces an event for each new target assignment', () => {
   const rebalances = new Rebalances();
   const records = [member('a'), shared(1), member('b'), member('a', false), shared(2)];
   const events = records.flatMap((record) => rebalances.onRecord(record) ?? []);
   expect(events.map(({ reason }) => reason)).toEqual(['a joined.', 'b joined. a left.']);
   const gone = rebalances.onRecord({ type: 'groupEpoch', groupId: 'billing', value: null });
-  expect(gone).toMatchObject({ title: 'Group billing is gone', group: 'billing' });
+  expect(gone).toMatchObject({ title: 'Group billing was deleted', group: 'billing' });
 });

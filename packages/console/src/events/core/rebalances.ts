@@ -1,6 +1,6 @@
 /**
- * What the coordinators write about groups, told for people: when partitions were shared out anew, and who came or went
- * before it. Groups of either protocol; a group that was not seen before has no reason to tell.
+ * Turns group coordinator records of either protocol into rebalance events that name the members that joined or left.
+ * If a group's earlier state is unknown, the event may have no reason.
  */
 import type { GroupRecord } from '@tidelog/coordinator';
 import type { ClusterEvent } from '../../api/events.ts';
@@ -8,7 +8,7 @@ import type { ClusterEvent } from '../../api/events.ts';
 type Event = Omit<ClusterEvent, 'id' | 'time'>;
 
 interface Known {
-  /** Client ids by member. */
+  /** The client ID of each member, by member ID. */
   readonly members: Map<string, string>;
   readonly joined: string[];
   readonly left: string[];
@@ -16,7 +16,7 @@ interface Known {
   isSeen: boolean;
 }
 
-/** The one that has been quiet for longest is forgotten first. */
+/** The maximum number of tracked groups. The least recently active group is evicted first. */
 const mostGroups = 10_000;
 
 export class Rebalances {
@@ -67,19 +67,18 @@ export class Rebalances {
 
   #gone(group: string): Event {
     this.#groups.delete(group);
-    const reason =
-      'Somebody deleted it, or it had no members and its offsets were as old as offsets.retention.minutes.';
-    return { kind: 'group', tone: 'quiet', title: `Group ${group} is gone`, reason, group, details: [] };
+    const reason = 'An operator deleted it, or it was empty and its offsets expired (offsets.retention.minutes).';
+    return { kind: 'group', tone: 'quiet', title: `Group ${group} was deleted`, reason, group, details: [] };
   }
 
   #sharedOut(group: string, known: Known): Event {
     const count = known.members.size;
     const title =
       count === 0
-        ? `Nobody reads in group ${group} any more`
-        : `Group ${group} shared its partitions among ${count === 1 ? 'one member' : `${count} members`}`;
+        ? `Group ${group} is empty`
+        : `Group ${group} rebalanced with ${count === 1 ? '1 member' : `${count} members`}`;
     const changes = [sentence(known.joined, 'joined'), sentence(known.left, 'left')].filter((text) => text !== '');
-    const same = 'The members are the same: what they subscribe to or its partitions changed, or one joined again.';
+    const same = 'Membership is unchanged: a subscription or a partition count changed, or a member rejoined.';
     const reason = changes.length > 0 ? changes.join(' ') : known.isSeen ? same : undefined;
     known.isSeen = true;
     known.joined.length = 0;

@@ -23,7 +23,7 @@ function plan(partitions: PartitionState[], state: Partial<DrainState> = {}) {
   return { handOvers: shown(handOvers), moves: shown(moves), underWay: shown(underWay), homeless: shown(homeless) };
 }
 
-test('leaderships go to replicas in sync, replicas to brokers that have none', () => {
+test('the plan transfers leadership to an in-sync replica and moves replicas to unused brokers', () => {
   expect(plan([partition(0, [3, 1, 2], { inSyncReplicas: [3, 2] }), partition(1, [1, 2, 4])])).toEqual({
     handOvers: ['0: 2 3 1'],
     moves: ['0: 1 2 4'],
@@ -32,19 +32,19 @@ test('leaderships go to replicas in sync, replicas to brokers that have none', (
   });
 });
 
-test('a move that goes on is left alone, and what has no other replica waits for one', () => {
+test('the plan keeps a reassignment in progress, and moves a sole replica without a leader transfer', () => {
   const going = partition(0, [1, 2, 4], { adding: [4], leaving: [3] });
   expect(plan([going, partition(1, [3])])).toMatchObject({ underWay: ['0: 1 2 4'], handOvers: [], moves: ['1: 1'] });
 });
 
-test('what was on its way to a broker that is down is sent elsewhere when asked to', () => {
+test('with redirect, the plan retargets a reassignment whose target broker is down', () => {
   const going = partition(0, [1, 2, 4], { adding: [4], leaving: [3] });
   const without4 = brokers({ 1: null, 2: null, 3: null, 5: null });
   expect(plan([going], { brokers: without4 })).toMatchObject({ underWay: ['0: 1 2 4'], moves: [] });
   expect(plan([going], { brokers: without4, redirect: true })).toMatchObject({ underWay: [], moves: ['0: 1 2 5'] });
 });
 
-test('the partition keeps its racks apart while it can', () => {
+test('the plan keeps replicas in different racks when possible', () => {
   const racks = brokers({ 1: 'a', 2: 'b', 3: 'c', 4: 'a', 5: 'c', 6: 'b' });
   const busy = [partition(1, [5]), partition(2, [5])];
   expect(plan([partition(0, [1, 2, 3]), ...busy], { brokers: racks }).moves).toEqual(['0: 1 2 5']);
@@ -52,7 +52,7 @@ test('the partition keeps its racks apart while it can', () => {
   expect(plan([partition(0, [1, 2, 3])], { brokers: noOther }).moves).toEqual(['0: 1 2 4']);
 });
 
-test('an empty broker takes its part of replicas and leaderships', () => {
+test('the plan gives an empty broker its share of replicas and leaderships', () => {
   const all = Array.from({ length: 9 }, (_, at) => partition(at, [(at % 3) + 1, ((at + 1) % 3) + 1]));
   const { moves } = plan(all);
   expect(moves).toHaveLength(6);
@@ -60,13 +60,13 @@ test('an empty broker takes its part of replicas and leaderships', () => {
   expect(moves.filter((move) => /: 4/.test(move)).length).toBeGreaterThanOrEqual(2);
 });
 
-test('nothing goes to a broker that was drained before', () => {
+test('the plan places no replicas on a cordoned broker', () => {
   const after = four.map((broker) => ({ ...broker, isCordoned: broker.id === 4 }));
   expect(plan([partition(0, [1, 3])], { brokers: after }).moves).toEqual(['0: 1 2']);
   expect(plan([partition(0, [1, 2, 3])], { brokers: after }).homeless).toEqual(['0: 1 2 3']);
 });
 
-test('partitions that have more replicas than others serve cannot go', () => {
+test('the plan reports a partition as unplaceable if too few brokers remain for its replicas', () => {
   expect(plan([partition(0, [1, 2, 3, 4]), partition(1, [3, 4])])).toMatchObject({
     homeless: ['0: 1 2 3 4'],
     moves: ['1: 4 1'],

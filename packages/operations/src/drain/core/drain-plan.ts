@@ -1,19 +1,22 @@
 /**
- * What is left to do until brokers hold nothing, told by the state of the cluster alone: whoever looks again, after a
- * crash or on another machine, finds the same work without what is done.
+ * Plans the remaining work of a drain from the cluster's state alone, so that the drain can be resumed after a crash or
+ * from another machine. Draining broker 3 takes these steps:
  *
- *   led by 3, [3 1 2]  ── hand over ──▶  led by 1, [1 2 3]  ── move ──▶  [1 2 4], 3 leaving  ── 4 in sync ──▶  [1 2 4]
+ *    leader 3, [3 1 2] ── transfer ──▶ leader 1, [1 2 3] ── reassign ──▶ [1 2 4], removing 3 ── 4 in ISR ──▶ [1 2 4]
  *
- * A replica goes where its partition has none, first to a rack that has none, then to the broker with the fewest.
+ * A new replica goes to a broker that does not have the partition. The plan prefers a rack without a replica of the
+ * partition, and then the broker with the fewest replicas.
  */
 export interface PartitionState {
   readonly topic: string;
   readonly partition: number;
   readonly replicas: readonly number[];
-  /** -1 while it has no leader. */
+  /** The leader's broker ID, or -1 if there is no leader. */
   readonly leaderId: number;
   readonly inSyncReplicas: readonly number[];
-  /** Of a move that goes on. Who leaves is not among the replicas any more. */
+  /**
+   * The replicas that a reassignment in progress is adding. `replicas` includes them, and excludes those being removed.
+   */
   readonly adding: readonly number[];
   readonly leaving: readonly number[];
 }
@@ -21,31 +24,34 @@ export interface PartitionState {
 export interface DrainBroker {
   readonly id: number;
   readonly rack: string | null;
-  /** It takes no new replicas: it is full, or was drained before. */
+  /** True if the broker accepts no new replicas because its disks are full or it was drained. */
   readonly isCordoned: boolean;
 }
 
 export interface DrainState {
   readonly partitions: readonly PartitionState[];
-  /** Those that serve. */
+  /** The unfenced brokers. */
   readonly brokers: readonly DrainBroker[];
   readonly drained: ReadonlySet<number>;
-  /** Moves to brokers that do not serve are sent elsewhere. Not in the middle of a drain: who restarts comes back. */
+  /**
+   * Whether to retarget reassignments whose target broker is unavailable. Set it only at the start of a drain, because
+   * a broker that disappears later is probably restarting.
+   */
   readonly redirect: boolean;
 }
 
 export interface DrainPlan {
-  /** Only the order changes: the first replica is to lead. */
+  /** Leadership transfers. Only the order of the replicas changes, so that the new leader comes first. */
   readonly handOvers: readonly PartitionState[];
-  /** With the replicas that they are to have. */
+  /** The reassignments to start, with their target replicas. */
   readonly moves: readonly PartitionState[];
   readonly underWay: readonly PartitionState[];
-  /** Partitions that have more replicas than there are other brokers that take some. */
+  /** Partitions that cannot be moved because too few other brokers accept replicas. */
   readonly homeless: readonly PartitionState[];
 }
 
 interface Load extends DrainBroker {
-  /** Partitions whose first replica it is. */
+  /** The number of partitions for which the broker is the preferred leader. */
   leaders: number;
   replicas: number;
 }
@@ -89,7 +95,7 @@ function loadsOf(partitions: readonly PartitionState[], brokers: readonly DrainB
   return loads;
 }
 
-/** Undefined when there are not enough brokers. */
+/** Chooses brokers for `count` new replicas, or returns undefined if there are not enough brokers. */
 function newcomersFor(kept: readonly number[], count: number, loads: Loads): Load[] | undefined {
   const chosen: Load[] = [];
   const racks = new Set(kept.map((id) => rackOf(loads.get(id) ?? { id, rack: null })));
@@ -108,10 +114,10 @@ function newcomersFor(kept: readonly number[], count: number, loads: Loads): Loa
   return chosen;
 }
 
-/** A broker without a rack is a rack of its own. */
+/** Treats a broker without a rack as its own rack. */
 const rackOf = ({ id, rack }: Pick<DrainBroker, 'id' | 'rack'>): string | number => rack ?? id;
 
-/** A newcomer is to lead where the first of the others leads more already. */
+/** Orders the replicas. A new replica becomes the preferred leader if the current one leads clearly more partitions. */
 function leaderFirst(kept: readonly number[], newcomers: readonly Load[], loads: Loads): number[] {
   const first = loads.get(kept[0] ?? -1);
   const rested = newcomers.toSorted((a, b) => a.leaders - b.leaders)[0];
@@ -122,7 +128,7 @@ function leaderFirst(kept: readonly number[], newcomers: readonly Load[], loads:
   return [rested.id, ...ids.filter((id) => id !== rested.id)];
 }
 
-/** Who can lead at once: the one in sync that leads least. */
+/** Chooses the next leader: the remaining in-sync replica that leads the fewest partitions. */
 function successorOf({ inSyncReplicas }: PartitionState, kept: readonly number[], loads: Loads): number | undefined {
   const able = kept.flatMap((id) => (inSyncReplicas.includes(id) ? (loads.get(id) ?? []) : []));
   const [best] = able.toSorted((a, b) => a.leaders - b.leaders);

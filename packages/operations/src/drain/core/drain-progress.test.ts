@@ -7,7 +7,7 @@ const orders = (partition: number): PartitionState => {
 };
 const nothing: DrainPlan = { handOvers: [], moves: [], underWay: [], homeless: [] };
 
-test('how far it is, and after a while without a move why', () => {
+test('DrainProgress counts moved partitions and explains a stall after 10 seconds without progress', () => {
   const progress = new DrainProgress();
   let missing = 50;
   const around = { disks: new Map(), serving: new Set([1, 2]), sizeOf: () => 100, missingOn: () => missing };
@@ -26,7 +26,7 @@ test('how far it is, and after a while without a move why', () => {
   expect(progress.observe(second, around, 25_000)).toMatchObject({ bytes: 40, silentMs: 0 });
   expect(progress.observe(second, around, 34_999).reasons).toEqual([]);
   expect(progress.observe(second, around, 35_000).reasons).toEqual([
-    'orders-0: nothing has come from broker 1 to broker 2 for 10 s: their logs say why',
+    'orders-0: no data replicated from broker 1 to broker 2 for 10 s: check the logs of these brokers',
   ]);
   expect(progress.observe({ ...nothing, homeless: [orders(0)] }, around, 50_000).reasons).toEqual([]);
   expect(progress.observe({ ...nothing, homeless: [orders(0)] }, around, 60_000).reasons[0]).toContain('add a broker');

@@ -1,35 +1,34 @@
 /**
- * How far brokers are emptied, from one look at the cluster to the next, and why nothing moves when nothing does. Time
- * is an argument.
+ * Tracks the progress of a drain across snapshots of the cluster, and explains stalls. The caller supplies the time.
  */
 import type { Millis } from '@tidelog/core';
 import type { DrainPlan, PartitionState } from './drain-plan.ts';
 import { whyStuck, type Surroundings } from './stuck.ts';
 
 export interface DrainStand {
-  /** Partitions that have left the brokers since the first look. */
+  /** The number of partitions that have been moved off the brokers since the first snapshot. */
   readonly moved: number;
   readonly left: number;
-  /** Of those: moves that go on. */
+  /** The number of remaining partitions whose reassignment is in progress. */
   readonly underWay: number;
-  /** To be copied. */
+  /** The number of bytes that remain to be replicated. */
   readonly bytes: number;
-  /** For how long nothing has moved. */
+  /** The time since the last progress, in milliseconds. */
   readonly silentMs: Millis;
-  /** Empty while all goes well. */
+  /** The reasons for a stall. Empty while the drain makes progress. */
   readonly reasons: readonly string[];
 }
 
 export interface DrainLook extends Omit<Surroundings, 'silentSeconds'> {
-  /** Bytes that are still to go to a replica that is being added. */
+  /** Returns the number of bytes that a new replica still has to replicate. */
   readonly missingOn: (partition: PartitionState, brokerId: number) => number;
 }
 
-/** After so long without a move people are told why. */
+/** The time without progress after which a drain counts as stalled. */
 export const silenceMs: Millis = 10_000;
 
 export class DrainProgress {
-  /** Partitions that were seen on the brokers. */
+  /** The names of all partitions that the drain has had to move. */
   readonly #seen = new Set<string>();
   #movedAt: Millis | undefined;
   #sign = '';
@@ -59,8 +58,8 @@ export class DrainProgress {
 export function homelessReason({ topic, partition, replicas }: PartitionState): string {
   const count = replicas.length === 1 ? '1 replica' : `${replicas.length} replicas`;
   return (
-    `${topic}-${partition} has ${count}, and too few other brokers take some: ` +
-    `add a broker, or give the topic fewer replicas (tidelog reassign execute)`
+    `${topic}-${partition} has ${count}, but too few other brokers accept replicas: add a broker, or lower the ` +
+    'replication factor with "tidelog reassign execute"'
   );
 }
 

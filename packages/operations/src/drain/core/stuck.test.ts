@@ -18,15 +18,17 @@ function reason(partition: Partial<PartitionState>, around: Partial<Surroundings
   return whyStuck([{ ...going, ...partition }], { ...usual, ...around })[0];
 }
 
-test('the reason names the broker that has to be mended', () => {
-  expect(reason({ leaderId: -1 })).toBe('orders-3 has no leader to copy from: start broker 1 or 2');
-  expect(reason({}, { serving: new Set([1, 2, 3]) })).toContain('goes to broker 4, which does not serve: start it');
-  expect(reason({}, { sizeOf: () => 2000 })).toContain('needs more space than broker 4 has');
-  expect(reason({ inSyncReplicas: [3, 4] }, { serving: new Set([3, 4]) })).toContain('in sync without broker 1: start');
-  expect(reason({})).toContain('nothing has come from broker 1 to broker 4 for 12 s');
+test('the reason for a stall names the broker that needs attention', () => {
+  expect(reason({ leaderId: -1 })).toBe('orders-3 has no leader to replicate from: start broker 1 or 2');
+  expect(reason({}, { serving: new Set([1, 2, 3]) })).toContain('is being moved to broker 4, which is down: start it');
+  expect(reason({}, { sizeOf: () => 2000 })).toContain('does not fit on broker 4');
+  expect(reason({ inSyncReplicas: [3, 4] }, { serving: new Set([3, 4]) })).toContain(
+    'in-sync replicas while broker 1 is down: start',
+  );
+  expect(reason({})).toContain('no data replicated from broker 1 to broker 4 for 12 s');
 });
 
-test('a few reasons stand for hundreds', () => {
+test('only five reasons are listed, followed by the number of other partitions', () => {
   const reasons = whyStuck(
     Array.from({ length: 200 }, () => going),
     {

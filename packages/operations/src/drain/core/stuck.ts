@@ -1,4 +1,4 @@
-/** Why moves do not get on, and what to do, in words for the person who waits. */
+/** Explains why reassignments are stalled and what the operator can do about it. */
 import type { PartitionState } from './drain-plan.ts';
 
 export interface Disk {
@@ -6,12 +6,12 @@ export interface Disk {
 }
 
 export interface Surroundings {
-  /** Brokers that serve, with what is free on their disks. */
+  /** The free disk space of each broker that responded, by broker ID. */
   readonly disks: ReadonlyMap<number, Disk | undefined>;
   readonly serving: ReadonlySet<number>;
-  /** What is to be copied of a partition, in bytes. */
+  /** Returns the size of a partition's log in bytes. */
   readonly sizeOf: (partition: PartitionState) => number;
-  /** For how long nothing has moved. */
+  /** The time since the last progress, in seconds. */
   readonly silentSeconds: number;
 }
 
@@ -27,20 +27,32 @@ function reasonOf(partition: PartitionState, { disks, serving, sizeOf, silentSec
   const { topic, leaderId, inSyncReplicas, adding } = partition;
   const name = `${topic}-${partition.partition}`;
   if (leaderId < 0) {
-    return `${name} has no leader to copy from: start broker ${inSyncReplicas.join(' or ') || 'that led it'}`;
+    return (
+      `${name} has no leader to replicate from: start ` +
+      `${inSyncReplicas.length > 0 ? `broker ${inSyncReplicas.join(' or ')}` : 'its last leader'}`
+    );
   }
   const missing = adding.find((id) => !serving.has(id));
   if (missing !== undefined) {
-    return `${name} goes to broker ${missing}, which does not serve: start it, or run this again to send it elsewhere`;
+    return (
+      `${name} is being moved to broker ${missing}, which is down: start it, or rerun the drain to choose another ` +
+      'broker'
+    );
   }
   const away = partition.replicas.find((id) => !serving.has(id));
   if (away !== undefined && adding.every((id) => inSyncReplicas.includes(id))) {
-    return `${name} would have too few replicas in sync without broker ${away}: start it, or reassign its replica too`;
+    return (
+      `${name} would have too few in-sync replicas while broker ${away} is down: start it, or reassign its ` +
+      'replica too'
+    );
   }
   const full = adding.find((id) => (disks.get(id)?.usableBytes ?? Infinity) < sizeOf(partition));
   if (full !== undefined) {
-    return `${name} needs more space than broker ${full} has: make room there (tidelog log-dirs shows what is full)`;
+    return `${name} does not fit on broker ${full}: free disk space there (see "tidelog log-dirs")`;
   }
   const to = adding.length === 0 ? 'the other replicas' : `broker ${adding.join(' and ')}`;
-  return `${name}: nothing has come from broker ${leaderId} to ${to} for ${silentSeconds} s: their logs say why`;
+  return (
+    `${name}: no data replicated from broker ${leaderId} to ${to} for ${silentSeconds} s: check the logs of these ` +
+    'brokers'
+  );
 }

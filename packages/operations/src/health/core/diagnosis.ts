@@ -1,4 +1,4 @@
-/** From what was found to what is wrong, and which setting or command mends it. */
+/** Turns the observations of `tidelog doctor` into problems, each with the setting or command that fixes it. */
 import { counted } from '@tidelog/core';
 import { addressFindings } from '@tidelog/metadata';
 import type { Finding } from '../../views/cluster.ts';
@@ -37,11 +37,11 @@ function bootstrapFinding({ address, answer }: BootstrapServer): Diagnosis[] {
       return [];
     case 'rejected':
       return error(
-        `Nothing listens at ${addressText(address)}.`,
-        'Start the cluster there, or name where it is with --bootstrap-server (a broker has its ports in "listeners").',
+        `Connection refused at ${addressText(address)}.`,
+        'Start the cluster, or set --bootstrap-server to an address from a broker\'s "listeners" setting.',
       );
     case 'unknownHost':
-      return error(`This machine knows no host ${address.host}.`, 'Check the name after --bootstrap-server.');
+      return error(`Cannot resolve host ${address.host}.`, 'Check the host name in --bootstrap-server.');
     default:
       return error(`${addressText(address)} ${behavior(answer)}.`, connectRemedy(answer));
   }
@@ -49,25 +49,30 @@ function bootstrapFinding({ address, answer }: BootstrapServer): Diagnosis[] {
 
 function brokerFinding(broker: ExaminedBroker, { clusterId, bootstrap }: Examination): Diagnosis[] {
   const { id, address, isFenced, answer, isItself } = broker;
-  const told = `Broker ${id} tells clients to connect to ${addressText(address)}`;
+  const told = `Broker ${id} advertises ${addressText(address)}`;
   if (isFenced) {
     return error(
-      `Broker ${id} is registered, but does not serve: it is down, cut off from the controllers, or still starting.`,
-      `Start it and read its log; if it is gone for good: tidelog cluster unregister --id ${id}`,
+      `Broker ${id} is registered but fenced: it is down, cannot reach the controllers, or is still starting.`,
+      `Start it and check its log. If it was decommissioned, run: tidelog cluster unregister --id ${id}`,
     );
   }
   if (answer.kind === 'serves') {
     if (answer.clusterId !== clusterId) {
-      return error(`${told}, where another cluster answers (${answer.clusterId}).`, advertise(broker, bootstrap));
+      return error(
+        `${told}, but that address belongs to another cluster (${answer.clusterId}).`,
+        advertise(broker, bootstrap),
+      );
     }
-    return isItself === false ? error(`${told}, where another broker answers.`, advertise(broker, bootstrap)) : [];
+    return isItself === false
+      ? error(`${told}, but that address belongs to another broker.`, advertise(broker, bootstrap))
+      : [];
   }
   const isOfConnection = ['tls', 'sasl', 'rejectsLogin'].includes(answer.kind);
   const remedy = isOfConnection ? connectRemedy(answer) : advertise(broker, bootstrap);
   return error(`${told}, which ${behavior(answer)}.`, remedy);
 }
 
-/** They answer from here, and will not for clients elsewhere. */
+/** Warns about advertised addresses that work from this machine but will fail for remote clients. */
 function unlikelyAddresses(brokers: readonly ExaminedBroker[]): Diagnosis[] {
   const serving = brokers.filter(({ isFenced }) => !isFenced);
   const answering = serving.filter(({ answer, isItself }) => answer.kind === 'serves' && isItself !== false);
@@ -76,59 +81,64 @@ function unlikelyAddresses(brokers: readonly ExaminedBroker[]): Diagnosis[] {
     .map(({ problem, remedy }) => ({ severity: 'warning', problem, remedy }));
 }
 
-/** As the end of a sentence about an address. */
+/** Describes a probe result as the predicate of a sentence whose subject is the address. */
 function behavior(answer: Answer): string {
   switch (answer.kind) {
     case 'unknownHost':
-      return 'is no name that this machine knows';
+      return 'cannot be resolved from this machine';
     case 'rejected':
-      return 'rejects connections: nothing listens there';
+      return 'refuses connections';
     case 'silent':
-      return 'does not answer: a firewall may drop what is sent there, or the process hangs';
+      return 'does not respond: a firewall may be dropping packets, or the process is stalled';
     case 'controller':
-      return 'is the port of a controller, which clients do not use';
+      return 'is a controller listener, not a client listener';
     case 'http':
-      return 'speaks HTTP, not Kafka';
+      return 'serves HTTP, not the Kafka protocol';
     case 'tls':
-      return 'speaks TLS, and was asked in plaintext';
+      return 'requires TLS, but the connection used plaintext';
     case 'sasl':
-      return `wants to know who connects (SASL: ${answer.mechanisms.join(', ')})`;
+      return `requires SASL authentication (${answer.mechanisms.join(', ')})`;
     case 'rejectsLogin':
-      return `rejects this login (${answer.message})`;
+      return `rejected the credentials (${answer.message})`;
     case 'serves':
-      return 'serves';
+      return 'responds normally';
     default:
-      return `does not speak as a broker does (${answer.message})`;
+      return `did not respond like a Kafka broker (${answer.message})`;
   }
 }
 
 function connectRemedy(answer: Answer): string {
   switch (answer.kind) {
     case 'tls':
-      return 'Connect with security.protocol=SSL (in a file for --command-config), or to a listener without TLS.';
+      return 'Set security.protocol=SSL in the --command-config file, or connect to a plaintext listener.';
     case 'sasl':
-      return 'Give security.protocol, sasl.mechanism and sasl.jaas.config in a file for --command-config.';
+      return 'Set security.protocol, sasl.mechanism and sasl.jaas.config in the --command-config file.';
     case 'rejectsLogin':
-      return 'Check sasl.mechanism and sasl.jaas.config in the file for --command-config; "tidelog users" lists users.';
+      return (
+        'Check sasl.mechanism and sasl.jaas.config in the --command-config file. "tidelog users list" shows the ' +
+        'SCRAM users.'
+      );
     case 'controller':
     case 'http':
-      return 'Name the port that the "listeners" of a broker has for clients: 9092 unless it was changed.';
+      return 'Use the client port from the broker\'s "listeners" setting (9092 by default).';
     default:
-      return 'Look into the log of the broker, and at what stands between it and this machine.';
+      return 'Check the broker log, and any firewall or proxy between the broker and this machine.';
   }
 }
 
-/** The setting behind most first evenings with containers: brokers name an address that only they can reach. */
+/**
+ * Returns the fix for the most common mistake with containers: an advertised address that only the brokers can reach.
+ */
 function advertise({ id, address }: ExaminedBroker, bootstrap: readonly BootstrapServer[]): string {
   const reached = bootstrap.find(({ answer }) => answer.kind === 'serves')?.address;
   const setting = `advertised.listeners of broker ${id} (KAFKA_ADVERTISED_LISTENERS in a container)`;
   const isAnother = reached !== undefined && reached.host !== address.host;
   const own = isAnother
     ? `an address such as ${addressText({ host: reached.host, port: address.port })}`
-    : 'the host and port under which clients reach it';
+    : 'the host and port that clients use to reach it';
   return (
-    `Set ${setting} to ${own}. Clients inside and outside of a network of containers need a listener each, ` +
-    'with an address of its own.'
+    `Set ${setting} to ${own}. Clients inside and outside a container network need separate listeners, each ` +
+    'with its own advertised address.'
   );
 }
 
@@ -138,21 +148,27 @@ function partitionFindings({ partitions }: Examination): Diagnosis[] {
   if (offline > 0) {
     findings.push({
       severity: 'error',
-      problem: `${offline} of ${all} partitions have no leader: nobody can read or write them.`,
-      remedy: 'Bring back the brokers that "tidelog topics describe --unavailable-partitions" names.',
+      problem: `${offline} of ${all} partitions are offline: they have no leader and cannot be read or written.`,
+      remedy:
+        'Restart the brokers that host them. To list them, run "tidelog topics describe --unavailable-partitions".',
     });
   }
   if (underReplicated > offline) {
     findings.push({
       severity: 'warning',
-      problem: `${underReplicated - offline} of ${all} partitions have fewer replicas in sync than they should.`,
-      remedy: 'They catch up when all brokers run; "tidelog topics describe --under-replicated-partitions" names them.',
+      problem: `${underReplicated - offline} of ${all} partitions are under-replicated.`,
+      remedy:
+        'They catch up once all brokers are running. To list them, run "tidelog topics describe ' +
+        '--under-replicated-partitions".',
     });
   }
   return findings;
 }
 
-/** They are made when first needed: with more replicas than brokers they never are, and clients just wait. */
+/**
+ * Internal topics are created on first use. If the replication factor exceeds the broker count, creation fails and
+ * clients wait indefinitely.
+ */
 const internalTopics = [
   { topic: '__consumer_offsets', key: 'offsets.topic.replication.factor', without: 'Consumer groups' },
   { topic: '__transaction_state', key: 'transaction.state.log.replication.factor', without: 'Transactions' },
@@ -166,18 +182,18 @@ function factorFindings({ brokers, partitions, settings }: Examination): Diagnos
     if (partitions.internal.includes(topic) || factor <= serving) continue;
     findings.push({
       severity: 'error',
-      problem: `${without} cannot work: ${key} is ${factor}, with ${counted(serving, 'broker')}.`,
-      remedy: `Set ${key}=${serving} on every broker and start them again, or start more brokers.`,
+      problem: `${without} cannot work: ${key} is ${factor}, but the cluster has ${counted(serving, 'broker')}.`,
+      remedy: `Set ${key}=${serving} on every broker and restart them, or add brokers.`,
     });
   }
   const inSync = Number(settings.get('min.insync.replicas') ?? 1);
   const replicas = Number(settings.get('default.replication.factor') ?? 1);
   if (inSync > replicas) {
-    const why = `min.insync.replicas is ${inSync}, and they have ${counted(replicas, 'replica')}`;
+    const why = `min.insync.replicas is ${inSync}, but default.replication.factor is ${replicas}`;
     findings.push({
-      // A partition needs no more replicas in sync than it has.
+      // Writes still succeed, because the effective minimum ISR size is capped at the replication factor.
       severity: 'warning',
-      problem: `New topics acknowledge records with fewer copies than are asked for: ${why}.`,
+      problem: `New topics will acknowledge writes with fewer replicas than configured: ${why}.`,
       remedy: 'Raise default.replication.factor, or lower min.insync.replicas.',
     });
   }

@@ -1,24 +1,24 @@
-/** What `tidelog doctor` has found out: who answers at which address, and what the cluster says of itself. */
+/** The observations of `tidelog doctor`: the result of probing each address, and the cluster's own metadata. */
 
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
 
-/** What became of speaking Kafka at an address. */
+/** The result of probing an address with the Kafka protocol. */
 export type Answer =
   | { readonly kind: 'serves'; readonly clusterId: string }
-  /** This machine knows no host of that name. */
+  /** The host name cannot be resolved on this machine. */
   | { readonly kind: 'unknownHost' }
-  /** The host is there, and no process listens on the port. */
+  /** The connection was refused, so no process listens on the port. */
   | { readonly kind: 'rejected' }
-  /** No connection, or no answer, within the time. */
+  /** The connection attempt or the request timed out. */
   | { readonly kind: 'silent' }
   | { readonly kind: 'controller' }
   | { readonly kind: 'http' }
   | { readonly kind: 'tls' }
   | { readonly kind: 'sasl'; readonly mechanisms: readonly string[] }
-  /** It asked who connects, and does not believe it. */
+  /** SASL authentication failed. */
   | { readonly kind: 'rejectsLogin'; readonly message: string }
   | { readonly kind: 'failed'; readonly message: string };
 
@@ -29,11 +29,11 @@ export interface BootstrapServer {
 
 export interface ExaminedBroker {
   readonly id: number;
-  /** Where the broker tells clients to connect to: its advertised listener. */
+  /** The broker's advertised address. */
   readonly address: Address;
   readonly isFenced: boolean;
   readonly answer: Answer;
-  /** Whether the process that answers there is this broker; undefined where it cannot be told. */
+  /** Whether the process at the advertised address is this broker, or undefined if that cannot be determined. */
   readonly isItself?: boolean | undefined;
 }
 
@@ -42,16 +42,16 @@ export interface Examination {
   readonly clusterId?: string | undefined;
   readonly brokers: readonly ExaminedBroker[];
   readonly partitions: PartitionCounts;
-  /** What the brokers' configuration comes to, where one of them tells it. */
+  /** The effective broker configuration. Empty if no broker returned it. */
   readonly settings: ReadonlyMap<string, string>;
 }
 
 export interface PartitionCounts {
   readonly all: number;
-  /** Without a leader. */
+  /** The number of partitions without a leader. */
   readonly offline: number;
   readonly underReplicated: number;
-  /** The internal topics that are there already. */
+  /** The names of the internal topics that already exist. */
   readonly internal: readonly string[];
 }
 

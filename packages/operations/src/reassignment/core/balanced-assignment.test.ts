@@ -17,7 +17,7 @@ test('leaders and replicas are spread evenly over the brokers', () => {
   expect(counts(proposed, (replicas) => replicas)).toEqual([6, 6, 6, 6]);
 });
 
-test('no two replicas of a partition share a rack while another has none', () => {
+test('replicas of a partition do not share a rack while another rack is unused', () => {
   const racks = brokers('a', 'a', 'b', 'b');
   const rackOf = (id: number): string | null | undefined => racks.find((broker) => broker.id === id)?.rack;
   for (const { replicas } of balancedAssignment(partitions(8, 1, 2), racks)) {
@@ -25,7 +25,7 @@ test('no two replicas of a partition share a rack while another has none', () =>
   }
 });
 
-test('what is balanced already stays', () => {
+test('an assignment that is already balanced is unchanged', () => {
   const current = [
     { topic, partition: 0, replicas: [2, 3] },
     { topic, partition: 1, replicas: [3, 1] },
@@ -34,8 +34,8 @@ test('what is balanced already stays', () => {
   expect(balancedAssignment(current, brokers(null, null, null))).toEqual(current);
 });
 
-test('more replicas than brokers are rejected', () => {
+test('a replication factor above the number of brokers is rejected', () => {
   expect(() => balancedAssignment(partitions(1, 1, 2, 3), brokers(null, null))).toThrow(
-    'orders-0 has 3 replicas, which 2 brokers cannot hold',
+    'cannot place the 3 replicas of orders-0 on 2 brokers',
   );
 });

@@ -1,9 +1,9 @@
 /**
- * A proposal for `reassign generate`: the replicas of some partitions spread evenly over some brokers, with as many
- * replicas as they have now.
+ * Proposes an assignment for `reassign generate`. It spreads replicas evenly over the given brokers and keeps each
+ * partition's replication factor.
  *
- * Partition by partition, the leader goes where fewest leaders are, each further replica first to a rack that has none,
- * then where fewest replicas are. Between equals what is there stays, so that little has to move.
+ * Each leader goes to the broker with the fewest leaders. Each follower goes to a rack that the partition does not use
+ * yet, and then to the broker with the fewest replicas. Ties keep the current placement, which minimizes data movement.
  */
 
 export interface Broker {
@@ -27,7 +27,7 @@ export function balancedAssignment(current: readonly Assignment[], brokers: read
   return current.map(({ topic, partition, replicas }) => {
     if (replicas.length > brokers.length) {
       throw new Error(
-        `${topic}-${partition} has ${replicas.length} replicas, which ${brokers.length} brokers cannot hold`,
+        `cannot place the ${replicas.length} replicas of ${topic}-${partition} on ${brokers.length} brokers`,
       );
     }
     const chosen: Load[] = [];
@@ -45,7 +45,7 @@ export function balancedAssignment(current: readonly Assignment[], brokers: read
   });
 }
 
-/** A broker without a rack is a rack of its own. */
+/** Treats a broker without a rack as its own rack. */
 const rackOf = ({ id, rack }: Broker): string | number => rack ?? id;
 
 interface Place {
