@@ -6,21 +6,21 @@ export { readDirectories, readLogDirs, type BrokerDisk } from './cluster/log-dir
 export { dateOf, readOffsets } from './cluster/offsets.ts';
 export { isOffline, isUnderReplicated } from './cluster/partition-health.ts';
 export { commitOffsetReset, planOffsetReset } from './cluster/reset-offsets.ts';
-export { partitionsOfTopic, readTopic, readTopics, topicNow } from './cluster/topics.ts';
-export { UnreadTimes } from './cluster/unread-times.ts';
-export { ownSight, type Sight } from './cluster/visibility.ts';
+export { partitionsOfTopic, readTopic, readTopics, fetchTopic } from './cluster/topics.ts';
+export { RecordTimestampCache } from './cluster/record-timestamp-cache.ts';
+export { allVisible, type Visibility } from './cluster/visibility.ts';
 export { planDrain, type DrainPlan, type PartitionState } from './drain/core/drain-plan.ts';
-export { DrainProgress, homelessReason, silenceMs, type DrainStand } from './drain/core/drain-progress.ts';
-export { drainedIn, Drains } from './drain/drains.ts';
-export { lookAt, type Look } from './drain/look.ts';
+export { DrainProgress, unplaceableReason, stallThresholdMs, type DrainStatus } from './drain/core/drain-progress.ts';
+export { drainedBrokers, Drains } from './drain/drains.ts';
+export { readClusterSnapshot, type ClusterSnapshot } from './drain/cluster-snapshot.ts';
 export { diagnose, type Diagnosis } from './health/core/diagnosis.ts';
 export {
   addressText,
   type Address,
-  type Answer,
+  type ProbeResult,
   type Examination,
   type PartitionCounts,
 } from './health/core/examination.ts';
-export { findingsIn, nearlyFull } from './health/findings.ts';
+export { clusterFindings, nearlyFull } from './health/findings.ts';
 export { balancedAssignment, type Assignment } from './reassignment/core/balanced-assignment.ts';
 export type { Finding } from './views/cluster.ts';

@@ -12,7 +12,7 @@ import { randomUuid, type Logger, type Uuid } from '@tidelog/core';
 import { LogStore } from '@tidelog/log';
 import { MetadataLoader, snapshotValues, type MetadataImage } from '@tidelog/metadata';
 import { Connections, NetworkBudgets } from '@tidelog/net';
-import { drainedIn, findingsIn, nearlyFull, type Finding } from '@tidelog/operations';
+import { drainedBrokers, clusterFindings, nearlyFull, type Finding } from '@tidelog/operations';
 import type { RaftNode } from '@tidelog/raft';
 import { allowAll, ClientQuotas, NodeSecurity, StandardAuthorizer, type Authorizer } from '@tidelog/security';
 import { nodeConfigOf, type NodeConfig } from './config/node-config.ts';
@@ -75,7 +75,7 @@ export class TidelogNode {
       hooks.add(() => http.close());
       const parts = await assemble(options, { config, security }, (stop) => hooks.add(stop));
       findings = () => [
-        ...findingsIn(parts.loader.image.cluster, config.interBrokerListenerName),
+        ...clusterFindings(parts.loader.image.cluster, config.interBrokerListenerName),
         ...(parts.store.directories().some(({ freeSpace }) => freeSpace !== 'normal')
           ? [nearlyFull(config.nodeId)]
           : []),
@@ -138,8 +138,8 @@ function startConsole(parts: NodeParts, { listeners }: RunningBroker, hooks: Shu
   const principal = token === undefined ? 'User:ANONYMOUS' : reader.string('admin.principal');
   const identity = { authorizer, principal };
   const listener = config.adminListener && parts.security.http(config.adminListener, 'admin');
-  const findings = (): readonly Finding[] => findingsIn(parts.loader.image.cluster, name);
-  const drained = (): ReadonlySet<number> => drainedIn(parts.loader.image);
+  const findings = (): readonly Finding[] => clusterFindings(parts.loader.image.cluster, name);
+  const drained = (): ReadonlySet<number> => drainedBrokers(parts.loader.image);
   const options = { world, logger, listener, token, identity, history, findings, drained, security };
   const opened = openAdmin(options, `${isWildcard ? '127.0.0.1' : host}:${port}`);
   hooks.add(async () => await (await opened)?.close());

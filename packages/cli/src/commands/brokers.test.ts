@@ -74,7 +74,7 @@ test('drain fails without changes if too few brokers remain or the broker is unk
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
   await run(addTopics, 'topics', 'create', 'orders', '--replication-factor', '2', ...at);
   await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(
-    'no partitions were reassigned: orders-0 has 2 replicas, and too few other brokers take some: add a broker',
+    'no partitions were reassigned: orders-0 has 2 replicas, but too few other brokers accept replicas: add a broker',
   );
   await expect(run(addBrokers, 'brokers', 'drain', '7', ...at)).rejects.toThrow(
     'unknown broker "7". Registered brokers: 1, 2',

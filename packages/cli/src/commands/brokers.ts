@@ -1,7 +1,13 @@
 /** `tidelog brokers`: lists brokers, and drains them before they are decommissioned. */
 import { partitionName, type Kafka } from '@tidelog/client';
 import { counted } from '@tidelog/core';
-import { homelessReason, lookAt, planDrain, type DrainPlan, type Look } from '@tidelog/operations';
+import {
+  unplaceableReason,
+  readClusterSnapshot,
+  planDrain,
+  type DrainPlan,
+  type ClusterSnapshot,
+} from '@tidelog/operations';
 import type { Command } from 'commander';
 import { cordonBrokers, cordonedKey } from '../drain/cordon.ts';
 import { BrokerDrain, type DrainOutcome } from '../drain/drain-brokers.ts';
@@ -39,10 +45,10 @@ export function addBrokers(program: Command): void {
 
 async function drain(kafka: Kafka, texts: readonly string[], flags: DrainFlags): Promise<void> {
   const drained = await knownBrokers(kafka, texts);
-  const look = await lookAt(kafka);
+  const look = await readClusterSnapshot(kafka);
   const plan = planDrain({ ...look, drained, redirect: true });
-  const [homeless] = plan.homeless;
-  if (homeless !== undefined) throw new Error(`no partitions were reassigned: ${homelessReason(homeless)}`);
+  const [unplaceable] = plan.unplaceable;
+  if (unplaceable !== undefined) throw new Error(`no partitions were reassigned: ${unplaceableReason(unplaceable)}`);
   if (flags.dryRun === true) return showPlan(plan, look, flags);
   // Cordon first, so that no new replicas arrive during the drain. Not every cluster supports cordoning.
   const isCordoned = await cordonBrokers(kafka.admin, drained, true).then(
@@ -81,7 +87,7 @@ async function run(kafka: Kafka, drained: ReadonlySet<number>, flags: DrainFlags
   const outcome = await new BrokerDrain(kafka, {
     drained,
     throttle: flags.throttle === undefined ? undefined : Number(flags.throttle),
-    patienceMs: Number(flags.stallTimeout) * 1000,
+    stallTimeoutMs: Number(flags.stallTimeout) * 1000,
     signal: stopping.signal,
     onProgress: (line) => status.show(line),
     onStuck: (reasons) => {
@@ -102,15 +108,16 @@ function unfinishedSummary({ moved, left, reasons }: DrainOutcome): string[] {
   return [...why, what, 'Reassignments in progress will continue. Run the same command again to resume the drain.'];
 }
 
-function showPlan({ handOvers, moves, underWay }: DrainPlan, look: Look, flags: CommonFlags): void {
+function showPlan({ leaderTransfers, moves, inProgress }: DrainPlan, look: ClusterSnapshot, flags: CommonFlags): void {
   const before = new Map(look.partitions.map((partition) => [partitionName(partition), partition.replicas]));
   const rows = moves.map((move) => {
     const { topic, partition, replicas: to } = move;
     return { topic, partition, from: before.get(partitionName(move)) ?? [], to, bytes: look.sizeOf(move) };
   });
-  if (flags.json === true) return printJson({ leaderships: handOvers.length, underWay: underWay.length, moves: rows });
+  if (flags.json === true)
+    return printJson({ leaderships: leaderTransfers.length, inProgress: inProgress.length, moves: rows });
   if (rows.length === 0)
-    return console.log(`Nothing to reassign; ${counted(underWay.length, 'reassignment')} in progress.`);
+    return console.log(`Nothing to reassign; ${counted(inProgress.length, 'reassignment')} in progress.`);
   printTable(rows, [
     { title: 'PARTITION', value: partitionName },
     { title: 'REPLICAS', value: ({ from }) => from.join(',') },
@@ -120,7 +127,7 @@ function showPlan({ handOvers, moves, underWay }: DrainPlan, look: Look, flags: 
   const bytes = bytesText(rows.reduce((total, row) => total + row.bytes, 0));
   console.log(
     `\nWould reassign ${counted(rows.length, 'partition')} (${bytes}), after ` +
-      `${counted(handOvers.length, 'leader change')}.`,
+      `${counted(leaderTransfers.length, 'leader change')}.`,
   );
 }
 

@@ -2,7 +2,7 @@
  * `tidelog doctor`: diagnoses why clients cannot use a cluster and suggests fixes. Exits with 1 if it finds an error.
  */
 import { counted } from '@tidelog/core';
-import { addressText, diagnose, type Answer, type Examination, type Diagnosis } from '@tidelog/operations';
+import { addressText, diagnose, type ProbeResult, type Examination, type Diagnosis } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { examine } from '../doctor/examine.ts';
 import { withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -29,9 +29,9 @@ export function addDoctor(program: Command): void {
 
 function print({ bootstrap, brokers, clusterId, partitions }: Examination, findings: readonly Diagnosis[]): void {
   const rows = [
-    ...bootstrap.map(({ address, answer }) => ({ node: 'bootstrap', address, state: stateOf(answer) })),
-    ...brokers.map(({ id, address, answer, isFenced }) => {
-      return { node: `broker ${id}`, address, state: isFenced ? 'fenced' : stateOf(answer) };
+    ...bootstrap.map(({ address, probe }) => ({ node: 'bootstrap', address, state: stateOf(probe) })),
+    ...brokers.map(({ id, address, probe, isFenced }) => {
+      return { node: `broker ${id}`, address, state: isFenced ? 'fenced' : stateOf(probe) };
     }),
   ];
   printTable(rows, [
@@ -47,17 +47,17 @@ function print({ bootstrap, brokers, clusterId, partitions }: Examination, findi
   console.log(`\nNo problems found in cluster ${clusterId}: ${size}.`);
 }
 
-const states: Readonly<Record<Answer['kind'], string>> = {
-  serves: 'ok',
+const states: Readonly<Record<ProbeResult['kind'], string>> = {
+  ok: 'ok',
   unknownHost: 'unknown host',
-  rejected: 'connection refused',
-  silent: 'no response',
+  connectionRefused: 'connection refused',
+  timeout: 'no response',
   controller: 'controller listener',
   http: 'HTTP server',
   tls: 'requires TLS',
   sasl: 'requires SASL',
-  rejectsLogin: 'authentication failed',
+  authenticationFailed: 'authentication failed',
   failed: 'not a Kafka broker',
 };
 
-const stateOf = ({ kind }: Answer): string => states[kind];
+const stateOf = ({ kind }: ProbeResult): string => states[kind];

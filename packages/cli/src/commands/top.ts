@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka } from '@tidelog/client';
-import { ownSight, readGroups, readOffsets, readTopics, UnreadTimes } from '@tidelog/operations';
+import { allVisible, readGroups, readOffsets, readTopics, RecordTimestampCache } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { bytesText } from '../support/bytes-text.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
@@ -37,7 +37,7 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   const output = new LineOutput();
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
-  const times = new UnreadTimes(kafka.cluster);
+  const times = new RecordTimestampCache(kafka.cluster);
   let before = await takeSnapshot(kafka, times);
   if (isScreen) output.text('Loading...\r');
   await output.flush({ all: true });
@@ -54,8 +54,8 @@ async function watch(kafka: Kafka, flags: TopFlags): Promise<void> {
   }
 }
 
-async function takeSnapshot(kafka: Kafka, times: UnreadTimes): Promise<Snapshot> {
-  const [topics, groups] = await Promise.all([readTopics(kafka, ownSight), readGroups({ kafka, times }, ownSight)]);
+async function takeSnapshot(kafka: Kafka, times: RecordTimestampCache): Promise<Snapshot> {
+  const [topics, groups] = await Promise.all([readTopics(kafka, allVisible), readGroups({ kafka, times }, allVisible)]);
   const partitions = topics.flatMap(({ name: topic, partitions: count }) => {
     return Array.from({ length: count }, (_, partition) => ({ topic, partition }));
   });

@@ -2,12 +2,12 @@
 import { parseBrokers, type Topic } from '@tidelog/client';
 import { addressText, type Examination, type PartitionCounts } from '@tidelog/operations';
 import { withClient, type CommonFlags } from '../support/common-options.ts';
-import { askAddress, type AddressReport } from './ask-address.ts';
+import { probeAddress, type AddressReport } from './probe-address.ts';
 
 export async function examine(flags: CommonFlags): Promise<Examination> {
   const addresses = parseBrokers(flags.bootstrapServer);
-  const reports = await Promise.all(addresses.map((address) => askAddress(address, flags)));
-  const bootstrap = addresses.map((address, i) => ({ address, answer: (reports[i] as AddressReport).answer }));
+  const reports = await Promise.all(addresses.map((address) => probeAddress(address, flags)));
+  const bootstrap = addresses.map((address, i) => ({ address, probe: (reports[i] as AddressReport).probe }));
   const at = reports.findIndex(({ described }) => described !== undefined);
   const [described, entrance] = [reports[at]?.described, addresses[at]];
   if (described === undefined || entrance === undefined) {
@@ -16,9 +16,9 @@ export async function examine(flags: CommonFlags): Promise<Examination> {
   const settings = new Map<string, string>();
   const brokers = await Promise.all(
     described.brokers.map(async ({ brokerId: id, host, port, isFenced }) => {
-      const report = await askAddress({ host, port }, flags, id);
-      if (report.isItself === true) for (const [key, value] of report.settings ?? []) settings.set(key, value);
-      return { id, address: { host, port }, isFenced, answer: report.answer, isItself: report.isItself };
+      const report = await probeAddress({ host, port }, flags, id);
+      if (report.matchesId === true) for (const [key, value] of report.settings ?? []) settings.set(key, value);
+      return { id, address: { host, port }, isFenced, probe: report.probe, matchesId: report.matchesId };
     }),
   );
   const topics = await withClient({ ...flags, bootstrapServer: addressText(entrance) }, async ({ cluster }) => {

@@ -7,13 +7,13 @@ import { partitionName, partitionsByTopic, settle, type Kafka } from '@tidelog/c
 import { counted } from '@tidelog/core';
 import {
   DrainProgress,
-  lookAt,
+  readClusterSnapshot,
   planDrain,
-  silenceMs,
+  stallThresholdMs,
   type Assignment,
   type DrainPlan,
-  type DrainStand,
-  type Look,
+  type DrainStatus,
+  type ClusterSnapshot,
 } from '@tidelog/operations';
 import { alterReplicas } from '../reassign/reassignments.ts';
 import { bytesText } from '../support/bytes-text.ts';
@@ -24,7 +24,7 @@ export interface DrainOptions {
   /** The replication throttle of each broker in bytes per second, or undefined for no throttle. */
   readonly throttle: number | undefined;
   /** The drain stops after this many milliseconds without progress. */
-  readonly patienceMs: number;
+  readonly stallTimeoutMs: number;
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
   /** Receives the reasons why the drain is stalled, or an empty list while it makes progress. */
@@ -40,14 +40,14 @@ export interface DrainOutcome {
 }
 
 /** Limits concurrent reassignments. More would only compete for the same disks and network links. */
-const movesAtOnce = 50;
+const maxConcurrentReassignments = 50;
 const pauseMs = 1000;
 
 export class BrokerDrain {
   readonly #kafka: Kafka;
   readonly #options: DrainOptions;
   readonly #progress = new DrainProgress();
-  readonly #handedOver = new Set<string>();
+  readonly #transferred = new Set<string>();
   #rejections: readonly string[] = [];
   #hasBegun = false;
 
@@ -57,22 +57,22 @@ export class BrokerDrain {
   }
 
   async run(): Promise<DrainOutcome> {
-    const { signal, patienceMs, onStuck } = this.#options;
+    const { signal, stallTimeoutMs, onStuck } = this.#options;
     for (;;) {
       const startedAt = performance.now();
-      const look = await lookAt(this.#kafka);
-      const plan = planDrain({ ...look, drained: this.#options.drained, redirect: !this.#hasBegun });
-      const stand = this.#progress.observe(plan, look, startedAt);
-      const { moved, left } = stand;
+      const snapshot = await readClusterSnapshot(this.#kafka);
+      const plan = planDrain({ ...snapshot, drained: this.#options.drained, redirect: !this.#hasBegun });
+      const status = this.#progress.observe(plan, snapshot, startedAt);
+      const { moved, left } = status;
       if (left === 0) {
-        await this.#finish(look);
+        await this.#finish(snapshot);
         return { moved, left, reasons: [] };
       }
-      if (await this.#handOver(plan)) continue;
-      await this.#begin(plan, look);
-      const reasons = this.#reasons(stand);
+      if (await this.#transferLeadership(plan)) continue;
+      await this.#begin(plan, snapshot);
+      const reasons = this.#reasons(status);
       onStuck(reasons);
-      if (reasons.length > 0 && stand.silentMs > patienceMs) return { moved, left, reasons };
+      if (reasons.length > 0 && status.stalledMs > stallTimeoutMs) return { moved, left, reasons };
       // Poll less often if reading the cluster's state is slow, as it is with many partitions.
       const pause = Math.max(pauseMs, 5 * (performance.now() - startedAt));
       await sleep(pause, undefined, { signal }).catch(() => undefined);
@@ -84,26 +84,26 @@ export class BrokerDrain {
    * Tries to transfer each partition's leadership once. If the election fails, the reassignment moves the leadership
    * later.
    */
-  async #handOver({ handOvers }: DrainPlan): Promise<boolean> {
-    const due = handOvers.filter((partition) => !this.#handedOver.has(partitionName(partition)));
+  async #transferLeadership({ leaderTransfers }: DrainPlan): Promise<boolean> {
+    const due = leaderTransfers.filter((partition) => !this.#transferred.has(partitionName(partition)));
     if (due.length === 0) return false;
     this.#options.onProgress(`transferring the leadership of ${counted(due.length, 'partition')}`);
-    for (const partition of due) this.#handedOver.add(partitionName(partition));
+    for (const partition of due) this.#transferred.add(partitionName(partition));
     await this.#alter(due);
     await this.#elect(due);
     return true;
   }
 
-  async #begin({ moves, underWay }: DrainPlan, look: Look): Promise<void> {
+  async #begin({ moves, inProgress }: DrainPlan, snapshot: ClusterSnapshot): Promise<void> {
     const { throttle } = this.#options;
-    const next = moves.slice(0, Math.max(0, movesAtOnce - underWay.length));
+    const next = moves.slice(0, Math.max(0, maxConcurrentReassignments - inProgress.length));
     // Set the rate for every batch, because another drain may have finished and removed it in the meantime.
     if (throttle !== undefined && (!this.#hasBegun || next.length > 0))
       await setThrottleRate(this.#kafka.admin, throttle);
     this.#hasBegun = true;
     if (next.length === 0) return;
     if (throttle !== undefined) {
-      const before = new Map(look.partitions.map((partition) => [partitionName(partition), partition]));
+      const before = new Map(snapshot.partitions.map((partition) => [partitionName(partition), partition]));
       await throttleReassignments(this.#kafka.admin, next, before);
     }
     await this.#alter(next);
@@ -123,14 +123,14 @@ export class BrokerDrain {
   }
 
   /** Reports the progress, and returns the reasons for a stall once there has been no progress for a while. */
-  #reasons({ moved, left, bytes, silentMs, reasons }: DrainStand): readonly string[] {
+  #reasons({ moved, left, bytes, stalledMs, reasons }: DrainStatus): readonly string[] {
     const all = counted(moved + left, 'partition');
     this.#options.onProgress(`${moved} of ${all} moved, ${bytesText(bytes)} remaining`);
-    return silentMs < silenceMs ? [] : [...this.#rejections.slice(0, 3), ...reasons];
+    return stalledMs < stallThresholdMs ? [] : [...this.#rejections.slice(0, 3), ...reasons];
   }
 
   /** Elects the preferred leaders of the moved partitions and removes the throttles. */
-  async #finish({ partitions }: Look): Promise<void> {
+  async #finish({ partitions }: ClusterSnapshot): Promise<void> {
     const { drained } = this.#options;
     const waiting = partitions.filter((one) => this.#progress.hasSeen(one) && one.leaderId !== one.replicas[0]);
     if (waiting.length > 0) await this.#elect(waiting);

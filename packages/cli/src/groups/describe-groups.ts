@@ -41,8 +41,8 @@ interface StateRow extends Omit<ConsumerGroupDescription, 'members'> {
 }
 
 export async function describe(kafka: Kafka, flags: DescribeFlags, names: readonly string[]): Promise<void> {
-  const ways = [flags.offsets, flags.members, flags.state].filter((way) => way === true);
-  if (ways.length > 1) throw new Error('specify only one of --offsets, --members and --state');
+  const views = [flags.offsets, flags.members, flags.state].filter((view) => view === true);
+  if (views.length > 1) throw new Error('specify only one of --offsets, --members and --state');
   const described = await kafka.admin.describeConsumerGroups(names);
   const groups = names.flatMap((name) => described[name] ?? []);
   if (flags.state === true) return await showState(kafka, groups, flags);

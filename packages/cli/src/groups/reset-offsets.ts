@@ -52,20 +52,20 @@ export async function reset(kafka: Kafka, flags: ResetFlags, names: readonly str
 
 /** Returns the reset target that the options select. Throws unless they select exactly one. */
 export function targetOf(flags: Partial<ResetFlags>, now: number): ResetTarget {
-  const ways: ResetTarget[] = [];
-  if (flags.toEarliest === true) ways.push({ kind: 'earliest' });
-  if (flags.toLatest === true) ways.push({ kind: 'latest' });
-  if (flags.toCurrent === true) ways.push({ kind: 'current' });
-  if (flags.toOffset !== undefined) ways.push({ kind: 'offset', offset: Number(flags.toOffset) });
-  if (flags.shiftBy !== undefined) ways.push({ kind: 'shift', by: Number(flags.shiftBy) });
-  if (flags.toDatetime !== undefined) ways.push({ kind: 'time', timestamp: timeMs(flags.toDatetime) });
-  if (flags.byDuration !== undefined) ways.push({ kind: 'time', timestamp: now - durationMs(flags.byDuration) });
-  const [way] = ways;
-  if (way === undefined || ways.length > 1) {
+  const targets: ResetTarget[] = [];
+  if (flags.toEarliest === true) targets.push({ kind: 'earliest' });
+  if (flags.toLatest === true) targets.push({ kind: 'latest' });
+  if (flags.toCurrent === true) targets.push({ kind: 'current' });
+  if (flags.toOffset !== undefined) targets.push({ kind: 'offset', offset: Number(flags.toOffset) });
+  if (flags.shiftBy !== undefined) targets.push({ kind: 'shift', by: Number(flags.shiftBy) });
+  if (flags.toDatetime !== undefined) targets.push({ kind: 'time', timestamp: timeMs(flags.toDatetime) });
+  if (flags.byDuration !== undefined) targets.push({ kind: 'time', timestamp: now - durationMs(flags.byDuration) });
+  const [target] = targets;
+  if (target === undefined || targets.length > 1) {
     const all = '--to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, --by-duration';
     throw new Error(`specify exactly one of ${all}`);
   }
-  return way;
+  return target;
 }
 
 function print(rows: readonly ResetRow[], flags: ResetFlags): void {

@@ -24,10 +24,10 @@ export async function partitionsOf({ cluster }: Kafka, texts: readonly string[])
   return specs.flatMap(({ topic, partitions }) => {
     const known = cluster.metadata.topic(topic);
     if (known === undefined) throw new Error(`topic ${topic} does not exist`);
-    const there = known.partitions.map(({ partition }) => partition);
-    const strange = partitions?.find((partition) => !there.includes(partition));
-    if (strange !== undefined)
-      throw new Error(`partition ${strange} of topic ${topic} does not exist: expected 0 to ${there.length - 1}`);
-    return (partitions ?? there).map((partition) => ({ topic, partition }));
+    const existing = known.partitions.map(({ partition }) => partition);
+    const missing = partitions?.find((partition) => !existing.includes(partition));
+    if (missing !== undefined)
+      throw new Error(`partition ${missing} of topic ${topic} does not exist: expected 0 to ${existing.length - 1}`);
+    return (partitions ?? existing).map((partition) => ({ topic, partition }));
   });
 }

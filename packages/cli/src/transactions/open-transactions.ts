@@ -12,7 +12,7 @@ import {
 } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 
-export interface PartitionsWanted {
+export interface PartitionFilter {
   /** The topic to inspect, or undefined for all topics. */
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;
@@ -27,7 +27,7 @@ export type PartitionProducer = TopicPartition & ProducerState;
 const stateTopic = '__transaction_state';
 
 /** Returns the producer state of the selected partitions. */
-export async function producersOf(kafka: Kafka, wanted: PartitionsWanted): Promise<PartitionProducer[]> {
+export async function producersOf(kafka: Kafka, wanted: PartitionFilter): Promise<PartitionProducer[]> {
   const { brokerId } = wanted;
   const found = await kafka.admin.describeProducers(await partitionsOf(kafka.admin, wanted), { brokerId });
   return flattenPartitions(found).flatMap(({ value, ...partition }) => value.map((one) => ({ ...partition, ...one })));
@@ -47,9 +47,9 @@ export async function transactionsOf(kafka: Kafka, producerIds: readonly number[
  */
 async function checkCoordinators({ cluster: { metadata } }: Kafka): Promise<void> {
   await metadata.refresh([stateTopic]);
-  const away = metadata.topic(stateTopic)?.partitions.find(({ leaderId }) => leaderId < 0);
-  if (away === undefined) return;
-  throw new Error(`cannot detect hanging transactions while ${stateTopic}-${away.partition} has no leader`);
+  const offline = metadata.topic(stateTopic)?.partitions.find(({ leaderId }) => leaderId < 0);
+  if (offline === undefined) return;
+  throw new Error(`cannot detect hanging transactions while ${stateTopic}-${offline.partition} has no leader`);
 }
 
 /** Returns the producers that have an open transaction which no coordinator knows about. */
@@ -64,23 +64,23 @@ export function hangingAmong(producers: readonly PartitionProducer[], known: Kno
   });
 }
 
-async function partitionsOf(admin: Kafka['admin'], wanted: PartitionsWanted): Promise<PartitionsByTopic> {
+async function partitionsOf(admin: Kafka['admin'], wanted: PartitionFilter): Promise<PartitionsByTopic> {
   const { topic, partition, brokerId } = wanted;
   const names = topic === undefined ? await admin.listTopics({ internal: true }) : [topic];
-  const places = Object.values(await admin.describeTopics(names)).flatMap(({ name, partitions }) => {
+  const selected = Object.values(await admin.describeTopics(names)).flatMap(({ name, partitions }) => {
     const chosen = partitions.filter((one) => partition === undefined || one.partition === partition);
     const here = chosen.filter(({ replicas }) => brokerId === undefined || replicas.includes(brokerId));
     return here.map((one) => ({ topic: name, ...one }));
   });
-  if (places.length === 0 && partition !== undefined) {
+  if (selected.length === 0 && partition !== undefined) {
     throw new Error(`${topic} has no partition ${partition}${brokerId === undefined ? '' : ` on broker ${brokerId}`}`);
   }
-  const isAsked = ({ leaderId }: { readonly leaderId: number }): boolean => brokerId !== undefined || leaderId >= 0;
-  const leaderless = places.filter((place) => !isAsked(place)).map((place) => `${place.topic}-${place.partition}`);
+  const isQueryable = ({ leaderId }: { readonly leaderId: number }): boolean => brokerId !== undefined || leaderId >= 0;
+  const leaderless = selected.filter((one) => !isQueryable(one)).map((one) => `${one.topic}-${one.partition}`);
   if (leaderless.length > 0) {
     console.error(
       `skipping partitions without a leader (use --broker-id to query another replica): ${leaderless.join(', ')}`,
     );
   }
-  return partitionsByTopic(places.filter(isAsked));
+  return partitionsByTopic(selected.filter(isQueryable));
 }

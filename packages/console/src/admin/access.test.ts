@@ -186,9 +186,9 @@ test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, stat
   const method = other.method ?? (body === undefined ? 'GET' : 'POST');
   const ask = async (...acls: Parameters<typeof start>[1]): Promise<readonly [number, string]> => {
     const { app } = await start(principal, acls);
-    const answer = await app.inject({ url, method, ...(body && { payload: body }) });
+    const response = await app.inject({ url, method, ...(body && { payload: body }) });
     await app.close();
-    return [answer.statusCode, answer.body];
+    return [response.statusCode, response.body];
   };
   const rejected = isList === true ? [200, '[]'] : [403, expect.stringContaining(`${needs[1]}_AUTHORIZATION_FAILED`)];
   expect(await ask()).toEqual(rejected);

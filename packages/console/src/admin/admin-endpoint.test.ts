@@ -191,8 +191,8 @@ test('the API reports the lag of a group, resets its offsets and deletes it', as
   const { records } = await get<RecordPage>('/topics/read/records?offset=1&limit=1');
   expect(Math.abs(Date.now() - (records[0]?.timestamp ?? 0) - (group.lagMs ?? 0))).toBeLessThan(60_000);
   expect(group.lagMs).toBeGreaterThan(0);
-  const told = async () => (await get<EventPage>('/events?kind=group')).events.map(({ title }) => title);
-  await expect.poll(told, { timeout: 60_000 }).toContain('Group billing rebalanced with 1 member');
+  const titles = async () => (await get<EventPage>('/events?kind=group')).events.map(({ title }) => title);
+  await expect.poll(titles, { timeout: 60_000 }).toContain('Group billing rebalanced with 1 member');
   const moving = await post('/groups/billing/offsets', { to: 'earliest', dryRun: false });
   expect(moving).toMatchObject({ status: 409, body: { title: 'NON_EMPTY_GROUP' } });
   await consumer.close();
@@ -214,8 +214,8 @@ test('the API reports the lag of a group, resets its offsets and deletes it', as
 test('an offset reset rejects a missing or null value and ignores a duplicate topic', async () => {
   await post('/topics', { name: 'twice', partitions: 1 });
   for (const to of ['offset', 'time', 'shift']) {
-    const answer = await post('/groups/unsure/offsets', { topics: ['twice'], to, dryRun: true });
-    expect(answer).toMatchObject({ status: 400, body: { detail: expect.stringContaining(`"${to}"`) } });
+    const response = await post('/groups/unsure/offsets', { topics: ['twice'], to, dryRun: true });
+    expect(response).toMatchObject({ status: 400, body: { detail: expect.stringContaining(`"${to}"`) } });
   }
   for (const unsaid of [{ offset: null }, { dryRun: null }]) {
     const reset = { topics: ['twice'], to: 'offset', offset: 0, dryRun: true, ...unsaid };
@@ -252,13 +252,13 @@ test('a record search by key or text covers all partitions', async () => {
   const send = (i: number) => producer.send('search', { key: `k${i}`, value: i === 7 ? 'The needle' : `hay ${i}` });
   await Promise.all(Array.from({ length: 400 }, (_, i) => send(i)));
   const found = await get<RecordPage>('/topics/search/records?text=NEEDLE&limit=10');
-  expect(found).toMatchObject({ records: [{ key: { text: 'k7' } }], searched: 400, isAll: true });
+  expect(found).toMatchObject({ records: [{ key: { text: 'k7' } }], searched: 400, isComplete: true });
   expect(await get('/topics/search/records?key=k399')).toMatchObject({ records: [{ value: { text: 'hay 399' } }] });
   const oldest = await get<RecordPage>('/topics/search/records?from=oldest&limit=400');
   const times = oldest.records.map(({ timestamp }) => timestamp);
   expect(times).toEqual(times.toSorted((a, b) => a - b));
   const since = await get<RecordPage>(`/topics/search/records?time=${(times.at(-1) ?? 0) + 1}`);
-  expect(since).toMatchObject({ records: [], isAll: true });
+  expect(since).toMatchObject({ records: [], isComplete: true });
 });
 
 test('the API alters the configuration of a topic, adds partitions and deletes it', async () => {
@@ -286,7 +286,7 @@ test('the API alters the configuration of a topic, adds partitions and deletes i
 });
 
 test('the API describes the metadata quorum and the log directories', async () => {
-  expect(await get('/quorum')).toMatchObject({ leaderId: 1, members: [{ nodeId: 1, role: 'leader', behind: 0 }] });
+  expect(await get('/quorum')).toMatchObject({ leaderId: 1, members: [{ nodeId: 1, role: 'leader', lag: 0 }] });
   expect(await get('/log-dirs')).toMatchObject([{ nodeId: 1, bytes: expect.any(Number) }]);
 });
 
@@ -298,8 +298,8 @@ test('responses match their schemas in the OpenAPI document', async () => {
   const ofTopic = ['/topics/{topic}', '/topics/{topic}/configs', '/topics/{topic}/records'];
   for (const path of [...asked, ...ofTopic]) {
     const schema = paths[`/api${path}`]?.get.responses['200']?.content['application/json'].schema ?? {};
-    const answer = await get(path.replace('{topic}', 'described').replace('{broker}', '1'));
-    expect([path, Value.Errors(schema, answer)]).toEqual([path, []]);
+    const response = await get(path.replace('{topic}', 'described').replace('{broker}', '1'));
+    expect([path, Value.Errors(schema, response)]).toEqual([path, []]);
   }
 });
 

@@ -6,7 +6,7 @@ import {
   nearlyFull,
   readLogDirs,
   type BrokerDisk,
-  type Sight,
+  type Visibility,
 } from '@tidelog/operations';
 import type { BrokerView, ClusterView, PartitionList } from '@tidelog/operations/views';
 import type { AdminContext } from './route.ts';
@@ -15,7 +15,7 @@ const shownTopics = 5;
 
 type Known = Pick<AdminContext, 'history' | 'findings' | 'drained'>;
 
-export async function readCluster({ admin, cluster }: Kafka, known: Known, viewer: Sight): Promise<ClusterView> {
+export async function readCluster({ admin, cluster }: Kafka, known: Known, viewer: Visibility): Promise<ClusterView> {
   const { history, findings } = known;
   const drained = known.drained();
   const [described, controllerId, disks] = await Promise.all([
@@ -28,7 +28,7 @@ export async function readCluster({ admin, cluster }: Kafka, known: Known, viewe
     readLogDirs(admin),
     cluster.metadata.refreshAll(),
   ]);
-  const topics = [...cluster.metadata.image.topics.values()].filter(({ name }) => viewer.sees('TOPIC', name));
+  const topics = [...cluster.metadata.image.topics.values()].filter(({ name }) => viewer.canDescribe('TOPIC', name));
   const partitions = topics.flatMap((topic) => topic.partitions);
   const brokers = described.brokers
     .map((broker) => ({ ...broker, ...countsOf(broker.nodeId, partitions, disks.get(broker.nodeId)) }))

@@ -4,7 +4,7 @@ import { Kafka } from '@tidelog/client';
 import { ListOffsets } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { damageFirstSegment } from '../testing/damage.ts';
+import { corruptFirstSegment } from '../testing/corruption.ts';
 import { GroupEvents } from './group-events.ts';
 
 test('rebalances of the last hour are reported even if the offset lookup by time fails', async () => {
@@ -15,14 +15,14 @@ test('rebalances of the last hour are reported even if the offset lookup by time
 
   const segment = join(servers.directory, 'node-1', '__consumer_offsets-0', `${'0'.repeat(20)}.log`);
   const sound = readFileSync(segment);
-  damageFirstSegment(servers, '__consumer_offsets-0');
-  let answers = 0;
+  corruptFirstSegment(servers, '__consumer_offsets-0');
+  let responses = 0;
   await using kafka = new Kafka({
     brokers: servers.bootstrap,
     requestListener: {
       onCompleted: ({ api }) => {
         // Repair the segment after two ListOffsets responses, so that the lookup by time fails and the fetch succeeds.
-        if (api.name === ListOffsets.name && ++answers === 2) writeFileSync(segment, sound, { flag: 'r+' });
+        if (api.name === ListOffsets.name && ++responses === 2) writeFileSync(segment, sound, { flag: 'r+' });
       },
     },
   });

@@ -5,7 +5,7 @@
 import { partitionName, type Consumer, type Kafka } from '@tidelog/client';
 import { decodeGroupRecord } from '@tidelog/coordinator';
 import type { Timer } from '@tidelog/core';
-import { partitionsOfTopic, readOffsets, topicNow } from '@tidelog/operations';
+import { partitionsOfTopic, readOffsets, fetchTopic } from '@tidelog/operations';
 import type { ClusterEvent } from '../api/events.ts';
 import { Rebalances } from '../events/core/rebalances.ts';
 import { followRecords } from './records.ts';
@@ -13,9 +13,9 @@ import { followRecords } from './records.ts';
 const topic = '__consumer_offsets';
 const lookBackMs = 3_600_000;
 /** Limits the initial read of each partition, most of whose records are offset commits. */
-const mostLookedBack = 20_000;
-const mostEvents = 2000;
-const patienceMs = 900_000;
+const maxLookBackRecords = 20_000;
+const maxEvents = 2000;
+const idleTimeoutMs = 900_000;
 
 export class GroupEvents {
   readonly #kafka: Kafka;
@@ -24,7 +24,7 @@ export class GroupEvents {
   /** The next offset to read, by partition. */
   readonly #next = new Map<number, number>();
   #consumer: Promise<Consumer> | undefined;
-  #patience: Timer | undefined;
+  #idleTimer: Timer | undefined;
 
   constructor(kafka: Kafka) {
     this.#kafka = kafka;
@@ -32,8 +32,8 @@ export class GroupEvents {
 
   /** Returns the events read so far, oldest first, and starts the background consumer if it is not running. */
   read(): readonly ClusterEvent[] {
-    this.#patience?.cancel();
-    this.#patience = this.#kafka.cluster.world.timers.after(patienceMs, () => void this.close());
+    this.#idleTimer?.cancel();
+    this.#idleTimer = this.#kafka.cluster.world.timers.after(idleTimeoutMs, () => void this.close());
     this.#consumer ??= this.#follow();
     // Retry on the next call. The topic does not exist until the first group is created.
     this.#consumer.catch(() => (this.#consumer = undefined));
@@ -41,7 +41,7 @@ export class GroupEvents {
   }
 
   async close(): Promise<void> {
-    this.#patience?.cancel();
+    this.#idleTimer?.cancel();
     const consumer = this.#consumer;
     this.#consumer = undefined;
     await consumer?.then(
@@ -52,7 +52,7 @@ export class GroupEvents {
 
   async #follow(): Promise<Consumer> {
     const { admin, cluster } = this.#kafka;
-    const all = partitionsOfTopic(await topicNow(cluster, topic));
+    const all = partitionsOfTopic(await fetchTopic(cluster, topic));
     const [since, ends] = await Promise.all([
       readOffsets(admin, all, new Date(Date.now() - lookBackMs)),
       readOffsets(admin, all, 'latest'),
@@ -61,7 +61,7 @@ export class GroupEvents {
       all.map((one) => {
         const end = ends.get(partitionName(one)) ?? 0;
         // If the lookup by time failed, only the record limit determines the start offset.
-        const first = Math.max(since.get(partitionName(one)) ?? 0, end - mostLookedBack);
+        const first = Math.max(since.get(partitionName(one)) ?? 0, end - maxLookBackRecords);
         return [one.partition, this.#next.get(one.partition) ?? first];
       }),
     );
@@ -79,7 +79,7 @@ export class GroupEvents {
         const event = record && this.#rebalances.onRecord(record);
         if (event !== undefined) this.#events.push({ ...event, id: `group-${partition}-${offset}`, time });
       }
-      if (this.#events.length > mostEvents) this.#events.splice(0, this.#events.length - mostEvents);
+      if (this.#events.length > maxEvents) this.#events.splice(0, this.#events.length - maxEvents);
     }
   }
 }

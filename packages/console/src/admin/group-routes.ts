@@ -1,11 +1,11 @@
 /** Admin API routes for consumer groups and their offsets. */
 import { KafkaError } from '@tidelog/client';
 import { readGroup, readGroups } from '@tidelog/operations';
-import { GroupHistory, GroupSummary, GroupView, MovedOffset, OffsetReset } from '@tidelog/operations/views';
+import { GroupHistory, GroupSummary, GroupView, OffsetChange, OffsetReset } from '@tidelog/operations/views';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import { resetOffsets } from './reset-offsets.ts';
-import { describe, nothingBack, type AdminContext } from './route.ts';
+import { describe, emptyResponse, type AdminContext } from './route.ts';
 
 interface OfGroup {
   Params: { group: string };
@@ -15,7 +15,11 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
   const { kafka, traffic, viewerOf } = context;
   app.get(
     '/groups',
-    describe({ summary: 'List consumer groups, highest lag first', needs: 'nothing', gives: Type.Array(GroupSummary) }),
+    describe({
+      summary: 'List consumer groups, highest lag first',
+      needs: 'nothing',
+      response: Type.Array(GroupSummary),
+    }),
     (request) => readGroups(context, viewerOf(request)),
   );
   app.get<OfGroup>(
@@ -23,7 +27,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
     describe({
       summary: 'Describe a consumer group with its members, offsets and lag',
       needs: 'DESCRIBE GROUP',
-      gives: GroupView,
+      response: GroupView,
     }),
     (request) => readGroup(context, request.params.group, viewerOf(request)),
   );
@@ -32,13 +36,17 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
     describe({
       summary: 'Get the recent lag history of a consumer group',
       needs: 'DESCRIBE GROUP',
-      gives: GroupHistory,
+      response: GroupHistory,
     }),
     (request) => traffic.groupHistory(request.params.group, viewerOf(request)),
   );
   app.delete<OfGroup>(
     '/groups/:group',
-    describe({ summary: 'Delete a consumer group that has no members', needs: 'DELETE GROUP', gives: nothingBack }),
+    describe({
+      summary: 'Delete a consumer group that has no members',
+      needs: 'DELETE GROUP',
+      response: emptyResponse,
+    }),
     async ({ params }) => {
       await kafka.admin.deleteConsumerGroups([params.group]);
       return {};
@@ -51,7 +59,7 @@ export function addGroupRoutes(app: FastifyInstance, context: AdminContext): voi
         summary: 'Reset the offsets of a consumer group, or preview the reset',
         needs: 'READ GROUP',
         body: OffsetReset,
-        gives: Type.Array(MovedOffset),
+        response: Type.Array(OffsetChange),
       }),
       preValidation: rejectNull,
     },

@@ -12,16 +12,16 @@
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
-import { readOffsets, topicNow } from '@tidelog/operations';
+import { fetchTopic, readOffsets } from '@tidelog/operations';
 import type { FastifyReply } from 'fastify';
 import type { Problem } from '../api/problem.ts';
-import type { LiveChoice } from '../api/records.ts';
-import { placesIn, placesText } from './core/places.ts';
+import type { LiveQuery } from '../api/records.ts';
+import { decodePositions, encodePositions } from './core/positions.ts';
 import { sendProblem } from './problems.ts';
 import { recordView } from './record-view.ts';
 import { filterOf, followRecords } from './records.ts';
 
-export interface LiveWanted extends LiveChoice {
+export interface LiveRequest extends LiveQuery {
   readonly topic: string;
   /** The Last-Event-ID header of a reconnecting client, or an empty string. */
   readonly lastId: string;
@@ -33,15 +33,15 @@ export interface LiveWanted extends LiveChoice {
 }
 
 /** Limits concurrent streams, each of which can buffer several megabytes. */
-const mostReaders = 20;
+const maxStreams = 20;
 /** The heartbeat interval, which lets both the client and the broker detect a dead connection. */
-const beatMs = 10_000;
+const heartbeatMs = 10_000;
 /** A stream that lags by more than this many records in a partition skips to the newest records. */
-const mostBehind = 2000;
+const maxLag = 2000;
 const newestRecords = 100;
 /** Limits the records per millisecond. A person cannot read more, and the limit protects the broker. */
-const mostPerMs = 2;
-const pieceLength = 256 * 1024;
+const maxRecordsPerMs = 2;
+const chunkLength = 256 * 1024;
 
 export class LiveRecords {
   readonly #kafka: Kafka;
@@ -51,10 +51,10 @@ export class LiveRecords {
     this.#kafka = kafka;
   }
 
-  async send(wanted: LiveWanted, reply: FastifyReply): Promise<FastifyReply> {
-    if (this.#readers >= mostReaders) {
+  async send(request: LiveRequest, reply: FastifyReply): Promise<FastifyReply> {
+    if (this.#readers >= maxStreams) {
       const detail =
-        `This broker already serves the maximum of ${mostReaders} live streams: close one, or use another ` +
+        `This broker already serves the maximum of ${maxStreams} live streams: close one, or use another ` +
         "broker's console";
       return sendProblem(reply, { title: 'TOO_MANY_READERS', status: 503, detail });
     }
@@ -62,56 +62,60 @@ export class LiveRecords {
     if (raw.destroyed) return reply;
     this.#readers++;
     raw.once('close', () => this.#readers--);
-    const places = await this.#placesOf(wanted);
+    const positions = await this.#startPositions(request);
     if (raw.destroyed) return reply;
-    const consumer = followRecords(this.#kafka, wanted.topic, places);
-    const beat = setInterval(() => raw.writableNeedDrain || raw.write(':\n\n'), beatMs);
+    const consumer = followRecords(this.#kafka, request.topic, positions);
+    const heartbeat = setInterval(() => raw.writableNeedDrain || raw.write(':\n\n'), heartbeatMs);
     raw.once('close', () => {
-      clearInterval(beat);
+      clearInterval(heartbeat);
       void consumer.close();
     });
     reply.type('text/event-stream').header('cache-control', 'no-store');
-    return reply.send(Readable.from(eventsOf(consumer, wanted, places)));
+    return reply.send(Readable.from(eventsOf(consumer, request, positions)));
   }
 
-  async #placesOf({ topic, partition: chosen, lastId }: LiveWanted): Promise<Map<number, number>> {
-    const { partitions } = await topicNow(this.#kafka.cluster, topic);
+  async #startPositions({ topic, partition: chosen, lastId }: LiveRequest): Promise<Map<number, number>> {
+    const { partitions } = await fetchTopic(this.#kafka.cluster, topic);
     const named = partitions
       .filter(({ partition }) => chosen === undefined || partition === chosen)
       .map(({ partition }) => ({ topic, partition }));
     const ends = await readOffsets(this.#kafka.admin, named, 'latest');
-    const last = placesIn(lastId);
+    const last = decodePositions(lastId);
     return new Map(
       named.map((one) => {
         const end = ends.get(partitionName(one));
-        const place = last.get(one.partition) ?? end ?? 0;
-        return [one.partition, Math.min(place, end ?? place)];
+        const position = last.get(one.partition) ?? end ?? 0;
+        return [one.partition, Math.min(position, end ?? position)];
       }),
     );
   }
 }
 
-async function* eventsOf(consumer: Consumer, wanted: LiveWanted, places: Map<number, number>): AsyncGenerator<string> {
-  const fits = filterOf(wanted);
-  yield eventText('start', {}, placesText(places));
+async function* eventsOf(
+  consumer: Consumer,
+  request: LiveRequest,
+  positions: Map<number, number>,
+): AsyncGenerator<string> {
+  const matches = filterOf(request);
+  yield eventText('start', {}, encodePositions(positions));
   try {
     for await (const { partition, messages } of consumer.batches({ maxMessages: 200 })) {
-      const rejection = wanted.rejection();
+      const rejection = request.rejection();
       if (rejection !== undefined) {
         yield eventText('problem', rejection);
         return;
       }
-      const found = fits === undefined ? messages : messages.filter(fits);
+      const found = matches === undefined ? messages : messages.filter(matches);
       const next = (messages.at(-1)?.offset ?? -1) + 1;
-      places.set(partition, next);
-      yield* piecesOf(found, placesText(places));
+      positions.set(partition, next);
+      yield* chunksOf(found, encodePositions(positions));
       const newest = newestOf(consumer, partition);
       if (newest !== undefined && newest > next) {
-        consumer.seek(wanted.topic, partition, newest);
-        places.set(partition, newest);
-        yield eventText('skipped', newest - next, placesText(places));
+        consumer.seek(request.topic, partition, newest);
+        positions.set(partition, newest);
+        yield eventText('skipped', newest - next, encodePositions(positions));
       }
-      await sleep(found.length / mostPerMs);
+      await sleep(found.length / maxRecordsPerMs);
     }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
@@ -122,17 +126,17 @@ async function* eventsOf(consumer: Consumer, wanted: LiveWanted, places: Map<num
 /** Returns the offset to skip to if the stream lags too far behind in a partition, and undefined otherwise. */
 function newestOf(consumer: Consumer, partition: number): number | undefined {
   const { processed = 0, lag = 0 } = consumer.lag().find((one) => one.partition === partition) ?? {};
-  return lag > mostBehind ? processed + lag - newestRecords : undefined;
+  return lag > maxLag ? processed + lag - newestRecords : undefined;
 }
 
-function* piecesOf(messages: readonly Message[], lastId: string | undefined): Generator<string> {
-  let piece = '';
+function* chunksOf(messages: readonly Message[], lastId: string | undefined): Generator<string> {
+  let chunk = '';
   for (const [i, message] of messages.entries()) {
     const isLast = i === messages.length - 1;
-    piece += eventText('message', recordView(message), isLast ? lastId : undefined);
-    if (!isLast && piece.length < pieceLength) continue;
-    yield piece;
-    piece = '';
+    chunk += eventText('message', recordView(message), isLast ? lastId : undefined);
+    if (!isLast && chunk.length < chunkLength) continue;
+    yield chunk;
+    chunk = '';
   }
 }
 

@@ -18,6 +18,6 @@ export async function addOpenApi(api: FastifyInstance): Promise<void> {
       security: [{}, { token: [] }],
     },
   });
-  const words = { summary: 'Get this OpenAPI document', needs: 'nothing', gives: Type.Object({}) } as const;
-  api.get('/openapi.json', describe(words), () => api.swagger());
+  const spec = { summary: 'Get this OpenAPI document', needs: 'nothing', response: Type.Object({}) } as const;
+  api.get('/openapi.json', describe(spec), () => api.swagger());
 }

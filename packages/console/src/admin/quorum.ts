@@ -10,7 +10,7 @@ export async function readQuorum(admin: Admin): Promise<QuorumView> {
     nodeId: member.nodeId,
     role: member.nodeId === leaderId ? 'leader' : role,
     endOffset: member.logEndOffset,
-    behind: member.logEndOffset < 0 ? undefined : Math.max(0, end - member.logEndOffset),
+    lag: member.logEndOffset < 0 ? undefined : Math.max(0, end - member.logEndOffset),
     lastFetch: member.lastFetchAt?.getTime(),
     lastCaughtUp: member.lastCaughtUpAt?.getTime(),
   });

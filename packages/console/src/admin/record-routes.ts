@@ -1,7 +1,7 @@
 /** Admin API routes that read, stream and produce records. */
-import { topicNow } from '@tidelog/operations';
+import { fetchTopic } from '@tidelog/operations';
 import type { FastifyInstance } from 'fastify';
-import { LiveChoice, NewRecord, RecordChoice, RecordPage, RecordView, WrittenRecord } from '../api/records.ts';
+import { LiveQuery, NewRecord, RecordQuery, RecordPage, RecordView, WrittenRecord } from '../api/records.ts';
 import { LiveRecords } from './live-records.ts';
 import { readRecords } from './records.ts';
 import { describe, type AdminContext } from './route.ts';
@@ -11,24 +11,24 @@ interface OfTopic {
 }
 
 export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
-  app.get<OfTopic & { Querystring: RecordChoice }>(
+  app.get<OfTopic & { Querystring: RecordQuery }>(
     '/topics/:topic/records',
     describe({
       summary: 'Read or search the records of a topic',
       needs: 'READ TOPIC',
-      query: RecordChoice,
-      gives: RecordPage,
+      query: RecordQuery,
+      response: RecordPage,
     }),
     ({ params, query }) => readRecords(kafka, { ...query, ...params }),
   );
   const live = new LiveRecords(kafka);
-  app.get<OfTopic & { Querystring: LiveChoice }>(
+  app.get<OfTopic & { Querystring: LiveQuery }>(
     '/topics/:topic/live',
     describe({
       summary: 'Stream the new records of a topic as server-sent events',
       needs: 'READ TOPIC',
-      query: LiveChoice,
-      gives: RecordView,
+      query: LiveQuery,
+      response: RecordView,
       contentType: 'text/event-stream',
     }),
     ({ params, query, headers, ip }, reply) => {
@@ -39,9 +39,15 @@ export function addRecordRoutes(app: FastifyInstance, { kafka, viewerOf }: Admin
   const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
   app.post<OfTopic & { Body: NewRecord }>(
     '/topics/:topic/records',
-    describe({ summary: 'Produce a record', needs: 'WRITE TOPIC', body: NewRecord, gives: WrittenRecord, status: 201 }),
+    describe({
+      summary: 'Produce a record',
+      needs: 'WRITE TOPIC',
+      body: NewRecord,
+      response: WrittenRecord,
+      status: 201,
+    }),
     async ({ params, body }, reply) => {
-      await topicNow(kafka.cluster, params.topic);
+      await fetchTopic(kafka.cluster, params.topic);
       const { partition, offset } = await producer.send(params.topic, body);
       return reply.code(201).send({ partition, offset } satisfies WrittenRecord);
     },

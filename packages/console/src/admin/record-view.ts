@@ -19,9 +19,9 @@ function payloadOf(bytes: Buffer | null): Payload | null {
   const size = bytes.length;
   const start = bytes.subarray(0, shownBytes);
   // Truncation can split a UTF-8 character, which is up to four bytes long.
-  const mostCut = size > shownBytes ? 3 : 0;
-  for (let cut = 0; cut <= mostCut; cut++) {
-    const bytesOfText = start.subarray(0, start.length - cut);
+  const maxTrim = size > shownBytes ? 3 : 0;
+  for (let trim = 0; trim <= maxTrim; trim++) {
+    const bytesOfText = start.subarray(0, start.length - trim);
     if (!isUtf8(bytesOfText)) continue;
     const text = bytesOfText.toString();
     if (!controlCharacters.test(text)) return { size, text };

@@ -1,10 +1,10 @@
 import { Kafka } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { damageFirstSegment } from '../testing/damage.ts';
+import { corruptFirstSegment } from '../testing/corruption.ts';
 import { readRecords } from './records.ts';
 
-test('reading from a time returns an empty page if no record is that recent, and fails if the lookup fails', async () => {
+test('a read by time is empty if no record is that recent, and fails if the lookup fails', async () => {
   await using servers = await createCluster();
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.producer().send(
@@ -16,7 +16,7 @@ test('reading from a time returns an empty page if no record is that recent, and
   };
   expect.soft(await Promise.all([1000.5, -1, -1000, 4000, 1e30].map(countFrom))).toEqual([2, 3, 3, 0, 0]);
 
-  damageFirstSegment(servers, 'orders-0');
+  corruptFirstSegment(servers, 'orders-0');
   expect(await countFrom(4000)).toBe(0);
   await expect(countFrom(2000)).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE', retriable: true });
 });
@@ -25,8 +25,9 @@ test('a page is marked incomplete while a partition has no leader', async () => 
   await using servers = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ orders: { partitions: 3, replicationFactor: 1 } });
-  const isAll = async (): Promise<boolean> => (await readRecords(kafka, { topic: 'orders', limit: 50 })).isAll;
-  await expect.poll(isAll).toBe(true);
+  const isComplete = async (): Promise<boolean> =>
+    (await readRecords(kafka, { topic: 'orders', limit: 50 })).isComplete;
+  await expect.poll(isComplete).toBe(true);
   await servers.stop(3);
-  expect(await isAll()).toBe(false);
+  expect(await isComplete()).toBe(false);
 });

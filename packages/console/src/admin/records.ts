@@ -3,36 +3,36 @@
  * records or of those from a given offset or time, optionally filtered, or follows the topic for the live stream.
  */
 import { KafkaError, partitionName, type Consumer, type Kafka, type Message } from '@tidelog/client';
-import { dateOf, readOffsets, topicNow } from '@tidelog/operations';
-import type { LiveChoice, RecordChoice, RecordPage, RecordView } from '../api/records.ts';
+import { dateOf, readOffsets, fetchTopic } from '@tidelog/operations';
+import type { LiveQuery, RecordQuery, RecordPage, RecordView } from '../api/records.ts';
 import { recordView } from './record-view.ts';
 
-export interface RecordsWanted extends RecordChoice {
+export interface RecordsRequest extends RecordQuery {
   readonly topic: string;
 }
 
 /** The byte limit of a page, which applies regardless of the number of records. */
 const pageBytes = 8 * 1024 * 1024;
 /** The maximum number of records that an unfiltered request reads, across all partitions. */
-const mostRecords = 2000;
+const maxRecords = 2000;
 /** The maximum number of records that a search scans, across all partitions. */
-const mostSearched = 50_000;
-const mostBytesSearched = 128 * 1024 * 1024;
-const patienceMs = 10_000;
+const maxRecordsSearched = 50_000;
+const maxBytesSearched = 128 * 1024 * 1024;
+const timeoutMs = 10_000;
 
-export async function readRecords(kafka: Kafka, wanted: RecordsWanted): Promise<RecordPage> {
+export async function readRecords(kafka: Kafka, wanted: RecordsRequest): Promise<RecordPage> {
   const { topic, limit } = wanted;
   const isNewest = startsAtEnd(wanted);
-  const fits = filterOf(wanted);
-  const ranges = await rangesOf(kafka, wanted, fits !== undefined);
+  const matches = filterOf(wanted);
+  const ranges = await rangesOf(kafka, wanted, matches !== undefined);
   const due = ranges.filter(({ from, end }) => from < end);
-  const { found, searched, isCutShort } = await search(kafka, { topic, due, fits, limit, isNewest });
+  const { found, searched, isTruncated } = await search(kafka, { topic, due, matches, limit, isNewest });
   const sorted = found.toSorted((a, b) => {
     const later = a.timestamp - b.timestamp || a.offset - b.offset;
     return isNewest ? -later : later;
   });
-  const isAll = !isCutShort && found.length <= limit && ranges.every((range) => range.isWhole);
-  return { records: sorted.slice(0, limit), searched, isAll };
+  const isComplete = !isTruncated && found.length <= limit && ranges.every((range) => range.isWhole);
+  return { records: sorted.slice(0, limit), searched, isComplete };
 }
 
 /** Returns a consumer that reads from the given offsets until it is closed. */
@@ -43,7 +43,7 @@ export function followRecords(kafka: Kafka, topic: string, starts: ReadonlyMap<n
 interface Search {
   readonly topic: string;
   readonly due: readonly Range[];
-  readonly fits: ((message: Message) => boolean) | undefined;
+  readonly matches: ((message: Message) => boolean) | undefined;
   readonly limit: number;
   readonly isNewest: boolean;
 }
@@ -51,26 +51,26 @@ interface Search {
 interface Found {
   readonly found: readonly RecordView[];
   readonly searched: number;
-  readonly isCutShort: boolean;
+  readonly isTruncated: boolean;
 }
 
-async function search(kafka: Kafka, { topic, due, fits, limit, isNewest }: Search): Promise<Found> {
-  if (due.length === 0) return { found: [], searched: 0, isCutShort: false };
+async function search(kafka: Kafka, { topic, due, matches, limit, isNewest }: Search): Promise<Found> {
+  if (due.length === 0) return { found: [], searched: 0, isTruncated: false };
   const found = new Map(due.map(({ partition }) => [partition, [] as RecordView[]]));
   const left = new Map(due.map(({ partition, count }) => [partition, count]));
   const ends = new Map(due.map(({ partition, end }) => [partition, end]));
   let searched = 0;
   let shownBytes = 0;
   let bytes = 0;
-  let isCutShort = false;
+  let isTruncated = false;
   await using consumer = readFrom(kafka, topic, new Map(due.map((one) => [one.partition, one.from])), {
     stopAtEnd: true,
   });
   // On timeout, return the records found so far. The remaining partitions may have no leader.
-  const patience = setTimeout(() => {
-    isCutShort = true;
+  const timer = setTimeout(() => {
+    isTruncated = true;
     void consumer.close();
-  }, patienceMs);
+  }, timeoutMs);
   for await (const { partition, messages } of consumer.batches({ maxMessages: 500 })) {
     const ofPartition = found.get(partition) ?? [];
     for (const message of messages) {
@@ -80,7 +80,7 @@ async function search(kafka: Kafka, { topic, due, fits, limit, isNewest }: Searc
       searched++;
       const size = (message.key?.length ?? 0) + (message.value?.length ?? 0);
       bytes += size;
-      if (fits?.(message) === false) continue;
+      if (matches?.(message) === false) continue;
       shownBytes += size;
       ofPartition.push(recordView(message));
       if (ofPartition.length <= limit) continue;
@@ -88,19 +88,19 @@ async function search(kafka: Kafka, { topic, due, fits, limit, isNewest }: Searc
       if (isNewest) ofPartition.shift();
       else left.set(partition, 0);
     }
-    isCutShort ||= shownBytes > pageBytes || bytes > mostBytesSearched;
-    if (isCutShort || [...left.values()].every((count) => count === 0)) break;
+    isTruncated ||= shownBytes > pageBytes || bytes > maxBytesSearched;
+    if (isTruncated || [...left.values()].every((count) => count === 0)) break;
     if (left.get(partition) === 0) consumer.seek(topic, partition, ends.get(partition) ?? 0);
   }
-  clearTimeout(patience);
-  return { found: [...found.values()].flat(), searched, isCutShort };
+  clearTimeout(timer);
+  return { found: [...found.values()].flat(), searched, isTruncated };
 }
 
-function startsAtEnd({ from = 'newest', offset, time }: RecordChoice): boolean {
+function startsAtEnd({ from = 'newest', offset, time }: RecordQuery): boolean {
   return from === 'newest' && offset === undefined && time === undefined;
 }
 
-export function filterOf({ key, text }: LiveChoice): ((message: Message) => boolean) | undefined {
+export function filterOf({ key, text }: LiveQuery): ((message: Message) => boolean) | undefined {
   if (key === undefined && text === undefined) return undefined;
   const wanted = text?.toLowerCase() ?? '';
   const contains = (bytes: Buffer | null): boolean => bytes?.toString().toLowerCase().includes(wanted) === true;
@@ -120,10 +120,10 @@ interface Range {
   readonly isWhole: boolean;
 }
 
-async function rangesOf(kafka: Kafka, wanted: RecordsWanted, isSearch: boolean): Promise<Range[]> {
+async function rangesOf(kafka: Kafka, wanted: RecordsRequest, isSearch: boolean): Promise<Range[]> {
   const { topic, partition: chosen, offset, time, limit } = wanted;
   const { admin, cluster } = kafka;
-  const { partitions } = await topicNow(cluster, topic);
+  const { partitions } = await fetchTopic(cluster, topic);
   const all = partitions.filter(({ partition }) => chosen === undefined || partition === chosen);
   const named = all.map(({ partition }) => ({ topic, partition }));
   const [starts, ends, atTime] = await Promise.all([
@@ -132,7 +132,7 @@ async function rangesOf(kafka: Kafka, wanted: RecordsWanted, isSearch: boolean):
     time === undefined ? undefined : readOffsets(admin, named, dateOf(time)),
   ]);
   const share = (most: number): number => Math.ceil(most / Math.max(1, all.length));
-  const count = isSearch ? share(mostSearched) : Math.min(limit, share(mostRecords));
+  const count = isSearch ? share(maxRecordsSearched) : Math.min(limit, share(maxRecords));
   return named.map((one) => {
     const [start, end] = [starts.get(partitionName(one)), ends.get(partitionName(one))];
     // Skip a partition without a leader, so that the others can still be shown.

@@ -2,7 +2,7 @@ import { Kafka } from '@tidelog/client';
 import { allowAll } from '@tidelog/security';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
-import { damageFirstSegment } from '../testing/damage.ts';
+import { corruptFirstSegment } from '../testing/corruption.ts';
 import { resetOffsets } from './reset-offsets.ts';
 import { Viewer } from './viewer.ts';
 
@@ -20,7 +20,7 @@ test('a reset to a time gives the end offset if no record is that recent, and fa
   };
   expect.soft(await Promise.all([1000.5, -1, -1000, 4000, 1e30].map(offsetFor))).toEqual([1, 0, 0, 3, 3]);
 
-  damageFirstSegment(servers, 'orders-0');
+  corruptFirstSegment(servers, 'orders-0');
   expect(await offsetFor(4000)).toBe(3);
   await expect(offsetFor(2000)).rejects.toMatchObject({
     retriable: true,

@@ -1,22 +1,29 @@
 /** Serves offset reset requests: validates them, checks the viewer's permissions, and plans or commits the reset. */
 import { KafkaError, type Kafka } from '@tidelog/client';
-import { commitOffsetReset, partitionsOfTopic, planOffsetReset, topicNow, type ResetTarget } from '@tidelog/operations';
-import type { MovedOffset, OffsetReset } from '@tidelog/operations/views';
+import {
+  commitOffsetReset,
+  partitionsOfTopic,
+  planOffsetReset,
+  fetchTopic,
+  type ResetTarget,
+} from '@tidelog/operations';
+import type { OffsetChange, OffsetReset } from '@tidelog/operations/views';
 import type { Viewer } from './viewer.ts';
 
 export async function resetOffsets(
   { admin, cluster }: Kafka,
   { groupId, reset }: { readonly groupId: string; readonly reset: OffsetReset },
   viewer: Viewer,
-): Promise<MovedOffset[]> {
+): Promise<OffsetChange[]> {
   const target = targetOf(reset);
   const names =
-    reset.topics ?? Object.keys(await admin.committedOffsets(groupId)).filter((name) => viewer.sees('TOPIC', name));
+    reset.topics ??
+    Object.keys(await admin.committedOffsets(groupId)).filter((name) => viewer.canDescribe('TOPIC', name));
   const denied = names.find((name) => !viewer.may('READ', { type: 'TOPIC', name }));
   if (denied !== undefined) {
     throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', `Resetting offsets requires READ permission on topic ${denied}`);
   }
-  const topics = await Promise.all([...new Set(names)].map((name) => topicNow(cluster, name)));
+  const topics = await Promise.all([...new Set(names)].map((name) => fetchTopic(cluster, name)));
   const partitions = topics.flatMap(partitionsOfTopic);
   const plan = (await planOffsetReset(admin, { groupIds: [groupId], target, partitions })).get(groupId) ?? [];
   if (!reset.dryRun) await commitOffsetReset(admin, groupId, plan);

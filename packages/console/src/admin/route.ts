@@ -9,12 +9,12 @@ import { Problem } from '../api/problem.ts';
 import type { EventHistory } from '../events/event-history.ts';
 import type { GroupEvents } from './group-events.ts';
 import type { Traffic } from './traffic.ts';
-import type { Need, Viewer } from './viewer.ts';
+import type { Permission, Viewer } from './viewer.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** The required permission. List routes use `nothing` because they filter out unauthorized items instead. */
-    readonly needs?: Need | 'nothing';
+    readonly needs?: Permission | 'nothing';
   }
 }
 
@@ -30,30 +30,30 @@ export interface AdminContext extends GroupReader {
   readonly viewerOf: (request: { readonly ip: string }) => Viewer;
 }
 
-export interface RouteWords {
+export interface RouteSpec {
   readonly summary: string;
   /** The required operation and resource type, such as `DESCRIBE TOPIC`. */
-  readonly needs: `${Need['operation']} ${Need['on']}` | 'nothing';
+  readonly needs: `${Permission['operation']} ${Permission['on']}` | 'nothing';
   readonly body?: TSchema;
   readonly query?: TSchema;
   /** The schema of a successful response. */
-  readonly gives: TSchema;
+  readonly response: TSchema;
   readonly status?: number;
   /** The content type of the response, if it is not JSON. */
   readonly contentType?: string;
 }
 
-export function describe(words: RouteWords): RouteShorthandOptions {
-  const { summary, needs, body, query: querystring, gives, status = 200, contentType } = words;
-  const [operation, on] = needs.split(' ') as [Need['operation'], Need['on']];
-  const answer = contentType === undefined ? gives : { content: { [contentType]: { schema: gives } } };
+export function describe(spec: RouteSpec): RouteShorthandOptions {
+  const { summary, needs, body, query: querystring, response, status = 200, contentType } = spec;
+  const [operation, on] = needs.split(' ') as [Permission['operation'], Permission['on']];
+  const content = contentType === undefined ? response : { content: { [contentType]: { schema: response } } };
   const schema = {
     summary,
     ...(body && { body }),
     ...(querystring && { querystring }),
-    response: { [status]: answer, default: Problem },
+    response: { [status]: content, default: Problem },
   };
   return { config: { needs: needs === 'nothing' ? needs : { operation, on } }, schema };
 }
 
-export const nothingBack: TObject = Type.Object({});
+export const emptyResponse: TObject = Type.Object({});

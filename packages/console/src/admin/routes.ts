@@ -1,6 +1,6 @@
 /** Registers all routes under `/api`, and the hook that authorizes each request. */
 import { KafkaError, type Kafka } from '@tidelog/client';
-import { Drains, readDirectories, UnreadTimes, type Finding } from '@tidelog/operations';
+import { Drains, readDirectories, RecordTimestampCache, type Finding } from '@tidelog/operations';
 import {
   ClusterView,
   ConfigChanges,
@@ -13,7 +13,7 @@ import {
 } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
-import { EventChoice, EventPage } from '../api/events.ts';
+import { EventQuery, EventPage } from '../api/events.ts';
 import type { EventHistory } from '../events/event-history.ts';
 import { readCluster } from './cluster-view.ts';
 import { readConfigs } from './configs.ts';
@@ -40,7 +40,7 @@ export interface RoutesOptions {
 
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   const { kafka, identity, history, findings, drained } = options;
-  const times = new UnreadTimes(kafka.cluster);
+  const times = new RecordTimestampCache(kafka.cluster);
   const traffic = new Traffic({ kafka, times }, options.trafficIntervalMs);
   const groupEvents = new GroupEvents(kafka);
   const viewerOf: AdminContext['viewerOf'] = ({ ip }) => new Viewer(identity, ip);
@@ -51,7 +51,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     await groupEvents.close();
   });
   // Responses already have their schemas' types, so plain JSON serialization is sufficient.
-  app.setSerializerCompiler(() => (answer) => JSON.stringify(answer));
+  app.setSerializerCompiler(() => (response) => JSON.stringify(response));
   app.addHook('onRoute', ({ method, url, config }) => {
     if (config?.needs === undefined)
       throw new Error(`${String(method)} ${url} does not declare its required permission`);
@@ -78,29 +78,33 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
     describe({
       summary: 'Describe the cluster with its brokers and partition health',
       needs: 'DESCRIBE CLUSTER',
-      gives: ClusterView,
+      response: ClusterView,
     }),
     (request) => readCluster(kafka, context, viewerOf(request)),
   );
-  app.get<{ Querystring: EventChoice }>(
+  app.get<{ Querystring: EventQuery }>(
     '/events',
-    describe({ summary: 'List recent cluster events', needs: 'nothing', query: EventChoice, gives: EventPage }),
+    describe({ summary: 'List recent cluster events', needs: 'nothing', query: EventQuery, response: EventPage }),
     (request) => readEvents(context, request.query, viewerOf(request)),
   );
   app.get(
     '/traffic',
-    describe({ summary: 'Get recent produce and consume throughput', needs: 'nothing', gives: TrafficView }),
+    describe({ summary: 'Get recent produce and consume throughput', needs: 'nothing', response: TrafficView }),
     (request) => traffic.read(viewerOf(request)),
   );
   app.get(
     '/quorum',
-    describe({ summary: 'Describe the metadata quorum', needs: 'DESCRIBE CLUSTER', gives: QuorumView }),
+    describe({ summary: 'Describe the metadata quorum', needs: 'DESCRIBE CLUSTER', response: QuorumView }),
     () => readQuorum(admin),
   );
   const directories = Type.Array(LogDirectory);
   app.get(
     '/log-dirs',
-    describe({ summary: 'Describe the log directories of all brokers', needs: 'DESCRIBE CLUSTER', gives: directories }),
+    describe({
+      summary: 'Describe the log directories of all brokers',
+      needs: 'DESCRIBE CLUSTER',
+      response: directories,
+    }),
     () => readDirectories(admin),
   );
   app.get(
@@ -108,14 +112,18 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
     describe({
       summary: 'Get the progress of broker drains',
       needs: 'DESCRIBE CLUSTER',
-      gives: Type.Array(DrainView),
+      response: Type.Array(DrainView),
     }),
     () => context.drains.read(context.drained()),
   );
   const configs = Type.Array(ConfigView);
   app.get<{ Params: { broker: string } }>(
     '/brokers/:broker/configs',
-    describe({ summary: 'Describe the configuration of a broker', needs: 'DESCRIBE_CONFIGS CLUSTER', gives: configs }),
+    describe({
+      summary: 'Describe the configuration of a broker',
+      needs: 'DESCRIBE_CONFIGS CLUSTER',
+      response: configs,
+    }),
     ({ params }) => readConfigs(admin, { broker: brokerId(params.broker) }),
   );
   app.patch<{ Params: { broker: string }; Body: ConfigChanges }>(
@@ -124,7 +132,7 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
       summary: 'Alter the dynamic configuration of a broker',
       needs: 'ALTER_CONFIGS CLUSTER',
       body: ConfigChanges,
-      gives: configs,
+      response: configs,
     }),
     async ({ params, body }) => {
       const broker = brokerId(params.broker);

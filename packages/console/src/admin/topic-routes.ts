@@ -1,5 +1,5 @@
 /** Admin API routes for topics and their configuration. */
-import { readTopic, readTopics, topicNow } from '@tidelog/operations';
+import { readTopic, readTopics, fetchTopic } from '@tidelog/operations';
 import {
   ConfigChanges,
   ConfigView,
@@ -11,7 +11,7 @@ import {
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { readConfigs } from './configs.ts';
-import { describe, nothingBack, type AdminContext } from './route.ts';
+import { describe, emptyResponse, type AdminContext } from './route.ts';
 
 interface OfTopic {
   Params: { topic: string };
@@ -21,12 +21,12 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   const { cluster, admin } = kafka;
   app.get(
     '/topics',
-    describe({ summary: 'List topics', needs: 'nothing', gives: Type.Array(TopicSummary) }),
+    describe({ summary: 'List topics', needs: 'nothing', response: Type.Array(TopicSummary) }),
     (request) => readTopics(kafka, viewerOf(request)),
   );
   app.post<{ Body: NewTopic }>(
     '/topics',
-    describe({ summary: 'Create a topic', needs: 'CREATE TOPIC', body: NewTopic, gives: TopicView, status: 201 }),
+    describe({ summary: 'Create a topic', needs: 'CREATE TOPIC', body: NewTopic, response: TopicView, status: 201 }),
     async ({ body }, reply) => {
       const { name, configs: config, ...counts } = body;
       await admin.createTopics({ [name]: { ...counts, config } });
@@ -35,12 +35,12 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   );
   app.get<OfTopic>(
     '/topics/:topic',
-    describe({ summary: 'Describe a topic and its partitions', needs: 'DESCRIBE TOPIC', gives: TopicView }),
+    describe({ summary: 'Describe a topic and its partitions', needs: 'DESCRIBE TOPIC', response: TopicView }),
     ({ params }) => readTopic(kafka, params.topic),
   );
   app.delete<OfTopic>(
     '/topics/:topic',
-    describe({ summary: 'Delete a topic and all its records', needs: 'DELETE TOPIC', gives: nothingBack }),
+    describe({ summary: 'Delete a topic and all its records', needs: 'DELETE TOPIC', response: emptyResponse }),
     async ({ params }) => {
       await admin.deleteTopics([params.topic]);
       return {};
@@ -48,7 +48,7 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   );
   app.post<OfTopic & { Body: PartitionCount }>(
     '/topics/:topic/partitions',
-    describe({ summary: 'Add partitions to a topic', needs: 'ALTER TOPIC', body: PartitionCount, gives: TopicView }),
+    describe({ summary: 'Add partitions to a topic', needs: 'ALTER TOPIC', body: PartitionCount, response: TopicView }),
     async ({ params, body }) => {
       await admin.createPartitions({ [params.topic]: body.count });
       return await readTopic(kafka, params.topic);
@@ -57,7 +57,7 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   const configs = Type.Array(ConfigView);
   app.get<OfTopic>(
     '/topics/:topic/configs',
-    describe({ summary: 'Describe the configuration of a topic', needs: 'DESCRIBE_CONFIGS TOPIC', gives: configs }),
+    describe({ summary: 'Describe the configuration of a topic', needs: 'DESCRIBE_CONFIGS TOPIC', response: configs }),
     ({ params }) => readConfigs(admin, params),
   );
   app.patch<OfTopic & { Body: ConfigChanges }>(
@@ -66,10 +66,10 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
       summary: 'Alter the configuration of a topic',
       needs: 'ALTER_CONFIGS TOPIC',
       body: ConfigChanges,
-      gives: configs,
+      response: configs,
     }),
     async ({ params, body }) => {
-      await topicNow(cluster, params.topic);
+      await fetchTopic(cluster, params.topic);
       await admin.alterConfig(params, body);
       return await readConfigs(admin, params);
     },

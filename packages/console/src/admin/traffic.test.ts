@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { ownSight, UnreadTimes } from '@tidelog/operations';
+import { allVisible, RecordTimestampCache } from '@tidelog/operations';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Traffic } from './traffic.ts';
@@ -8,14 +8,14 @@ test('produce throughput is reported by topic, only for topics that the viewer m
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ busy: {}, hidden: {}, idle: {} });
-  const traffic = new Traffic({ kafka, times: new UnreadTimes(kafka.cluster) }, 20);
+  const traffic = new Traffic({ kafka, times: new RecordTimestampCache(kafka.cluster) }, 20);
   const producer = kafka.producer();
   const seen = async (): Promise<readonly string[]> => {
     await Promise.all(['busy', 'hidden'].map((topic) => producer.send(topic, { value: 'x' })));
-    return traffic.read(ownSight).topics.map(({ name }) => name);
+    return traffic.read(allVisible).topics.map(({ name }) => name);
   };
   await expect.poll(seen, { timeout: 60_000 }).toEqual(expect.arrayContaining(['busy', 'hidden']));
-  const { topics, records, times } = traffic.read({ sees: (_, name) => name !== 'hidden' });
+  const { topics, records, times } = traffic.read({ canDescribe: (_, name) => name !== 'hidden' });
   expect(topics.map(({ name }) => name)).toEqual(['busy']);
   expect(records).toEqual(topics[0]?.recent.length === times.length ? topics[0].recent : expect.any(Array));
   traffic.close();
@@ -25,18 +25,18 @@ test('consume throughput and lag history are derived from committed offsets', as
   await using cluster = await createCluster();
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ read: {} });
-  const traffic = new Traffic({ kafka, times: new UnreadTimes(kafka.cluster) }, 20);
+  const traffic = new Traffic({ kafka, times: new RecordTimestampCache(kafka.cluster) }, 20);
   const producer = kafka.producer();
   const value = 'x'.repeat(1000);
   await Promise.all(Array.from({ length: 20 }, () => producer.send('read', { value })));
   await kafka.admin.alterConsumerGroupOffsets('slow', { read: 'earliest' });
-  const lags = (): readonly number[] => traffic.groupHistory('slow', ownSight).lag;
+  const lags = (): readonly number[] => traffic.groupHistory('slow', allVisible).lag;
   await expect.poll(lags, { timeout: 60_000 }).toContain(20);
   await kafka.admin.alterConsumerGroupOffsets('slow', { read: 'latest' });
   await expect.poll(lags, { timeout: 60_000 }).toContain(0);
   const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
   const bytesPerRecord = (): number => {
-    const { recordsRead, bytesRead } = traffic.read(ownSight);
+    const { recordsRead, bytesRead } = traffic.read(allVisible);
     return sum(bytesRead) / sum(recordsRead);
   };
   await expect.poll(bytesPerRecord, { timeout: 60_000 }).toBeGreaterThan(1000);

@@ -5,30 +5,30 @@
 import { partitionName, type Cluster } from '@tidelog/client';
 import type { Timer, TopicPartition } from '@tidelog/core';
 import {
-  ownSight,
+  allVisible,
   partitionsOfTopic,
   readGroups,
   readLogDirs,
   readOffsets,
   type GroupReader,
-  type Sight,
+  type Visibility,
 } from '@tidelog/operations';
 import type { GroupHistory, TrafficView } from '@tidelog/operations/views';
-import { GroupLooks } from './core/group-looks.ts';
+import { GroupSamples } from './core/group-samples.ts';
 
-const usualIntervalMs = 5000;
-const shownLooks = 180;
+const defaultIntervalMs = 5000;
+const maxSamples = 180;
 /**
  * The pause after a sample is at least this multiple of its duration, which limits the load on clusters with many
  * partitions.
  */
-const restFactor = 20;
+const pauseFactor = 20;
 /** Caps the pause, because a sample may also be slow only because a broker was briefly unavailable. */
-const mostRestMs = 15_000;
+const maxPauseMs = 15_000;
 /** The number of samples returned for each topic. */
-const shownOfTopic = 60;
+const samplesPerTopic = 60;
 
-interface Look {
+interface Sample {
   readonly time: number;
   /** The end offset of each partition, by partition name. */
   readonly ends: ReadonlyMap<string, number>;
@@ -45,7 +45,7 @@ interface Rate {
 
 const noRate: Readonly<Rate> = { records: 0, bytes: 0, recordsRead: 0, bytesRead: 0 };
 /** The consume rate is averaged over this many samples, because consumers commit only every five seconds by default. */
-const looksPerRead = 3;
+const smoothingSamples = 3;
 
 interface Rates {
   readonly time: number;
@@ -56,33 +56,33 @@ interface Rates {
 export class Traffic {
   readonly #reader: GroupReader;
   readonly #cluster: Cluster;
-  readonly #groups = new GroupLooks(shownLooks);
+  readonly #groups = new GroupSamples(maxSamples);
   readonly #intervalMs: number;
-  #before: Look | undefined;
+  #before: Sample | undefined;
   #rates: Rates[] = [];
-  #askedAt = 0;
-  #isLooking = false;
+  #lastRequestAt = 0;
+  #isSampling = false;
   #isClosed = false;
   #timer: Timer | undefined;
 
-  constructor(reader: GroupReader, intervalMs = usualIntervalMs) {
+  constructor(reader: GroupReader, intervalMs = defaultIntervalMs) {
     this.#reader = reader;
     this.#cluster = reader.kafka.cluster;
     this.#intervalMs = intervalMs;
   }
 
-  groupHistory(groupId: string, viewer: Sight): GroupHistory {
-    this.#lookOn();
-    return this.#groups.of(groupId, viewer);
+  groupHistory(groupId: string, viewer: Visibility): GroupHistory {
+    this.#keepSampling();
+    return this.#groups.historyOf(groupId, viewer);
   }
 
-  read(viewer: Sight): TrafficView {
-    this.#lookOn();
+  read(viewer: Visibility): TrafficView {
+    this.#keepSampling();
     const seen = new Map<string, number[]>();
     const sums = this.#rates.map(({ topics }, at) => {
       const sum = { ...noRate };
       for (const [name, rate] of topics) {
-        if (!viewer.sees('TOPIC', name)) continue;
+        if (!viewer.canDescribe('TOPIC', name)) continue;
         sum.records += rate.records;
         sum.bytes += rate.bytes;
         sum.recordsRead += rate.recordsRead;
@@ -101,7 +101,7 @@ export class Traffic {
       bytes: sums.map(({ bytes }) => bytes),
       recordsRead: smooth(sums.map(({ recordsRead }) => recordsRead)),
       bytesRead: smooth(sums.map(({ bytesRead }) => bytesRead)),
-      topics: Array.from(seen, ([name, recent]) => ({ name, recent: recent.slice(-shownOfTopic) })),
+      topics: Array.from(seen, ([name, recent]) => ({ name, recent: recent.slice(-samplesPerTopic) })),
     };
   }
 
@@ -111,35 +111,35 @@ export class Traffic {
   }
 
   /** Starts sampling, or extends it if it is already running. */
-  #lookOn(): void {
-    this.#askedAt = Date.now();
-    if (this.#isLooking) return;
-    this.#isLooking = true;
-    void this.#goOn();
+  #keepSampling(): void {
+    this.#lastRequestAt = Date.now();
+    if (this.#isSampling) return;
+    this.#isSampling = true;
+    void this.#sampleAndReschedule();
   }
 
   /** Takes a sample and schedules the next one. A failed sample leaves a gap in the history. */
-  async #goOn(): Promise<void> {
+  async #sampleAndReschedule(): Promise<void> {
     const startedAt = performance.now();
-    await this.#look().catch(() => undefined);
+    await this.#sample().catch(() => undefined);
     const tookMs = performance.now() - startedAt;
-    const restMs = Math.max(this.#intervalMs, Math.min(mostRestMs, restFactor * tookMs));
+    const pauseMs = Math.max(this.#intervalMs, Math.min(maxPauseMs, pauseFactor * tookMs));
     this.#timer = undefined;
     if (this.#isClosed) return;
     // Keep sampling until no request has arrived for the length of the whole history.
-    if (Date.now() - this.#askedAt < shownLooks * this.#intervalMs) {
-      this.#timer = this.#cluster.world.timers.after(restMs, () => void this.#goOn());
+    if (Date.now() - this.#lastRequestAt < maxSamples * this.#intervalMs) {
+      this.#timer = this.#cluster.world.timers.after(pauseMs, () => void this.#sampleAndReschedule());
       return;
     }
-    this.#isLooking = false;
+    this.#isSampling = false;
     this.#before = undefined;
     this.#rates = [];
-    this.#groups.forget();
+    this.#groups.clear();
   }
 
-  async #look(): Promise<void> {
+  async #sample(): Promise<void> {
     // Produce throughput can still be measured if the groups cannot be read.
-    const groups = await readGroups(this.#reader, ownSight).catch(() => []);
+    const groups = await readGroups(this.#reader, allVisible).catch(() => []);
     const { admin } = this.#reader.kafka;
     await this.#cluster.metadata.refreshAll();
     const partitions = [...this.#cluster.metadata.image.topics.values()].flatMap(partitionsOfTopic);
@@ -178,11 +178,11 @@ export class Traffic {
       rate.bytesRead = rate.recordsRead * (recordSizes.get(topic) ?? 0);
     }
     this.#rates.push({ time: now.time, topics });
-    if (this.#rates.length > shownLooks) this.#rates.shift();
+    if (this.#rates.length > maxSamples) this.#rates.shift();
   }
 
   /** Returns the mean record size in bytes, by topic. */
-  async #recordSizes(partitions: readonly TopicPartition[], { ends, sizes }: Look): Promise<Map<string, number>> {
+  async #recordSizes(partitions: readonly TopicPartition[], { ends, sizes }: Sample): Promise<Map<string, number>> {
     const starts = await readOffsets(this.#reader.kafka.admin, partitions, 'earliest');
     const sumOf = (all: readonly TopicPartition[], valueOf: (name: string) => number): number =>
       all.reduce((sum, one) => sum + valueOf(partitionName(one)), 0);
@@ -200,7 +200,7 @@ export class Traffic {
 
 function smooth(values: readonly number[]): readonly number[] {
   return values.map((_, at) => {
-    const last = values.slice(Math.max(0, at + 1 - looksPerRead), at + 1);
+    const last = values.slice(Math.max(0, at + 1 - smoothingSamples), at + 1);
     return last.reduce((sum, value) => sum + value, 0) / last.length;
   });
 }

@@ -9,7 +9,7 @@ import {
   type Operation,
   type Resource,
 } from '@tidelog/security';
-import type { Sight } from '../../../operations/src/cluster/visibility.ts';
+import type { Visibility } from '../../../operations/src/cluster/visibility.ts';
 import type { ClusterEvent } from '../api/events.ts';
 import type { Problem } from '../api/problem.ts';
 
@@ -22,12 +22,12 @@ export interface AdminIdentity {
 /**
  * The permission that a route requires: an operation on the cluster, or on the topic or group that the request names.
  */
-export interface Need {
+export interface Permission {
   readonly operation: Operation;
   readonly on: 'TOPIC' | 'GROUP' | 'CLUSTER';
 }
 
-export class Viewer implements Sight {
+export class Viewer implements Visibility {
   readonly #authorizer: Authorizer;
   readonly #context: AuthorizationContext;
 
@@ -36,7 +36,7 @@ export class Viewer implements Sight {
     this.#context = { principal, remoteAddress, listenerName: 'admin.listeners' };
   }
 
-  sees(type: 'TOPIC' | 'GROUP', name: string): boolean {
+  canDescribe(type: 'TOPIC' | 'GROUP', name: string): boolean {
     return this.may('DESCRIBE', { type, name });
   }
 
@@ -44,7 +44,7 @@ export class Viewer implements Sight {
    * Returns the event without unauthorized details, or undefined if it is hidden. An event with no topic or group
    * concerns the cluster.
    */
-  shown(event: ClusterEvent): ClusterEvent | undefined {
+  redact(event: ClusterEvent): ClusterEvent | undefined {
     const { topic, group, kind } = event;
     const other: Resource = group === undefined ? clusterResource : { type: 'GROUP', name: group };
     const resource: Resource = topic === undefined ? other : { type: 'TOPIC', name: topic };
@@ -57,15 +57,15 @@ export class Viewer implements Sight {
   }
 
   /** Returns a 403 problem if the principal lacks the permission, and undefined otherwise. */
-  reject({ operation, on }: Need, name = ''): Problem | undefined {
+  reject({ operation, on }: Permission, name = ''): Problem | undefined {
     const resource: Resource = on === 'CLUSTER' ? clusterResource : { type: on, name };
     const countsOnCluster = operation === 'CREATE' || (operation === 'DELETE' && on === 'TOPIC');
     if (countsOnCluster && this.may(operation, clusterResource)) return undefined;
     if (this.#authorizer.authorize(this.#context, operation, resource)) return undefined;
     const option = on === 'CLUSTER' ? '--cluster' : `--${on.toLowerCase()} ${name}`;
     const { principal } = this.#context;
-    const todo = `tidelog acls create --allow-principal ${principal} --operation ${operation} ${option}`;
-    const detail = `The console's principal ${principal} is not authorized for this operation. To allow it, run: ${todo}`;
+    const command = `tidelog acls create --allow-principal ${principal} --operation ${operation} ${option}`;
+    const detail = `The console's principal ${principal} is not authorized. To allow this, run: ${command}`;
     return { title: `${on}_AUTHORIZATION_FAILED`, status: 403, detail };
   }
 }

@@ -20,14 +20,14 @@ export const ClusterEvent = Type.Object({
 });
 export type ClusterEvent = Shape<typeof ClusterEvent>;
 
-export const EventChoice = Type.Object({
+export const EventQuery = Type.Object({
   from: Type.Optional(time('Return only events at or after this time')),
   to: Type.Optional(time('Return only events at or before this time')),
   kind: Type.Optional(oneOf(eventKinds)),
   text: Type.Optional(Type.String({ description: 'Return only events that contain this text, ignoring case' })),
   limit: Type.Integer({ minimum: 1, maximum: 1000, default: 100 }),
 });
-export type EventChoice = Shape<typeof EventChoice>;
+export type EventQuery = Shape<typeof EventQuery>;
 
 export const EventPage = Type.Object({
   events: Type.Array(ClusterEvent, { description: 'The events, newest first' }),

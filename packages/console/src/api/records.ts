@@ -30,24 +30,24 @@ const filter = {
   ),
 };
 
-export const LiveChoice = Type.Object(filter);
-export type LiveChoice = Shape<typeof LiveChoice>;
+export const LiveQuery = Type.Object(filter);
+export type LiveQuery = Shape<typeof LiveQuery>;
 
-export const RecordChoice = Type.Object({
+export const RecordQuery = Type.Object({
   ...filter,
   from: Type.Optional(oneOf(['newest', 'oldest'], 'Where to start if neither offset nor time is given')),
   offset: Type.Optional(count('The offset to start from')),
   time: Type.Optional(time('The timestamp to start from')),
   limit: Type.Integer({ minimum: 1, maximum: 500, default: 50 }),
 });
-export type RecordChoice = Shape<typeof RecordChoice>;
+export type RecordQuery = Shape<typeof RecordQuery>;
 
 export const RecordPage = Type.Object({
   records: Type.Array(RecordView, {
     description: 'Newest first by default. Oldest first when starting from an offset, a time or the oldest record',
   }),
   searched: count('The number of records scanned'),
-  isAll: Type.Boolean({ description: 'True if the page contains all matching records' }),
+  isComplete: Type.Boolean({ description: 'True if the page contains all matching records' }),
 });
 export type RecordPage = Shape<typeof RecordPage>;
 

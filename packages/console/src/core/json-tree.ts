@@ -14,7 +14,7 @@ interface Source {
 }
 
 /** The source text of a number, which parsing to a JavaScript number could round. */
-class Written {
+class RawNumber {
   readonly text: string;
 
   constructor(text: string) {
@@ -33,11 +33,11 @@ export function jsonTree(payload: Payload): JsonTree | undefined {
 }
 
 function keepNumber(_key: string, value: unknown, context?: Source): unknown {
-  return typeof value === 'number' ? new Written(context?.source ?? String(value)) : value;
+  return typeof value === 'number' ? new RawNumber(context?.source ?? String(value)) : value;
 }
 
 function treeOf(value: unknown): JsonTree {
-  if (value instanceof Written) return { kind: 'other', text: value.text };
+  if (value instanceof RawNumber) return { kind: 'other', text: value.text };
   if (typeof value === 'string') return { kind: 'text', text: value };
   if (typeof value !== 'object' || value === null) return { kind: 'other', text: String(value) };
   const entries = Object.entries(value).map(([name, one]) => [name, treeOf(one)] as const);

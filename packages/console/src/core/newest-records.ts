@@ -1,8 +1,8 @@
 /** Limits the records that the live view keeps, by count and by memory. */
 import type { Payload, RecordView } from '../api/records.ts';
 
-const mostRecords = 500;
-const mostCharacters = 16_000_000;
+const maxRecords = 500;
+const maxCharacters = 16_000_000;
 
 /** Merges new records with the displayed ones and applies the limits. Both lists and the result are newest first. */
 export function newestOf(fresh: readonly RecordView[], old: readonly RecordView[]): readonly RecordView[] {
@@ -10,7 +10,7 @@ export function newestOf(fresh: readonly RecordView[], old: readonly RecordView[
   let characters = 0;
   for (const record of [...fresh, ...old]) {
     characters += lengthOf(record);
-    if (kept.length >= mostRecords || (characters > mostCharacters && kept.length > 0)) break;
+    if (kept.length >= maxRecords || (characters > maxCharacters && kept.length > 0)) break;
     kept.push(record);
   }
   return kept;

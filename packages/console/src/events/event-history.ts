@@ -7,7 +7,7 @@ import type { MetadataChange } from '@tidelog/metadata';
 import type { ClusterEvent } from '../api/events.ts';
 import { metadataEvents } from './core/metadata-events.ts';
 
-const mostEvents = 5000;
+const maxEvents = 5000;
 
 export class EventHistory {
   /** The events, oldest first. */
@@ -52,15 +52,15 @@ export class EventHistory {
     const reason = isFirst
       ? 'It won the first election.'
       : `The previous controller resigned or became unreachable. The new epoch is ${epoch}.`;
-    const words = { title: `Node ${leaderId} is the active controller`, reason, nodeId: leaderId, details: [] };
-    this.add({ id: `quorum-${epoch}`, time, kind: 'controller', tone: 'quiet', ...words });
+    const fields = { title: `Node ${leaderId} is the active controller`, reason, nodeId: leaderId, details: [] };
+    this.add({ id: `quorum-${epoch}`, time, kind: 'controller', tone: 'quiet', ...fields });
   }
 
   add(event: ClusterEvent): void {
     this.#events.push(event);
-    if (this.#events.length <= mostEvents) return;
+    if (this.#events.length <= maxEvents) return;
     // Drop events in bulk, because each removal shifts the whole array.
-    this.#events.splice(0, mostEvents / 10);
+    this.#events.splice(0, maxEvents / 10);
     this.#since = this.#events[0]?.time ?? this.#since;
   }
 }

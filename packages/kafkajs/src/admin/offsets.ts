@@ -63,22 +63,22 @@ export function offsetAdmin(open: OpenClient): OffsetAdmin {
       const kafka = await open();
       const found = await groupOffsets(kafka, groupId, topics);
       if (!resolveOffsets) return found;
-      for (const { topic, partitions } of found) await moveOffsets(kafka, { groupId, topic, partitions });
+      for (const { topic, partitions } of found) await commitOffsets(kafka, { groupId, topic, partitions });
       return await groupOffsets(kafka, groupId, topics);
     },
     async setOffsets({ groupId, topic, partitions }) {
       requireName('groupId', groupId);
       requireName('topic', topic);
       requireThat(partitions?.length > 0, 'Invalid partitions');
-      await moveOffsets(await open(), { groupId, topic, partitions });
+      await commitOffsets(await open(), { groupId, topic, partitions });
     },
     async resetOffsets({ groupId, topic, earliest: isEarliest = false }) {
       requireName('groupId', groupId);
       requireName('topic', topic);
       const kafka = await open();
-      const places = await offsetsAt(kafka, topic, isEarliest ? 'earliest' : 'latest');
-      const partitions = Array.from(places, ([partition, offset]) => ({ partition, offset: String(offset) }));
-      await moveOffsets(kafka, { groupId, topic, partitions });
+      const offsets = await offsetsAt(kafka, topic, isEarliest ? 'earliest' : 'latest');
+      const partitions = Array.from(offsets, ([partition, offset]) => ({ partition, offset: String(offset) }));
+      await commitOffsets(kafka, { groupId, topic, partitions });
     },
     async deleteTopicRecords({ topic, partitions }) {
       requireName('topic', topic);
@@ -109,17 +109,17 @@ async function groupOffsets({ admin, cluster }: Kafka, groupId: string, names: s
   }));
 }
 
-interface Move {
+interface OffsetCommit {
   readonly groupId: string;
   readonly topic: string;
   readonly partitions: readonly SeekEntry[];
 }
 
-async function moveOffsets(kafka: Kafka, { groupId, topic, partitions }: Move): Promise<void> {
+async function commitOffsets(kafka: Kafka, { groupId, topic, partitions }: OffsetCommit): Promise<void> {
   const named = new Map<number, Map<number, number>>();
-  for (const place of [earliest, latest]) {
-    if (!partitions.some(({ offset }) => Number(offset) === place)) continue;
-    named.set(place, await offsetsAt(kafka, topic, place === earliest ? 'earliest' : 'latest'));
+  for (const special of [earliest, latest]) {
+    if (!partitions.some(({ offset }) => Number(offset) === special)) continue;
+    named.set(special, await offsetsAt(kafka, topic, special === earliest ? 'earliest' : 'latest'));
   }
   const offsets = partitions.map(({ partition, offset }) => {
     return [partition, named.get(Number(offset))?.get(partition) ?? Number(offset)];

@@ -108,14 +108,19 @@ async function createTopics({ admin, cluster }: Kafka, request: CreateTopicsRequ
     throw new KafkaJSAggregateError('Cannot create some topics', errors);
   }
   const names = topics.map(({ topic }) => topic);
-  if (waitForLeaders && validateOnly !== true) await explaining(() => untilLed(cluster, names, timeoutMs));
+  if (waitForLeaders && validateOnly !== true)
+    await explaining(() => waitUntilLeadersElected(cluster, names, timeoutMs));
   return true;
 }
 
 /**
  * Waits until all partitions of newly created topics have leaders. It retries if a broker does not know a topic yet.
  */
-async function untilLed(cluster: Kafka['cluster'], names: string[], timeoutMs: number | undefined): Promise<void> {
+async function waitUntilLeadersElected(
+  cluster: Kafka['cluster'],
+  names: string[],
+  timeoutMs: number | undefined,
+): Promise<void> {
   const patience = cluster.retryDeadline({ timeoutMs });
   const isLed = (name: string): boolean => {
     return cluster.metadata.topic(name)?.partitions.every(({ leaderId }) => leaderId >= 0) === true;

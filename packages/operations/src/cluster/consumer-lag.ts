@@ -10,7 +10,7 @@ import {
 } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
 import { readOffsets } from './offsets.ts';
-import { ownSight, type Sight } from './visibility.ts';
+import { allVisible, type Visibility } from './visibility.ts';
 
 /** A group's position in one partition. */
 export interface PartitionLag extends TopicPartition {
@@ -36,9 +36,11 @@ export interface GroupPositions {
 export async function readConsumerLag(
   admin: Admin,
   groups: readonly GroupPositions[],
-  visibility: Sight = ownSight,
+  visibility: Visibility = allVisible,
 ): Promise<PartitionLag[][]> {
-  const positions = groups.map((group) => positionsOf(group).filter(({ topic }) => visibility.sees('TOPIC', topic)));
+  const positions = groups.map((group) =>
+    positionsOf(group).filter(({ topic }) => visibility.canDescribe('TOPIC', topic)),
+  );
   const ends = await readOffsets(admin, positions.flat(), 'latest');
   return positions.map((partitions) =>
     partitions.map((position) => {

@@ -2,21 +2,24 @@
 import { settle, type Kafka } from '@tidelog/client';
 import type { GroupOffset, GroupSummary, GroupView } from '../views/groups.ts';
 import { readConsumerLag, type PartitionLag } from './consumer-lag.ts';
-import type { RecordPosition, UnreadTimes } from './unread-times.ts';
-import type { Sight } from './visibility.ts';
+import type { RecordPosition, RecordTimestampCache } from './record-timestamp-cache.ts';
+import type { Visibility } from './visibility.ts';
 
 export interface GroupReader {
   readonly kafka: Kafka;
-  readonly times: UnreadTimes;
+  readonly times: RecordTimestampCache;
 }
 
 /** Returns all visible groups, sorted by time lag with the highest first. */
-export async function readGroups({ kafka: { admin }, times }: GroupReader, visibility: Sight): Promise<GroupSummary[]> {
-  const groups = (await admin.listGroups()).filter(({ groupId }) => visibility.sees('GROUP', groupId));
+export async function readGroups(
+  { kafka: { admin }, times }: GroupReader,
+  visibility: Visibility,
+): Promise<GroupSummary[]> {
+  const groups = (await admin.listGroups()).filter(({ groupId }) => visibility.canDescribe('GROUP', groupId));
   const { results } = await settle(admin.listConsumerGroupOffsets(groups.map(({ groupId }) => groupId)));
   const positions = groups.map(({ groupId }) => ({ members: [], offsets: results[groupId] }));
   const lags = await readConsumerLag(admin, positions, visibility);
-  await times.look(lags.flat().flatMap(firstUnread));
+  await times.load(lags.flat().flatMap(firstUnread));
   return groups
     .map(({ groupId, type, state }, index) => {
       const offsets = (lags[index] ?? []).map((one) => offsetView(one, times));
@@ -26,12 +29,12 @@ export async function readGroups({ kafka: { admin }, times }: GroupReader, visib
 }
 
 /** @throws {KafkaError} `GROUP_ID_NOT_FOUND` if the group does not exist. */
-export async function readGroup(reader: GroupReader, groupId: string, visibility: Sight): Promise<GroupView> {
+export async function readGroup(reader: GroupReader, groupId: string, visibility: Visibility): Promise<GroupView> {
   const { admin } = reader.kafka;
   const { type, state, assignor, members } = await admin.describeGroup(groupId);
   const committed = await admin.listConsumerGroupOffsets([groupId]);
   const [lags = []] = await readConsumerLag(admin, [{ members, offsets: committed[groupId] }], visibility);
-  await reader.times.look(lags.flatMap(firstUnread));
+  await reader.times.load(lags.flatMap(firstUnread));
   const offsets = lags.map((one) => offsetView(one, reader.times));
   return {
     groupId,
@@ -40,7 +43,7 @@ export async function readGroup(reader: GroupReader, groupId: string, visibility
     assignor,
     ...totalsOf(offsets),
     members: members.map(({ memberId, clientId, host, assignment }) => {
-      const visible = Object.entries(assignment).filter(([topic]) => visibility.sees('TOPIC', topic));
+      const visible = Object.entries(assignment).filter(([topic]) => visibility.canDescribe('TOPIC', topic));
       return { memberId, clientId, host, partitions: visible.map(([topic, partitions]) => ({ topic, partitions })) };
     }),
     offsets,
@@ -52,9 +55,9 @@ function firstUnread({ topic, partition, committed, lag = 0 }: PartitionLag): Re
   return committed === undefined || lag === 0 ? [] : [{ topic, partition, offset: committed }];
 }
 
-function offsetView(position: PartitionLag, times: UnreadTimes): GroupOffset {
+function offsetView(position: PartitionLag, times: RecordTimestampCache): GroupOffset {
   const { member, ...offset } = position;
-  const [timestamp] = firstUnread(position).map((record) => times.of(record));
+  const [timestamp] = firstUnread(position).map((record) => times.get(record));
   const ageMs = timestamp === undefined ? undefined : Math.max(0, Date.now() - timestamp);
   return { ...offset, lagMs: offset.lag === 0 ? 0 : ageMs, memberId: member?.memberId };
 }

@@ -8,7 +8,7 @@ import {
   type OffsetSpec,
 } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/core';
-import type { MovedOffset } from '../views/groups.ts';
+import type { OffsetChange } from '../views/groups.ts';
 import { offsetAfter, type ResetTarget } from './core/reset-offset.ts';
 import { dateOf } from './offsets.ts';
 
@@ -23,7 +23,7 @@ export interface ResetRequest {
  * Returns the new offsets by group ID without committing them.
  * @throws {KafkaError} `INVALID_REQUEST` for a shift without a committed offset, or the error of a failed offset lookup.
  */
-export async function planOffsetReset(admin: Admin, request: ResetRequest): Promise<Map<string, MovedOffset[]>> {
+export async function planOffsetReset(admin: Admin, request: ResetRequest): Promise<Map<string, OffsetChange[]>> {
   const { groupIds, target } = request;
   const committed = await admin.listConsumerGroupOffsets(groupIds);
   const partitionsOf = (groupId: string): readonly TopicPartition[] =>
@@ -39,7 +39,7 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
     list('latest'),
     target.kind === 'time' ? list(dateOf(target.timestamp)) : undefined,
   ]);
-  const plan = (groupId: string, { topic, partition }: TopicPartition): MovedOffset => {
+  const plan = (groupId: string, { topic, partition }: TopicPartition): OffsetChange => {
     const [start = 0, end = 0, atTime] = [starts, ends, atTimes].map((offsets) => offsets?.[topic]?.[partition]);
     const before = committed[groupId]?.[topic]?.[partition]?.offset;
     const after = offsetAfter(target, { start, end, atTime, committed: before });
@@ -52,7 +52,7 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
 }
 
 /** @throws {ItemsFailedError} `NON_EMPTY_GROUP` if the group has members. */
-export async function commitOffsetReset(admin: Admin, groupId: string, plan: readonly MovedOffset[]): Promise<void> {
+export async function commitOffsetReset(admin: Admin, groupId: string, plan: readonly OffsetChange[]): Promise<void> {
   if (plan.length > 0)
     await admin.alterConsumerGroupOffsets(
       groupId,

@@ -6,18 +6,18 @@ import type { TopicSummary, TopicView } from '../views/topics.ts';
 import { readLogDirs, type BrokerDisk } from './log-dirs.ts';
 import { readOffsets } from './offsets.ts';
 import { isOffline, isUnderReplicated } from './partition-health.ts';
-import type { Sight } from './visibility.ts';
+import type { Visibility } from './visibility.ts';
 
-export async function readTopics({ admin, cluster }: Kafka, viewer: Sight): Promise<TopicSummary[]> {
+export async function readTopics({ admin, cluster }: Kafka, viewer: Visibility): Promise<TopicSummary[]> {
   const [disks] = await Promise.all([readLogDirs(admin), cluster.metadata.refreshAll()]);
   return [...cluster.metadata.image.topics.values()]
-    .filter(({ name }) => viewer.sees('TOPIC', name))
+    .filter(({ name }) => viewer.canDescribe('TOPIC', name))
     .map((topic) => summaryOf(topic, disks))
     .toSorted((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name < b.name ? -1 : 1));
 }
 
 /** Returns a topic's current metadata. Throws immediately if the topic is unknown, without waiting for it to appear. */
-export async function topicNow(cluster: Cluster, name: string): Promise<Topic> {
+export async function fetchTopic(cluster: Cluster, name: string): Promise<Topic> {
   await cluster.metadata.refresh([name]);
   const topic = cluster.metadata.topic(name);
   if (topic !== undefined) return topic;
@@ -29,7 +29,7 @@ export async function topicNow(cluster: Cluster, name: string): Promise<Topic> {
 
 /** @throws {KafkaError} `UNKNOWN_TOPIC_OR_PARTITION` if the topic does not exist. */
 export async function readTopic({ admin, cluster }: Kafka, name: string): Promise<TopicView> {
-  const topic = await topicNow(cluster, name);
+  const topic = await fetchTopic(cluster, name);
   const all = partitionsOfTopic(topic);
   const [disks, starts, ends] = await Promise.all([
     readLogDirs(admin),

@@ -13,7 +13,7 @@ test('Drains reports the progress of reassignments that another process started'
   const drains = new Drains(kafka);
   expect(await drains.read(new Set())).toEqual([]);
   const drained = new Set([3]);
-  expect(await drains.read(drained)).toMatchObject([{ nodeId: 3, left: 2, moved: 0, underWay: 0, reasons: [] }]);
+  expect(await drains.read(drained)).toMatchObject([{ nodeId: 3, left: 2, moved: 0, inProgress: 0, reasons: [] }]);
   await admin.alterPartitionReassignments({ orders: { 0: [1, 2], 1: [2, 1] } });
   await expect
     .poll(() => drains.read(drained), { timeout: 30_000 })

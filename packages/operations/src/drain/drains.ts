@@ -5,12 +5,12 @@
 import type { Kafka } from '@tidelog/client';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { DrainView } from '../views/cluster.ts';
+import { readClusterSnapshot } from './cluster-snapshot.ts';
 import { planDrain } from './core/drain-plan.ts';
-import { DrainProgress, silenceMs, type DrainStand } from './core/drain-progress.ts';
-import { lookAt } from './look.ts';
+import { DrainProgress, stallThresholdMs, type DrainStatus } from './core/drain-progress.ts';
 
 /** Returns the brokers whose log directories are all cordoned, which is the first step of a drain. */
-export function drainedIn({ cluster, configs }: MetadataImage): ReadonlySet<number> {
+export function drainedBrokers({ cluster, configs }: MetadataImage): ReadonlySet<number> {
   const isDrained = (id: number): boolean => configs.broker(id).get('cordoned.log.dirs') === '*';
   return new Set([...cluster.brokers.keys()].filter(isDrained));
 }
@@ -27,20 +27,20 @@ export class Drains {
   async read(drained: ReadonlySet<number>): Promise<DrainView[]> {
     this.#progress = new Map(Array.from(drained, (id) => [id, this.#progress.get(id) ?? new DrainProgress()]));
     if (drained.size === 0) return [];
-    const look = await lookAt(this.#kafka);
+    const snapshot = await readClusterSnapshot(this.#kafka);
     return Array.from(this.#progress, ([nodeId, progress]) => {
       // Other drained brokers are cordoned, so the plan places no replicas on them.
-      const plan = planDrain({ ...look, drained: new Set([nodeId]), redirect: false });
-      const stand = progress.observe(plan, look, performance.now());
-      const { moved, left, underWay, bytes } = stand;
-      return { nodeId, moved, left, underWay, bytes, reasons: reasonsOf(nodeId, stand) };
+      const plan = planDrain({ ...snapshot, drained: new Set([nodeId]), redirect: false });
+      const status = progress.observe(plan, snapshot, performance.now());
+      const { moved, left, inProgress, bytes } = status;
+      return { nodeId, moved, left, inProgress, bytes, reasons: reasonsOf(nodeId, status) };
     });
   }
 }
 
-function reasonsOf(nodeId: number, { left, underWay, silentMs, reasons }: DrainStand): string[] {
-  const isAlone = reasons.length === 0 && left > 0 && underWay === 0 && silentMs >= silenceMs;
-  return isAlone
+function reasonsOf(nodeId: number, { left, inProgress, stalledMs, reasons }: DrainStatus): string[] {
+  const isIdle = reasons.length === 0 && left > 0 && inProgress === 0 && stalledMs >= stallThresholdMs;
+  return isIdle
     ? [`no reassignment is in progress: run "tidelog brokers drain ${nodeId}" to start or resume the drain`]
     : [...reasons];
 }

@@ -5,7 +5,7 @@ import type { Finding } from '../views/cluster.ts';
 /**
  * Returns the problems with advertised addresses. They are derived from the metadata, so every node reports the same.
  */
-export function findingsIn(cluster: ClusterImage, interBrokerListenerName: string): readonly Finding[] {
+export function clusterFindings(cluster: ClusterImage, interBrokerListenerName: string): readonly Finding[] {
   const byListener = new Map<string, { nodeId: number; host: string; port: number }[]>();
   for (const { id: nodeId, endpoints } of cluster.aliveBrokers()) {
     for (const { name, host, port } of endpoints.values()) {
@@ -21,7 +21,7 @@ export function findingsIn(cluster: ClusterImage, interBrokerListenerName: strin
 /** Returns the finding for a broker whose free disk space is below `log.min.free.space`. */
 export function nearlyFull(nodeId: number): Finding {
   return {
-    problem: `The disk of broker ${nodeId} is nearly full (log.min.free.space), so the broker rejects produce requests.`,
+    problem: `The disk of broker ${nodeId} is nearly full (log.min.free.space), so it rejects produce requests.`,
     remedy: 'Delete records or topics, or lower their retention. The broker resumes automatically.',
   };
 }

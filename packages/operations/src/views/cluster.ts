@@ -42,7 +42,7 @@ export const DrainView = Type.Object({
   nodeId: Type.Integer(),
   left: count('The number of partitions still on the broker'),
   moved: count('The number of partitions moved since the console first observed the drain'),
-  underWay: count('The number of reassignments in progress'),
+  inProgress: count('The number of reassignments in progress'),
   bytes: count('The number of bytes that remain to be replicated'),
   reasons: Type.Array(Type.String(), {
     description: 'The reasons why the drain is stalled. Empty while it makes progress',
@@ -87,7 +87,7 @@ const QuorumMember = Type.Object({
   nodeId: Type.Integer(),
   role: oneOf(['leader', 'voter', 'observer']),
   endOffset: Type.Integer({ description: "The node's metadata log end offset, or -1 if it is unknown" }),
-  behind: Type.Optional(count('The number of records by which the node lags behind the leader')),
+  lag: Type.Optional(count('The number of records by which the node lags behind the leader')),
   lastFetch: Type.Optional(time("The time of the node's last fetch from the leader")),
   lastCaughtUp: Type.Optional(time('The last time at which the node was caught up with the leader')),
 });

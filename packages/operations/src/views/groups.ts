@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 import { count, oneOf, orNull, time, type Shape } from './shape.ts';
 
-const behind = {
+const lagFields = {
   lag: count('The consumer lag: the number of records between the committed offset and the end offset'),
   lagMs: Type.Optional(count('The age of the oldest unconsumed record in milliseconds')),
 };
@@ -12,8 +12,8 @@ const summary = {
   groupId: Type.String(),
   type: Type.String(),
   state: Type.String(),
-  ...behind,
-  topics: Type.Array(Type.Object({ name: Type.String(), committed, ...behind })),
+  ...lagFields,
+  topics: Type.Array(Type.Object({ name: Type.String(), committed, ...lagFields })),
 };
 export const GroupSummary = Type.Object(summary);
 export type GroupSummary = Shape<typeof GroupSummary>;
@@ -38,8 +38,8 @@ const GroupOffset = Type.Object({
   partition: count(),
   committed: Type.Optional(count('The committed offset. Absent before the first commit')),
   end: Type.Optional(count()),
-  lag: Type.Optional(behind.lag),
-  lagMs: behind.lagMs,
+  lag: Type.Optional(lagFields.lag),
+  lagMs: lagFields.lagMs,
   memberId: Type.Optional(Type.String({ description: 'The member that the partition is assigned to' })),
 });
 export type GroupOffset = Shape<typeof GroupOffset>;
@@ -73,11 +73,11 @@ export const OffsetReset = Type.Object(
 );
 export type OffsetReset = Shape<typeof OffsetReset>;
 
-export const MovedOffset = Type.Object({
+export const OffsetChange = Type.Object({
   topic: Type.String(),
   partition: count(),
   before: orNull(count()),
   after: count(),
   end: count(),
 });
-export type MovedOffset = Shape<typeof MovedOffset>;
+export type OffsetChange = Shape<typeof OffsetChange>;

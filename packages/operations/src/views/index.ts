@@ -14,7 +14,7 @@ export {
   GroupHistory,
   GroupSummary,
   GroupView,
-  MovedOffset,
+  OffsetChange,
   OffsetReset,
   type GroupMemberView,
   type GroupOffset,

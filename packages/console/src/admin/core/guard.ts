@@ -30,8 +30,8 @@ export function rejectionOf(
   { host = '', origin, site, token }: AdminRequest,
   isToken: ((text: string) => boolean) | undefined,
 ): Rejection | undefined {
-  if (origin !== undefined && hostOf(origin) !== host) return foreign(`origin ${origin}`);
-  if (site === 'cross-site' || site === 'same-site') return foreign('another site');
+  if (origin !== undefined && hostOf(origin) !== host) return crossOrigin(`origin ${origin}`);
+  if (site === 'cross-site' || site === 'same-site') return crossOrigin('another site');
   if (isToken === undefined) return isLoopback(nameOf(host)) ? undefined : unknownName(host);
   if (token !== undefined && isToken(token)) return undefined;
   const detail =
@@ -41,15 +41,15 @@ export function rejectionOf(
   return { status: 401, title: 'TOKEN_REQUIRED', detail };
 }
 
-function foreign(who: string): Rejection {
+function crossOrigin(source: string): Rejection {
   const detail =
-    `Cross-origin request from ${who} rejected. If the console is behind a proxy, configure it to forward the ` +
+    `Cross-origin request from ${source} rejected. If the console is behind a proxy, configure it to forward the ` +
     'Host header';
   return { status: 403, title: 'OTHER_ORIGIN', detail };
 }
 
 function unknownName(host: string): Rejection {
-  const detail = `Host "${host}" is not allowed: without a token, the console is only available on localhost. Set admin.token`;
+  const detail = `Host "${host}" is not allowed: set admin.token to use the console on a host other than localhost`;
   return { status: 403, title: 'UNKNOWN_HOST', detail };
 }
 

@@ -23,14 +23,14 @@ function partition(partitionId: number, replicas: readonly number[]): AnyMetadat
 }
 
 /** Applies records to an image, and returns the new image and the resulting events. */
-function tell(image: MetadataImage, ...records: readonly AnyMetadataRecord[]) {
+function replay(image: MetadataImage, ...records: readonly AnyMetadataRecord[]) {
   const delta = new MetadataDelta(image);
   for (const record of records) delta.replay(record);
   const next = delta.apply({ offset: image.offset + 1, epoch: 1 });
   return { image: next, events: metadataEvents({ image: next, delta, time: 5000 }) };
 }
 
-const start = tell(
+const start = replay(
   emptyMetadataImage,
   ...[1, 2, 3].map(registered),
   { type: 'topic', name: 'orders', topicId },
@@ -55,14 +55,14 @@ test('a fenced broker produces a broker event, a leader event and an ISR event, 
   const changes = [0, 1, 2].map((partitionId): AnyMetadataRecord => {
     return { type: 'partitionChange', topicId, partitionId, isr: [2], leader: 2 };
   });
-  const { events, image } = tell(start.image, fence(1), ...changes);
+  const { events, image } = replay(start.image, fence(1), ...changes);
   expect(events.map(({ title, reason, tone }) => [title, tone, reason])).toEqual([
     ['Broker 1 is down', 'bad', expect.stringContaining('no heartbeat')],
     ['3 partitions of orders changed leader', 'quiet', 'Broker 1 is down.'],
     ['3 partitions of orders removed broker 1 from the ISR', 'bad', 'Broker 1 is down.'],
   ]);
   expect(events[1]?.details).toEqual(['orders-0: 1 \u2192 2', 'orders-1: 1 \u2192 2', 'orders-2: 1 \u2192 2']);
-  const lost = tell(image, fence(2), { type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
+  const lost = replay(image, fence(2), { type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
   expect(lost.events[1]).toMatchObject({
     title: '1 partition of orders went offline',
     reason: expect.stringContaining('restart broker 2'),
@@ -74,7 +74,7 @@ test('a configuration event shows the old and new values but hides sensitive one
     return { type: 'config', resourceType, resourceName, name, value };
   };
   const changes = [set(2, 'orders', 'retention.ms', '1000'), set(4, '1', 'ssl.keystore.password', 'secret')];
-  const { events } = tell(start.image, ...changes, set(4, '1', 'made.up', 'secret'));
+  const { events } = replay(start.image, ...changes, set(4, '1', 'made.up', 'secret'));
   expect(events.map(({ title, details }) => [title, details])).toEqual([
     ['Configuration of topic orders changed', ['retention.ms: not set \u2192 1000']],
     ['Configuration of broker 1 changed', ['ssl.keystore.password (hidden)', 'made.up (hidden)']],

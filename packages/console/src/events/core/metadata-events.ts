@@ -87,9 +87,9 @@ interface Moved {
 class PartitionGroups {
   readonly #groups = new Map<string, { readonly event: Omit<Event, 'details' | 'title'>; readonly moved: Moved[] }>();
 
-  add(what: string, event: Omit<Event, 'details' | 'title'>, moved: Moved): void {
-    const group = this.#groups.get(what);
-    if (group === undefined) this.#groups.set(what, { event, moved: [moved] });
+  add(description: string, event: Omit<Event, 'details' | 'title'>, moved: Moved): void {
+    const group = this.#groups.get(description);
+    if (group === undefined) this.#groups.set(description, { event, moved: [moved] });
     else group.moved.push(moved);
   }
 
@@ -142,21 +142,21 @@ function addLeader(
       '(unclean.leader.election.enable).';
     return groups.add('may have lost records', { kind: 'leader', tone: 'bad', reason }, { topic, detail });
   }
-  const reason = whyAnotherLeads(change, before, now);
+  const reason = leaderChangeReason(change, before, now);
   groups.add('changed leader', { kind: 'leader', tone: 'quiet', reason }, { topic, detail });
 }
 
-function whyAnotherLeads({ image }: MetadataChange, before: PartitionImage, now: PartitionImage): string {
+function leaderChangeReason({ image }: MetadataChange, before: PartitionImage, now: PartitionImage): string {
   if (before.leader < 0) return `Broker ${now.leader} is back online and has all committed records.`;
-  const away = whyAway(image, before.leader);
-  if (away !== undefined) return away;
+  const unavailable = unavailableReason(image, before.leader);
+  if (unavailable !== undefined) return unavailable;
   if (now.leader === now.replicas[0]) return 'Leadership returned to the preferred replica.';
   if (!now.replicas.includes(before.leader)) return `Broker ${before.leader} is no longer a replica.`;
   return `Broker ${before.leader} resigned, or an operator requested an election.`;
 }
 
 /** Returns the reason why a broker is unavailable, or undefined if it is online. */
-function whyAway({ cluster }: MetadataImage, nodeId: number): string | undefined {
+function unavailableReason({ cluster }: MetadataImage, nodeId: number): string | undefined {
   const broker = cluster.broker(nodeId);
   if (broker?.inControlledShutdown === true) return `Broker ${nodeId} is shutting down.`;
   return broker === undefined || broker.fenced ? `Broker ${nodeId} is down.` : undefined;
@@ -169,7 +169,7 @@ function addReplicas(groups: PartitionGroups, { image }: MetadataChange, one: Pa
     if (now.isr.includes(nodeId)) continue;
     if (!now.replicas.includes(nodeId)) continue;
     const slow = 'The replica lagged for longer than replica.lag.time.max.ms, or its disk failed. See the broker log.';
-    const reason = whyAway(image, nodeId) ?? slow;
+    const reason = unavailableReason(image, nodeId) ?? slow;
     const tone = now.isr.length < 2 && now.replicas.length > 1 ? 'bad' : 'warn';
     groups.add(`removed broker ${nodeId} from the ISR`, { kind: 'replica', tone, reason, nodeId }, { topic, detail });
   }
@@ -195,11 +195,11 @@ function* configEvents({ delta }: MetadataChange): Generator<Event> {
     if (isTopic && (isNewTopic(delta, resourceName) || (now === undefined && isDeleted(delta, resourceName)))) continue;
     const details = differences(resourceType, before, now);
     if (details.length === 0) continue;
-    const whose =
+    const resourceKind =
       { [ConfigResourceType.TOPIC]: 'topic', [ConfigResourceType.GROUP]: 'group' }[resourceType] ?? 'broker';
-    const named = resourceName === '' ? 'all brokers' : `${whose} ${resourceName}`;
+    const named = resourceName === '' ? 'all brokers' : `${resourceKind} ${resourceName}`;
     const title = `Configuration of ${named} changed`;
-    const subject = isTopic ? { topic: resourceName } : whose === 'group' ? { group: resourceName } : {};
+    const subject = isTopic ? { topic: resourceName } : resourceKind === 'group' ? { group: resourceName } : {};
     yield { kind: 'config', tone: 'quiet', title, details, ...subject };
   }
 }

@@ -9,8 +9,8 @@ function classic(generation: number, clients: readonly string[]): Classic {
   return { type: 'classicGroup', groupId: 'billing', value: { generation, members } } as unknown as Classic;
 }
 
-function member(clientId: string, isThere = true): GroupRecord {
-  const value = isThere ? { clientId } : null;
+function member(clientId: string, isPresent = true): GroupRecord {
+  const value = isPresent ? { clientId } : null;
   return { type: 'member', groupId: 'billing', memberId: `${clientId}-id`, value } as GroupRecord;
 }
 

@@ -7,7 +7,7 @@ import type { ClusterEvent } from '../../api/events.ts';
 
 type Event = Omit<ClusterEvent, 'id' | 'time'>;
 
-interface Known {
+interface GroupState {
   /** The client ID of each member, by member ID. */
   readonly members: Map<string, string>;
   readonly joined: string[];
@@ -17,22 +17,22 @@ interface Known {
 }
 
 /** The maximum number of tracked groups. The least recently active group is evicted first. */
-const mostGroups = 10_000;
+const maxGroups = 10_000;
 
 export class Rebalances {
-  readonly #groups = new Map<string, Known>();
+  readonly #groups = new Map<string, GroupState>();
 
   onRecord(record: GroupRecord): Event | undefined {
     const { groupId } = record;
     switch (record.type) {
       case 'classicGroup': {
-        if (record.value === null) return this.#gone(groupId);
+        if (record.value === null) return this.#deleted(groupId);
         const { generation, members } = record.value;
         const known = this.#known(groupId);
         if (known.generation === generation) return undefined;
         known.generation = generation;
         replaceMembers(known, new Map(members.map(({ memberId, clientId }) => [memberId, clientId])));
-        return this.#sharedOut(groupId, known);
+        return this.#rebalanced(groupId, known);
       }
       case 'member': {
         const known = this.#known(groupId);
@@ -43,15 +43,15 @@ export class Rebalances {
         return undefined;
       }
       case 'targetEpoch':
-        return record.value === null ? undefined : this.#sharedOut(groupId, this.#known(groupId));
+        return record.value === null ? undefined : this.#rebalanced(groupId, this.#known(groupId));
       case 'groupEpoch':
-        return record.value === null ? this.#gone(groupId) : undefined;
+        return record.value === null ? this.#deleted(groupId) : undefined;
       default:
         return undefined;
     }
   }
 
-  #known(groupId: string): Known {
+  #known(groupId: string): GroupState {
     const known = this.#groups.get(groupId) ?? {
       members: new Map(),
       joined: [],
@@ -61,17 +61,17 @@ export class Rebalances {
     };
     this.#groups.delete(groupId);
     this.#groups.set(groupId, known);
-    if (this.#groups.size > mostGroups) this.#groups.delete(this.#groups.keys().next().value ?? '');
+    if (this.#groups.size > maxGroups) this.#groups.delete(this.#groups.keys().next().value ?? '');
     return known;
   }
 
-  #gone(group: string): Event {
+  #deleted(group: string): Event {
     this.#groups.delete(group);
     const reason = 'An operator deleted it, or it was empty and its offsets expired (offsets.retention.minutes).';
     return { kind: 'group', tone: 'quiet', title: `Group ${group} was deleted`, reason, group, details: [] };
   }
 
-  #sharedOut(group: string, known: Known): Event {
+  #rebalanced(group: string, known: GroupState): Event {
     const count = known.members.size;
     const title =
       count === 0
@@ -87,15 +87,15 @@ export class Rebalances {
   }
 }
 
-function replaceMembers(known: Known, members: ReadonlyMap<string, string>): void {
+function replaceMembers(known: GroupState, members: ReadonlyMap<string, string>): void {
   for (const [id, client] of members) if (!known.members.has(id)) known.joined.push(client);
   for (const [id, client] of known.members) if (!members.has(id)) known.left.push(client);
   known.members.clear();
   for (const [id, client] of members) known.members.set(id, client);
 }
 
-function sentence(clients: readonly string[], what: string): string {
+function sentence(clients: readonly string[], verb: string): string {
   const [first, ...others] = clients;
   if (first === undefined) return '';
-  return others.length === 0 ? `${first} ${what}.` : `${first} and ${others.length} more ${what}.`;
+  return others.length === 0 ? `${first} ${verb}.` : `${first} and ${others.length} more ${verb}.`;
 }

@@ -25,7 +25,7 @@ export function Drains({ of }: { of?: string }): JSX.Element | null {
 }
 
 function Drain({ drain }: { drain: DrainView }): JSX.Element {
-  const { nodeId, left, moved, underWay, bytes, reasons } = drain;
+  const { nodeId, left, moved, inProgress, bytes, reasons } = drain;
   const path = pathOf('brokers', String(nodeId), 'configs');
   const end = useAction((changes: ConfigChanges) => ask<ConfigView[]>(path, { method: 'PATCH', body: changes }));
   return (
@@ -44,7 +44,7 @@ function Drain({ drain }: { drain: DrainView }): JSX.Element {
         <>
           <progress max={moved + left} value={moved} aria-label={`Partitions that have left broker ${nodeId}`} />
           <p class="quiet">
-            {underWay > 0 && `${countText(underWay)} on the way, `}
+            {inProgress > 0 && `${countText(inProgress)} on the way, `}
             {bytesText(bytes)} to copy
           </p>
         </>

@@ -12,7 +12,7 @@ export function Quorum({ quorum }: { quorum: QuorumView }): JSX.Element {
   const voters = members.filter(({ role }) => role !== 'observer');
   const present = voters.filter((member) => toneOf(member) !== 'bad').length;
   const spare = present - Math.floor(voters.length / 2) - 1;
-  const sorted = [...members].sort((a, b) => rankOf(a) - rankOf(b) || (a.behind ?? 0) - (b.behind ?? 0));
+  const sorted = [...members].sort((a, b) => rankOf(a) - rankOf(b) || (a.lag ?? 0) - (b.lag ?? 0));
   return (
     <>
       <p class="verdict">
@@ -89,6 +89,6 @@ function distanceOf(member: QuorumMember): string {
   if (member.role === 'leader') return `${countText(member.endOffset)} records`;
   if (toneOf(member) === 'bad' && member.lastFetch !== undefined)
     return `seen ${agoText(member.lastFetch, Date.now())}`;
-  if (member.behind === undefined) return '';
-  return member.behind === 0 ? 'has everything' : `${countOf(member.behind, 'record')} behind`;
+  if (member.lag === undefined) return '';
+  return member.lag === 0 ? 'has everything' : `${countOf(member.lag, 'record')} behind`;
 }

@@ -1,5 +1,5 @@
 /** Moves a group: first what would be, beside what is, and then the button that does it. */
-import type { GroupView, MovedOffset, OffsetReset } from '@tidelog/operations/views';
+import type { GroupView, OffsetChange, OffsetReset } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countOf, countText } from '../../core/format.ts';
@@ -28,7 +28,7 @@ export function ResetOffsets({ group }: { group: GroupView }): JSX.Element {
   const { to, at, topic } = place;
   const move = useAction(async (dryRun: boolean) => {
     const path = pathOf('groups', groupId, 'offsets');
-    return { dryRun, moved: await ask<MovedOffset[]>(path, { method: 'POST', body: resetOf(place, dryRun) }) };
+    return { dryRun, moved: await ask<OffsetChange[]>(path, { method: 'POST', body: resetOf(place, dryRun) }) };
   });
   const isReady = ways[to].field === undefined || at !== '';
   const submit = (event: SubmitEvent): void => {
@@ -120,7 +120,7 @@ function PlaceFields({ group, place: { to, at, topic }, onChange }: PlaceFieldsP
 
 interface MovedProps {
   readonly dryRun: boolean;
-  readonly moved: readonly MovedOffset[];
+  readonly moved: readonly OffsetChange[];
   readonly onMove: () => void;
   readonly isBlocked: boolean;
 }

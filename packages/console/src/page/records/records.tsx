@@ -69,9 +69,9 @@ function withNews(old: readonly RecordView[], news: readonly RecordView[]): read
   return [...news, ...old.filter((one) => !known.has(keyOf(one)))];
 }
 
-function extentOf({ records, isAll, searched }: RecordPage, { text, key, from }: Choice): string {
+function extentOf({ records, isComplete, searched }: RecordPage, { text, key, from }: Choice): string {
   const isSearch = text !== '' || key !== '';
-  if (isAll) return isSearch ? `All that fit, of ${countText(searched)} records.` : 'These are all.';
+  if (isComplete) return isSearch ? `All that fit, of ${countText(searched)} records.` : 'These are all.';
   if (isSearch) return `${records.length} that fit, of ${countText(searched)} records that were looked at.`;
   return from === 'newest' ? `The newest ${records.length}.` : `The first ${records.length} from there on.`;
 }

@@ -12,7 +12,7 @@ const brokers = (racks: Readonly<Record<number, string | null>>): DrainState['br
 const four = brokers({ 1: null, 2: null, 3: null, 4: null });
 
 function plan(partitions: PartitionState[], state: Partial<DrainState> = {}) {
-  const { handOvers, moves, underWay, homeless } = planDrain({
+  const { leaderTransfers, moves, inProgress, unplaceable } = planDrain({
     partitions,
     brokers: four,
     drained: new Set([3]),
@@ -20,28 +20,37 @@ function plan(partitions: PartitionState[], state: Partial<DrainState> = {}) {
     ...state,
   });
   const shown = (list: readonly PartitionState[]) => list.map((one) => `${one.partition}: ${one.replicas.join(' ')}`);
-  return { handOvers: shown(handOvers), moves: shown(moves), underWay: shown(underWay), homeless: shown(homeless) };
+  return {
+    leaderTransfers: shown(leaderTransfers),
+    moves: shown(moves),
+    inProgress: shown(inProgress),
+    unplaceable: shown(unplaceable),
+  };
 }
 
 test('the plan transfers leadership to an in-sync replica and moves replicas to unused brokers', () => {
   expect(plan([partition(0, [3, 1, 2], { inSyncReplicas: [3, 2] }), partition(1, [1, 2, 4])])).toEqual({
-    handOvers: ['0: 2 3 1'],
+    leaderTransfers: ['0: 2 3 1'],
     moves: ['0: 1 2 4'],
-    underWay: [],
-    homeless: [],
+    inProgress: [],
+    unplaceable: [],
   });
 });
 
 test('the plan keeps a reassignment in progress, and moves a sole replica without a leader transfer', () => {
   const going = partition(0, [1, 2, 4], { adding: [4], leaving: [3] });
-  expect(plan([going, partition(1, [3])])).toMatchObject({ underWay: ['0: 1 2 4'], handOvers: [], moves: ['1: 1'] });
+  expect(plan([going, partition(1, [3])])).toMatchObject({
+    inProgress: ['0: 1 2 4'],
+    leaderTransfers: [],
+    moves: ['1: 1'],
+  });
 });
 
 test('with redirect, the plan retargets a reassignment whose target broker is down', () => {
   const going = partition(0, [1, 2, 4], { adding: [4], leaving: [3] });
   const without4 = brokers({ 1: null, 2: null, 3: null, 5: null });
-  expect(plan([going], { brokers: without4 })).toMatchObject({ underWay: ['0: 1 2 4'], moves: [] });
-  expect(plan([going], { brokers: without4, redirect: true })).toMatchObject({ underWay: [], moves: ['0: 1 2 5'] });
+  expect(plan([going], { brokers: without4 })).toMatchObject({ inProgress: ['0: 1 2 4'], moves: [] });
+  expect(plan([going], { brokers: without4, redirect: true })).toMatchObject({ inProgress: [], moves: ['0: 1 2 5'] });
 });
 
 test('the plan keeps replicas in different racks when possible', () => {
@@ -63,12 +72,12 @@ test('the plan gives an empty broker its share of replicas and leaderships', () 
 test('the plan places no replicas on a cordoned broker', () => {
   const after = four.map((broker) => ({ ...broker, isCordoned: broker.id === 4 }));
   expect(plan([partition(0, [1, 3])], { brokers: after }).moves).toEqual(['0: 1 2']);
-  expect(plan([partition(0, [1, 2, 3])], { brokers: after }).homeless).toEqual(['0: 1 2 3']);
+  expect(plan([partition(0, [1, 2, 3])], { brokers: after }).unplaceable).toEqual(['0: 1 2 3']);
 });
 
 test('the plan reports a partition as unplaceable if too few brokers remain for its replicas', () => {
   expect(plan([partition(0, [1, 2, 3, 4]), partition(1, [3, 4])])).toMatchObject({
-    homeless: ['0: 1 2 3 4'],
+    unplaceable: ['0: 1 2 3 4'],
     moves: ['1: 4 1'],
   });
 });

@@ -42,12 +42,12 @@ export interface DrainState {
 
 export interface DrainPlan {
   /** Leadership transfers. Only the order of the replicas changes, so that the new leader comes first. */
-  readonly handOvers: readonly PartitionState[];
+  readonly leaderTransfers: readonly PartitionState[];
   /** The reassignments to start, with their target replicas. */
   readonly moves: readonly PartitionState[];
-  readonly underWay: readonly PartitionState[];
+  readonly inProgress: readonly PartitionState[];
   /** Partitions that cannot be moved because too few other brokers accept replicas. */
-  readonly homeless: readonly PartitionState[];
+  readonly unplaceable: readonly PartitionState[];
 }
 
 interface Load extends DrainBroker {
@@ -63,21 +63,26 @@ export function planDrain({ partitions, brokers, drained, redirect }: DrainState
     partitions,
     brokers.filter(({ id }) => !drained.has(id)),
   );
-  const plan: Record<keyof DrainPlan, PartitionState[]> = { handOvers: [], moves: [], underWay: [], homeless: [] };
+  const plan: Record<keyof DrainPlan, PartitionState[]> = {
+    leaderTransfers: [],
+    moves: [],
+    inProgress: [],
+    unplaceable: [],
+  };
   for (const partition of partitions) {
     const { replicas, adding, leaving } = partition;
-    const isMisled = (id: number): boolean => redirect && adding.includes(id) && !loads.has(id);
-    const kept = replicas.filter((id) => !drained.has(id) && !isMisled(id));
+    const needsRedirect = (id: number): boolean => redirect && adding.includes(id) && !loads.has(id);
+    const kept = replicas.filter((id) => !drained.has(id) && !needsRedirect(id));
     if (kept.length === replicas.length) {
-      if (leaving.some((id) => drained.has(id))) plan.underWay.push(partition);
+      if (leaving.some((id) => drained.has(id))) plan.inProgress.push(partition);
       continue;
     }
-    const newcomers = newcomersFor(kept, replicas.length - kept.length, loads);
-    if (newcomers === undefined) plan.homeless.push(partition);
-    else plan.moves.push({ ...partition, replicas: leaderFirst(kept, newcomers, loads) });
+    const added = chooseNewReplicas(kept, replicas.length - kept.length, loads);
+    if (added === undefined) plan.unplaceable.push(partition);
+    else plan.moves.push({ ...partition, replicas: leaderFirst(kept, added, loads) });
     const successor = drained.has(partition.leaderId) ? successorOf(partition, kept, loads) : undefined;
     if (successor === undefined) continue;
-    plan.handOvers.push({ ...partition, replicas: [successor, ...replicas.filter((id) => id !== successor)] });
+    plan.leaderTransfers.push({ ...partition, replicas: [successor, ...replicas.filter((id) => id !== successor)] });
   }
   return plan;
 }
@@ -96,7 +101,7 @@ function loadsOf(partitions: readonly PartitionState[], brokers: readonly DrainB
 }
 
 /** Chooses brokers for `count` new replicas, or returns undefined if there are not enough brokers. */
-function newcomersFor(kept: readonly number[], count: number, loads: Loads): Load[] | undefined {
+function chooseNewReplicas(kept: readonly number[], count: number, loads: Loads): Load[] | undefined {
   const chosen: Load[] = [];
   const racks = new Set(kept.map((id) => rackOf(loads.get(id) ?? { id, rack: null })));
   while (chosen.length < count) {
@@ -118,14 +123,14 @@ function newcomersFor(kept: readonly number[], count: number, loads: Loads): Loa
 const rackOf = ({ id, rack }: Pick<DrainBroker, 'id' | 'rack'>): string | number => rack ?? id;
 
 /** Orders the replicas. A new replica becomes the preferred leader if the current one leads clearly more partitions. */
-function leaderFirst(kept: readonly number[], newcomers: readonly Load[], loads: Loads): number[] {
+function leaderFirst(kept: readonly number[], added: readonly Load[], loads: Loads): number[] {
   const first = loads.get(kept[0] ?? -1);
-  const rested = newcomers.toSorted((a, b) => a.leaders - b.leaders)[0];
-  const ids = [...kept, ...newcomers.map(({ id }) => id)];
-  if (rested === undefined || (first !== undefined && first.leaders <= rested.leaders + 1)) return ids;
-  rested.leaders++;
+  const leastLoaded = added.toSorted((a, b) => a.leaders - b.leaders)[0];
+  const ids = [...kept, ...added.map(({ id }) => id)];
+  if (leastLoaded === undefined || (first !== undefined && first.leaders <= leastLoaded.leaders + 1)) return ids;
+  leastLoaded.leaders++;
   if (first !== undefined) first.leaders--;
-  return [rested.id, ...ids.filter((id) => id !== rested.id)];
+  return [leastLoaded.id, ...ids.filter((id) => id !== leastLoaded.id)];
 }
 
 /** Chooses the next leader: the remaining in-sync replica that leads the fewest partitions. */

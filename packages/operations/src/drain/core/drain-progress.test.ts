@@ -5,30 +5,32 @@ import { DrainProgress } from './drain-progress.ts';
 const orders = (partition: number): PartitionState => {
   return { topic: 'orders', partition, replicas: [1, 2], leaderId: 1, inSyncReplicas: [1], adding: [2], leaving: [3] };
 };
-const nothing: DrainPlan = { handOvers: [], moves: [], underWay: [], homeless: [] };
+const nothing: DrainPlan = { leaderTransfers: [], moves: [], inProgress: [], unplaceable: [] };
 
 test('DrainProgress counts moved partitions and explains a stall after 10 seconds without progress', () => {
   const progress = new DrainProgress();
   let missing = 50;
   const around = { disks: new Map(), serving: new Set([1, 2]), sizeOf: () => 100, missingOn: () => missing };
-  const first = { ...nothing, moves: [orders(0)], underWay: [orders(1)] };
+  const first = { ...nothing, moves: [orders(0)], inProgress: [orders(1)] };
   expect(progress.observe(first, around, 0)).toEqual({
     moved: 0,
     left: 2,
-    underWay: 1,
+    inProgress: 1,
     bytes: 150,
-    silentMs: 0,
+    stalledMs: 0,
     reasons: [],
   });
-  const second = { ...nothing, underWay: [orders(0)] };
-  expect(progress.observe(second, around, 20_000)).toMatchObject({ moved: 1, left: 1, silentMs: 0 });
+  const second = { ...nothing, inProgress: [orders(0)] };
+  expect(progress.observe(second, around, 20_000)).toMatchObject({ moved: 1, left: 1, stalledMs: 0 });
   missing = 40;
-  expect(progress.observe(second, around, 25_000)).toMatchObject({ bytes: 40, silentMs: 0 });
+  expect(progress.observe(second, around, 25_000)).toMatchObject({ bytes: 40, stalledMs: 0 });
   expect(progress.observe(second, around, 34_999).reasons).toEqual([]);
   expect(progress.observe(second, around, 35_000).reasons).toEqual([
     'orders-0: no data replicated from broker 1 to broker 2 for 10 s: check the logs of these brokers',
   ]);
-  expect(progress.observe({ ...nothing, homeless: [orders(0)] }, around, 50_000).reasons).toEqual([]);
-  expect(progress.observe({ ...nothing, homeless: [orders(0)] }, around, 60_000).reasons[0]).toContain('add a broker');
+  expect(progress.observe({ ...nothing, unplaceable: [orders(0)] }, around, 50_000).reasons).toEqual([]);
+  expect(progress.observe({ ...nothing, unplaceable: [orders(0)] }, around, 60_000).reasons[0]).toContain(
+    'add a broker',
+  );
   expect(progress.observe(nothing, around, 61_000)).toMatchObject({ moved: 2, left: 0, reasons: [] });
 });

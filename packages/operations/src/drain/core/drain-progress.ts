@@ -3,59 +3,63 @@
  */
 import type { Millis } from '@tidelog/core';
 import type { DrainPlan, PartitionState } from './drain-plan.ts';
-import { whyStuck, type Surroundings } from './stuck.ts';
+import { stallReasons, type StallContext } from './stall-reasons.ts';
 
-export interface DrainStand {
+export interface DrainStatus {
   /** The number of partitions that have been moved off the brokers since the first snapshot. */
   readonly moved: number;
   readonly left: number;
   /** The number of remaining partitions whose reassignment is in progress. */
-  readonly underWay: number;
+  readonly inProgress: number;
   /** The number of bytes that remain to be replicated. */
   readonly bytes: number;
   /** The time since the last progress, in milliseconds. */
-  readonly silentMs: Millis;
+  readonly stalledMs: Millis;
   /** The reasons for a stall. Empty while the drain makes progress. */
   readonly reasons: readonly string[];
 }
 
-export interface DrainLook extends Omit<Surroundings, 'silentSeconds'> {
+export interface ReplicationState extends Omit<StallContext, 'stalledSeconds'> {
   /** Returns the number of bytes that a new replica still has to replicate. */
   readonly missingOn: (partition: PartitionState, brokerId: number) => number;
 }
 
 /** The time without progress after which a drain counts as stalled. */
-export const silenceMs: Millis = 10_000;
+export const stallThresholdMs: Millis = 10_000;
 
 export class DrainProgress {
   /** The names of all partitions that the drain has had to move. */
   readonly #seen = new Set<string>();
   #movedAt: Millis | undefined;
-  #sign = '';
+  #fingerprint = '';
 
   hasSeen({ topic, partition }: PartitionState): boolean {
     return this.#seen.has(`${topic}-${partition}`);
   }
 
-  observe({ moves, underWay, homeless }: DrainPlan, look: DrainLook, now: Millis): DrainStand {
-    const all = [...moves, ...underWay, ...homeless];
+  observe({ moves, inProgress, unplaceable }: DrainPlan, state: ReplicationState, now: Millis): DrainStatus {
+    const all = [...moves, ...inProgress, ...unplaceable];
     for (const { topic, partition } of all) this.#seen.add(`${topic}-${partition}`);
     const left = all.length;
-    const bytes = sum(underWay, (one) => sum(one.adding, (id) => look.missingOn(one, id))) + sum(moves, look.sizeOf);
-    const sign = `${left} ${bytes}`;
-    if (sign !== this.#sign || this.#movedAt === undefined) this.#movedAt = now;
-    this.#sign = sign;
-    const silentMs = now - this.#movedAt;
-    const silentSeconds = Math.round(silentMs / 1000);
+    const bytes =
+      sum(inProgress, (one) => sum(one.adding, (id) => state.missingOn(one, id))) + sum(moves, state.sizeOf);
+    const fingerprint = `${left} ${bytes}`;
+    if (fingerprint !== this.#fingerprint || this.#movedAt === undefined) this.#movedAt = now;
+    this.#fingerprint = fingerprint;
+    const stalledMs = now - this.#movedAt;
+    const stalledSeconds = Math.round(stalledMs / 1000);
     const reasons =
-      silentMs < silenceMs
+      stalledMs < stallThresholdMs
         ? []
-        : [...homeless.slice(0, 1).map(homelessReason), ...whyStuck(underWay, { ...look, silentSeconds })];
-    return { moved: this.#seen.size - left, left, underWay: underWay.length, bytes, silentMs, reasons };
+        : [
+            ...unplaceable.slice(0, 1).map(unplaceableReason),
+            ...stallReasons(inProgress, { ...state, stalledSeconds }),
+          ];
+    return { moved: this.#seen.size - left, left, inProgress: inProgress.length, bytes, stalledMs, reasons };
   }
 }
 
-export function homelessReason({ topic, partition, replicas }: PartitionState): string {
+export function unplaceableReason({ topic, partition, replicas }: PartitionState): string {
   const count = replicas.length === 1 ? '1 replica' : `${replicas.length} replicas`;
   return (
     `${topic}-${partition} has ${count}, but too few other brokers accept replicas: add a broker, or lower the ` +

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { diagnose } from './diagnosis.ts';
-import type { Answer, Examination, ExaminedBroker } from './examination.ts';
+import type { ProbeResult, Examination, ExaminedBroker } from './examination.ts';
 
-const serves = { kind: 'serves', clusterId: 'ours' } as const;
+const serves = { kind: 'ok', clusterId: 'ours' } as const;
 const well: Examination = {
-  bootstrap: [{ address: { host: 'kafka.example', port: 9092 }, answer: serves }],
+  bootstrap: [{ address: { host: 'kafka.example', port: 9092 }, probe: serves }],
   clusterId: 'ours',
   brokers: [broker(1), broker(2), broker(3)],
   partitions: { all: 9, offline: 0, underReplicated: 0, internal: [] },
@@ -21,8 +21,8 @@ function broker(id: number, state: Partial<ExaminedBroker> = {}): ExaminedBroker
     id,
     address: { host: 'kafka.example', port: 9090 + id },
     isFenced: false,
-    answer: serves,
-    isItself: true,
+    probe: serves,
+    matchesId: true,
     ...state,
   };
 }
@@ -35,16 +35,16 @@ test('a healthy cluster has no findings', () => {
   expect(problems({})).toEqual([]);
 });
 
-test.each<[string, Answer, string]>([
+test.each<[string, ProbeResult, string]>([
   ['a container host name', { kind: 'unknownHost' }, 'kafka-1:9092, which cannot be resolved'],
-  ['an address that refuses connections', { kind: 'rejected' }, 'refuses connections'],
+  ['an address that refuses connections', { kind: 'connectionRefused' }, 'refuses connections'],
   [
     'the port of another cluster',
-    { kind: 'serves', clusterId: 'theirs' },
+    { kind: 'ok', clusterId: 'theirs' },
     'but that address belongs to another cluster (theirs)',
   ],
-])('the fix for a broker that advertises %s names advertised.listeners', (_, answer, said) => {
-  const [found, ...others] = problems({ brokers: [broker(1, { address: { host: 'kafka-1', port: 9092 }, answer })] });
+])('the fix for a broker that advertises %s names advertised.listeners', (_, probe, said) => {
+  const [found, ...others] = problems({ brokers: [broker(1, { address: { host: 'kafka-1', port: 9092 }, probe })] });
   expect(found).toContain(said);
   expect(found).toContain('Set advertised.listeners of broker 1 (KAFKA_ADVERTISED_LISTENERS in a container)');
   expect(found).toContain('such as kafka.example:9092');
@@ -54,7 +54,7 @@ test.each<[string, Answer, string]>([
 
 test('a duplicate advertised address and a fenced broker are both reported', () => {
   const [twin, down] = problems({
-    brokers: [broker(1), broker(2, { isItself: false }), broker(3, { isFenced: true })],
+    brokers: [broker(1), broker(2, { matchesId: false }), broker(3, { isFenced: true })],
   });
   expect(twin).toContain('Broker 2 advertises kafka.example:9092, but that address belongs to another broker');
   expect(down).toContain('tidelog cluster unregister --id 3');

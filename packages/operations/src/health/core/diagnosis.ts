@@ -4,7 +4,7 @@ import { addressFindings } from '@tidelog/metadata';
 import type { Finding } from '../../views/cluster.ts';
 import {
   addressText,
-  type Answer,
+  type ProbeResult,
   type BootstrapServer,
   type Examination,
   type ExaminedBroker,
@@ -31,11 +31,11 @@ function error(problem: string, remedy: string): Diagnosis[] {
   return [{ severity: 'error', problem, remedy }];
 }
 
-function bootstrapFinding({ address, answer }: BootstrapServer): Diagnosis[] {
-  switch (answer.kind) {
-    case 'serves':
+function bootstrapFinding({ address, probe }: BootstrapServer): Diagnosis[] {
+  switch (probe.kind) {
+    case 'ok':
       return [];
-    case 'rejected':
+    case 'connectionRefused':
       return error(
         `Connection refused at ${addressText(address)}.`,
         'Start the cluster, or set --bootstrap-server to an address from a broker\'s "listeners" setting.',
@@ -43,52 +43,52 @@ function bootstrapFinding({ address, answer }: BootstrapServer): Diagnosis[] {
     case 'unknownHost':
       return error(`Cannot resolve host ${address.host}.`, 'Check the host name in --bootstrap-server.');
     default:
-      return error(`${addressText(address)} ${behavior(answer)}.`, connectRemedy(answer));
+      return error(`${addressText(address)} ${behavior(probe)}.`, connectRemedy(probe));
   }
 }
 
 function brokerFinding(broker: ExaminedBroker, { clusterId, bootstrap }: Examination): Diagnosis[] {
-  const { id, address, isFenced, answer, isItself } = broker;
-  const told = `Broker ${id} advertises ${addressText(address)}`;
+  const { id, address, isFenced, probe, matchesId } = broker;
+  const subject = `Broker ${id} advertises ${addressText(address)}`;
   if (isFenced) {
     return error(
       `Broker ${id} is registered but fenced: it is down, cannot reach the controllers, or is still starting.`,
       `Start it and check its log. If it was decommissioned, run: tidelog cluster unregister --id ${id}`,
     );
   }
-  if (answer.kind === 'serves') {
-    if (answer.clusterId !== clusterId) {
+  if (probe.kind === 'ok') {
+    if (probe.clusterId !== clusterId) {
       return error(
-        `${told}, but that address belongs to another cluster (${answer.clusterId}).`,
-        advertise(broker, bootstrap),
+        `${subject}, but that address belongs to another cluster (${probe.clusterId}).`,
+        advertisedListenersRemedy(broker, bootstrap),
       );
     }
-    return isItself === false
-      ? error(`${told}, but that address belongs to another broker.`, advertise(broker, bootstrap))
+    return matchesId === false
+      ? error(`${subject}, but that address belongs to another broker.`, advertisedListenersRemedy(broker, bootstrap))
       : [];
   }
-  const isOfConnection = ['tls', 'sasl', 'rejectsLogin'].includes(answer.kind);
-  const remedy = isOfConnection ? connectRemedy(answer) : advertise(broker, bootstrap);
-  return error(`${told}, which ${behavior(answer)}.`, remedy);
+  const isOfConnection = ['tls', 'sasl', 'authenticationFailed'].includes(probe.kind);
+  const remedy = isOfConnection ? connectRemedy(probe) : advertisedListenersRemedy(broker, bootstrap);
+  return error(`${subject}, which ${behavior(probe)}.`, remedy);
 }
 
 /** Warns about advertised addresses that work from this machine but will fail for remote clients. */
 function unlikelyAddresses(brokers: readonly ExaminedBroker[]): Diagnosis[] {
   const serving = brokers.filter(({ isFenced }) => !isFenced);
-  const answering = serving.filter(({ answer, isItself }) => answer.kind === 'serves' && isItself !== false);
+  const reachable = serving.filter(({ probe, matchesId }) => probe.kind === 'ok' && matchesId !== false);
   return addressFindings(serving.map(({ id, address }) => ({ nodeId: id, ...address })))
-    .filter(({ nodeId }) => answering.some(({ id }) => id === nodeId))
+    .filter(({ nodeId }) => reachable.some(({ id }) => id === nodeId))
     .map(({ problem, remedy }) => ({ severity: 'warning', problem, remedy }));
 }
 
 /** Describes a probe result as the predicate of a sentence whose subject is the address. */
-function behavior(answer: Answer): string {
-  switch (answer.kind) {
+function behavior(probe: ProbeResult): string {
+  switch (probe.kind) {
     case 'unknownHost':
       return 'cannot be resolved from this machine';
-    case 'rejected':
+    case 'connectionRefused':
       return 'refuses connections';
-    case 'silent':
+    case 'timeout':
       return 'does not respond: a firewall may be dropping packets, or the process is stalled';
     case 'controller':
       return 'is a controller listener, not a client listener';
@@ -97,23 +97,23 @@ function behavior(answer: Answer): string {
     case 'tls':
       return 'requires TLS, but the connection used plaintext';
     case 'sasl':
-      return `requires SASL authentication (${answer.mechanisms.join(', ')})`;
-    case 'rejectsLogin':
-      return `rejected the credentials (${answer.message})`;
-    case 'serves':
+      return `requires SASL authentication (${probe.mechanisms.join(', ')})`;
+    case 'authenticationFailed':
+      return `rejected the credentials (${probe.message})`;
+    case 'ok':
       return 'responds normally';
     default:
-      return `did not respond like a Kafka broker (${answer.message})`;
+      return `did not respond like a Kafka broker (${probe.message})`;
   }
 }
 
-function connectRemedy(answer: Answer): string {
-  switch (answer.kind) {
+function connectRemedy(probe: ProbeResult): string {
+  switch (probe.kind) {
     case 'tls':
       return 'Set security.protocol=SSL in the --command-config file, or connect to a plaintext listener.';
     case 'sasl':
       return 'Set security.protocol, sasl.mechanism and sasl.jaas.config in the --command-config file.';
-    case 'rejectsLogin':
+    case 'authenticationFailed':
       return (
         'Check sasl.mechanism and sasl.jaas.config in the --command-config file. "tidelog users list" shows the ' +
         'SCRAM users.'
@@ -129,8 +129,8 @@ function connectRemedy(answer: Answer): string {
 /**
  * Returns the fix for the most common mistake with containers: an advertised address that only the brokers can reach.
  */
-function advertise({ id, address }: ExaminedBroker, bootstrap: readonly BootstrapServer[]): string {
-  const reached = bootstrap.find(({ answer }) => answer.kind === 'serves')?.address;
+function advertisedListenersRemedy({ id, address }: ExaminedBroker, bootstrap: readonly BootstrapServer[]): string {
+  const reached = bootstrap.find(({ probe }) => probe.kind === 'ok')?.address;
   const setting = `advertised.listeners of broker ${id} (KAFKA_ADVERTISED_LISTENERS in a container)`;
   const isAnother = reached !== undefined && reached.host !== address.host;
   const own = isAnother
@@ -170,19 +170,19 @@ function partitionFindings({ partitions }: Examination): Diagnosis[] {
  * clients wait indefinitely.
  */
 const internalTopics = [
-  { topic: '__consumer_offsets', key: 'offsets.topic.replication.factor', without: 'Consumer groups' },
-  { topic: '__transaction_state', key: 'transaction.state.log.replication.factor', without: 'Transactions' },
+  { topic: '__consumer_offsets', key: 'offsets.topic.replication.factor', feature: 'Consumer groups' },
+  { topic: '__transaction_state', key: 'transaction.state.log.replication.factor', feature: 'Transactions' },
 ] as const;
 
 function factorFindings({ brokers, partitions, settings }: Examination): Diagnosis[] {
   const serving = brokers.filter(({ isFenced }) => !isFenced).length;
   const findings: Diagnosis[] = [];
-  for (const { topic, key, without } of internalTopics) {
+  for (const { topic, key, feature } of internalTopics) {
     const factor = Number(settings.get(key) ?? 0);
     if (partitions.internal.includes(topic) || factor <= serving) continue;
     findings.push({
       severity: 'error',
-      problem: `${without} cannot work: ${key} is ${factor}, but the cluster has ${counted(serving, 'broker')}.`,
+      problem: `${feature} cannot work: ${key} is ${factor}, but the cluster has ${counted(serving, 'broker')}.`,
       remedy: `Set ${key}=${serving} on every broker and restart them, or add brokers.`,
     });
   }

@@ -6,25 +6,25 @@ export interface Address {
 }
 
 /** The result of probing an address with the Kafka protocol. */
-export type Answer =
-  | { readonly kind: 'serves'; readonly clusterId: string }
+export type ProbeResult =
+  | { readonly kind: 'ok'; readonly clusterId: string }
   /** The host name cannot be resolved on this machine. */
   | { readonly kind: 'unknownHost' }
   /** The connection was refused, so no process listens on the port. */
-  | { readonly kind: 'rejected' }
+  | { readonly kind: 'connectionRefused' }
   /** The connection attempt or the request timed out. */
-  | { readonly kind: 'silent' }
+  | { readonly kind: 'timeout' }
   | { readonly kind: 'controller' }
   | { readonly kind: 'http' }
   | { readonly kind: 'tls' }
   | { readonly kind: 'sasl'; readonly mechanisms: readonly string[] }
   /** SASL authentication failed. */
-  | { readonly kind: 'rejectsLogin'; readonly message: string }
+  | { readonly kind: 'authenticationFailed'; readonly message: string }
   | { readonly kind: 'failed'; readonly message: string };
 
 export interface BootstrapServer {
   readonly address: Address;
-  readonly answer: Answer;
+  readonly probe: ProbeResult;
 }
 
 export interface ExaminedBroker {
@@ -32,9 +32,9 @@ export interface ExaminedBroker {
   /** The broker's advertised address. */
   readonly address: Address;
   readonly isFenced: boolean;
-  readonly answer: Answer;
+  readonly probe: ProbeResult;
   /** Whether the process at the advertised address is this broker, or undefined if that cannot be determined. */
-  readonly isItself?: boolean | undefined;
+  readonly matchesId?: boolean | undefined;
 }
 
 export interface Examination {

@@ -48,13 +48,13 @@ export function balancedAssignment(current: readonly Assignment[], brokers: read
 /** Treats a broker without a rack as its own rack. */
 const rackOf = ({ id, rack }: Broker): string | number => rack ?? id;
 
-interface Place {
+interface Slot {
   readonly isLeader: boolean;
   readonly racks: ReadonlySet<string | number>;
   readonly replicas: readonly number[];
 }
 
-function rankOf(load: Load, { isLeader, racks, replicas }: Place): readonly number[] {
+function rankOf(load: Load, { isLeader, racks, replicas }: Slot): readonly number[] {
   if (isLeader) return [load.leaders, Number(replicas[0] !== load.id), load.replicas, load.id];
   return [Number(racks.has(rackOf(load))), load.replicas, Number(!replicas.includes(load.id)), load.id];
 }

@@ -11,12 +11,12 @@ export interface RecordPosition extends TopicPartition {
   readonly offset: number;
 }
 
-const mostRemembered = 10_000;
+const maxCached = 10_000;
 /** The maximum number of fetches per call. The next call fetches the remaining timestamps. */
-const mostRead = 300;
-const atOnce = 16;
+const maxFetchesPerCall = 300;
+const concurrency = 16;
 
-export class UnreadTimes {
+export class RecordTimestampCache {
   readonly #cluster: Cluster;
   /** Timestamps by partition and offset, in insertion order. */
   readonly #times = new Map<string, number>();
@@ -26,25 +26,25 @@ export class UnreadTimes {
   }
 
   /** Returns the cached timestamp, or undefined if it has not been fetched successfully. */
-  of(place: RecordPosition): number | undefined {
-    return this.#times.get(keyOf(place));
+  get(position: RecordPosition): number | undefined {
+    return this.#times.get(keyOf(position));
   }
 
-  async look(places: readonly RecordPosition[]): Promise<void> {
-    const missing = places.filter((place) => !this.#times.has(keyOf(place))).slice(0, mostRead);
+  async load(positions: readonly RecordPosition[]): Promise<void> {
+    const missing = positions.filter((position) => !this.#times.has(keyOf(position))).slice(0, maxFetchesPerCall);
     const next = missing.values();
-    const workers = Array.from({ length: atOnce }, async () => {
-      for (const place of next) await this.#read(place).catch(() => undefined);
+    const workers = Array.from({ length: concurrency }, async () => {
+      for (const position of next) await this.#read(position).catch(() => undefined);
     });
     await Promise.all(workers);
     for (const key of this.#times.keys()) {
-      if (this.#times.size <= mostRemembered) break;
+      if (this.#times.size <= maxCached) break;
       this.#times.delete(key);
     }
   }
 
-  async #read(place: RecordPosition): Promise<void> {
-    const { topic, partition, offset: fetchOffset } = place;
+  async #read(position: RecordPosition): Promise<void> {
+    const { topic, partition, offset: fetchOffset } = position;
     const { image } = this.#cluster.metadata;
     const leader = image.leaderOf(topic, partition);
     const topicId = image.topics.get(topic)?.topicId;
@@ -53,17 +53,17 @@ export class UnreadTimes {
     // batch.
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: 1 }];
     const request = { maxWaitMs: 0, minBytes: 0, maxBytes: 1, topics: [{ topic, topicId, partitions }] };
-    const answer = await this.#cluster.requestOnce(routeTo.broker(leader.nodeId), Fetch, request, {
+    const response = await this.#cluster.requestOnce(routeTo.broker(leader.nodeId), Fetch, request, {
       requestTimeoutMs: 2000,
     });
-    const { errorCode, records } = answer.responses[0]?.partitions[0] ?? {};
+    const { errorCode, records } = response.responses[0]?.partitions[0] ?? {};
     const header = errorCode === ErrorCode.NONE && records ? readBatchHeader(records) : undefined;
     if (header === undefined) return;
     const isAppendTime = header.timestampType === 'LogAppendTime' || header.hasDeleteHorizon;
-    this.#times.set(keyOf(place), isAppendTime ? header.maxTimestamp : header.baseTimestamp);
+    this.#times.set(keyOf(position), isAppendTime ? header.maxTimestamp : header.baseTimestamp);
   }
 }
 
-function keyOf(place: RecordPosition): string {
-  return `${partitionName(place)}@${place.offset}`;
+function keyOf(position: RecordPosition): string {
+  return `${partitionName(position)}@${position.offset}`;
 }

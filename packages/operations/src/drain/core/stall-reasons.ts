@@ -5,25 +5,25 @@ export interface Disk {
   readonly usableBytes: number;
 }
 
-export interface Surroundings {
+export interface StallContext {
   /** The free disk space of each broker that responded, by broker ID. */
   readonly disks: ReadonlyMap<number, Disk | undefined>;
   readonly serving: ReadonlySet<number>;
   /** Returns the size of a partition's log in bytes. */
   readonly sizeOf: (partition: PartitionState) => number;
   /** The time since the last progress, in seconds. */
-  readonly silentSeconds: number;
+  readonly stalledSeconds: number;
 }
 
 const shown = 5;
 
-export function whyStuck(partitions: readonly PartitionState[], surroundings: Surroundings): string[] {
-  const reasons = partitions.map((partition) => reasonOf(partition, surroundings));
+export function stallReasons(partitions: readonly PartitionState[], context: StallContext): string[] {
+  const reasons = partitions.map((partition) => reasonOf(partition, context));
   const others = reasons.length - shown;
   return [...reasons.slice(0, shown), ...(others > 0 ? [`and ${others} more partitions`] : [])];
 }
 
-function reasonOf(partition: PartitionState, { disks, serving, sizeOf, silentSeconds }: Surroundings): string {
+function reasonOf(partition: PartitionState, { disks, serving, sizeOf, stalledSeconds }: StallContext): string {
   const { topic, leaderId, inSyncReplicas, adding } = partition;
   const name = `${topic}-${partition.partition}`;
   if (leaderId < 0) {
@@ -39,10 +39,10 @@ function reasonOf(partition: PartitionState, { disks, serving, sizeOf, silentSec
       'broker'
     );
   }
-  const away = partition.replicas.find((id) => !serving.has(id));
-  if (away !== undefined && adding.every((id) => inSyncReplicas.includes(id))) {
+  const down = partition.replicas.find((id) => !serving.has(id));
+  if (down !== undefined && adding.every((id) => inSyncReplicas.includes(id))) {
     return (
-      `${name} would have too few in-sync replicas while broker ${away} is down: start it, or reassign its ` +
+      `${name} would have too few in-sync replicas while broker ${down} is down: start it, or reassign its ` +
       'replica too'
     );
   }
@@ -52,7 +52,7 @@ function reasonOf(partition: PartitionState, { disks, serving, sizeOf, silentSec
   }
   const to = adding.length === 0 ? 'the other replicas' : `broker ${adding.join(' and ')}`;
   return (
-    `${name}: no data replicated from broker ${leaderId} to ${to} for ${silentSeconds} s: check the logs of these ` +
+    `${name}: no data replicated from broker ${leaderId} to ${to} for ${stalledSeconds} s: check the logs of these ` +
     'brokers'
   );
 }

@@ -3,31 +3,31 @@
  * samples, and keeps fewer of them when there are many groups.
  */
 import type { Millis } from '@tidelog/core';
-import type { Sight } from '@tidelog/operations';
+import type { Visibility } from '@tidelog/operations';
 import type { GroupHistory, GroupSummary } from '@tidelog/operations/views';
 
 type GroupTopic = GroupSummary['topics'][number];
 
-interface Look {
+interface Sample {
   readonly time: Millis;
   readonly groups: ReadonlyMap<string, readonly GroupTopic[]>;
   readonly size: number;
 }
 
 /** Limits the total size of all samples. Each group, and each topic of a group, counts as one entry. */
-const mostEntries = 100_000;
+const maxEntries = 100_000;
 
-export class GroupLooks {
-  readonly #most: number;
-  #looks: readonly Look[] = [];
+export class GroupSamples {
+  readonly #maxSamples: number;
+  #samples: readonly Sample[] = [];
 
-  constructor(mostLooks: number) {
-    this.#most = mostLooks;
+  constructor(maxSamples: number) {
+    this.#maxSamples = maxSamples;
   }
 
   /** Adds a sample. Returns the number of records that all groups have consumed since the previous sample, by topic. */
   add(time: Millis, summaries: readonly Pick<GroupSummary, 'groupId' | 'topics'>[]): ReadonlyMap<string, number> {
-    const before = this.#looks.at(-1);
+    const before = this.#samples.at(-1);
     const read = new Map<string, number>();
     for (const { groupId, topics } of summaries) {
       const known = before?.groups.get(groupId) ?? [];
@@ -40,22 +40,22 @@ export class GroupLooks {
     }
     const groups = new Map(summaries.map(({ groupId, topics }) => [groupId, topics]));
     const size = summaries.reduce((sum, { topics }) => sum + topics.length + 1, 0);
-    const looks = [...this.#looks, { time, groups, size }];
-    let entries = looks.reduce((sum, look) => sum + look.size, 0);
-    while (looks.length > this.#most || (entries > mostEntries && looks.length > 1))
-      entries -= looks.shift()?.size ?? 0;
-    this.#looks = looks;
+    const samples = [...this.#samples, { time, groups, size }];
+    let entries = samples.reduce((sum, sample) => sum + sample.size, 0);
+    while (samples.length > this.#maxSamples || (entries > maxEntries && samples.length > 1))
+      entries -= samples.shift()?.size ?? 0;
+    this.#samples = samples;
     return read;
   }
 
-  forget(): void {
-    this.#looks = [];
+  clear(): void {
+    this.#samples = [];
   }
 
   /** Returns a group's lag history, counting only the topics that the viewer may describe. */
-  of(groupId: string, viewer: Sight): GroupHistory {
-    const seen = this.#looks.flatMap(({ time, groups }) => {
-      const topics = groups.get(groupId)?.filter(({ name }) => viewer.sees('TOPIC', name));
+  historyOf(groupId: string, viewer: Visibility): GroupHistory {
+    const seen = this.#samples.flatMap(({ time, groups }) => {
+      const topics = groups.get(groupId)?.filter(({ name }) => viewer.canDescribe('TOPIC', name));
       return topics === undefined ? [] : [{ time, topics }];
     });
     return {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PartitionState } from './drain-plan.ts';
-import { whyStuck, type Surroundings } from './stuck.ts';
+import { stallReasons, type StallContext } from './stall-reasons.ts';
 
 const going: PartitionState = {
   topic: 'orders',
@@ -12,10 +12,10 @@ const going: PartitionState = {
   leaving: [3],
 };
 
-function reason(partition: Partial<PartitionState>, around: Partial<Surroundings> = {}): string | undefined {
+function reason(partition: Partial<PartitionState>, around: Partial<StallContext> = {}): string | undefined {
   const disks = new Map([[4, { usableBytes: 1000 }]]);
-  const usual = { disks, serving: new Set([1, 2, 3, 4]), sizeOf: () => 100, silentSeconds: 12 };
-  return whyStuck([{ ...going, ...partition }], { ...usual, ...around })[0];
+  const usual = { disks, serving: new Set([1, 2, 3, 4]), sizeOf: () => 100, stalledSeconds: 12 };
+  return stallReasons([{ ...going, ...partition }], { ...usual, ...around })[0];
 }
 
 test('the reason for a stall names the broker that needs attention', () => {
@@ -29,13 +29,13 @@ test('the reason for a stall names the broker that needs attention', () => {
 });
 
 test('only five reasons are listed, followed by the number of other partitions', () => {
-  const reasons = whyStuck(
+  const reasons = stallReasons(
     Array.from({ length: 200 }, () => going),
     {
       disks: new Map(),
       serving: new Set(),
       sizeOf: () => 0,
-      silentSeconds: 10,
+      stalledSeconds: 10,
     },
   );
   expect(reasons).toHaveLength(6);

@@ -2,14 +2,14 @@
 import { partitionName, type Kafka } from '@tidelog/client';
 import { readLogDirs } from '../cluster/log-dirs.ts';
 import type { DrainBroker, PartitionState } from './core/drain-plan.ts';
-import type { DrainLook } from './core/drain-progress.ts';
+import type { ReplicationState } from './core/drain-progress.ts';
 
-export interface Look extends DrainLook {
+export interface ClusterSnapshot extends ReplicationState {
   readonly partitions: readonly PartitionState[];
   readonly brokers: readonly DrainBroker[];
 }
 
-export async function lookAt({ admin, cluster }: Kafka): Promise<Look> {
+export async function readClusterSnapshot({ admin, cluster }: Kafka): Promise<ClusterSnapshot> {
   // Read the reassignments before the metadata. One that completes in between then appears as in progress, not as still
   // to be started.
   const moves = await admin.listPartitionReassignments();
@@ -18,12 +18,12 @@ export async function lookAt({ admin, cluster }: Kafka): Promise<Look> {
   const directories = await readLogDirs(admin);
   const partitions = [...image.topics.values()].flatMap((topic) =>
     topic.partitions.map(({ partition, leaderId, inSyncReplicas, replicas }): PartitionState => {
-      const place = { topic: topic.name, partition };
+      const id = { topic: topic.name, partition };
       const move = moves[topic.name]?.[partition];
       const leaving = move?.removingReplicas ?? [];
       const staying = (move?.replicas ?? replicas).filter((id) => !leaving.includes(id));
       const adding = move?.addingReplicas ?? [];
-      return { ...place, leaderId, inSyncReplicas, replicas: staying, adding, leaving };
+      return { ...id, leaderId, inSyncReplicas, replicas: staying, adding, leaving };
     }),
   );
   const sizeOn = (partition: PartitionState, id: number): number =>

@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';
 import { KafkaError, routeTo, type Kafka } from '@tidelog/client';
-import { addressText, type Address, type Answer } from '@tidelog/operations';
+import { addressText, type Address, type ProbeResult } from '@tidelog/operations';
 import {
   DescribeCluster,
   DescribeConfigs,
@@ -16,53 +16,53 @@ import { withClient, type CommonFlags } from '../support/common-options.ts';
 export type Described = ResponseOf<typeof DescribeCluster>;
 
 export interface AddressReport {
-  readonly answer: Answer;
+  readonly probe: ProbeResult;
   readonly described?: Described;
-  readonly isItself?: boolean | undefined;
+  readonly matchesId?: boolean | undefined;
   readonly settings?: ReadonlyMap<string, string>;
 }
 
 /** The time limit for each probe. Even a broker on another continent responds within one second. */
-const patienceMs = 5000;
-const brokers = 4;
+const probeTimeoutMs = 5000;
+const brokerResourceType = 4;
 
 /** Probes an address. If `brokerId` is given, also checks that the responding broker has that ID. */
-export async function askAddress(address: Address, flags: CommonFlags, brokerId?: number): Promise<AddressReport> {
-  const timeoutMs = Math.min(patienceMs, Number(flags.timeout));
-  const unreachable = await listens(address, timeoutMs);
-  if (unreachable !== undefined) return { answer: unreachable };
+export async function probeAddress(address: Address, flags: CommonFlags, brokerId?: number): Promise<AddressReport> {
+  const timeoutMs = Math.min(probeTimeoutMs, Number(flags.timeout));
+  const unreachable = await probeTcp(address, timeoutMs);
+  if (unreachable !== undefined) return { probe: unreachable };
   const own = { ...flags, bootstrapServer: addressText(address), timeout: String(timeoutMs) };
   return await withClient(own, async (kafka) => {
     try {
-      return await askBroker(kafka, brokerId);
+      return await probeBroker(kafka, brokerId);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      return { answer: await otherLanguage(kafka, address, { error, timeoutMs }) };
+      return { probe: await detectProtocol(kafka, address, { error, timeoutMs }) };
     }
   });
 }
 
-async function askBroker(kafka: Kafka, brokerId: number | undefined): Promise<AddressReport> {
-  const asked = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
-  const described = await kafka.cluster.requestOnce(routeTo.anyBroker, DescribeCluster, asked);
-  if (described.errorCode === ErrorCode.MISMATCHED_ENDPOINT_TYPE) return { answer: { kind: 'controller' } };
+async function probeBroker(kafka: Kafka, brokerId: number | undefined): Promise<AddressReport> {
+  const request = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
+  const described = await kafka.cluster.requestOnce(routeTo.anyBroker, DescribeCluster, request);
+  if (described.errorCode === ErrorCode.MISMATCHED_ENDPOINT_TYPE) return { probe: { kind: 'controller' } };
   if (described.errorCode !== ErrorCode.NONE) {
     const message = described.errorMessage ?? errorName(described.errorCode);
-    return { answer: { kind: 'failed', message } };
+    return { probe: { kind: 'failed', message } };
   }
-  const answer = { kind: 'serves', clusterId: described.clusterId } as const;
-  if (brokerId === undefined) return { answer, described };
+  const probe = { kind: 'ok', clusterId: described.clusterId } as const;
+  if (brokerId === undefined) return { probe, described };
   // A broker describes only its own configuration and rejects other broker IDs, which reveals its identity.
-  const resources = [{ resourceType: brokers, resourceName: String(brokerId), configurationKeys: null }];
+  const resources = [{ resourceType: brokerResourceType, resourceName: String(brokerId), configurationKeys: null }];
   const { results } = await kafka.cluster.requestOnce(routeTo.anyBroker, DescribeConfigs, { resources });
   const { errorCode, configs = [] } = results[0] ?? {};
   const settings = new Map(configs.map(({ name, value }) => [name, value ?? '']));
-  const isItself = errorCode === ErrorCode.NONE ? true : errorCode === ErrorCode.INVALID_REQUEST ? false : undefined;
-  return { answer, described, isItself, settings };
+  const matchesId = errorCode === ErrorCode.NONE ? true : errorCode === ErrorCode.INVALID_REQUEST ? false : undefined;
+  return { probe, described, matchesId, settings };
 }
 
 /** Returns the reason why a TCP connection fails, or undefined if it succeeds. */
-async function listens(address: Address, timeoutMs: number): Promise<Answer | undefined> {
+async function probeTcp(address: Address, timeoutMs: number): Promise<ProbeResult | undefined> {
   const { error, socket } = await open(() => connect(address), 'connect', timeoutMs);
   socket.destroy();
   switch (error) {
@@ -72,27 +72,27 @@ async function listens(address: Address, timeoutMs: number): Promise<Answer | un
     case 'EAI_AGAIN':
       return { kind: 'unknownHost' };
     case 'ECONNREFUSED':
-      return { kind: 'rejected' };
+      return { kind: 'connectionRefused' };
     case 'ETIMEDOUT':
-      return { kind: 'silent' };
+      return { kind: 'timeout' };
     default:
       return { kind: 'failed', message: error };
   }
 }
 
 /** Identifies the protocol at an address after a Kafka request to it has failed. */
-async function otherLanguage(
+async function detectProtocol(
   kafka: Kafka,
   address: Address,
   { error, timeoutMs }: { readonly error: KafkaError; readonly timeoutMs: number },
-): Promise<Answer> {
-  if (error.code === 'SASL_AUTHENTICATION_FAILED') return { kind: 'rejectsLogin', message: error.message };
-  if (error.code === 'TIMED_OUT' || error.code === 'REQUEST_TIMED_OUT') return { kind: 'silent' };
+): Promise<ProbeResult> {
+  if (error.code === 'SASL_AUTHENTICATION_FAILED') return { kind: 'authenticationFailed', message: error.message };
+  if (error.code === 'TIMED_OUT' || error.code === 'REQUEST_TIMED_OUT') return { kind: 'timeout' };
   const { mechanisms } = await kafka.cluster
     .requestOnce(routeTo.anyBroker, SaslHandshake, { mechanism: '' })
     .catch(() => ({ mechanisms: [] }));
   if (mechanisms.length > 0) return { kind: 'sasl', mechanisms };
-  if (await speaksHttp(address, timeoutMs)) return { kind: 'http' };
+  if (await servesHttp(address, timeoutMs)) return { kind: 'http' };
   const options = { ...address, rejectUnauthorized: false };
   const secure = await open(() => connectWithTls(options), 'secureConnect', timeoutMs);
   secure.socket.destroy();
@@ -101,17 +101,17 @@ async function otherLanguage(
   return { kind: 'failed', message: error.message };
 }
 
-async function speaksHttp(address: Address, timeoutMs: number): Promise<boolean> {
+async function servesHttp(address: Address, timeoutMs: number): Promise<boolean> {
   const { error, socket } = await open(() => connect(address), 'connect', timeoutMs);
   if (error !== undefined) return false;
   socket.on('error', () => undefined).write('HEAD / HTTP/1.0\r\n\r\n');
-  const answer = await new Promise<string>((done) => {
+  const probe = await new Promise<string>((done) => {
     socket.once('data', (data) => done(data.toString('latin1')));
     socket.once('close', () => done(''));
     socket.setTimeout(timeoutMs, () => done(''));
   });
   socket.destroy();
-  return answer.startsWith('HTTP/');
+  return probe.startsWith('HTTP/');
 }
 
 interface Opened {
