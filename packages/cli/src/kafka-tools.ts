@@ -22,12 +22,12 @@ interface Tool {
 }
 
 /** Maps `--name` to the subcommand `name`. */
-function options(...verbs: readonly string[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(verbs.map((subcommand) => [`--${subcommand}`, subcommand]));
+function options(...names: readonly string[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(names.map((subcommand) => [`--${subcommand}`, subcommand]));
 }
 
-function words(...verbs: readonly string[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(verbs.map((subcommand) => [subcommand, subcommand]));
+function words(...names: readonly string[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(names.map((subcommand) => [subcommand, subcommand]));
 }
 
 /** Deprecated option names that existing scripts still use. */

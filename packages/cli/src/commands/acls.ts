@@ -1,5 +1,5 @@
 /** `tidelog acls`: lists, creates and deletes access control lists, like kafka-acls. */
-import type { Acl, AclFilter, Kafka } from '@tidelog/client';
+import type { Acl, AclFilter } from '@tidelog/client';
 import type { Command } from 'commander';
 import {
   aclsOf,

@@ -1,5 +1,5 @@
 /** `tidelog delete-records`: deletes the records before a given offset, like kafka-delete-records. */
-import { nestPartitions, partitionName, settle, type Kafka } from '@tidelog/client';
+import { nestPartitions, partitionName, settle } from '@tidelog/client';
 import type { Command } from 'commander';
 import { partitionsOf } from '../groups/topic-specs.ts';
 import { withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';

@@ -2,7 +2,7 @@
  * `tidelog reassign`: the equivalent of kafka-reassign-partitions, with the same file format. `execute` prints the
  * previous assignment in that format, so that it can be used to roll back.
  */
-import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
+import { partitionName, settle, type Kafka, type KafkaError } from '@tidelog/client';
 import { balancedAssignment } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { alterReplicas, listReassignments } from '../reassign/reassignments.ts';

@@ -81,7 +81,8 @@ function screen({ topics, groups }: Frame, rows: number): string {
   const availableRows = Math.max(2, rows - 5);
   const groupRows = Math.min(groups.length, Math.floor(availableRows / 2));
   const shown = topics.slice(0, availableRows - groupRows);
-  return `${tableText(shown, topicColumns)}\n\n${tableText(groups.slice(0, availableRows - shown.length), groupColumns)}\n`;
+  const shownGroups = groups.slice(0, availableRows - shown.length);
+  return `${tableText(shown, topicColumns)}\n\n${tableText(shownGroups, groupColumns)}\n`;
 }
 
 const number = (value: number): string => Math.round(value).toLocaleString('en');

@@ -18,7 +18,7 @@ export async function findPorts(count: number, requested: number | undefined): P
     await Promise.all(unchecked.map(async (port) => ((await isFree(port)) ? free : taken).add(port)));
     if (requested !== undefined && taken.has(requested)) {
       throw new Error(
-        `port ${requested} is in use by ${holderText(portHolder(requested))}: stop that process or choose another --port`,
+        `port ${requested} is in use by ${holderText(portHolder(requested))}: stop that process or change --port`,
       );
     }
   }

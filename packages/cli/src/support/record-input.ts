@@ -50,9 +50,9 @@ export function recordOfLine(line: Buffer, format: LineFormat): PlainRecord {
   }
   let key: Buffer | null = null;
   if (keySeparator !== undefined) {
-    const [before, behind] = splitAt(value, keySeparator, 'key separator');
+    const [before, after] = splitAt(value, keySeparator, 'key separator');
     key = isNull(before) ? null : before;
-    value = behind;
+    value = after;
   }
   return { key, value: isNull(value) ? null : value, ...(pairs === undefined ? {} : { headers: pairs }) };
 }

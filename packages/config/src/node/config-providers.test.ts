@@ -26,7 +26,7 @@ test('config providers resolve passwords from environment variables and files', 
 test('a missing value or an unsupported config provider is an error', () => {
   const collect = (file: string) => () => collectProperties({ file, environment: {} });
   expect(collect('admin.token=${env:NOWHERE}')).toThrow(
-    'admin.token: cannot resolve \${env:NOWHERE}: the variable or key does not exist',
+    'admin.token: cannot resolve ${env:NOWHERE}: the variable or key does not exist',
   );
   expect(collect('admin.token=${file:/nowhere/x:y}')).toThrow('no such file');
   expect(collect('config.providers=vault\nconfig.providers.vault.class=org.example.Vault')).toThrow(

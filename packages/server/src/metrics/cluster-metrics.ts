@@ -140,10 +140,10 @@ interface TopicListing {
 function* listTopics(image: MetadataImage, defaultPolicy: string): Collection<TopicListing> {
   const topics: TopicInCluster[] = [];
   const partitions: PartitionInCluster[] = [];
-  for (const { name, partitions: ofTopic } of image.topics) {
+  for (const { name, partitions: topicPartitions } of image.topics) {
     const cleanupPolicy = image.configs.topic(name).get('cleanup.policy') ?? defaultPolicy;
-    topics.push({ name, partitions: ofTopic, cleanupPolicy });
-    for (const [partition, one] of ofTopic) partitions.push({ topic: name, partition, image: one });
+    topics.push({ name, partitions: topicPartitions, cleanupPolicy });
+    for (const [partition, one] of topicPartitions) partitions.push({ topic: name, partition, image: one });
     yield;
   }
   return { image, topics, partitions };
@@ -165,5 +165,5 @@ function topicIn(topics: Map<string, LocalTopic>, name: string): LocalTopic {
 
 function byTopic({ groupId, members, partitions }: GroupLag): GroupTopic[] {
   const topics = Map.groupBy(partitions, ({ topic }) => topic);
-  return Array.from(topics, ([topic, ofTopic]) => ({ groupId, members, topic, partitions: ofTopic }));
+  return Array.from(topics, ([topic, topicPartitions]) => ({ groupId, members, topic, partitions: topicPartitions }));
 }

@@ -12,7 +12,7 @@ import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.t
 const timeSliceMs: Millis = 4;
 /** A family with more samples is rendered in several batches, so that the exporter can also yield within it. */
 const samplesPerBatch = 500;
-/** Without a constant `sharedLabels` object, prom-client adds a WeakMap entry per sample, which doubles the CPU time. */
+/** Without a constant `sharedLabels` object, prom-client adds a WeakMap entry per sample, doubling the CPU time. */
 const sharedLabels = {};
 
 type Time = Pick<World, 'clock' | 'timers'>;

@@ -142,13 +142,13 @@ function createConnectionLimiter(
   limitsBy: (image: MetadataImage) => ConnectionLimits,
   parent?: ConnectionLimiter,
 ): ConnectionLimiter {
-  const gate = new ConnectionLimiter(limitsBy(loader.image), parent);
+  const limiter = new ConnectionLimiter(limitsBy(loader.image), parent);
   loader.addPublisher({
     name: 'connection limits',
     onMetadata(image, { changes }) {
       const isBrokers = (key: string): boolean => resourceOfKey(key).resourceType === ConfigResourceType.BROKER;
-      if ([...changes.configs.keys()].some(isBrokers)) gate.limits = limitsBy(image);
+      if ([...changes.configs.keys()].some(isBrokers)) limiter.limits = limitsBy(image);
     },
   });
-  return gate;
+  return limiter;
 }
